@@ -5,7 +5,7 @@ internal import JoinPrimitives
 /// The language is Go's text/template with the functions of HashiCorp's go-sockaddr
 /// (https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template). A template has the same result as with go-sockaddr,
 /// or an error if it uses an unsupported feature (see docs/address-templates.md).
-public enum AddressTemplate {
+package enum AddressTemplate {
   /// The maximum length of a template in characters.
   static let maximumLength = 10_000
   /// The maximum depth of nested blocks and parentheses.
@@ -17,7 +17,7 @@ public enum AddressTemplate {
   static let maximumCommands = 20_000
 
   /// Returns `text` with each `{{ … }}` replaced by its result, which is empty if no address matches.
-  public static func evaluate(
+  package static func evaluate(
     _ text: String, interfaces: [NetworkInterface]
   ) throws(AddressTemplateError) -> String {
     guard text.unicodeScalars.count <= maximumLength else {
@@ -30,7 +30,7 @@ public enum AddressTemplate {
   ///
   /// Returns nil if the template leaves the host empty. An IPv6 address gets brackets if a port follows. An endpoint
   /// without `{{ … }}` is returned unchanged.
-  public static func evaluateEndpoint(
+  package static func evaluateEndpoint(
     _ text: String, interfaces: [NetworkInterface]
   ) throws(AddressTemplateError) -> String? {
     let result = try evaluate(text, interfaces: interfaces)
@@ -48,7 +48,7 @@ public enum AddressTemplate {
 
   /// Evaluates an endpoint like `evaluateEndpoint`, but also returns nil if a valid template fails because of the
   /// current addresses, for example because an interface is not up yet.
-  public static func evaluateEndpointIfPossible(
+  package static func evaluateEndpointIfPossible(
     _ text: String, interfaces: [NetworkInterface]
   ) throws(AddressTemplateError) -> String? {
     do {
@@ -60,13 +60,13 @@ public enum AddressTemplate {
 }
 
 /// An error in a template.
-public struct AddressTemplateError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct AddressTemplateError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause, and a remedy after a semicolon if there is one.
-  public let message: String
+  package let message: String
   /// The position in the template, counted in Unicode scalars from 0.
-  public let offset: Int
+  package let offset: Int
   /// Whether the template is valid, and fails only because of the current addresses of this machine.
-  public let dependsOnAddresses: Bool
+  package let dependsOnAddresses: Bool
 
   /// Creates an error. A template function does not know its position, so the evaluator adds it with `at(_:)`.
   init(_ message: String, at offset: Int = 0, dependsOnAddresses: Bool = false) {
@@ -81,10 +81,10 @@ public struct AddressTemplateError: Error, Sendable, Equatable, CustomStringConv
   }
 
   /// The position, counted from 1, and the message.
-  public var description: String { "character \(offset + 1): \(message)" }
+  package var description: String { "character \(offset + 1): \(message)" }
 
   /// Returns the line of `text` that contains the error, and below it a caret that marks the position.
-  public func excerpt(of text: String) -> String {
+  package func excerpt(of text: String) -> String {
     let before = text.unicodeScalars.prefix(offset)
     let start = before.lastIndex(of: "\n").map(text.unicodeScalars.index(after:)) ?? text.startIndex
     let column = text.unicodeScalars.distance(from: start, to: before.endIndex)

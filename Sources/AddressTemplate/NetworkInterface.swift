@@ -1,4 +1,4 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 #if canImport(Glibc)
   internal import Glibc
@@ -7,18 +7,18 @@ public import JoinPrimitives
 #endif
 
 /// A network interface of this machine.
-public struct NetworkInterface: Sendable, Equatable {
+package struct NetworkInterface: Sendable, Equatable {
   /// An address with its subnet, for example 10.0.0.5/24.
-  public struct Address: Sendable, Hashable {
+  package struct Address: Sendable, Hashable {
     /// The IP address.
-    public let ip: IPAddress
+    package let ip: IPAddress
     /// The number of leading bits that all addresses of the subnet share.
-    public let prefixLength: Int
+    package let prefixLength: Int
     /// Whether it is a temporary IPv6 address (RFC 8981), which the kernel replaces within days.
-    public let isTemporary: Bool
+    package let isTemporary: Bool
 
     /// Creates an address. Without a prefix length, its subnet contains no other address.
-    public init(_ ip: IPAddress, prefixLength: Int? = nil, isTemporary: Bool = false) {
+    package init(_ ip: IPAddress, prefixLength: Int? = nil, isTemporary: Bool = false) {
       self.ip = ip
       self.isTemporary = isTemporary
       self.prefixLength = prefixLength ?? ip.bitWidth
@@ -26,47 +26,47 @@ public struct NetworkInterface: Sendable, Equatable {
   }
 
   /// The kernel's flags for an interface (`IFF_` in netdevice(7)).
-  public struct Flags: OptionSet, Sendable, Hashable {
+  package struct Flags: OptionSet, Sendable, Hashable {
     /// The kernel's bits.
-    public let rawValue: UInt32
+    package let rawValue: UInt32
     /// Creates flags from the kernel's bits.
-    public init(rawValue: UInt32) { self.rawValue = rawValue }
+    package init(rawValue: UInt32) { self.rawValue = rawValue }
 
     /// The interface is switched on.
-    public static let up = Flags(rawValue: 1 << 0)
+    package static let up = Flags(rawValue: 1 << 0)
     /// The interface supports broadcast.
-    public static let broadcast = Flags(rawValue: 1 << 1)
+    package static let broadcast = Flags(rawValue: 1 << 1)
     /// Packets stay on this machine.
-    public static let loopback = Flags(rawValue: 1 << 3)
+    package static let loopback = Flags(rawValue: 1 << 3)
     /// The interface connects to one other machine, for example through a VPN.
-    public static let pointToPoint = Flags(rawValue: 1 << 4)
+    package static let pointToPoint = Flags(rawValue: 1 << 4)
     /// The interface is connected, for example by a cable.
-    public static let running = Flags(rawValue: 1 << 6)
+    package static let running = Flags(rawValue: 1 << 6)
     /// The interface supports multicast.
-    public static let multicast = Flags(rawValue: 1 << 12)
+    package static let multicast = Flags(rawValue: 1 << 12)
   }
 
   /// The name, for example `eth0`.
-  public let name: String
+  package let name: String
   /// The number by which the kernel identifies the interface.
-  public let index: Int
+  package let index: Int
   /// The kernel's flags.
-  public var flags: Flags
+  package var flags: Flags
   /// Whether the interface is a bridge, such as `docker0`.
-  public var isBridge: Bool
+  package var isBridge: Bool
   /// The maximum size of a packet in bytes.
-  public var mtu: Int
+  package var mtu: Int
   /// The MAC address; empty if the interface has none.
-  public var hardwareAddress: [UInt8]
+  package var hardwareAddress: [UInt8]
   /// The addresses that programs can bind to, in the kernel's order.
-  public var addresses: [Address]
+  package var addresses: [Address]
   /// The address families whose default route uses this interface.
-  public var defaultRouteFamilies: Set<IPAddress.Family>
+  package var defaultRouteFamilies: Set<IPAddress.Family>
   /// Whether this interface has the IPv4 default route with a gateway. The default route of a tunnel may have none.
-  public var hasIPv4DefaultGateway: Bool
+  package var hasIPv4DefaultGateway: Bool
 
   /// Creates an interface.
-  public init(
+  package init(
     name: String, index: Int = 0, flags: Flags = [.up, .broadcast, .running, .multicast], isBridge: Bool = false,
     mtu: Int = 1500, hardwareAddress: [UInt8] = [], addresses: [Address],
     defaultRouteFamilies: Set<IPAddress.Family> = [], hasIPv4DefaultGateway: Bool? = nil
@@ -87,7 +87,7 @@ public struct NetworkInterface: Sendable, Equatable {
 
 extension NetworkInterface {
   /// Returns all interfaces in the kernel's order, or an empty list if the kernel does not report them.
-  public static func all() -> [NetworkInterface] {
+  package static func all() -> [NetworkInterface] {
     let routes = DefaultRoutes()
     let addressFlags = IPv6AddressFlags()
     var interfaces: [NetworkInterface] = []
@@ -120,7 +120,7 @@ extension NetworkInterface {
   }
 
   /// Returns whether an interface of this machine has the address now. This is faster than `all()`.
-  public static func hasAddress(_ address: IPAddress) -> Bool {
+  package static func hasAddress(_ address: IPAddress) -> Bool {
     var isFound = false
     forEachEntry { entry in
       if let socketAddress = entry.ifa_addr, IPAddress(socketAddress) == address { isFound = true }

@@ -1,9 +1,11 @@
 import JoinCryptography
 package import JoinDiscovery
-package import JoinPrimitives
+public import JoinPrimitives
 
 /// The credentials of a request, as a header such as `Authorization: Bearer TOKEN`.
-package struct Authorization: Sendable {
+///
+/// If a server repeats the credentials in an error response, the error shows `<secret>` instead.
+public struct Authorization: Sendable {
   fileprivate let name: String
   fileprivate let value: Secret
   /// The secrets to mask in error messages: the credentials as the header contains them, and a password in plain text.
@@ -16,12 +18,12 @@ package struct Authorization: Sendable {
   }
 
   /// Creates the header `Authorization: Bearer TOKEN`.
-  package static func bearer(_ token: Secret) -> Self {
+  public static func bearer(_ token: Secret) -> Self {
     Self("Authorization", "Bearer \(token.reveal())", secrets: [token])
   }
 
   /// Creates the header `Authorization: Basic CREDENTIALS` for a user name and password.
-  package static func basic(user: String, password: Secret) -> Self {
+  public static func basic(user: String, password: Secret) -> Self {
     basic(credentials: Secret(Base64.encode(Array("\(user):\(password.reveal())".utf8))), password: password)
   }
 
@@ -33,17 +35,21 @@ package struct Authorization: Sendable {
   }
 
   /// Creates a header that contains only a token, such as `X-Auth-Token: TOKEN`.
-  package static func token(_ token: Secret, in header: String) -> Self {
+  ///
+  /// - Parameters:
+  ///   - token: The value of the header.
+  ///   - header: The name of the header.
+  public static func token(_ token: Secret, in header: String) -> Self {
     Self(header, token.reveal(), secrets: [token])
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   /// Returns the request with the credentials, if there are any, in a header. Throws if they contain a character that
   /// is invalid there.
   package func authorized(
     by authorization: Authorization?, provider: String
-  ) throws(DiscoveryError) -> HTTPRequest {
+  ) throws(DiscoveryError) -> CloudRequest {
     guard let authorization else { return self }
     let text = authorization.value.reveal()
     let printableASCII: ClosedRange<UInt8> = 0x20...0x7E

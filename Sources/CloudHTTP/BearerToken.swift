@@ -41,7 +41,7 @@ extension BearerToken {
 extension CloudClient {
   /// Requests an access token, with retries.
   package func bearerToken(
-    _ request: () async throws(DiscoveryError) -> HTTPRequest,
+    _ request: () async throws(DiscoveryError) -> CloudRequest,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }
   ) async throws(DiscoveryError) -> BearerToken {
     var endpoint = "the token endpoint"

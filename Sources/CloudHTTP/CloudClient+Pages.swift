@@ -1,22 +1,31 @@
-package import JoinDiscovery
+public import JoinDiscovery
 internal import JoinPrimitives
 
-/// One page of a list.
-package struct ListPage<Content: Sendable>: HTTPMessage, Sendable {
+/// One page of a list that ``CloudClient`` has read.
+public struct ListPage<Content: Sendable>: HTTPMessage, Sendable {
   /// The decoded body.
-  package let content: Content
+  public let content: Content
   /// The number of the page; the first is 1.
-  package let number: Int
+  public let number: Int
   /// The headers of the response.
-  package let headers: [(name: String, value: String)]
+  public let headers: [(name: String, value: String)]
 }
 
 extension CloudClient {
-  /// Reads a list of JSON pages with GET requests. The next page is requested after `read` has returned.
+  /// Reads a list of JSON pages with GET requests, one page after the other.
   ///
-  /// `read` returns the URL of the next page, or nil at the end. A URL with another scheme, host or port is an error,
-  /// since every request carries the credentials.
-  package func pages<Content: Decodable & Sendable>(
+  /// - Parameters:
+  ///   - type: The type of one page.
+  ///   - firstURL: The URL of the first page.
+  ///   - headers: Headers for every request, in addition to `Accept` and the credentials.
+  ///   - tls: The TLS settings, for example the root certificate of a private service.
+  ///   - authorization: The credentials of every request; nil for none.
+  ///   - classify: Explains an error response. If it returns nil, the status code decides.
+  ///   - read: Handles one page. It returns the URL of the next page, or nil after the last one.
+  /// - Throws: ``DiscoveryError`` if a request fails, a page cannot be decoded, or the list repeats a page or has more
+  ///   than 1,000 pages. A URL with another scheme, host or port than `firstURL` is also an error, because every
+  ///   request contains the credentials.
+  public func pages<Content: Decodable & Sendable>(
     of type: Content.Type, from firstURL: String, headers: [(name: String, value: String)] = [],
     tls: TLSOptions = TLSOptions(), authorizedBy authorization: Authorization?,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil },
@@ -28,7 +37,7 @@ extension CloudClient {
     while let url = next {
       number += 1
       let page = try await perform { () throws(DiscoveryError) in
-        try HTTPRequest(url: url, headers: [("Accept", "application/json")] + headers, tls: tls)
+        try CloudRequest(url: url, headers: [("Accept", "application/json")] + headers, tls: tls)
           .authorized(by: authorization, provider: provider)
       } classify: {
         classify($0)

@@ -1,9 +1,13 @@
-package import JoinDiscovery
+public import JoinDiscovery
 import JoinPrimitives
 import Logging
 
-/// Sends the HTTP requests of a provider during one lookup, with retries. Errors have a remedy for the operator.
-package struct CloudClient: Sendable {
+/// Sends the HTTP requests of a provider during one lookup.
+///
+/// The client repeats a request after a temporary failure, and respects `Retry-After`. It uses the proxy in
+/// `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, and the root certificates of the system, `SSL_CERT_FILE` or
+/// `SSL_CERT_DIR`. It does not follow redirects, because requests contain credentials. Its errors contain no secrets.
+public struct CloudClient: Sendable {
   /// The maximum size of one page of a list, in bytes.
   package static let pageLimit = 64 << 20
   /// The maximum size of a response with metadata or a token, in bytes.
@@ -21,8 +25,17 @@ package struct CloudClient: Sendable {
   private let retries: RetryPolicy
   private let budget: RetryBudget
 
+  /// Creates a client.
+  ///
+  /// - Parameters:
+  ///   - context: The context of the lookup.
+  ///   - provider: The name of the provider, for errors.
+  public init(_ context: DiscoveryContext, provider: String) {
+    self.init(context, provider: provider, retries: .standard)
+  }
+
   /// Creates a client. All clients of a provider share one retry budget, which the cache of `context` keeps.
-  package init(_ context: DiscoveryContext, provider: String, retries: RetryPolicy = .standard) {
+  package init(_ context: DiscoveryContext, provider: String, retries: RetryPolicy) {
     self.context = context
     self.provider = provider
     self.retries = retries
@@ -39,7 +52,7 @@ package struct CloudClient: Sendable {
   ///   - remedy: Returns a remedy for a request without a response; nil for the usual one.
   ///   - read: Reads a response with a status from 200 to 299.
   package func perform<Value: Sendable>(
-    _ request: () async throws(DiscoveryError) -> HTTPRequest,
+    _ request: () async throws(DiscoveryError) -> CloudRequest,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil },
     remedy: (HTTPTransportError) -> String? = { _ in nil },
     read: (HTTPResponse) async throws -> Value
@@ -69,7 +82,7 @@ package struct CloudClient: Sendable {
 
   /// Sends a request and decodes the response as JSON, with retries.
   package func json<Value: Decodable & Sendable>(
-    _ type: Value.Type, _ request: () async throws(DiscoveryError) -> HTTPRequest,
+    _ type: Value.Type, _ request: () async throws(DiscoveryError) -> CloudRequest,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil },
     remedy: (HTTPTransportError) -> String? = { _ in nil }
   ) async throws(DiscoveryError) -> Value {
@@ -78,9 +91,26 @@ package struct CloudClient: Sendable {
     }
   }
 
+  /// Sends one request, and decodes the response as JSON.
+  ///
+  /// - Parameters:
+  ///   - type: The type of the response.
+  ///   - request: The request. It is sent again after a temporary failure, so it must not change anything.
+  ///   - authorization: The credentials to add to the request; nil for none.
+  ///   - classify: Explains an error response. If it returns nil, the status code decides.
+  /// - Returns: The decoded response.
+  /// - Throws: ``DiscoveryError`` if the request fails, or if the response cannot be decoded.
+  public func json<Value: Decodable & Sendable>(
+    _ type: Value.Type, from request: CloudRequest, authorizedBy authorization: Authorization?,
+    classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }
+  ) async throws(DiscoveryError) -> Value {
+    let request = try request.authorized(by: authorization, provider: provider)
+    return try await json(type, { request }, classify: classify)
+  }
+
   /// Sends a request and returns the response as text without surrounding whitespace, with retries.
   package func text(
-    _ request: () async throws(DiscoveryError) -> HTTPRequest,
+    _ request: () async throws(DiscoveryError) -> CloudRequest,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }
   ) async throws(DiscoveryError) -> String {
     try await perform(request, classify: classify) { response in
@@ -92,7 +122,7 @@ package struct CloudClient: Sendable {
   // MARK: - Attempts
 
   private func send<Value: Sendable>(
-    _ request: HTTPRequest, classify: (ErrorResponse) -> ErrorClassification?,
+    _ request: CloudRequest, classify: (ErrorResponse) -> ErrorClassification?,
     remedy: (HTTPTransportError) -> String?, read: (HTTPResponse) async throws -> Value
   ) async -> Attempt<Value> {
     do {
@@ -130,11 +160,11 @@ package struct CloudClient: Sendable {
     return retryAfter <= retries.retryAfterLimit ? retryAfter + jitter : nil
   }
 
-  private func displayURL(_ request: HTTPRequest) -> String {
+  private func displayURL(_ request: CloudRequest) -> String {
     URLParts(request.url)?.originAndPath ?? "the request's URL"
   }
 
-  private func cancellationError(for request: HTTPRequest) -> DiscoveryError {
+  private func cancellationError(for request: CloudRequest) -> DiscoveryError {
     DiscoveryError(HTTPTransportError(.cancelled, "the request to \(displayURL(request)) was cancelled"), in: provider)
   }
 }

@@ -1,22 +1,25 @@
-package import JoinDiscovery
+public import JoinDiscovery
 
-/// The meaning of an error response.
-package struct ErrorClassification: Sendable, Equatable {
+/// The meaning of an error response: its message, its remedy, and whether to repeat the request.
+///
+/// Return one from the `classify` closure of a ``CloudClient`` method.
+/// Start with ``init(statusOf:serviceMessage:credentialsRemedy:)``, and change what your service does differently.
+public struct ErrorClassification: Sendable, Equatable {
   /// The kind of error.
-  package var code: DiscoveryError.Code
-  /// The failure and its cause. Text from the server must have been shortened by `UntrustedText.excerpt`.
-  package var message: String
+  public var code: DiscoveryError.Code
+  /// The failure and its cause. Pass text from the server through ``UntrustedText`` first.
+  public var message: String
   /// The remedy for the operator.
-  package var remedy: String
-  /// Whether the same request may succeed within seconds.
-  package var isTransient: Bool
+  public var remedy: String
+  /// Whether the same request may succeed within seconds. If so, ``CloudClient`` repeats it.
+  public var isTransient: Bool
   /// Whether the service refused the credentials themselves, so that new ones may be accepted.
-  package var refusesCredentials: Bool
+  public var refusesCredentials: Bool
   /// How long to wait before the next attempt; nil to use the `Retry-After` header.
-  package var retryAfter: Duration?
+  public var retryAfter: Duration?
 
-  /// Creates a classification.
-  package init(
+  /// Creates a classification from the values of its properties.
+  public init(
     code: DiscoveryError.Code, message: String, remedy: String, isTransient: Bool = false,
     refusesCredentials: Bool = false, retryAfter: Duration? = nil
   ) {
@@ -35,10 +38,14 @@ package struct ErrorClassification: Sendable, Equatable {
 extension ErrorClassification {
   /// Classifies a response by its status code.
   ///
+  /// The statuses 401 and 403 mean ``DiscoveryError/Code/denied``, and 429 means ``DiscoveryError/Code/throttled``.
+  /// Requests are repeated after 408, 429 and most statuses from 500 on.
+  ///
   /// - Parameters:
+  ///   - response: The error response.
   ///   - serviceMessage: The service's own description of the error, if the provider found one in the body.
   ///   - credentialsRemedy: The remedy if the service refuses the credentials, or if they lack a permission.
-  package init(
+  public init(
     statusOf response: ErrorResponse, serviceMessage: String? = nil,
     credentialsRemedy: String = "check the credentials and their permissions"
   ) {

@@ -1,5 +1,5 @@
 import FoundationEssentials
-package import JoinDiscovery
+public import JoinDiscovery
 import JoinPrimitives
 
 extension ErrorResponse {
@@ -8,7 +8,7 @@ extension ErrorResponse {
 
   /// The `Retry-After` header (RFC 9110, section 10.2.3), at most one hour; nil if it is missing or invalid. A date is
   /// compared with the `Date` header, because this machine's clock may be wrong.
-  package var retryAfter: Duration? {
+  public var retryAfter: Duration? {
     guard let text = header("Retry-After")?.trimming(while: \.isWhitespace), !text.isEmpty else { return nil }
     let limit = Self.maximumRetryAfter
     if text.allSatisfy({ $0.isASCII && $0.isNumber }) {
@@ -34,7 +34,7 @@ extension ErrorResponse {
   }
 
   /// The error message in a JSON body, or else the start of the body, in one line; nil if the body is empty.
-  package var excerpt: String? {
+  public var excerpt: String? {
     let text = jsonMessage.map { UntrustedText.excerpt($0) } ?? UntrustedText.excerpt(body)
     return text.isEmpty ? nil : text
   }
@@ -52,7 +52,7 @@ extension ErrorResponse {
   }
 
   /// Decodes the body as JSON; nil if that fails, for example because the response is from a proxy.
-  package func json<Body: Decodable>(_ type: Body.Type) -> Body? {
+  public func json<Body: Decodable>(_ type: Body.Type) -> Body? {
     try? CloudJSON.decode(type, from: body, provider: "")
   }
 }

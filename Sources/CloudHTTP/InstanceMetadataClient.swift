@@ -117,7 +117,7 @@ package struct InstanceMetadataClient: Sendable {
     let client = CloudClient(context, provider: provider, retries: isProbe ? .metadataProbe : .metadata)
     do {
       return try await client.text { () throws(DiscoveryError) in
-        let request = HTTPRequest(
+        let request = CloudRequest(
           url: service.url + path, timeout: Self.timeout, connectTimeout: Self.connectTimeout, bypassesProxy: true)
         guard case .token(let token) = access else { return request }
         return try request.authorized(by: .token(token, in: service.tokenHeader), provider: provider)
@@ -151,7 +151,7 @@ package struct InstanceMetadataClient: Sendable {
     let token: String
     do {
       token = try await CloudClient(context, provider: provider, retries: .metadataProbe).text {
-        HTTPRequest(
+        CloudRequest(
           method: "PUT", url: service.url + "latest/api/token",
           headers: [(service.lifetimeHeader, "\(Self.tokenLifetime)")], timeout: Self.timeout,
           connectTimeout: Self.connectTimeout, bypassesProxy: true)

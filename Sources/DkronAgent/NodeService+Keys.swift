@@ -1,3 +1,4 @@
+internal import AgentConfiguration
 internal import GossipCore
 internal import GossipMembership
 internal import JoinCryptography
@@ -12,7 +13,8 @@ extension NodeService {
       throw RequestRejection.busy("this node has no address yet; try again later")
     }
     guard let node = driver as? GossipMembership else {
-      throw RequestRejection.invalid("with --membership \(driver.name), this node has no gossip keys; use 'serf keys'")
+      let name = configuration[Settings.membership].rawValue
+      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use 'serf keys'")
     }
     // Otherwise, one change could remove a key that another one has just made the only one.
     let isFirst = state.withLock { state in

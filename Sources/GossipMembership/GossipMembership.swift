@@ -9,9 +9,6 @@ internal import Synchronization
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
 package final class GossipMembership: MembershipDriver {
-  /// The name of this driver in the setting `membership`.
-  package static let name = "gossip"
-
   /// The most exchanges of one join that run at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"

@@ -1,14 +1,14 @@
 /// An error from a lookup: what failed, why, and how the operator can correct it.
 public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertible {
-  /// The kind of failure. It decides when the retry loop tries the entry again.
+  /// The kind of failure. It decides when a node that joins a cluster looks up the entry again.
   public enum Code: Sendable, Hashable {
     /// An option, a variable, a file or a setting in the cloud is wrong. Another attempt cannot succeed until it is
     /// corrected.
     case configuration
     /// No credentials were found, or they cannot be read.
     case noCredentials
-    /// The service refused the credentials, or they lack a permission (usually HTTP status 401 or 403). The retry
-    /// loop waits at least five minutes before the next attempt.
+    /// The service refused the credentials, or they lack a permission (usually HTTP status 401 or 403). A node
+    /// waits at least five minutes before the next attempt.
     case denied
     /// The service received too many requests. The next attempt follows after `retryAfter`, or after a delay that
     /// doubles each time if the service did not ask for one.
@@ -48,7 +48,14 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false
 
-  /// Creates an error. Pass text from a server through `UntrustedText.excerpt` first.
+  /// Creates an error.
+  ///
+  /// - Parameters:
+  ///   - code: The kind of failure.
+  ///   - provider: The name of the provider.
+  ///   - message: The failure and its cause. Pass text from a server through ``UntrustedText`` first.
+  ///   - remedy: The action that corrects the failure.
+  ///   - retryAfter: How long to wait before the next request; nil if the service did not say.
   public init(
     _ code: Code, in provider: String, _ message: String, remedy: String, retryAfter: Duration? = nil
   ) {
@@ -59,7 +66,7 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
     self.retryAfter = retryAfter
   }
 
-  /// Compares only the public properties.
+  /// Returns whether the public properties of two errors are equal.
   public static func == (left: Self, right: Self) -> Bool {
     left.code == right.code && left.provider == right.provider && left.message == right.message
       && left.remedy == right.remedy && left.retryAfter == right.retryAfter

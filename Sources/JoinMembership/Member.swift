@@ -6,26 +6,26 @@ public struct Member: Sendable, Hashable {
   public enum Status: String, Sendable, CaseIterable {
     /// The member answers.
     case alive
-    /// The member is about to leave.
+    /// The member has announced that it leaves.
     case leaving
     /// The member has left, or was marked as left.
     case left
-    /// The member does not answer.
+    /// The member has stopped answering without leaving.
     case failed
   }
 
   /// The name, unique in the cluster.
   public let name: String
-  /// The address for gossip.
+  /// The address at which other members reach it.
   public let address: IPAddress
-  /// The port for gossip.
+  /// The port at which other members reach it.
   public let port: UInt16
-  /// The tags.
+  /// The keys and values with which the member describes itself, for example `role=web`.
   public let tags: [String: String]
-  /// The state.
+  /// The state of the member, as this node knows it.
   public var status: Status
 
-  /// Creates a member.
+  /// Creates a member from the values of its properties.
   public init(name: String, address: IPAddress, port: UInt16, tags: [String: String] = [:], status: Status = .alive) {
     self.name = name
     self.address = address
@@ -34,6 +34,6 @@ public struct Member: Sendable, Hashable {
     self.status = status
   }
 
-  /// The address and port for gossip.
+  /// The address with its port.
   public var endpoint: HostPort { HostPort(address, port: port) }
 }

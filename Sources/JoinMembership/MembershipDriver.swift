@@ -1,67 +1,77 @@
 public import JoinPrimitives
 
-/// A membership layer: the part of the agent that keeps this node in a cluster.
+/// A membership layer, which keeps this node in a cluster and knows the other members.
 ///
-/// `run()` is called once. All other functions may be called at any time, also before the driver runs and after it has
-/// ended. They then behave as for an empty cluster, or throw `MembershipError`. `join` may wait until the driver runs.
+/// ``ClusterNode`` calls ``run()`` once. All other methods may be called at any time, also before the driver runs and
+/// after it has ended. They then behave as for an empty cluster, or throw ``MembershipError``. ``join(_:)`` may wait
+/// until the driver runs.
+///
+/// See <doc:WritingAMembershipDriver>.
 public protocol MembershipDriver: Sendable {
-  /// The value of `--membership` that selects this driver.
-  static var name: String { get }
-
-  /// Serves until it is cancelled. Throws only if it cannot start.
+  /// Runs the layer until the task is cancelled, also after ``leave()``.
+  ///
+  /// - Throws: An error if the layer cannot start, for example because its port is in use.
   func run() async throws
 
   /// This node; nil while the layer does not know it.
   var localMember: Member? { get async }
 
-  /// All members that the layer knows, this node included.
+  /// Returns all members that the layer knows, including this node.
   func members() async throws -> [Member]
 
-  /// Whether another member has shown that it has accepted this node. Until then, this node has not joined, even if it
-  /// knows all members, since perhaps none of them can reach it. The default is true.
+  /// Whether another member has shown that it has accepted this node.
+  ///
+  /// Until then, this node has not joined, even if it knows all members, since perhaps none of them can reach it.
+  /// The default is true.
   var isAccepted: Bool { get async }
 
-  /// The events in their order, for one reader. The stream drops the oldest events when it is not read in time, so
-  /// `members()` is the reliable source.
+  /// The events in their order, for one reader.
+  ///
+  /// The stream drops the oldest events when it is not read in time, so ``members()`` is the reliable source.
   var events: AsyncStream<MembershipEvent> { get }
 
-  /// Dials the seeds, and joins the cluster through a few of those that answer. Every seed names its port.
+  /// Dials the seeds, and joins the cluster through a few of those that answer.
   ///
-  /// Seeds may be added while others are being dialed. Each one gets one outcome, as soon as it is known. The returned
-  /// stream ends after `seeds` has ended and the last outcome was reported. When its reader stops, all dials end.
   /// Several joins may run at the same time.
+  ///
+  /// - Parameter seeds: The seeds, each with a port. More may arrive while others are being dialed.
+  /// - Returns: One outcome for each seed, as soon as it is known. The stream ends after `seeds` has ended and the last
+  ///   outcome was reported. When its reader stops, all dials end.
   func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome>
 
   /// Replaces the tags of this node.
   func setTags(_ tags: [String: String]) async throws
 
-  /// Leaves the cluster, if the driver owns the node. Later joins fail.
+  /// Tells the other members that this node leaves the cluster. Later joins fail.
   func leave() async throws
 
-  /// Marks a failed member as left on all members; with `prune`, they forget it. Throws `MembershipError` if there is
-  /// no such member, if it has neither failed nor left, or if the layer cannot do this, which is the default.
+  /// Marks a failed member as left on all members.
+  ///
+  /// - Parameters:
+  ///   - name: The name of the member.
+  ///   - prune: Whether the members also remove it from their lists.
+  /// - Throws: ``MembershipError`` if there is no such member, if it has neither failed nor left, or if the layer
+  ///   cannot do this, which is the default.
   func forceLeave(_ name: String, prune: Bool) async throws
 }
 
 extension MembershipDriver {
-  /// The value of `--membership` that selects this driver.
-  public var name: String { Self.name }
-
   /// True, for layers that list members only once one of them has accepted this node.
   public var isAccepted: Bool { get async { true } }
 
   /// Throws, for layers that cannot make members leave.
   public func forceLeave(_ name: String, prune: Bool) async throws {
     throw MembershipError(
-      .rejected, "membership \(Self.name) cannot make members leave", remedy: "use the tools of that layer")
+      .rejected, "this membership layer cannot make members leave", remedy: "use the tools of that layer")
   }
 }
 
 /// An event of a membership layer.
 public enum MembershipEvent: Sendable, Equatable {
-  /// Members that have joined, left or changed, in their new state. Empty if only `isAccepted` has become true.
+  /// Members that have joined, left or changed, in their new state. Empty if only ``MembershipDriver/isAccepted`` has
+  /// become true.
   case changed([Member])
-  /// The layer can be used: its socket is bound, or its Serf agent answers.
+  /// The layer can be used, for example because its socket is bound.
   case available
   /// The layer cannot be used. The driver tries to reach it again.
   case unavailable(reason: String)
@@ -73,6 +83,8 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   public struct Code: Sendable, Hashable {
     private let text: String
     private init(_ text: String) { self.text = text }
+    /// A setting of the layer is invalid.
+    public static let configuration = Code("configuration")
     /// The layer cannot be used.
     public static let unavailable = Code("unavailable")
     /// The password or key is refused, or cannot be read.
@@ -90,7 +102,7 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   /// The action that solves it.
   public let remedy: String
 
-  /// Creates an error.
+  /// Creates an error from its kind, its cause and a remedy.
   public init(_ code: Code, _ message: String, remedy: String) {
     self.code = code
     self.message = message

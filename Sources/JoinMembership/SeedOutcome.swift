@@ -1,6 +1,6 @@
 public import JoinPrimitives
 
-/// A seed with its result.
+/// A seed with the result of dialing it.
 public struct SeedOutcome: Sendable, Hashable {
   /// The result of dialing a seed.
   public enum Result: Sendable, Hashable {

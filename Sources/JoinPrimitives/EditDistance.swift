@@ -1,6 +1,6 @@
 /// Returns the number of single-character edits between two words: insertions, deletions, replacements and swaps of
 /// adjacent characters.
-public func editDistance(_ left: String, _ right: String) -> Int {
+package func editDistance(_ left: String, _ right: String) -> Int {
   let left = Array(left.unicodeScalars)
   let right = Array(right.unicodeScalars)
   // Each row contains the distances between a prefix of `left` and all prefixes of `right`.
@@ -26,7 +26,7 @@ public func editDistance(_ left: String, _ right: String) -> Int {
 }
 
 /// Returns the candidate that is most similar to a misspelled word; nil if none is similar enough.
-public func nearestSpelling(of word: String, among candidates: some Sequence<String>) -> String? {
+package func nearestSpelling(of word: String, among candidates: some Sequence<String>) -> String? {
   // A longer word would take too long to compare, and candidates are usually much shorter.
   guard word.unicodeScalars.count <= 64 else { return nil }
   let distances = candidates.map { (candidate: $0, distance: editDistance(word.lowercased(), $0.lowercased())) }

@@ -25,6 +25,8 @@ public struct HostPort: Hashable, Sendable {
   }
 
   /// Parses a host with an optional port. An IPv6 address with a port needs brackets.
+  ///
+  /// - Throws: ``HostPortError`` if the host or the port is invalid.
   public init(parsing text: String) throws(HostPortError) {
     try self.init(parsing: text, minimumPort: 1)
   }
@@ -137,14 +139,14 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
 
 /// The address on which a server listens, in the syntax of Go's `net.Listen`: `10.0.0.5:8946`, `localhost:8080` or
 /// `:8080`.
-public struct ListenAddress: Hashable, Sendable {
+package struct ListenAddress: Hashable, Sendable {
   /// The host; nil for all interfaces.
-  public let host: HostPort.Host?
+  package let host: HostPort.Host?
   /// The port, or 0 for any free port; nil if it is missing.
-  public let port: UInt16?
+  package let port: UInt16?
 
   /// Parses a listen address.
-  public init(parsing text: String) throws(HostPortError) {
+  package init(parsing text: String) throws(HostPortError) {
     let isPortOnly = text.hasPrefix(":") && !text.hasPrefix("::")
     let parsed = try HostPort(parsing: isPortOnly ? "0.0.0.0\(text)" : text, minimumPort: 0)
     host = isPortOnly ? nil : parsed.host

@@ -67,14 +67,14 @@ public struct IPAddress: Hashable, Sendable {
   }
 
   /// The number of bits, which is the longest possible prefix of a network: 32 or 128.
-  public var bitWidth: Int { family == .v4 ? 32 : 128 }
+  package var bitWidth: Int { family == .v4 ? 32 : 128 }
 
   /// `127.0.0.1`.
-  public static let loopbackV4 = IPAddress(0x7F00_0001, family: .v4)
+  package static let loopbackV4 = IPAddress(0x7F00_0001, family: .v4)
   /// `0.0.0.0`. A socket that is bound to it listens on all interfaces.
-  public static let anyV4 = IPAddress(0, family: .v4)
+  package static let anyV4 = IPAddress(0, family: .v4)
   /// `::`. A socket that is bound to it listens on all interfaces.
-  public static let anyV6 = IPAddress(0, family: .v6)
+  package static let anyV6 = IPAddress(0, family: .v6)
 }
 
 // MARK: - Networks
@@ -93,7 +93,7 @@ extension IPAddress {
   public var isMulticast: Bool { family == .v4 ? value >> 28 == 0xE : value >> 120 == 0xFF }
 
   /// Whether no interface can have the address: it is unspecified, multicast or broadcast.
-  public var isUnassignable: Bool { isUnspecified || isMulticast || family == .v4 && value == 0xFFFF_FFFF }
+  package var isUnassignable: Bool { isUnspecified || isMulticast || family == .v4 && value == 0xFFFF_FFFF }
 
   /// Whether the address is in a private network (RFC 1918), in 100.64.0.0/10 (RFC 6598) or in fc00::/7 (RFC 4193).
   public var isPrivate: Bool {
@@ -108,7 +108,7 @@ extension IPAddress {
 
   /// Returns whether the address belongs to a machine with these addresses. Loopback and unspecified addresses always
   /// do.
-  public func isOnMachine(with addresses: [IPAddress]) -> Bool {
+  package func isOnMachine(with addresses: [IPAddress]) -> Bool {
     isLoopback || isUnspecified || addresses.contains { matches($0) }
   }
 

@@ -17,7 +17,7 @@ public struct Secret: Sendable, Hashable {
   public var isEmpty: Bool { value.isEmpty }
 
   /// The text that is printed instead of a secret.
-  public static let placeholder = "<secret>"
+  package static let placeholder = "<secret>"
 }
 
 extension Secret: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {

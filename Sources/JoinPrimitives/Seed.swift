@@ -1,15 +1,17 @@
-/// The address of a possible member of the cluster.
+/// The address of a possible peer.
+///
+/// A lookup does not contact its seeds, so a seed may be down, or be this machine.
 public struct Seed: Hashable, Sendable {
   /// The IP address.
   public let address: IPAddress
-  /// The gossip port; nil for the default port.
+  /// The port; nil if neither the entry nor the provider names one.
   public var port: UInt16?
   /// The name in log lines and errors, for example a host name, an instance ID or a pod name.
   public let name: String?
   /// Whether the provider reports the machine or pod as ready. Ready seeds are dialed first.
   public let isReady: Bool
 
-  /// Creates a seed.
+  /// Creates a seed from the values of its properties.
   public init(_ address: IPAddress, port: UInt16? = nil, name: String? = nil, isReady: Bool = true) {
     self.address = address
     self.port = port
@@ -27,6 +29,6 @@ public struct Seed: Hashable, Sendable {
   /// Returns a copy of the seed, with this port if the seed has none.
   package func withPort(ifMissing port: UInt16) -> Seed { withPort(self.port ?? port) }
 
-  /// The address with its port.
+  /// The address with its port, if there is one. It prints as `10.0.0.5:8946` or `[fd00::5]:8946`.
   public var endpoint: HostPort { HostPort(address, port: port) }
 }

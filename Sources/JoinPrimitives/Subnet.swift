@@ -1,12 +1,12 @@
 /// A range of IP addresses that have the same first bits, such as `10.0.0.0/8`.
-public struct Subnet: Hashable, Sendable {
+package struct Subnet: Hashable, Sendable {
   /// Any address of the subnet.
   private let address: IPAddress
   /// The number of first bits that all addresses share.
   private let prefixLength: Int
 
   /// Parses a subnet in CIDR notation. An address without a prefix length is a subnet of its own.
-  public init?(_ text: some StringProtocol) {
+  package init?(_ text: some StringProtocol) {
     let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
     guard let address = parts.first.flatMap({ IPAddress(String($0)) }), address.zone == nil else { return nil }
     let prefixLength = parts.count == 2 ? Int(parts[1]) : address.bitWidth
@@ -16,7 +16,7 @@ public struct Subnet: Hashable, Sendable {
   }
 
   /// Returns whether an address is in the subnet.
-  public func contains(_ other: IPAddress) -> Bool {
+  package func contains(_ other: IPAddress) -> Bool {
     address.family == other.family && (address.value ^ other.value) >> (address.bitWidth - prefixLength) == 0
   }
 }

@@ -1,9 +1,9 @@
-public import JoinDiscovery
+package import JoinDiscovery
 
 /// The cloud providers that this package includes.
-public enum BuiltinProviders {
+package enum BuiltinProviders {
   /// All providers. Add a new one here.
-  public static let registry = ProviderRegistry([
+  package static let registry = ProviderRegistry([
     Aliyun.self,
     AWS.self,
     Azure.self,

@@ -94,7 +94,7 @@ extension Proxmox {
       _ type: Value.Type, at path: String, query: [(String, String)] = []
     ) async throws(DiscoveryError) -> Value {
       try await client.json(Response<Value>.self) { () throws(DiscoveryError) in
-        try HTTPRequest(
+        try CloudRequest(
           url: endpoint.url("api2/json/\(path)", query: query), headers: [("Accept", "application/json")], tls: tls
         ).authorized(by: authorization, provider: declaration.name)
       } classify: {

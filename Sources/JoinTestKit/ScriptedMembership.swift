@@ -21,8 +21,6 @@ package final class ScriptedMembership: MembershipDriver {
     var openJoinCount = 0
   }
 
-  package static var name: String { "scripted" }
-
   private let state: AwaitableValue<State>
   /// An event for each change of the members.
   package let events: AsyncStream<MembershipEvent>

@@ -3,10 +3,10 @@ package import JoinDiscovery
 /// A transport whose responses a test defines. It uses no network, and records all requests.
 package final class ScriptedTransport: HTTPTransport {
   /// Returns the response to a request.
-  package typealias Script = @Sendable (HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse
+  package typealias Script = @Sendable (CloudRequest) async throws(HTTPTransportError) -> HTTPResponse
 
   private let script: Script
-  private let record = AwaitableValue<[HTTPRequest]>([])
+  private let record = AwaitableValue<[CloudRequest]>([])
 
   /// Creates a transport. `script` is called for each request, also for several at the same time.
   package init(_ script: @escaping Script) {
@@ -30,15 +30,15 @@ package final class ScriptedTransport: HTTPTransport {
   }
 
   /// All requests so far.
-  package var requests: [HTTPRequest] { record.current }
+  package var requests: [CloudRequest] { record.current }
 
   /// Waits for a number of requests, and returns all requests so far.
-  package func waitForRequests(count: Int) async throws -> [HTTPRequest] {
+  package func waitForRequests(count: Int) async throws -> [CloudRequest] {
     try await record.first { $0.count >= count ? $0 : nil }
   }
 
   /// Records the request, and returns the response from the script.
-  package func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+  package func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     record.change { $0.append(request) }
     return try await script(request)
   }

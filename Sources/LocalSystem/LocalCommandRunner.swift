@@ -1,14 +1,14 @@
 internal import Glibc
-public import JoinDiscovery
+package import JoinDiscovery
 internal import JoinPrimitives
 
 /// Runs programs on this machine. Each of them has a thread that waits for it.
-public struct LocalCommandRunner: CommandRunner {
+package struct LocalCommandRunner: CommandRunner {
   /// Creates a runner.
-  public init() {}
+  package init() {}
 
   /// Runs a program until it ends; see `CommandRunner`.
-  public func run(_ command: Command) async throws(CommandError) -> [UInt8] {
+  package func run(_ command: Command) async throws(CommandError) -> [UInt8] {
     let cancellation: WakeupPipe
     do {
       cancellation = try WakeupPipe()

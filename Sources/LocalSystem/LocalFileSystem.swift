@@ -1,18 +1,18 @@
 internal import Glibc
-public import JoinDiscovery
+package import JoinDiscovery
 internal import Synchronization
 
 /// The files of this machine.
-public struct LocalFileSystem: FileSystem {
+package struct LocalFileSystem: FileSystem {
   /// The content of pipes that a shell creates for `<(command)`. A pipe can be read only once, but `@file:` references
   /// are read at each attempt.
   private static let shellPipes = Mutex<[String: [UInt8]]>([:])
 
   /// Creates the file system.
-  public init() {}
+  package init() {}
 
   /// Reads a regular file, a pipe or a file below /proc.
-  public func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
+  package func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     guard path.hasPrefix("/dev/fd/") else { return try Self.content(of: path, limit: limit) }
     if let content = Self.shellPipes.withLock({ $0[path] }), content.count <= limit { return content }
     let content = try Self.content(of: path, limit: limit)

@@ -1,4 +1,4 @@
-public import JoinDiscovery
+package import JoinDiscovery
 internal import NIOCore
 internal import NIOPosix
 
@@ -13,7 +13,7 @@ extension DNSStubResolver {
   private static let interval = TimeAmount.milliseconds(500)
 
   /// Sends the questions through all network interfaces (RFC 6762, section 5.2).
-  public func multicast(
+  package func multicast(
     _ questions: [DNSQuestion], for duration: Duration, receive: ([[DNSRecord]]) async -> [DNSQuestion]?
   ) async throws(NameResolutionError) {
     let (events, continuation) = AsyncStream.makeStream(

@@ -1,18 +1,18 @@
-public import JoinDiscovery
-public import JoinPrimitives
+package import JoinDiscovery
+package import JoinPrimitives
 internal import NIOCore
 
 /// Sends queries to the name servers of this machine over UDP, and over TCP if a response is too long.
-public struct DNSStubResolver: DNSClient {
+package struct DNSStubResolver: DNSClient {
   private let files: any FileSystem
 
   /// Creates a resolver. It reads `/etc/resolv.conf` for each query, so that changes apply at once.
-  public init(files: any FileSystem) {
+  package init(files: any FileSystem) {
     self.files = files
   }
 
   /// Returns the records in the response of the first name server that answers.
-  public func records(
+  package func records(
     for question: DNSQuestion, from server: HostPort?, timeout: Duration
   ) async throws(NameResolutionError) -> [DNSRecord] {
     let deadline = NIODeadline.now() + TimeAmount(timeout)

@@ -1,5 +1,5 @@
-public import JoinDiscovery
-public import JoinPrimitives
+package import JoinDiscovery
+package import JoinPrimitives
 internal import Synchronization
 
 #if canImport(Glibc)
@@ -13,7 +13,7 @@ internal import Synchronization
 /// `getaddrinfo` blocks and cannot be cancelled. A lookup that exceeds its deadline continues in the background, and
 /// later callers with the same query wait for it. Lookups for IPv4, for IPv6 and for both families have separate
 /// threads, since some name servers never answer queries for one of the families.
-public final class SystemResolver: NameResolver {
+package final class SystemResolver: NameResolver {
   /// The addresses of a name, or the reason why they are unknown.
   package typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
@@ -45,7 +45,7 @@ public final class SystemResolver: NameResolver {
   private let state = Mutex(State())
 
   /// Creates a resolver that uses `getaddrinfo`.
-  public convenience init() {
+  package convenience init() {
     self.init(clock: ContinuousClock(), threads: 8, lookup: Self.getAddresses)
   }
 
@@ -60,7 +60,7 @@ public final class SystemResolver: NameResolver {
   }
 
   /// Returns the addresses of a name without duplicates, alternating between IPv4 and IPv6.
-  public func addresses(
+  package func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
     let answer = await withTaskGroup(of: Answer.self) { group in

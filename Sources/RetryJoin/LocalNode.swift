@@ -1,16 +1,16 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 /// The facts about this node that decide which seeds are dialed.
-public struct LocalNode: Sendable, Equatable {
+package struct LocalNode: Sendable, Equatable {
   /// The port of seeds that name none. While it is unknown, it is nil, and such seeds wait.
-  public var joinPort: UInt16?
+  package var joinPort: UInt16?
   /// The default port of members. Nil unless this node uses another port, and `joinPort` is assumed to be the same.
-  public var usualPort: UInt16?
+  package var usualPort: UInt16?
   /// The addresses of this node.
-  public var addresses: LocalAddresses
+  package var addresses: LocalAddresses
 
   /// Creates a description.
-  public init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
+  package init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
     self.joinPort = joinPort
     self.usualPort = usualPort
     self.addresses = addresses
@@ -21,23 +21,23 @@ public struct LocalNode: Sendable, Equatable {
 ///
 /// Other addresses can lead to this node, too, for example that of a load balancer. The membership driver detects this
 /// after it has dialed them.
-public struct LocalAddresses: Sendable, Equatable {
+package struct LocalAddresses: Sendable, Equatable {
   /// The address and port that this node listens on; nil while it does not.
-  public var bound: HostPort?
+  package var bound: HostPort?
   /// The address and port that this node advertises to other members.
-  public var advertised: HostPort?
+  package var advertised: HostPort?
   /// The addresses of the machine's interfaces.
-  public var interfaces: [IPAddress]
+  package var interfaces: [IPAddress]
 
   /// Creates a list of addresses.
-  public init(bound: HostPort? = nil, advertised: HostPort? = nil, interfaces: [IPAddress] = []) {
+  package init(bound: HostPort? = nil, advertised: HostPort? = nil, interfaces: [IPAddress] = []) {
     self.bound = bound
     self.advertised = advertised
     self.interfaces = interfaces
   }
 
   /// Whether this address and port lead to this node.
-  public func contains(_ address: IPAddress, port: UInt16) -> Bool {
+  package func contains(_ address: IPAddress, port: UInt16) -> Bool {
     for local in [bound, advertised] {
       guard let local, case .address(let localAddress) = local.host, local.port == port else { continue }
       if localAddress.matches(address) { return true }

@@ -1,12 +1,12 @@
 import FoundationEssentials
-public import JoinDiscovery
+package import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
 /// A file with the addresses of the live members. They are dialed if an entry cannot be looked up.
 ///
 /// A fingerprint ties the file to one configuration on one machine. A file with another fingerprint is not used.
-public struct PeersFile: Sendable {
+package struct PeersFile: Sendable {
   /// The content of a file.
   enum Content: Sendable, Equatable {
     /// There is no file.
@@ -32,7 +32,7 @@ public struct PeersFile: Sendable {
   private static let peerLimit = 128
 
   /// The path of the file.
-  public let path: String
+  package let path: String
   private let folder: String
   private let fingerprint: @Sendable () -> String
   private let wallClock: any WallClock
@@ -43,7 +43,7 @@ public struct PeersFile: Sendable {
   ///   - dataDirectory: the data folder of the agent.
   ///   - nodeName: the name of the node. Nodes that share a folder have different files.
   ///   - fingerprint: returns a digest of the entries, the cluster, its key and the machine.
-  public init(
+  package init(
     dataDirectory: String, nodeName: String, fingerprint: @escaping @Sendable () -> String,
     wallClock: any WallClock = SystemWallClock()
   ) {

@@ -1,4 +1,4 @@
-/// The error of a loop that has given up before its first join.
+/// The error of a node that has reached its limit of attempts or time before its first join.
 public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConvertible {
   /// The last result of an entry.
   public struct Reason: Sendable, Equatable {
@@ -10,7 +10,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
 
   /// The number of failed attempts.
   public let attempts: Int
-  /// The time from the start of the first attempt until the loop gave up.
+  /// The time from the start of the first attempt until the node gave up.
   public let elapsed: Duration
   /// The last results of all entries.
   public let reasons: [Reason]
@@ -18,7 +18,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
   public let seeds: String
 
   /// Whether there was only one attempt, as for `join`.
-  public let isOneShot: Bool
+  package let isOneShot: Bool
 
   /// The remedy.
   public var remedy: String {

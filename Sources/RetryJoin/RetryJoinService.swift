@@ -1,14 +1,14 @@
 import JoinDiscovery
-public import JoinMembership
-public import Logging
-public import ServiceLifecycle
+package import JoinMembership
+package import Logging
+import ServiceLifecycle
 import Synchronization
 
 /// Finds other members and joins them, and does so again when this node loses its cluster.
 ///
 /// `run()` is called once. It returns when it is cancelled or shut down gracefully. It throws `RetryJoinExhausted` if a
 /// limit is reached and the policy is `exit`.
-public final class RetryJoinService: Service {
+package final class RetryJoinService: Service {
   /// A request that the loop handles.
   enum Request: Sendable {
     case reload([any SeedSource], RetryJoinConfiguration?)
@@ -45,7 +45,7 @@ public final class RetryJoinService: Service {
   ///   - peersFile: stores the live members, which are dialed if an entry cannot be looked up; nil for no file.
   ///   - observe: receives the events of the driver.
   ///   - onResult: is called when `status` contains the result of another attempt.
-  public init(
+  package init(
     sources: [any SeedSource], driver: any MembershipDriver, configuration: RetryJoinConfiguration, seed: UInt64,
     clock: any Clock<Duration> = ContinuousClock(), logger: Logger,
     localNode: (@Sendable () async -> LocalNode)? = nil, peersFile: PeersFile? = nil,
@@ -70,23 +70,23 @@ public final class RetryJoinService: Service {
   }
 
   /// The current state of the loop.
-  public var status: RetryJoinStatus {
+  package var status: RetryJoinStatus {
     currentStatus.withLock { $0 }?() ?? firstStatus(on: clock)
   }
 
   /// Replaces the entries, and the configuration if one is given. The membership stays, and so does a hold for
   /// throttling.
-  public func reload(_ sources: [any SeedSource], configuration: RetryJoinConfiguration? = nil) {
+  package func reload(_ sources: [any SeedSource], configuration: RetryJoinConfiguration? = nil) {
     requestInput.yield(.reload(sources, configuration))
   }
 
   /// Starts the loop again if it has given up. Call this for a manual join.
-  public func resume() {
+  package func resume() {
     requestInput.yield(.manualJoin)
   }
 
   /// Serves until it is stopped.
-  public func run() async throws {
+  package func run() async throws {
     try await run(on: clock)
   }
 

@@ -1,11 +1,11 @@
 package import JoinDiscovery
 import JoinMembership
 
-/// The state of the retry loop at one point in time.
+/// The progress of a node's attempts to join a cluster, at one point in time.
 public struct RetryJoinStatus: Sendable, Equatable {
-  /// The phase in one word.
+  /// A phase of joining.
   public enum Phase: String, Sendable, CaseIterable {
-    /// The loop has not started, or there is no entry.
+    /// The node has not started, or it has no entries.
     case idle
     /// Entries are looked up, and seeds are dialed.
     case attempting
@@ -15,9 +15,9 @@ public struct RetryJoinStatus: Sendable, Equatable {
     case alone
     /// At least one other live member has accepted this node.
     case joined
-    /// The loop looks nothing up until a reload or a manual join.
+    /// The node has given up, and looks nothing up.
     case exhausted
-    /// The loop has ended.
+    /// The node has stopped.
     case stopped
   }
 
@@ -26,12 +26,12 @@ public struct RetryJoinStatus: Sendable, Equatable {
     /// The entry without secrets.
     public let text: String
     /// Whether a lookup runs.
-    public let isRunning: Bool
+    package let isRunning: Bool
     /// The number of seeds that the last successful lookup has found; nil before the first.
     public let found: Int?
     /// The error of the last lookup, with the remedy.
     public let error: String?
-    /// The time for which the entry is still held.
+    /// The time until the entry may be looked up again, for example after throttling; nil if there is no such wait.
     public let heldFor: Duration?
     /// The result of the last successful lookup in words; nil before the first.
     package let summary: String?
@@ -40,24 +40,24 @@ public struct RetryJoinStatus: Sendable, Equatable {
   }
 
   /// The result of an attempt or rejoin check, in the words of the log.
-  public struct Attempt: Sendable, Equatable {
+  package struct Attempt: Sendable, Equatable {
     /// The time since its end.
-    public let age: Duration
+    package let age: Duration
     /// The number of the attempt; 1 after a start or reload. Nil for a rejoin check, and if another member joined this
     /// node before the first attempt.
-    public let number: Int?
+    package let number: Int?
     /// The event: `joined`, `alone`, `join failed` or `rejoin check`.
-    public let event: String
+    package let event: String
     /// The facts as `key=value`, then the results and the hint, separated by ` | `. They contain no secrets.
-    public let details: String
+    package let details: String
   }
 
-  /// The phase in one word.
+  /// The current phase.
   public let phase: Phase
   /// The number of the current or last attempt, from 1; 0 before the first.
   public let attempt: Int
   /// Whether the limit of attempts or time was reached. It stays true while the loop goes on slowly.
-  public let hasGivenUp: Bool
+  package let hasGivenUp: Bool
   /// The entries, in the order of the list.
   public let entries: [Entry]
   /// The time until the next attempt; nil if none is planned.
@@ -70,7 +70,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   public let hint: String?
   /// The attempts and rejoin checks of the last hour, the newest first, at most 120. An attempt has a second result if
   /// some of its seeds answer after its end.
-  public let attempts: [Attempt]
+  package let attempts: [Attempt]
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
 

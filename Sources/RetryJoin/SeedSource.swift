@@ -1,7 +1,7 @@
-public import JoinDiscovery
+package import JoinDiscovery
 
 /// An entry that can be looked up repeatedly.
-public protocol SeedSource: Sendable {
+package protocol SeedSource: Sendable {
   /// The entry without secrets.
   var text: String { get }
 
@@ -13,21 +13,21 @@ public protocol SeedSource: Sendable {
 }
 
 /// An entry of the configuration, looked up through a discovery session.
-public struct EntrySource: SeedSource {
+package struct EntrySource: SeedSource {
   private let entry: JoinEntry
   private let session: DiscoverySession
   /// The entry without secrets.
-  public let text: String
+  package let text: String
 
   /// Creates a source.
-  public init(_ entry: JoinEntry, session: DiscoverySession) {
+  package init(_ entry: JoinEntry, session: DiscoverySession) {
     self.entry = entry
     self.session = session
     text = entry.redacted(using: session.registry)
   }
 
   /// Looks up the entry within the time that the entry allows.
-  public func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
+  package func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
     await session.lookUp(entry, report: report)
   }
 }

@@ -8,9 +8,6 @@ package import SeedDialing
 ///
 /// A seed counts as joined if the agent lists another live member after the join.
 package actor SerfMembership: MembershipDriver {
-  /// The name of this driver in the setting `membership`.
-  package static let name = "serf"
-
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
   nonisolated let configuration: SerfMembershipConfiguration

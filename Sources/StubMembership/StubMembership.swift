@@ -8,9 +8,6 @@ package import SeedDialing
 ///
 /// It notices a failed member only when it dials that member again.
 package actor StubMembership: MembershipDriver {
-  /// The name of this driver in the setting `membership`.
-  package static let name = "stub"
-
   private static let mark = ["driver": "stub"]
 
   package nonisolated let events: AsyncStream<MembershipEvent>

@@ -10,7 +10,7 @@ import Testing
 struct AsyncHTTPTransportTests {
   /// Sends a request and reads its response. Returns the error, or nil if there is none.
   static func failure(
-    of request: HTTPRequest, environment: Environment = [:]
+    of request: CloudRequest, environment: Environment = [:]
   ) async -> HTTPTransportError? {
     await AsyncHTTPTransport.with(environment: environment) { transport in
       do {
@@ -24,10 +24,10 @@ struct AsyncHTTPTransportTests {
 
   /// Sends a request to a server that always returns `answer`. Returns the error, or nil if there is none.
   static func failure(
-    ifServerSends answer: FakeResponse, configure: (inout HTTPRequest) -> Void = { _ in }
+    ifServerSends answer: FakeResponse, configure: (inout CloudRequest) -> Void = { _ in }
   ) async throws -> HTTPTransportError? {
     try await withFakeHTTPServer(answering: { _ in answer }) { server in
-      var request = HTTPRequest(url: server.url("/list?secret=canary"))
+      var request = CloudRequest(url: server.url("/list?secret=canary"))
       configure(&request)
       let error = try await withDeadline(for: "a response or an error") { [request] in await failure(of: request) }
       if let error {
@@ -45,7 +45,7 @@ struct AsyncHTTPTransportTests {
   func request() async throws {
     try await withFakeHTTPServer(answering: { .text(201, headers: [("X-Seen", "a")], $0.text) }) { server in
       try await AsyncHTTPTransport.with(environment: [:]) { transport in
-        let request = HTTPRequest(
+        let request = CloudRequest(
           method: "POST", url: server.url("/a%20b/c?x=1%2B2&y=~z"), headers: [("X-Mine", "one")],
           body: Array("hello".utf8)
         )
@@ -68,7 +68,7 @@ struct AsyncHTTPTransportTests {
   func reuse() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
       try await AsyncHTTPTransport.with(environment: [:]) { transport in
-        for _ in 0..<5 { _ = try await transport.send(HTTPRequest(url: server.url("/"))).body.collect(limit: 100) }
+        for _ in 0..<5 { _ = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100) }
       }
       #expect(server.requests.count == 5)
       #expect(server.connectionCount == 1)
@@ -79,7 +79,7 @@ struct AsyncHTTPTransportTests {
   func redirect() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(302, headers: [("Location", "/other")]) }) { server in
       try await AsyncHTTPTransport.with(environment: [:]) { transport in
-        let status = try await transport.send(HTTPRequest(url: server.url("/"))).status
+        let status = try await transport.send(CloudRequest(url: server.url("/"))).status
         #expect(status == 302)
       }
       #expect(server.requests.count == 1)
@@ -116,7 +116,9 @@ struct AsyncHTTPTransportTests {
     try await withFakeHTTPServer(answering: { _ in .chunked(byteCount: 3_000_000) }) { server in
       try await AsyncHTTPTransport.with(environment: [:]) { transport in
         var count = 0
-        for try await piece in try await transport.send(HTTPRequest(url: server.url("/"))).body { count += piece.count }
+        for try await piece in try await transport.send(CloudRequest(url: server.url("/"))).body {
+          count += piece.count
+        }
         #expect(count == 3_000_000)
       }
     }
@@ -130,7 +132,7 @@ struct AsyncHTTPTransportTests {
       return .complete(status: 200, headers: [("Content-Encoding", "gzip")], body: compressed)
     }) { server in
       try await AsyncHTTPTransport.with(environment: [:]) { transport in
-        let body = try await transport.send(HTTPRequest(url: server.url("/"))).body.collect(limit: 100)
+        let body = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100)
         #expect(String(decoding: body, as: UTF8.self) == "hello, hello, hello")
       }
     }
@@ -169,7 +171,7 @@ struct AsyncHTTPTransportTests {
   func refused() async throws {
     let port = try FreePort.find()
     let start = ContinuousClock().now
-    let request = HTTPRequest(
+    let request = CloudRequest(
       url: "http://127.0.0.1:\(port)/", timeout: .seconds(600), connectTimeout: .seconds(300))
     let error = await Self.failure(of: request)
     #expect(error == HTTPTransportError(.refused, "127.0.0.1:\(port) refuses connections"))
@@ -179,7 +181,7 @@ struct AsyncHTTPTransportTests {
 
   @Test("A host name without an address is an error")
   func unresolvable() async throws {
-    let error = await Self.failure(of: HTTPRequest(url: "http://no-such-host.invalid/"))
+    let error = await Self.failure(of: CloudRequest(url: "http://no-such-host.invalid/"))
     #expect(error?.code == .unresolvable)
     #expect(error?.message == "the name no-such-host.invalid has no address")
   }
@@ -187,7 +189,7 @@ struct AsyncHTTPTransportTests {
   @Test("Cancelling a request that waits for its response closes the connection")
   func cancelBeforeResponse() async throws {
     try await withFakeHTTPServer(answering: { _ in .silence }) { server in
-      let request = HTTPRequest(url: server.url("/"), timeout: .seconds(600))
+      let request = CloudRequest(url: server.url("/"), timeout: .seconds(600))
       try await withDeadline(for: "the end of a cancelled request") {
         let error = try await withThrowingTaskGroup(of: HTTPTransportError?.self) { group in
           group.addTask { await Self.failure(of: request) }
@@ -209,7 +211,7 @@ struct AsyncHTTPTransportTests {
       let hasBodyStarted = AwaitableValue(false)
       try await withDeadline(for: "the end of a cancelled response") {
         try await AsyncHTTPTransport.with(environment: [:]) { transport in
-          let response = try await transport.send(HTTPRequest(url: server.url("/"), timeout: .seconds(600)))
+          let response = try await transport.send(CloudRequest(url: server.url("/"), timeout: .seconds(600)))
           await withTaskGroup(of: Void.self) { group in
             group.addTask {
               await #expect(throws: CancellationError.self) {
@@ -229,7 +231,7 @@ struct AsyncHTTPTransportTests {
   func unreadBody() async throws {
     try await withFakeHTTPServer(answering: { _ in .chunked(byteCount: 50_000_000) }) { server in
       try await AsyncHTTPTransport.with(environment: [:]) { transport in
-        let status = try await transport.send(HTTPRequest(url: server.url("/"))).status
+        let status = try await transport.send(CloudRequest(url: server.url("/"))).status
         #expect(status == 200)
         try await withDeadline(for: "the end of the connection") { try await server.waitForDisconnection() }
       }
@@ -241,7 +243,7 @@ struct AsyncHTTPTransportTests {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
       do {
         let transport = AsyncHTTPTransport(environment: [:], files: LocalFileSystem())
-        _ = try await transport.send(HTTPRequest(url: server.url("/"))).body.collect(limit: 100)
+        _ = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100)
       }
       try await withDeadline(for: "the end of all connections") { try await server.waitForDisconnection() }
     }
@@ -251,11 +253,11 @@ struct AsyncHTTPTransportTests {
   func shutdown() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
       let transport = AsyncHTTPTransport(environment: [:], files: LocalFileSystem())
-      _ = try await transport.send(HTTPRequest(url: server.url("/")))
+      _ = try await transport.send(CloudRequest(url: server.url("/")))
       await transport.shutdown()
       await transport.shutdown()
       let error = await #expect(throws: HTTPTransportError.self) {
-        _ = try await transport.send(HTTPRequest(url: server.url("/")))
+        _ = try await transport.send(CloudRequest(url: server.url("/")))
       }
       #expect(error?.code == .closed)
     }

@@ -12,7 +12,7 @@ struct CloudClientTests {
     let name: String
   }
 
-  static let request = HTTPRequest(url: "https://api.example/v1/list?token=canary-query")
+  static let request = CloudRequest(url: "https://api.example/v1/list?token=canary-query")
 
   /// A client for `transport`. With the default clock, its delays take no time.
   static func client(
@@ -272,7 +272,7 @@ struct CloudClientTests {
       let client = Self.client(transport, log: log)
       let error = await #expect(throws: DiscoveryError.self) {
         try await client.perform { () throws(DiscoveryError) in
-          HTTPRequest(
+          CloudRequest(
             method: "POST", url: "https://api.example/?access_token=canary-query",
             headers: [("Authorization", "Bearer canary-header"), ("X-Auth-Token", "canary-second")],
             body: Array(body.utf8), secrets: secrets.map { Secret($0) }

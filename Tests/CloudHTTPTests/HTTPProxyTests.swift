@@ -16,7 +16,7 @@ struct HTTPProxyTests {
       try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": address, "HTTPS_PROXY": address]) { transport in
         let result: Result<String, HTTPTransportError>
         do throws(HTTPTransportError) {
-          let response = try await transport.send(HTTPRequest(url: url, headers: [("X-Mine", "a")]))
+          let response = try await transport.send(CloudRequest(url: url, headers: [("X-Mine", "a")]))
           result = .success(String(decoding: (try? await response.body.collect(limit: 1000)) ?? [], as: UTF8.self))
         } catch {
           result = .failure(error)
@@ -78,7 +78,7 @@ struct HTTPProxyTests {
         "HTTP_PROXY": "http://127.0.0.1:\(port)", "HTTPS_PROXY": "http://127.0.0.1:\(port)",
       ]
       let error = await AsyncHTTPTransportTests.failure(
-        of: HTTPRequest(url: "\(scheme)://cloud.example/"), environment: environment
+        of: CloudRequest(url: "\(scheme)://cloud.example/"), environment: environment
       )
       #expect(error == HTTPTransportError(.proxy, "the proxy 127.0.0.1:\(port) refuses connections"))
     }
@@ -100,15 +100,15 @@ struct HTTPProxyTests {
       let address = "http://127.0.0.1:\(proxy.port)"
       try await withFakeHTTPServer(answering: { _ in .text(200, "from the server") }) { server in
         try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": address]) { transport in
-          let body = try await transport.send(HTTPRequest(url: server.url("/"))).body.collect(limit: 100)
+          let body = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100)
           #expect(body == Array("from the server".utf8))
           // Whether a server answers the other requests does not matter. They must not reach the proxy.
           for url in ["http://169.254.169.254/", "http://[fd00:ec2::254]/", "http://100.100.100.200/"] {
             _ = try? await transport.send(
-              HTTPRequest(url: url, timeout: .milliseconds(100), connectTimeout: .milliseconds(50))
+              CloudRequest(url: url, timeout: .milliseconds(100), connectTimeout: .milliseconds(50))
             )
           }
-          _ = try? await transport.send(HTTPRequest(url: "http://cloud.invalid/", bypassesProxy: true))
+          _ = try? await transport.send(CloudRequest(url: "http://cloud.invalid/", bypassesProxy: true))
         }
       }
       #expect(proxy.requests.isEmpty)

@@ -14,7 +14,7 @@ struct LoggingTransportTests {
 
   @Test("The log line contains the method, URL, status, size and duration, but no query, user or secret")
   func line() async throws {
-    let request = HTTPRequest(
+    let request = CloudRequest(
       method: "POST", url: "https://user:canary-1@cloud.example/v1/canary-3?token=canary-2",
       headers: [("X-Auth-Token", "canary-3")], secrets: [Secret("canary-3")])
     let response = try await transport(.success(.text(200, "12345"))).send(request)
@@ -29,7 +29,7 @@ struct LoggingTransportTests {
   func failure() async {
     let failure = HTTPTransportError(.refused, "cloud.example:443 refuses connections")
     await #expect(throws: failure) {
-      _ = try await transport(.failure(failure)).send(HTTPRequest(url: "https://cloud.example/"))
+      _ = try await transport(.failure(failure)).send(CloudRequest(url: "https://cloud.example/"))
     }
     #expect(log.entries.map(\.text) == ["GET https://cloud.example/: cloud.example:443 refuses connections, 0s"])
   }
@@ -38,7 +38,7 @@ struct LoggingTransportTests {
   func unread() async throws {
     // The line is written when the response is released, at the end of this block.
     do {
-      let response = try await transport(.success(.text(404, "long"))).send(HTTPRequest(url: "http://cloud.example/a"))
+      let response = try await transport(.success(.text(404, "long"))).send(CloudRequest(url: "http://cloud.example/a"))
       #expect(response.status == 404)
     }
     #expect(
@@ -52,7 +52,7 @@ struct LoggingTransportTests {
     // The connection breaks before the first chunk.
     let body = HTTPBody { { throw HTTPTransportError(.closed, "gone") } }
     let response = try await transport(.success(HTTPResponse(status: 200, body: body))).send(
-      HTTPRequest(url: "http://cloud.example/"))
+      CloudRequest(url: "http://cloud.example/"))
     await #expect(throws: HTTPTransportError.self) { try await response.body.collect(limit: 100) }
     #expect(log.entries.map(\.text) == ["GET http://cloud.example/: 200, 0 bytes, the response is incomplete, 0s"])
   }

@@ -18,7 +18,9 @@ struct ProxyOverrideTests {
         try await AsyncHTTPTransport.with(environment: environment) { transport in
           let proxy = proxyOverride("http://user:p%40ss@127.0.0.1:\(ownProxy.port)")
           for url in ["http://cloud.example/a", "http://127.0.0.1:1/b"] {
-            let body = try await transport.send(HTTPRequest(url: url, proxy: proxy)).body.collect(limit: 100)
+            var request = CloudRequest(url: url)
+            request.proxy = proxy
+            let body = try await transport.send(request).body.collect(limit: 100)
             #expect(body == Array("from its own proxy".utf8))
           }
           #expect(ownProxy.requests.map(\.target) == ["http://cloud.example/a", "http://127.0.0.1:1/b"])
@@ -32,7 +34,8 @@ struct ProxyOverrideTests {
 
   @Test("An error about an invalid proxy names the setting, but does not show its value")
   func invalid() async throws {
-    let request = HTTPRequest(url: "https://cloud.example/", proxy: proxyOverride("ftp://user:canary@proxy.example"))
+    var request = CloudRequest(url: "https://cloud.example/")
+    request.proxy = proxyOverride("ftp://user:canary@proxy.example")
     let error = await AsyncHTTPTransportTests.failure(of: request)
     #expect(error?.code == .misconfigured)
     #expect(error?.message.hasPrefix("proxy-url in config.yml is invalid") == true)

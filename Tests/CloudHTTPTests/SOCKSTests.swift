@@ -16,7 +16,7 @@ struct SOCKSTests {
       try await withSOCKSProxy { proxy in
         try await AsyncHTTPTransport.with(environment: Self.environment(proxy)) { transport in
           let url = "http://cloud.example:\(server.port)/list?a=b"
-          let response = try await transport.send(HTTPRequest(url: url))
+          let response = try await transport.send(CloudRequest(url: url))
           let body = try await response.body.collect(limit: 1000)
           #expect(String(decoding: body, as: UTF8.self) == "the path is /list?a=b")
         }
@@ -32,7 +32,7 @@ struct SOCKSTests {
       try await withSOCKSProxy { proxy in
         let environment = Self.environment(proxy, ["SSL_CERT_FILE": server.authority.path("ca.pem")])
         try await AsyncHTTPTransport.with(environment: environment) { transport in
-          let response = try await transport.send(HTTPRequest(url: "https://cloud.example:\(server.port)/"))
+          let response = try await transport.send(CloudRequest(url: "https://cloud.example:\(server.port)/"))
           #expect(response.status == 200)
         }
         #expect(proxy.targets == ["cloud.example:\(server.port)"])
@@ -45,7 +45,7 @@ struct SOCKSTests {
   func refused(_ reply: UInt8) async throws {
     try await withSOCKSProxy(reply: reply) { proxy in
       let error = await AsyncHTTPTransportTests.failure(
-        of: HTTPRequest(url: "http://cloud.example/"), environment: Self.environment(proxy))
+        of: CloudRequest(url: "http://cloud.example/"), environment: Self.environment(proxy))
       let message = "the SOCKS proxy 127.0.0.1:\(proxy.port) did not connect to cloud.example:80"
       #expect(error == HTTPTransportError(.proxy, message))
     }
@@ -55,7 +55,7 @@ struct SOCKSTests {
   func unreachable() async throws {
     let port = try FreePort.find()
     let error = await AsyncHTTPTransportTests.failure(
-      of: HTTPRequest(url: "http://cloud.example/"), environment: ["HTTP_PROXY": "socks5://127.0.0.1:\(port)"])
+      of: CloudRequest(url: "http://cloud.example/"), environment: ["HTTP_PROXY": "socks5://127.0.0.1:\(port)"])
     #expect(error == HTTPTransportError(.proxy, "the proxy 127.0.0.1:\(port) refuses connections"))
   }
 }

@@ -52,7 +52,7 @@ struct ServiceEndpointTests {
       (.basic(user: "u", password: Secret("p:é")), "Authorization: Basic dTpwOsOp"),
     ]
     for (authorization, expected) in expectedHeaders {
-      let request = try HTTPRequest(url: "https://a.example/").authorized(by: authorization, provider: "fake")
+      let request = try CloudRequest(url: "https://a.example/").authorized(by: authorization, provider: "fake")
       let header = try #require(request.headers.first)
       #expect("\(header.name): \(header.value)" == expected)
       let secret = try #require(expected.split(separator: " ").last)
@@ -65,7 +65,7 @@ struct ServiceEndpointTests {
     arguments: ["canary\r", "can\nary", "canaré"])
   func invalidSecrets(secret: String) {
     let error = #expect(throws: DiscoveryError.self) {
-      try HTTPRequest(url: "https://a").authorized(by: .bearer(Secret(secret)), provider: "fake")
+      try CloudRequest(url: "https://a").authorized(by: .bearer(Secret(secret)), provider: "fake")
     }
     #expect(error?.code == .configuration)
     #expect(error?.description.contains(secret) == false)

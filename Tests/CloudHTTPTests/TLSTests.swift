@@ -9,7 +9,7 @@ struct TLSTests {
   func certFile() async throws {
     try await withTLSServer { server in
       let error = await AsyncHTTPTransportTests.failure(
-        of: HTTPRequest(url: server.url), environment: ["SSL_CERT_FILE": server.authority.path("ca.pem")]
+        of: CloudRequest(url: server.url), environment: ["SSL_CERT_FILE": server.authority.path("ca.pem")]
       )
       #expect(error == nil)
     }
@@ -19,7 +19,7 @@ struct TLSTests {
   func certDir() async throws {
     try await withTLSServer { server in
       let error = await AsyncHTTPTransportTests.failure(
-        of: HTTPRequest(url: server.url), environment: ["SSL_CERT_DIR": "/nonexistent:\(server.authority.folder)"]
+        of: CloudRequest(url: server.url), environment: ["SSL_CERT_DIR": "/nonexistent:\(server.authority.folder)"]
       )
       #expect(error == nil)
     }
@@ -32,7 +32,7 @@ struct TLSTests {
       try await server.authority.index()
       // SSL_CERT_FILE is read only if the index does not contain the certificate.
       let error = await AsyncHTTPTransportTests.failure(
-        of: HTTPRequest(url: server.url),
+        of: CloudRequest(url: server.url),
         environment: ["SSL_CERT_DIR": server.authority.folder, "SSL_CERT_FILE": "/nonexistent/ca.pem"])
       #expect(error == nil)
     }
@@ -44,7 +44,7 @@ struct TLSTests {
       try await withTestAuthority { other in
         try await other.index()
         let file = server.authority.path("ca.pem")
-        var request = HTTPRequest(url: server.url)
+        var request = CloudRequest(url: server.url)
         #expect(
           await AsyncHTTPTransportTests.failure(
             of: request, environment: ["SSL_CERT_DIR": other.folder, "SSL_CERT_FILE": file]) == nil)
@@ -62,7 +62,7 @@ struct TLSTests {
   @Test("The certificate of an https proxy must also be trusted")
   func proxy() async throws {
     try await withTLSServer { server in
-      let request = HTTPRequest(url: "http://cloud.example/")
+      let request = CloudRequest(url: "http://cloud.example/")
       var environment = ["HTTP_PROXY": server.url, "SSL_CERT_FILE": server.authority.path("ca.pem")]
       #expect(await AsyncHTTPTransportTests.failure(of: request, environment: Environment(environment)) == nil)
       environment["SSL_CERT_FILE"] = nil
@@ -74,7 +74,7 @@ struct TLSTests {
   func unknownIssuer() async throws {
     try await withTLSServer { server in
       // If the client repeated a failed handshake, it would do so until one of these timeouts.
-      let request = HTTPRequest(url: server.url, timeout: .seconds(600), connectTimeout: .seconds(600))
+      let request = CloudRequest(url: server.url, timeout: .seconds(600), connectTimeout: .seconds(600))
       let error = try await withDeadline(for: "the refusal") { await AsyncHTTPTransportTests.failure(of: request) }
       #expect(error?.code == .tls)
       #expect(
@@ -89,7 +89,7 @@ struct TLSTests {
     let server = try LoopbackListener()
     let answer = Task.detached { server.respondOnce("HTTP/1.1 400 Bad Request\r\ncontent-length: 0\r\n\r\n") }
     let error = try #require(
-      await AsyncHTTPTransportTests.failure(of: HTTPRequest(url: "https://127.0.0.1:\(server.port)/")))
+      await AsyncHTTPTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/")))
     #expect(error.code == .plaintext)
     #expect(error.message == "127.0.0.1:\(server.port) does not use TLS on this port")
     #expect(DiscoveryError(error, in: "x").remedy.hasPrefix("write http:// instead of https://"))
@@ -99,7 +99,7 @@ struct TLSTests {
   @Test("A request can replace or extend the root certificates", arguments: [true, false])
   func ownRoots(replacesOthers: Bool) async throws {
     try await withTLSServer { server in
-      var request = HTTPRequest(url: server.url)
+      var request = CloudRequest(url: server.url)
       if replacesOthers {
         request.tls.rootsPEM = try server.authority.text("ca.pem")
       } else {
@@ -112,7 +112,7 @@ struct TLSTests {
   @Test("An insecure request accepts any certificate")
   func insecure() async throws {
     try await withTLSServer { server in
-      var request = HTTPRequest(url: server.url)
+      var request = CloudRequest(url: server.url)
       request.tls.isInsecure = true
       #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
     }
@@ -122,7 +122,7 @@ struct TLSTests {
   func names() async throws {
     try await withTLSServer(names: "DNS:cloud.example") { server in
       let roots = try server.authority.text("ca.pem")
-      var request = HTTPRequest(url: "https://localhost:\(server.port)/")
+      var request = CloudRequest(url: "https://localhost:\(server.port)/")
       request.tls.rootsPEM = roots
       let error = await AsyncHTTPTransportTests.failure(of: request)
       #expect(error?.code == .tls)
@@ -135,7 +135,7 @@ struct TLSTests {
   @Test("A server can require a client certificate")
   func clientCertificate() async throws {
     try await withTLSServer(requiresClientCertificate: true) { server in
-      var request = HTTPRequest(url: server.url)
+      var request = CloudRequest(url: server.url)
       request.tls.rootsPEM = try server.authority.text("ca.pem")
       let error = await AsyncHTTPTransportTests.failure(of: request)
       #expect(error?.code == .tls)
@@ -149,7 +149,7 @@ struct TLSTests {
   @Test("If a server cannot parse the TLS handshake and closes the connection, the error names its port")
   func plaintextServer() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
-      let error = await AsyncHTTPTransportTests.failure(of: HTTPRequest(url: "https://127.0.0.1:\(server.port)/"))
+      let error = await AsyncHTTPTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/"))
       #expect(error?.code == .tls || error?.code == .closed)
       #expect(error?.message.contains("127.0.0.1:\(server.port)") == true)
     }
@@ -164,7 +164,7 @@ struct TLSTests {
     ])
   func invalidVariables(_ environment: [String: String], _ message: String) async throws {
     let error = await AsyncHTTPTransportTests.failure(
-      of: HTTPRequest(url: "https://127.0.0.1:1/"), environment: Environment(environment)
+      of: CloudRequest(url: "https://127.0.0.1:1/"), environment: Environment(environment)
     )
     #expect(error?.code == .misconfigured)
     #expect(error?.message.hasPrefix(message) == true, "\(error?.message ?? "no error")")

@@ -98,7 +98,7 @@ struct Moto: Sendable {
     // request is not a call of AWS.
     let transition = #"{"model_name":"ecs::task","transition":{"progression":"manual","times":1000000}}"#
     _ = try await send(
-      HTTPRequest(
+      CloudRequest(
         method: "POST", url: url + "moto-api/state-manager/set-transition",
         headers: [("Content-Type", "application/json")], body: Array(transition.utf8)))
   }
@@ -126,12 +126,12 @@ struct Moto: Sendable {
     let scope = "setup/20260101/\(region)/\(service)/aws4_request"
     let authorization = "AWS4-HMAC-SHA256 Credential=\(scope), SignedHeaders=host, Signature=none"
     return try await send(
-      HTTPRequest(
+      CloudRequest(
         method: "POST", url: url, headers: [(name: "Authorization", value: authorization)] + headers,
         body: Array(body.utf8), timeout: .seconds(120)))
   }
 
-  private func send(_ request: HTTPRequest) async throws -> String {
+  private func send(_ request: CloudRequest) async throws -> String {
     let response = try await transport.send(request)
     let text = String(decoding: try await response.body.collect(limit: 64 << 20), as: UTF8.self)
     let start = String(decoding: request.body.prefix(60), as: UTF8.self)

@@ -59,7 +59,7 @@ struct RealKeystone: Sendable {
     // `auth/tokens` returns information about the token in X-Subject-Token.
     let names = token.isEmpty ? [] : ["X-Auth-Token", "X-Subject-Token"]
     let response = try await transport.send(
-      HTTPRequest(
+      CloudRequest(
         method: method, url: "\(url)/v3/\(path)",
         headers: [(name: "Content-Type", value: "application/json")] + names.map { (name: $0, value: token) },
         body: Array(body.utf8), timeout: .seconds(60)))

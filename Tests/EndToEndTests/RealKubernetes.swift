@@ -93,7 +93,7 @@ struct RealKubernetes: Sendable {
     var tls = TLSOptions()
     tls.rootsPEM = try authority.text("ca.pem")
     let response = try await transport.send(
-      HTTPRequest(
+      CloudRequest(
         method: method, url: "\(url)/\(path)",
         headers: [("Content-Type", type), ("Authorization", "Bearer \(Self.administrator)")], body: Array(body.utf8),
         timeout: .seconds(60), tls: tls))

@@ -15,7 +15,7 @@ struct SquidTests {
     let environment = variables.merging(["HTTP_PROXY": proxy, "HTTPS_PROXY": proxy]) { $1 }
     return await AsyncHTTPTransport.with(environment: Environment(environment)) { transport in
       do throws(HTTPTransportError) {
-        let response = try await transport.send(HTTPRequest(url: url))
+        let response = try await transport.send(CloudRequest(url: url))
         let body = (try? await response.body.collect(limit: 1 << 20)) ?? []
         return .success((response.status, String(decoding: body, as: UTF8.self)))
       } catch {
@@ -116,7 +116,7 @@ private enum Squid {
         try await AsyncHTTPTransport.with(environment: [:]) { transport in
           try await eventually("squid accepts connections") {
             do throws(HTTPTransportError) {
-              _ = try await transport.send(HTTPRequest(url: "http://127.0.0.1:\(port)/"))
+              _ = try await transport.send(CloudRequest(url: "http://127.0.0.1:\(port)/"))
               return true
             } catch {
               return error.code != .refused

@@ -9,10 +9,10 @@ import Testing
     let entry: String
     var lookup = ProviderLookup()
     /// Returns credentials with the given ID if the request is for credentials; nil for a list request.
-    let credentials: @Sendable (HTTPRequest, _ id: String) -> HTTPResponse?
+    let credentials: @Sendable (CloudRequest, _ id: String) -> HTTPResponse?
     /// The ID of the credentials in a list request.
-    let credentialID: @Sendable (HTTPRequest) -> String?
-    let pageToken: @Sendable (HTTPRequest) -> String?
+    let credentialID: @Sendable (CloudRequest) -> String?
+    let pageToken: @Sendable (CloudRequest) -> String?
     let page: @Sendable (_ addresses: [String], _ next: String) -> HTTPResponse
     let refusal: HTTPResponse
   }
@@ -82,7 +82,7 @@ import Testing
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   fileprivate var bearerToken: String? {
     header("Authorization").flatMap { $0.hasPrefix("Bearer ") ? String($0.dropFirst(7)) : nil }
   }

@@ -17,7 +17,7 @@ struct OCITests {
   // MARK: - Addresses
 
   /// Returns the response of a compartment with two instances. The first has one VNIC, and the second has two.
-  private static func network(_ request: HTTPRequest) -> HTTPResponse {
+  private static func network(_ request: CloudRequest) -> HTTPResponse {
     let path = URLParts(request.url)?.path.trimmingPrefix("/20160918/") ?? ""
     let body =
       switch path {
@@ -144,7 +144,7 @@ struct OCITests {
     "canary-header.\(Base64.encodeURLSafe(Array(#"{"exp":1795429200}"#.utf8))).canary-signature"
 
   /// Returns the response of the metadata service or the auth service; nil for any other request.
-  private static func identity(_ request: HTTPRequest) throws -> HTTPResponse? {
+  private static func identity(_ request: CloudRequest) throws -> HTTPResponse? {
     switch request.url {
     case "http://169.254.169.254/opc/v2/instance/":
       return .text(

@@ -13,7 +13,7 @@ import Testing
   /// Returns a transport that answers with Instances and private addresses from fixtures, unless `response` returns a
   /// response of its own.
   private func scaleway(
-    _ response: @escaping @Sendable (HTTPRequest) -> HTTPResponse? = { _ in nil }
+    _ response: @escaping @Sendable (CloudRequest) -> HTTPResponse? = { _ in nil }
   ) throws -> ScriptedTransport {
     let servers = try Fixture.text("scaleway/servers.json")
     let addresses = try Fixture.text("scaleway/addresses.json")

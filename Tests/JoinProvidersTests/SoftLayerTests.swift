@@ -14,7 +14,7 @@ import Testing
   }
 
   /// Returns the decoded value of a query parameter.
-  private func parameter(_ name: String, of request: HTTPRequest?) -> String? {
+  private func parameter(_ name: String, of request: CloudRequest?) -> String? {
     let parameters = URLParts(request?.url ?? "")?.query?.split(separator: "&") ?? []
     return parameters.first { $0.hasPrefix("\(name)=") }.flatMap {
       PercentEncoding.decode($0.dropFirst(name.count + 1))

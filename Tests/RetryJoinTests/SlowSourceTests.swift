@@ -18,7 +18,7 @@ private enum SilentProvider: DiscoveryProvider {
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     do {
-      _ = try await context.http.send(HTTPRequest(url: "https://cloud.example/"))
+      _ = try await context.http.send(CloudRequest(url: "https://cloud.example/"))
     } catch {
       throw DiscoveryError(.unreachable, in: "silent", error.message, remedy: "wait")
     }

@@ -9,7 +9,8 @@ enum AWS {
   }
 }
 
-struct LossyArray<Element> {
+/// The rows of a response.
+public struct LossyArray<Element> {
   let elements: [Element]
   let countIncludingInvalid: Int
 }

@@ -1,5 +1,7 @@
 /// A decoded array without the elements that could not be decoded.
-package struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
+///
+/// Use it for the machines in a response, so that one machine with unexpected data does not hide the others.
+public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   private struct Attempt: Decodable {
     let element: Element?
 
@@ -9,9 +11,9 @@ package struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   }
 
   /// The decoded elements.
-  package private(set) var elements: [Element] = []
+  public private(set) var elements: [Element] = []
   /// The number of elements, including those that could not be decoded.
-  package private(set) var countIncludingInvalid = 0
+  public private(set) var countIncludingInvalid = 0
 
   /// Creates an array from elements that have all been decoded.
   package init(_ elements: [Element]) {
@@ -28,7 +30,7 @@ package struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   }
 
   /// Decodes an array. Throws only if the value is not an array.
-  package init(from decoder: any Decoder) throws {
+  public init(from decoder: any Decoder) throws {
     var list = try decoder.unkeyedContainer()
     elements.reserveCapacity(list.count ?? 0)
     while !list.isAtEnd {

@@ -1,5 +1,5 @@
 import AsyncHTTPClient
-public import JoinDiscovery
+package import JoinDiscovery
 import JoinPrimitives
 import NIOCore
 import NIOHTTP1
@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` select the proxy. `SSL_CERT_FILE` and `SSL_CERT_DIR` select the root
 /// certificates. Redirects are returned as responses.
-public final class AsyncHTTPTransport: HTTPTransport {
+package final class AsyncHTTPTransport: HTTPTransport {
   private enum State {
     case running([ClientSettings: HTTPClient])
     case shutDown
@@ -30,7 +30,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   ///
   /// AsyncHTTPClient waits for both the IPv4 and the IPv6 addresses of a host. If a name server does not answer for one
   /// of the two families, this takes longer than the connect deadline. Then `resolver` looks up each family separately.
-  public init(environment: Environment, files: any FileSystem, resolver: (any NameResolver)? = nil) {
+  package init(environment: Environment, files: any FileSystem, resolver: (any NameResolver)? = nil) {
     self.resolver = resolver
     rules = ProxyRules(environment)
     certificates = TrustedCertificates(environment, files: files)
@@ -44,7 +44,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   /// Closes all connections. Current and later requests fail.
-  public func shutdown() async {
+  package func shutdown() async {
     let clients = state.withLock { state -> [HTTPClient] in
       guard case .running(let clients) = state else { return [] }
       state = .shutDown
@@ -54,7 +54,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   /// Sends a request; see `HTTPTransport`.
-  public func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+  package func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
@@ -97,7 +97,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
 
   /// Sends a request. If the server is not trusted and only indexed root certificates were used, tries again with all.
   private func send(
-    _ request: HTTPRequest, url: URLParts, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
     var settings = settings
     settings.readsAllRoots = settings.tls != nil && readsAllRoots.withLock { $0 }
@@ -116,7 +116,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   private func sendOnce(
-    _ request: HTTPRequest, url: URLParts, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
     let client = try await client(for: settings, errors: errors)
@@ -166,7 +166,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   private static func clientRequest(
-    _ request: HTTPRequest, url: URLParts, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) throws -> HTTPClient.Request {
     var headers = HTTPHeaders(request.headers.map { ($0.name, $0.value) })
     headers.replaceOrAdd(name: "Host", value: url.authority)

@@ -37,7 +37,7 @@ struct ClientSettings: Hashable, Sendable {
   var addresses: [String: String] = [:]
 
   /// Determines the settings for a request.
-  init(_ request: HTTPRequest, url: URLParts, rules: ProxyRules) throws(HTTPTransportError) {
+  init(_ request: CloudRequest, url: URLParts, rules: ProxyRules) throws(HTTPTransportError) {
     let usesTLS = url.scheme == "https"
     let proxy = request.bypassesProxy ? nil : try Self.proxy(for: request, url: url, rules: rules)
     if let proxy, proxy.kind == .https, usesTLS {
@@ -64,7 +64,7 @@ struct ClientSettings: Hashable, Sendable {
   }
 
   private static func proxy(
-    for request: HTTPRequest, url: URLParts, rules: ProxyRules
+    for request: CloudRequest, url: URLParts, rules: ProxyRules
   ) throws(HTTPTransportError) -> ProxyServer? {
     guard let proxy = request.proxy else { return try rules.proxy(for: url) }
     return try ProxyServer(proxy.url.reveal(), from: proxy.source)

@@ -17,7 +17,7 @@ package struct LoggingTransport: HTTPTransport {
     self.logger = logger
   }
 
-  package func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+  package func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     // The level can change while the agent runs.
     guard logger.logLevel <= .debug else { return try await transport.send(request) }
     let entry = RequestLogEntry(request, clock: clock, logger: logger)
@@ -62,7 +62,7 @@ private final class RequestLogEntry: Sendable {
   private let logger: Logger
   private let state = Mutex(State())
 
-  init(_ request: HTTPRequest, clock: any Clock<Duration>, logger: Logger) {
+  init(_ request: CloudRequest, clock: any Clock<Duration>, logger: Logger) {
     let url = URLParts(request.url)?.originAndPath ?? "an invalid URL"
     methodAndURL = "\(request.method) \(SecretMask(request.secrets).apply(to: url))"
     stopwatch = .start(clock)

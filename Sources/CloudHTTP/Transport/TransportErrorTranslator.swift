@@ -23,7 +23,7 @@ struct TransportErrorTranslator: Sendable {
   let timeout: Duration
   let responseLimit: Int
 
-  init(_ request: HTTPRequest, url: URLParts, settings: ClientSettings) {
+  init(_ request: CloudRequest, url: URLParts, settings: ClientSettings) {
     host = url.hostAndPort
     proxy = settings.proxy
     connectTimeout = request.connectTimeout

@@ -1,3 +1,4 @@
+internal import AgentConfiguration
 internal import GossipMembership
 internal import JoinMembership
 internal import JoinPrimitives
@@ -14,7 +15,7 @@ extension NodeService {
     guard let node = runningNode else { return general }
     let driver = MetricFamily(
       "dkron_membership_info", "The membership driver; the value is always 1.",
-      [(["driver": node.driver.name], 1)])
+      [(["driver": configuration[Settings.membership].rawValue], 1)])
     let members = (try? await node.driver.members()).map { members in
       MetricFamily(
         "dkron_members", "Known members, including this node, by status.", by: "status",

@@ -1,31 +1,31 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 /// Runs programs without a shell, for example those that print credentials.
-public protocol CommandRunner: Sendable {
+package protocol CommandRunner: Sendable {
   /// Runs a program until it ends, and returns its standard output. Throws if the program cannot start or fails.
   /// Cancelling the task kills the program.
   func run(_ command: Command) async throws(CommandError) -> [UInt8]
 }
 
 /// A program with its arguments and environment. Both may contain secrets, so `description` omits them.
-public struct Command: Sendable {
+package struct Command: Sendable {
   /// A path, or a name to look up in the `PATH` of `environment`.
-  public var program: String
+  package var program: String
   /// The arguments after the program's name.
-  public var arguments: [String]
+  package var arguments: [String]
   /// All environment variables of the program.
-  public var environment: [String: String]
+  package var environment: [String: String]
   /// The secrets in the environment. They are masked in error messages, like those in the arguments.
-  public var secrets: [Secret]
+  package var secrets: [Secret]
   /// How long the program may run.
-  public var timeout: Duration
+  package var timeout: Duration
   /// The maximum size of its standard output, in bytes.
-  public var outputLimit: Int
+  package var outputLimit: Int
   /// Whether the parts of the arguments that may be secrets are masked in error messages.
   package var masksArguments = true
 
   /// Creates a command. By default, it may run for 60 s and write 1 MiB.
-  public init(
+  package init(
     program: String, arguments: [String] = [], environment: [String: String] = [:], secrets: [Secret] = [],
     timeout: Duration = .seconds(60), outputLimit: Int = 1 << 20
   ) {
@@ -75,15 +75,15 @@ extension Command {
 
 extension Command: CustomStringConvertible, CustomReflectable {
   /// The program.
-  public var description: String { program }
+  package var description: String { program }
   /// A mirror that contains only the program.
-  public var customMirror: Mirror { Mirror(self, children: ["program": program]) }
+  package var customMirror: Mirror { Mirror(self, children: ["program": program]) }
 }
 
 /// The error thrown if a program cannot be run or fails.
-public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct CommandError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  public enum Reason: Sendable, Equatable {
+  package enum Reason: Sendable, Equatable {
     /// The program does not exist.
     case notFound
     /// The user may not run the program.
@@ -103,21 +103,21 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
   }
 
   /// The `program` of the command.
-  public let program: String
+  package let program: String
   /// The cause of the error.
-  public let reason: Reason
+  package let reason: Reason
   /// The last part of the program's standard error on one line, without secrets.
-  public let stderrTail: String
+  package let stderrTail: String
 
   /// Creates an error.
-  public init(program: String, reason: Reason, stderrTail: String = "") {
+  package init(program: String, reason: Reason, stderrTail: String = "") {
     self.program = program
     self.reason = reason
     self.stderrTail = stderrTail
   }
 
   /// The program, the cause and `stderrTail`.
-  public var description: String {
+  package var description: String {
     let message =
       switch reason {
       case .notFound:

@@ -1,7 +1,7 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 /// Sends DNS queries itself, for records that a `NameResolver` cannot return.
-public protocol DNSClient: Sendable {
+package protocol DNSClient: Sendable {
   /// Returns all records in the response to a question, including additional ones such as the addresses of an SRV
   /// record's target.
   ///
@@ -24,17 +24,17 @@ public protocol DNSClient: Sendable {
 /// A domain name as a list of labels. ASCII letters are in lower case, because their case has no meaning in DNS.
 ///
 /// The label of a service instance in multicast DNS can contain dots and spaces.
-public struct DNSName: Hashable, Sendable {
+package struct DNSName: Hashable, Sendable {
   /// The labels, without the empty one of the root.
-  public let labels: [String]
+  package let labels: [String]
 
   /// Creates a name from its labels.
-  public init(labels: [String]) {
+  package init(labels: [String]) {
     self.labels = labels.map { label in label.map { $0.isASCII ? $0.lowercased() : String($0) }.joined() }
   }
 
   /// Parses a name with or without the dot at its end. Returns nil if a label is empty or the name is too long.
-  public init?(_ text: String) {
+  package init?(_ text: String) {
     let name = text.hasSuffix(".") ? text.dropLast() : text[...]
     let labels = name.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     guard labels.allSatisfy({ (1...63).contains($0.utf8.count) }), name.utf8.count <= 253 else { return nil }
@@ -44,13 +44,13 @@ public struct DNSName: Hashable, Sendable {
 
 extension DNSName: CustomStringConvertible {
   /// The labels with dots between them.
-  public var description: String { labels.joined(separator: ".") }
+  package var description: String { labels.joined(separator: ".") }
 }
 
 /// A question to a name server: the records of one type for a name.
-public struct DNSQuestion: Hashable, Sendable {
+package struct DNSQuestion: Hashable, Sendable {
   /// The type of the records, with its number in DNS.
-  public enum RecordType: UInt16, Sendable {
+  package enum RecordType: UInt16, Sendable {
     /// IPv4 addresses.
     case a = 1
     /// Another name, in multicast DNS the instances of a service.
@@ -62,21 +62,21 @@ public struct DNSQuestion: Hashable, Sendable {
   }
 
   /// The name.
-  public let name: DNSName
+  package let name: DNSName
   /// The type of the records.
-  public let type: RecordType
+  package let type: RecordType
 
   /// Creates a question.
-  public init(_ name: DNSName, _ type: RecordType) {
+  package init(_ name: DNSName, _ type: RecordType) {
     self.name = name
     self.type = type
   }
 }
 
 /// A record from a DNS response.
-public struct DNSRecord: Hashable, Sendable {
+package struct DNSRecord: Hashable, Sendable {
   /// The content of a record.
-  public enum Content: Hashable, Sendable {
+  package enum Content: Hashable, Sendable {
     /// The address in an A or AAAA record.
     case address(IPAddress)
     /// The actual name behind an alias, from a CNAME record.
@@ -89,12 +89,12 @@ public struct DNSRecord: Hashable, Sendable {
   }
 
   /// The name that the record belongs to.
-  public let name: DNSName
+  package let name: DNSName
   /// The content.
-  public let content: Content
+  package let content: Content
 
   /// Creates a record.
-  public init(_ name: DNSName, _ content: Content) {
+  package init(_ name: DNSName, _ content: Content) {
     self.name = name
     self.content = content
   }

@@ -1,37 +1,37 @@
-public import FoundationEssentials
+package import FoundationEssentials
 package import JoinPrimitives
 public import Logging
 internal import Synchronization
 
-/// The dependencies of a provider, such as network, files, programs and clocks. Tests can replace them.
+/// The context of one lookup, which a provider passes to ``CloudClient``.
 public struct DiscoveryContext: Sendable {
   /// Sends HTTP requests.
-  public var http: any HTTPTransport
+  package var http: any HTTPTransport
   /// Resolves host names.
-  public var resolver: any NameResolver
+  package var resolver: any NameResolver
   /// Sends DNS queries.
-  public var dns: any DNSClient
+  package var dns: any DNSClient
   /// Reads files.
-  public var files: any FileSystem
+  package var files: any FileSystem
   /// Runs programs.
-  public var commands: any CommandRunner
+  package var commands: any CommandRunner
   /// The environment variables and the host name.
-  public var environment: Environment
+  package var environment: Environment
   /// The clock for the dates in signatures and for the expiry of tokens.
-  public var wallClock: any WallClock
+  package var wallClock: any WallClock
   /// The clock for delays and deadlines.
-  public var clock: any Clock<Duration>
+  package var clock: any Clock<Duration>
   /// Keeps values between the lookups of a session.
-  public var cache: SessionCache
-  /// Receives details at debug level.
-  public var logger: Logger
-  /// How long the lookup may take.
-  public var timeLimit = DiscoverySession.hostTimeout
+  package var cache: SessionCache
+  /// The logger of the lookup. Use the debug level, and put messages for the operator into ``SeedPage/warnings``.
+  public package(set) var logger: Logger
+  /// How long the lookup may take. After this time, its task is cancelled.
+  public package(set) var timeLimit = DiscoverySession.hostTimeout
   /// The secrets that the lookup has used so far.
   package var secrets = UsedSecrets()
 
   /// Creates a context.
-  public init(
+  package init(
     http: any HTTPTransport, resolver: any NameResolver, dns: any DNSClient, files: any FileSystem,
     commands: any CommandRunner, environment: Environment, wallClock: any WallClock = SystemWallClock(),
     clock: any Clock<Duration> = ContinuousClock(), cache: SessionCache = SessionCache(), logger: Logger
@@ -50,31 +50,31 @@ public struct DiscoveryContext: Sendable {
 }
 
 /// A clock that returns the current date and time.
-public protocol WallClock: Sendable {
+package protocol WallClock: Sendable {
   /// The current date and time.
   var now: Date { get }
 }
 
 /// The wall clock of this machine.
-public struct SystemWallClock: WallClock {
+package struct SystemWallClock: WallClock {
   /// Creates the clock.
-  public init() {}
+  package init() {}
   /// The current date and time.
-  public var now: Date { Date() }
+  package var now: Date { Date() }
 }
 
 /// Values that providers keep between the lookups of a session, such as tokens. A reload of the configuration starts a
 /// new session.
-public final class SessionCache: Sendable {
+package final class SessionCache: Sendable {
   private let values = Mutex<[String: any Sendable]>([:])
 
   /// Creates an empty cache.
-  public init() {}
+  package init() {}
 
   /// Returns the value for `key`. The first call creates it with `makeValue`.
   ///
   /// A key must not contain a secret, but may contain its digest.
-  public func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
+  package func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
     values.withLock { values in
       if let value = values[key] as? Value { return value }
       let value = makeValue()

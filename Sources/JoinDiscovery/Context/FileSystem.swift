@@ -3,7 +3,7 @@ import JoinPrimitives
 /// Reads files, for example for providers and `@file:` references.
 ///
 /// A `DiscoverySession` reads files on threads that may block, and stops waiting at the deadline of the lookup.
-public protocol FileSystem: Sendable {
+package protocol FileSystem: Sendable {
   /// Reads a whole file. Throws if it has more than `limit` bytes. Blocks the calling thread until the file is read.
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8]
 }
@@ -30,9 +30,9 @@ extension FileSystem {
 }
 
 /// The error thrown if a file cannot be read.
-public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  public enum Reason: Sendable, Equatable {
+  package enum Reason: Sendable, Equatable {
     /// The file does not exist.
     case notFound
     /// The user may not read the file.
@@ -46,16 +46,16 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The path of the file.
-  public let path: String
+  package let path: String
   /// The cause of the error.
-  public let reason: Reason
+  package let reason: Reason
 
   /// The remedy for a file that timed out.
   package static let timeoutRemedy =
     "check its disk or file server; if it is a FIFO, check that a program writes to it"
 
   /// Creates an error.
-  public init(path: String, reason: Reason) {
+  package init(path: String, reason: Reason) {
     self.path = path
     self.reason = reason
   }
@@ -72,7 +72,7 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked.
-  public var description: String {
+  package var description: String {
     let path = Self.looksLikeContent(path) ? Secret.placeholder : path
     return switch reason {
     case .notFound: "\(path) does not exist"

@@ -1,7 +1,7 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 /// Resolves host names.
-public protocol NameResolver: Sendable {
+package protocol NameResolver: Sendable {
   /// Returns the addresses of a name without duplicates. If `family` is nil, IPv4 and IPv6 addresses alternate. Throws
   /// if no address is found before the deadline.
   func addresses(
@@ -10,9 +10,9 @@ public protocol NameResolver: Sendable {
 }
 
 /// The error thrown if a host name cannot be resolved.
-public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  public enum Reason: Error, Equatable {
+  package enum Reason: Error, Equatable {
     /// The name does not exist or has no address.
     case notFound
     /// The name servers did not answer before the deadline.
@@ -26,18 +26,18 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
   }
 
   /// The host name.
-  public let name: String
+  package let name: String
   /// The cause of the error.
-  public let reason: Reason
+  package let reason: Reason
 
   /// Creates an error.
-  public init(name: String, reason: Reason) {
+  package init(name: String, reason: Reason) {
     self.name = name
     self.reason = reason
   }
 
   /// The name and the cause.
-  public var description: String {
+  package var description: String {
     switch reason {
     case .notFound: "\(name) has no address"
     case .timedOut: "\(name): the name servers did not answer in time"

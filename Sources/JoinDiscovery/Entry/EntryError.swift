@@ -14,7 +14,7 @@ public struct EntryError: Error, Sendable, Hashable {
     case missingKey
     /// A value is invalid.
     case badValue
-    /// The keys or values break an `OptionRule` of the provider.
+    /// The keys or values break an ``OptionRule`` of the provider.
     case brokenRule
     /// An `@env:` or `@file:` reference cannot be read.
     case badReference
@@ -56,11 +56,11 @@ public struct EntryError: Error, Sendable, Hashable {
 
 extension EntryError: CustomStringConvertible {
   /// Lines that show the mistake: the excerpt, a caret under the mistake, and the corrected entry.
-  public var details: [String] {
+  package var details: [String] {
     let caret = column.map { String(repeating: " ", count: $0 - 1) + "^" }
     return [excerpt, caret, corrected.map { "corrected: \($0)" }].compactMap(\.self)
   }
 
-  /// The summary, followed by the details.
+  /// The summary, and lines that show the position of the mistake and its correction.
   public var description: String { ([summary] + details.map { "    \($0)" }).joined(separator: "\n") }
 }

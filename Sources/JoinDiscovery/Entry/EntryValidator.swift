@@ -1,5 +1,5 @@
 /// Checks entries against the declarations of the providers, and resolves cloud queries. It does not use the network.
-public struct EntryValidator: Sendable {
+package struct EntryValidator: Sendable {
   let registry: ProviderRegistry
   let environment: Environment
   let files: any FileSystem
@@ -7,7 +7,7 @@ public struct EntryValidator: Sendable {
 
   /// Creates a validator. `checkTemplate` returns the mistake in an address template, as `mistake` or
   /// `mistake; remedy`, or nil if the template is valid.
-  public init(
+  package init(
     registry: ProviderRegistry, environment: Environment, files: any FileSystem,
     checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
   ) {
@@ -19,7 +19,7 @@ public struct EntryValidator: Sendable {
 
   /// Returns all mistakes in an entry, including `@env:` and `@file:` references that cannot be read. A host
   /// is always valid, even if its name cannot be resolved yet.
-  public func problems(in entry: JoinEntry) -> [EntryError] {
+  package func problems(in entry: JoinEntry) -> [EntryError] {
     switch entry.kind {
     case .host: return []
     case .query(let name, _): return QueryValidation(of: entry, provider: name, by: self).problems
@@ -44,7 +44,7 @@ public struct EntryValidator: Sendable {
   ///
   /// Throws an error with the code `configuration` if the entry is invalid. If the only problem is a reference that
   /// cannot be read, the error has another code, because a later attempt may succeed.
-  public func resolve(_ entry: JoinEntry) throws(DiscoveryError) -> ResolvedQuery {
+  package func resolve(_ entry: JoinEntry) throws(DiscoveryError) -> ResolvedQuery {
     guard case .query(let name, _) = entry.kind else {
       throw DiscoveryError(
         .configuration, in: "entry", "\(entry.redacted(using: registry)) is not a cloud query",

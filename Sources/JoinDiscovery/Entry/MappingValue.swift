@@ -1,7 +1,7 @@
 /// A value in a mapping that describes a cloud query, for example `{provider: aws, tag_key: role}`.
 ///
 /// Its description does not contain the value.
-public enum MappingValue: Sendable {
+package enum MappingValue: Sendable {
   /// A single value.
   case text(String)
   /// The values of a list option.
@@ -12,16 +12,16 @@ public enum MappingValue: Sendable {
 
 extension MappingValue: CustomStringConvertible, CustomReflectable {
   /// An ellipsis, because the value may be a secret.
-  public var description: String { EntryMask.ellipsis }
+  package var description: String { EntryMask.ellipsis }
   /// A mirror without children.
-  public var customMirror: Mirror { Mirror(self, children: []) }
+  package var customMirror: Mirror { Mirror(self, children: []) }
 }
 
 extension JoinEntry {
   private static let depthLimit = 8
 
   /// Creates a cloud query from a mapping in a configuration file.
-  public init(
+  package init(
     mapping fields: [(key: String, value: MappingValue)], using registry: ProviderRegistry = ProviderRegistry([])
   ) throws(EntryError) {
     var declaration: ProviderDeclaration?

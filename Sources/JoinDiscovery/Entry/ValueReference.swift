@@ -4,7 +4,7 @@ import JoinPrimitives
 /// itself begins with `@` is written with `@@`.
 ///
 /// References keep secrets out of process lists and configuration files. They are read again at each lookup.
-public enum ValueReference: Sendable, Hashable {
+package enum ValueReference: Sendable, Hashable {
   /// The value itself.
   case literal(String)
   /// The name of an environment variable.
@@ -13,13 +13,13 @@ public enum ValueReference: Sendable, Hashable {
   case file(String)
 
   /// The maximum size of a file, in bytes.
-  public static let fileLimit = 65536
+  package static let fileLimit = 65536
 
   private static let environmentPrefix = "@env:"
   private static let filePrefix = "@file:"
 
   /// Parses a value.
-  public init(parsing text: String) throws(ReferenceError) {
+  package init(parsing text: String) throws(ReferenceError) {
     if !text.hasPrefix("@") {
       self = .literal(text)
     } else if text.hasPrefix("@@") {
@@ -36,7 +36,7 @@ public enum ValueReference: Sendable, Hashable {
   }
 
   /// Whether this is the value itself, not a reference.
-  public var isLiteral: Bool { if case .literal = self { true } else { false } }
+  package var isLiteral: Bool { if case .literal = self { true } else { false } }
 
   /// The source of the value, for messages.
   var origin: ValueOrigin {
@@ -49,7 +49,7 @@ public enum ValueReference: Sendable, Hashable {
 
   /// Returns the value of a secret option for messages: a reference unchanged, and a placeholder for the secret itself.
   /// The placeholder also replaces a reference whose name or path may be a secret.
-  public static func redacted(_ value: String) -> String {
+  package static func redacted(_ value: String) -> String {
     switch try? ValueReference(parsing: value) {
     case .environment(let name)? where isVariableName(name): value
     case .file(let path)? where FileError.looksLikePath(path): value
@@ -64,7 +64,7 @@ public enum ValueReference: Sendable, Hashable {
   }
 
   /// Returns the value. Removes one newline from the end of a variable or file.
-  public func resolve(environment: Environment, files: any FileSystem) throws(ReferenceError) -> String {
+  package func resolve(environment: Environment, files: any FileSystem) throws(ReferenceError) -> String {
     switch self {
     case .literal(let value): return value
     case .environment(let name):
@@ -104,11 +104,11 @@ public enum ValueReference: Sendable, Hashable {
 }
 
 /// A reference that is invalid or cannot be read.
-public struct ReferenceError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct ReferenceError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The failure and its cause, without the value.
-  public let message: String
+  package let message: String
   /// The remedy.
-  public let remedy: String
+  package let remedy: String
   /// The code of the `EntryError` that reports this error.
   let code: EntryError.Code
 
@@ -119,5 +119,5 @@ public struct ReferenceError: Error, Sendable, Equatable, CustomStringConvertibl
   }
 
   /// The message and the remedy.
-  public var description: String { "\(message); \(remedy)" }
+  package var description: String { "\(message); \(remedy)" }
 }

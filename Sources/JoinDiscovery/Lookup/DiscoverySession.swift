@@ -5,18 +5,18 @@ import Logging
 ///
 /// A session caches the tokens of its providers. Create one for each agent, and a new one after each reload of the
 /// configuration.
-public struct DiscoverySession: Sendable {
+package struct DiscoverySession: Sendable {
   /// How long the lookup of a host or template may take.
-  public static let hostTimeout = Duration.seconds(60)
+  package static let hostTimeout = Duration.seconds(60)
 
   /// The providers for cloud queries.
-  public let registry: ProviderRegistry
+  package let registry: ProviderRegistry
   let context: DiscoveryContext
   let files: DetachedFileSystem
   let expandTemplate: @Sendable (String) throws -> String
 
   /// Creates a session. `expandTemplate` turns an address template into hosts, separated by spaces or commas.
-  public init(
+  package init(
     registry: ProviderRegistry, context: DiscoveryContext,
     expandTemplate: @escaping @Sendable (String) throws -> String = { _ in throw Self.templatesNotSupported }
   ) {
@@ -27,7 +27,7 @@ public struct DiscoverySession: Sendable {
   }
 
   /// The error for a template in a session without `expandTemplate`.
-  public static let templatesNotSupported = DiscoveryError(
+  package static let templatesNotSupported = DiscoveryError(
     .configuration, in: "template", "this program does not support address templates",
     remedy: "give an IP address or a host name")
 
@@ -36,7 +36,7 @@ public struct DiscoverySession: Sendable {
   /// `timeout` replaces the entry's own deadline: for a cloud query, its `timeout=` or the default of the provider; for
   /// a host or template, `hostTimeout`. When the deadline passes, the lookup is cancelled. The result contains no
   /// secrets.
-  public func lookUp(
+  package func lookUp(
     _ entry: JoinEntry, timeout: Duration? = nil, report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> EntryReport {
     let stopwatch = Stopwatch.start(context.clock)

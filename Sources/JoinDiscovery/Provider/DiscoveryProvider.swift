@@ -1,14 +1,23 @@
 public import JoinPrimitives
 
-/// Finds seeds for entries with `provider=NAME`, for example through the API of a cloud service.
+/// A source of seeds for entries with `provider=NAME`, for example the API of a cloud.
 ///
-/// A provider has no state of its own. It keeps tokens in the context's `cache`.
+/// A provider has no state of its own, so it is usually an enumeration without cases.
+/// See <doc:WritingAProvider>.
 public protocol DiscoveryProvider: Sendable {
   /// The provider's name, options, rules and example.
   static var declaration: ProviderDeclaration { get }
 
-  /// Requests all pages of results, and calls `report` for each before it requests the next one. An empty result is not
-  /// an error.
+  /// Finds the seeds of an entry.
+  ///
+  /// An empty result is not an error. The task is cancelled when the time limit of the lookup has passed.
+  ///
+  /// - Parameters:
+  ///   - options: The values of the entry's options, which have already been validated.
+  ///   - context: The context of the lookup.
+  ///   - report: Receives each page of results. Call it before you request the next page, so that joining can begin.
+  ///     It throws if no more seeds are needed; pass its error on.
+  /// - Throws: ``DiscoveryError`` with the cause and a remedy. The pages that were reported before are still used.
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError)
@@ -16,12 +25,12 @@ public protocol DiscoveryProvider: Sendable {
 
 extension DiscoveryProvider {
   /// Creates an error of this provider.
-  package static func error(_ code: DiscoveryError.Code, _ message: String, remedy: String) -> DiscoveryError {
+  public static func error(_ code: DiscoveryError.Code, _ message: String, remedy: String) -> DiscoveryError {
     DiscoveryError(code, in: declaration.name, message, remedy: remedy)
   }
 }
 
-/// One page of results.
+/// One page of the results of a provider.
 public struct SeedPage: Sendable, Equatable {
   /// The seeds that match the entry.
   public var seeds: [Seed]
@@ -37,7 +46,7 @@ public struct SeedPage: Sendable, Equatable {
   /// Warnings for the operator. Each is shown once.
   public var warnings: [String]
 
-  /// Creates a page.
+  /// Creates a page from the values of its properties.
   public init(seeds: [Seed] = [], rowCount: Int = 0, origin: String? = nil, warnings: [String] = []) {
     self.seeds = seeds
     self.rowCount = rowCount
@@ -45,7 +54,7 @@ public struct SeedPage: Sendable, Equatable {
     self.warnings = warnings
   }
 
-  /// Counts skipped rows.
+  /// Counts rows that were skipped for a reason, such as `not running`.
   public mutating func skip(_ reason: String, count: Int = 1) {
     skipped[reason, default: 0] += count
   }

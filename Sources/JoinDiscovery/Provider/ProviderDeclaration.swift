@@ -1,6 +1,6 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
-/// The name, options and rules of a provider. Validation, help, docs and shell completion are derived from it.
+/// The name, options and rules of a provider. Entries are validated against it before the provider runs.
 public struct ProviderDeclaration: Sendable {
   /// The name in `provider=NAME`.
   public let name: String
@@ -21,8 +21,19 @@ public struct ProviderDeclaration: Sendable {
   /// Whether the provider itself chooses an address of each machine, and so has its own option `addr_type`.
   let choosesAddress: Bool
 
-  /// Creates a declaration. Every provider also has the options `addr_type`, `subnet`, `port`, `max` and
-  /// `timeout`.
+  /// Creates a declaration.
+  ///
+  /// Every provider also has the options `addr_type`, `subnet`, `port`, `max` and `timeout`. The lookup applies them.
+  ///
+  /// - Parameters:
+  ///   - name: The name in `provider=NAME`.
+  ///   - title: The name of the service, for example `DigitalOcean`.
+  ///   - summary: One sentence about what the provider finds.
+  ///   - options: The ``ProviderOption/spec`` of each option that the provider reads.
+  ///   - rules: The rules that several options must follow together.
+  ///   - example: A valid entry without secrets.
+  ///   - defaultTimeout: How long a lookup may take if the entry has no `timeout=`.
+  ///   - rowNoun: The singular noun for one row of the results, for example `machine` or `pod`.
   public init(
     name: String, title: String, summary: String, options: [OptionSpec], rules: [OptionRule] = [], example: String,
     defaultTimeout: Duration = .seconds(60), rowNoun: String = "machine"
@@ -43,7 +54,7 @@ public struct ProviderDeclaration: Sendable {
   }
 
   /// The option for the kind of the seeds' addresses.
-  public static let addressType: ProviderOption<AddressType> = {
+  package static let addressType: ProviderOption<AddressType> = {
     let types = AddressType.allCases.filter { $0 != .hostname }.map(\.rawValue)
     var spec = OptionSpec(
       key: "addr_type", summary: "The kind of addresses to use. Default: all.",
@@ -52,33 +63,33 @@ public struct ProviderDeclaration: Sendable {
     return ProviderOption(spec) { types.contains($0) ? AddressType(rawValue: $0) : nil }.alias("address_type")
   }()
   /// The option for the subnets of the seeds.
-  public static let subnets = ProviderOption.list(
+  package static let subnets = ProviderOption.list(
     "subnet", "The subnets that the address must be in. Default: any.",
     expecting: "a list of subnets such as 10.0.0.0/8"
   ) { Subnet($0) }
   /// The option for the gossip port of the seeds.
-  public static let port = ProviderOption(
+  package static let port = ProviderOption(
     OptionSpec(
       key: "port", summary: "The gossip port of the members. Default: the port in the results, if any, or join-port.",
       placeholder: "PORT", expecting: "a port from 1 to 65535")
   ) { UInt16($0).flatMap { $0 > 0 ? $0 : nil } }
   /// The option for the maximum number of seeds.
-  public static let maximum = ProviderOption(
+  package static let maximum = ProviderOption(
     OptionSpec(
       key: "max", summary: "The number of addresses after which the lookup ends. Default: all.", placeholder: "NUMBER",
       expecting: "a positive number")
   ) { Int($0).flatMap { $0 > 0 ? $0 : nil } }
   /// The option for the deadline of a lookup.
-  public static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
+  package static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
 
   /// Returns the option with this key or alias. A key such as `tag.role` belongs to the option `tag.`.
-  public func option(for key: String) -> OptionSpec? {
+  package func option(for key: String) -> OptionSpec? {
     options.first { !$0.isPrefix && $0.keys.contains(key) } ?? options.first { $0.prefix(of: key) != nil }
   }
 
   /// Returns the main key of an option for this key or alias, for example `addr_type` for the alias `address_type`.
   /// Returns nil if no option has the key.
-  public func canonicalKey(for key: String) -> String? {
+  package func canonicalKey(for key: String) -> String? {
     guard let option = option(for: key) else { return nil }
     guard let prefix = option.prefix(of: key) else { return option.key }
     return option.key + key.dropFirst(prefix.count)
@@ -98,8 +109,10 @@ public struct ProviderDeclaration: Sendable {
 // MARK: - Checks of the declaration
 
 extension ProviderDeclaration {
-  /// The mistakes in the declaration itself. Tests expect every provider to have none.
-  package var problems: [String] {
+  /// The mistakes in the declaration itself, such as a key that is used twice or an invalid default.
+  ///
+  /// Check in a test that it is empty.
+  public var problems: [String] {
     var problems: [String] = []
     // The option that each key belongs to.
     var owners = ["provider": "every entry"]

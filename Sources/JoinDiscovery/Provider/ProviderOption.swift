@@ -2,14 +2,24 @@ public import JoinPrimitives
 
 /// An option of a provider with a typed value.
 ///
-/// A provider declares each option as a constant, and passes that constant to `ResolvedOptions` to read the value.
+/// Declare each option as a constant, and pass that constant to ``ResolvedOptions`` to read its value:
+///
+/// ```swift
+/// static let token = ProviderOption.secret("token", "An API token.").required.environment("EXAMPLE_TOKEN")
+/// ```
+///
+/// Each static function takes the key in entries, and one sentence that describes the option.
 public struct ProviderOption<Value: Sendable>: Sendable {
-  /// The description for validation, help and docs.
-  public var spec: OptionSpec
+  /// The description of the option, for the ``ProviderDeclaration``.
+  public package(set) var spec: OptionSpec
   /// Returns the parsed value, or nil if it is invalid.
-  public let parse: @Sendable (String) -> Value?
+  package let parse: @Sendable (String) -> Value?
 
-  /// Creates an option of any type. Static functions such as `text` and `secret` create the common ones.
+  /// Creates an option of any type.
+  ///
+  /// - Parameters:
+  ///   - spec: The description of the option.
+  ///   - parse: Returns the value for a string, or nil if the string is invalid.
   public init(_ spec: OptionSpec, parse: @escaping @Sendable (String) -> Value?) {
     self.spec = spec
     self.spec.accepts = { parse($0) != nil }
@@ -19,15 +29,16 @@ public struct ProviderOption<Value: Sendable>: Sendable {
   /// A copy of the option, marked as required.
   public var required: Self { with { $0.isRequired = true } }
 
-  /// Returns a copy of the option that is read from an environment variable if the entry does not contain it. The first
-  /// variable that is set is used.
+  /// Returns a copy of the option that is read from an environment variable if the entry does not contain it.
+  ///
+  /// The first variable that is set is used.
   public func environment(_ names: String...) -> Self { with { $0.environment = names } }
 
   /// Returns a copy of the option with additional names for its key.
   public func alias(_ names: String...) -> Self { with { $0.aliases += names } }
 
   /// A copy of the option, marked as the ID of a secret, such as an access key ID.
-  public var markedAsCredentialID: Self { with { $0.isCredentialID = true } }
+  package var markedAsCredentialID: Self { with { $0.isCredentialID = true } }
 
   /// A copy of the option that also accepts an empty value.
   public var allowingEmpty: Self { with { $0.allowsEmpty = true } }
@@ -46,38 +57,45 @@ public struct ProviderOption<Value: Sendable>: Sendable {
 /// The description of an option, without the type of its value.
 public struct OptionSpec: Sendable {
   /// The key. If it ends in a dot, such as `tag.`, it is a prefix, and the option has any number of keys.
-  public var key: String
+  public package(set) var key: String
   /// Other names for the key.
-  public var aliases: [String] = []
+  package var aliases: [String] = []
   /// One sentence for help and docs.
-  public var summary: String
+  public package(set) var summary: String
   /// The word for the value in the help, for example `TEXT` or `URL`.
-  public var placeholder: String
+  package var placeholder: String
   /// The default value, written as in an entry.
-  public var defaultValue: String?
+  package var defaultValue: String?
   /// A description of valid values for error messages, for example `true or false`.
-  public var expectation: String
+  package var expectation: String
   /// All valid values; empty if there is no fixed list.
-  public var choices: [String] = []
+  package var choices: [String] = []
   /// The environment variables to read if the entry does not contain the option. The first one that is set is used.
-  public var environment: [String] = []
+  package var environment: [String] = []
   /// Whether the option always needs a value, from the entry or an environment variable. `OptionRule` describes options
   /// that are required under a condition.
-  public var isRequired = false
+  package var isRequired = false
   /// Whether an empty value is valid. It then counts as given, and takes precedence over environment variables.
-  public var allowsEmpty = false
+  package var allowsEmpty = false
   /// Whether the value is a list, separated by commas.
-  public var isList = false
+  package var isList = false
   /// Whether the value is the path of a file.
-  public var isPath = false
+  package var isPath = false
   /// Whether the value is a secret, which is never printed.
-  public var isSecret = false
+  package var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
-  public var isCredentialID = false
+  package var isCredentialID = false
   /// Returns whether a value is valid.
-  public var accepts: @Sendable (String) -> Bool = { _ in true }
+  package var accepts: @Sendable (String) -> Bool = { _ in true }
 
   /// Creates a description.
+  ///
+  /// - Parameters:
+  ///   - key: The key in entries.
+  ///   - summary: One sentence that describes the option.
+  ///   - placeholder: The word for the value in the help, for example `URL`.
+  ///   - defaultValue: The default value, written as in an entry.
+  ///   - expectation: A description of valid values for error messages, for example `a number`.
   public init(
     key: String, summary: String, placeholder: String = "TEXT", default defaultValue: String? = nil,
     expecting expectation: String = "a value"
@@ -90,7 +108,7 @@ public struct OptionSpec: Sendable {
   }
 
   /// Whether `key` is a prefix.
-  public var isPrefix: Bool { key.hasSuffix(".") }
+  package var isPrefix: Bool { key.hasSuffix(".") }
 
   /// The key and its aliases.
   var keys: [String] { [key] + aliases }
@@ -119,7 +137,7 @@ extension ProviderOption where Value == String {
 }
 
 extension ProviderOption where Value == Secret {
-  /// Creates an option whose value is a secret.
+  /// Creates an option whose value is a secret, which logs and errors never show.
   public static func secret(_ key: String, _ summary: String) -> Self {
     var spec = OptionSpec(key: key, summary: summary, placeholder: "SECRET")
     spec.isSecret = true
@@ -140,7 +158,7 @@ extension ProviderOption where Value: CaseIterable & RawRepresentable, Value.Raw
 }
 
 extension ProviderOption where Value == Bool {
-  /// Creates an option whose value is a Boolean, in any form that Go's `strconv.ParseBool` accepts.
+  /// Creates an option whose value is a Boolean, such as `true`, `False` or `1`.
   public static func flag(_ key: String, _ summary: String, default defaultValue: Bool = false) -> Self {
     let spec = OptionSpec(
       key: key, summary: summary, placeholder: "BOOL", default: "\(defaultValue)", expecting: "true or false")
@@ -149,7 +167,7 @@ extension ProviderOption where Value == Bool {
 }
 
 extension ProviderOption where Value == Duration {
-  /// Creates an option whose value is a positive duration in the syntax of Go's `time.ParseDuration`.
+  /// Creates an option whose value is a positive duration such as `30s` or `1m30s`.
   public static func duration(_ key: String, _ summary: String, default defaultValue: Duration? = nil) -> Self {
     let spec = OptionSpec(
       key: key, summary: summary, placeholder: "DURATION", default: defaultValue.map(GoDuration.format),

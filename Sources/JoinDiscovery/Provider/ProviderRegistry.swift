@@ -1,27 +1,27 @@
 import JoinPrimitives
 
 /// The providers that a program supports.
-public struct ProviderRegistry: Sendable {
+package struct ProviderRegistry: Sendable {
   /// The providers in the order of their registration.
-  public let providers: [any DiscoveryProvider.Type]
+  package let providers: [any DiscoveryProvider.Type]
 
   /// Creates a registry. Two providers with the same name are a programming error.
-  public init(_ providers: [any DiscoveryProvider.Type]) {
+  package init(_ providers: [any DiscoveryProvider.Type]) {
     self.providers = providers
     precondition(Set(names).count == names.count, "two providers have the same name: \(names)")
   }
 
   /// The names of the providers.
-  public var names: [String] { providers.map { $0.declaration.name } }
+  package var names: [String] { providers.map { $0.declaration.name } }
 
   /// Returns the provider with this name.
-  public func provider(named name: String) -> (any DiscoveryProvider.Type)? {
+  package func provider(named name: String) -> (any DiscoveryProvider.Type)? {
     providers.first { $0.declaration.name == name }
   }
 
   /// Returns the name of the provider that an unknown name, such as `ec2` or `google`, most likely means: the only one
   /// whose title or summary contains it as a proper name, or else one with a similar name.
-  public func nearestName(to name: String) -> String? {
+  package func nearestName(to name: String) -> String? {
     let matches = providers.map { $0.declaration }.filter { $0.properNames.contains(name.lowercased()) }
     return matches.count == 1 ? matches.first?.name : nearestSpelling(of: name, among: names)
   }

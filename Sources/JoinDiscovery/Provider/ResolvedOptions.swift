@@ -1,17 +1,18 @@
 import JoinPrimitives
 
 /// The provider of a cloud query, and the values of its options.
-public struct ResolvedQuery: Sendable {
+package struct ResolvedQuery: Sendable {
   /// The provider.
-  public let provider: any DiscoveryProvider.Type
+  package let provider: any DiscoveryProvider.Type
   /// The values of its options.
-  public let options: ResolvedOptions
+  package let options: ResolvedOptions
 }
 
-/// The values of a provider's options for one entry, with references such as `@env:NAME`, environment variables and
-/// defaults applied.
+/// The values of a provider's options for one entry.
 ///
-/// Reading an option that the provider does not declare is a programming error and stops the program.
+/// References such as `@env:NAME`, environment variables and defaults are already applied.
+///
+/// - Important: Reading an option that the provider does not declare is a programming error, and stops the program.
 public struct ResolvedOptions: Sendable {
   private let declaration: ProviderDeclaration
   private let values: [String: OptionValue]
@@ -31,6 +32,8 @@ public struct ResolvedOptions: Sendable {
   }
 
   /// Returns the value of an option that is required or has a default. An empty value means the default.
+  ///
+  /// - Throws: ``DiscoveryError`` if the option has no value.
   public func require<Value>(_ option: ProviderOption<Value>) throws(DiscoveryError) -> Value {
     if let value = self[option] ?? option.spec.defaultValue.flatMap(option.parse) { return value }
     throw DiscoveryError(
@@ -39,7 +42,7 @@ public struct ResolvedOptions: Sendable {
   }
 
   /// Creates an error for values that are not valid together.
-  package func error(_ message: String, remedy: String) -> DiscoveryError {
+  public func error(_ message: String, remedy: String) -> DiscoveryError {
     DiscoveryError(.configuration, in: declaration.name, message, remedy: remedy)
   }
 
@@ -61,11 +64,11 @@ public struct ResolvedOptions: Sendable {
   public func origin<Value>(of option: ProviderOption<Value>) -> ValueOrigin { read(option)?.origin ?? .defaultValue }
 
   /// Returns the key or alias that the entry uses for the option, or nil if the value has another source.
-  public func keyInEntry<Value>(of option: ProviderOption<Value>) -> String? { read(option)?.keyInEntry }
+  package func keyInEntry<Value>(of option: ProviderOption<Value>) -> String? { read(option)?.keyInEntry }
 
   /// The keys of secrets that the entry itself contains, instead of a reference to a file or environment variable.
   /// Every user of the machine can read such a secret if the entry is on a command line.
-  public var keysOfInlineSecrets: [String] {
+  package var keysOfInlineSecrets: [String] {
     declaration.options.filter { $0.isSecret && values[$0.key]?.origin == .entry }.map(\.key)
   }
 
@@ -112,7 +115,7 @@ public enum ValueOrigin: Sendable, Equatable {
   case defaultValue
 
   /// Whether the entry contains the value or a reference to it.
-  public var isFromEntry: Bool {
+  package var isFromEntry: Bool {
     switch self {
     case .entry, .entryVariable, .entryFile: true
     case .variable, .defaultValue: false

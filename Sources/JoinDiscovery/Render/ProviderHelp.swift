@@ -1,6 +1,6 @@
 extension ProviderRegistry {
   /// A table of the providers for a terminal with 100 columns: name, title and summary.
-  public var table: String {
+  package var table: String {
     let declarations = providers.map { $0.declaration }
     let nameWidth = declarations.map(\.name.displayWidth).max() ?? 0
     let titleWidth = declarations.map(\.title.displayWidth).max() ?? 0
@@ -19,7 +19,7 @@ extension ProviderRegistry {
 
 extension ProviderDeclaration {
   /// The help of the provider for a terminal with 80 columns: options, rules and an example.
-  public var help: String {
+  package var help: String {
     let width = 80
     var lines = ["\(name): \(title)"] + summary.wrapped(to: width)
     lines += ["", "OPTIONS:", "  provider=\(name)  (required)"]

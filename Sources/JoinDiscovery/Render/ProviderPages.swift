@@ -1,15 +1,15 @@
 /// The Markdown pages in `docs/providers`. Each provider's page consists of a generated part and of handwritten notes.
-public struct ProviderPages: Sendable {
+package struct ProviderPages: Sendable {
   /// The first line of every page.
-  public static let notice = "<!-- Written by `dkron generate-docs` from the provider's declaration and its notes. -->"
+  package static let notice = "<!-- Written by `dkron generate-docs` from the provider's declaration and its notes. -->"
 
   /// The pages by file name. `README.md` lists all providers.
-  public let pages: [String: String]
+  package let pages: [String: String]
   /// A message with a remedy for each provider without notes.
-  public let problems: [String]
+  package let problems: [String]
 
   /// Creates the pages of all providers. `notes` returns the notes of the provider with this name.
-  public init(for registry: ProviderRegistry, notes: (String) -> String?) {
+  package init(for registry: ProviderRegistry, notes: (String) -> String?) {
     var pages = ["README.md": Self.list(of: registry)]
     var problems: [String] = []
     for declaration in registry.providers.map({ $0.declaration }) {
@@ -37,7 +37,7 @@ public struct ProviderPages: Sendable {
 
 extension ProviderDeclaration {
   /// The generated part of the provider's page: summary, example, a table of the options, and the rules.
-  public var markdown: String {
+  package var markdown: String {
     // In a shell, a single quote cannot be escaped within single quotes.
     let shellExample = example.replacing("'", with: "'\\''")
     var lines = [

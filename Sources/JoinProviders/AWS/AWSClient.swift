@@ -80,8 +80,8 @@ struct AWSClient: Sendable {
     }
   }
 
-  private func httpRequest(for request: AWSRequest, as identity: AWSIdentity) -> HTTPRequest {
-    var httpRequest = HTTPRequest(
+  private func httpRequest(for request: AWSRequest, as identity: AWSIdentity) -> CloudRequest {
+    var httpRequest = CloudRequest(
       method: "POST", url: endpoint.url, headers: request.headers, body: request.body, secrets: request.secrets,
       tls: aws.tls)
     if case .accessKey(let credentials) = identity {

@@ -104,7 +104,7 @@ struct ECSTaskMetadata: Sendable {
   func region() async throws(DiscoveryError) -> AWSRegion? {
     let client = CloudClient(context, provider: AWS.declaration.name, retries: .metadata)
     let task = try await client.json(Task.self) {
-      HTTPRequest(
+      CloudRequest(
         url: url + "/task", timeout: .seconds(2), connectTimeout: .seconds(1), responseLimit: CloudClient.textLimit,
         bypassesProxy: true)
     }
@@ -161,7 +161,7 @@ struct ContainerCredentialsClient: Sendable {
     try await aws.cachedCredentials(from: "container") { () throws(DiscoveryError) in
       let client = CloudClient(aws.context, provider: AWS.declaration.name, retries: .metadata)
       let json = try await client.text { () throws(DiscoveryError) in
-        let request = HTTPRequest(
+        let request = CloudRequest(
           url: url.origin + url.target, headers: [("Accept", "application/json")], timeout: .seconds(2),
           connectTimeout: .seconds(1), responseLimit: CloudClient.textLimit, bypassesProxy: url.scheme == "http")
         guard let token = try Self.token(in: aws.context) else { return request }

@@ -52,7 +52,7 @@ struct AliyunClient {
         method: "POST", url: url, action: "DescribeInstances",
         date: clockSkew.serviceDate(from: http.context.wallClock),
         nonce: try Aliyun.nonce())
-      return HTTPRequest(
+      return CloudRequest(
         method: "POST", url: url, headers: signed.headers + [("Accept", "application/json")], secrets: signed.secrets)
     } classify: {
       Self.classify($0, region: region, origin: credentials.origin)

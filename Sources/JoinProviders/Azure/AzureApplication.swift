@@ -29,7 +29,7 @@ struct AzureApplication: Sendable, Hashable {
       let form =
         [FormField("grant_type", "client_credentials"), FormField("client_id", clientID)]
         + (try credentialFields(for: url, in: context)) + [FormField("scope", "\(cloud.audience)/.default")]
-      return HTTPRequest(
+      return CloudRequest(
         method: "POST", url: url,
         headers: [("Content-Type", "application/x-www-form-urlencoded"), ("Accept", "application/json")],
         body: form.encoded, secrets: form.secrets)

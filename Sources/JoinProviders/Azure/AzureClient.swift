@@ -45,7 +45,7 @@ struct AzureClient: Sendable {
     var token = try await credential.token(for: cloud, in: http.context)
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await http.json(Page<Row>.self) { () throws(DiscoveryError) in
-        try HTTPRequest(url: url, headers: [("Accept", "application/json")])
+        try CloudRequest(url: url, headers: [("Accept", "application/json")])
           .authorized(by: .bearer(token), provider: Azure.declaration.name)
       } classify: {
         Self.classify($0, subscription: subscription, credentialOrigin: credentialOrigin)

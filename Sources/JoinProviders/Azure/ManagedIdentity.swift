@@ -113,7 +113,7 @@ struct ManagedIdentity: Sendable, Hashable {
     for resource: String, with client: CloudClient, arcKey: Secret? = nil
   ) async throws(DiscoveryError) -> BearerToken {
     try await client.bearerToken { () throws(DiscoveryError) in
-      var request = HTTPRequest(
+      var request = CloudRequest(
         url: endpoint, timeout: .seconds(5), connectTimeout: .seconds(1), bypassesProxy: true)
       if let apiVersion = platform.apiVersion {
         var query = [("api-version", apiVersion), ("resource", resource)]

@@ -67,7 +67,7 @@ struct ComputeMetadata: Sendable {
     let client = CloudClient(context, provider: Self.provider, retries: isLikelyAvailable ? .metadata : .metadataProbe)
     do {
       return try await client.perform {
-        HTTPRequest(
+        CloudRequest(
           url: url, headers: [("Metadata-Flavor", "Google")], timeout: .seconds(2), connectTimeout: .seconds(1),
           bypassesProxy: true)
       } read: { response in

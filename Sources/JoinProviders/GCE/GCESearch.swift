@@ -133,7 +133,7 @@ struct GCESearch {
     // The access token may expire while the pages of a long list are read.
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await CloudClient(context, provider: GCE.declaration.name).json(Content.self) { () throws(DiscoveryError) in
-        try await tokens.authorize(HTTPRequest(url: url, headers: [("Accept", "application/json")]))
+        try await tokens.authorize(CloudRequest(url: url, headers: [("Accept", "application/json")]))
       } classify: {
         GoogleError.classify($0, by: errors)
       }

@@ -27,7 +27,7 @@ struct GoogleTokens: Sendable {
   }
 
   /// Adds the token and the quota project to a request.
-  func authorize(_ request: HTTPRequest) async throws(DiscoveryError) -> HTTPRequest {
+  func authorize(_ request: CloudRequest) async throws(DiscoveryError) -> CloudRequest {
     var request = try request.authorized(by: .bearer(try await currentToken()), provider: GCE.declaration.name)
     if let project = credentials.quotaProject { request.headers.append(("x-goog-user-project", project)) }
     return request
@@ -120,7 +120,7 @@ struct GoogleTokens: Sendable {
     at url: String, for account: String, isUser: Bool = false, form: [FormField], authorization: Authorization? = nil
   ) async throws(DiscoveryError) -> BearerToken {
     try await client.bearerToken { () throws(DiscoveryError) in
-      let request = HTTPRequest(
+      let request = CloudRequest(
         method: "POST", url: url, headers: [("Content-Type", "application/x-www-form-urlencoded")], body: form.encoded,
         secrets: form.secrets)
       guard let authorization else { return request }
@@ -150,7 +150,7 @@ struct GoogleTokens: Sendable {
     let body = try CloudJSON.encode(parameters, provider: GCE.declaration.name)
     let now = context.wallClock.now
     let response = try await client.json(Response.self) { () throws(DiscoveryError) in
-      try HTTPRequest(
+      try CloudRequest(
         method: "POST", url: impersonation.url, headers: [("Content-Type", "application/json")], body: body
       ).authorized(by: .bearer(sourceToken), provider: GCE.declaration.name)
     } classify: {

@@ -64,7 +64,7 @@ extension CloudClient {
   ) async throws(DiscoveryError) -> String? {
     do {
       return try await text {
-        HTTPRequest(
+        CloudRequest(
           method: method, url: url, headers: headers, secrets: headers.map { Secret($0.value) },
           bypassesProxy: GoogleCredentialsFile.isLocal(url))
       }

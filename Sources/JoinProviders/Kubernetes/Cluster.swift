@@ -30,8 +30,9 @@ struct Cluster: Sendable {
   var usesTLS: Bool { server.hasPrefix("https://") }
 
   /// Creates a request for a path of the API.
-  func request(_ path: String, in context: DiscoveryContext) async throws(DiscoveryError) -> HTTPRequest {
-    var request = HTTPRequest(url: server + path, headers: [("Accept", "application/json")], tls: tls, proxy: proxy)
+  func request(_ path: String, in context: DiscoveryContext) async throws(DiscoveryError) -> CloudRequest {
+    var request = CloudRequest(url: server + path, headers: [("Accept", "application/json")], tls: tls)
+    request.proxy = proxy
     // Like kubectl, send credentials only over TLS.
     guard usesTLS else { return request }
     request.headers += impersonationHeaders

@@ -28,7 +28,7 @@ enum HTTPList: DiscoveryProvider {
     }
     let bytes = try await CloudClient(context, provider: declaration.name).perform { () throws(DiscoveryError) in
       // The query may contain a token.
-      try HTTPRequest(
+      try CloudRequest(
         url: url.origin + url.target, headers: [("Accept", "application/json, text/plain")],
         secrets: url.query.map { [Secret($0)] } ?? []
       ).authorized(by: authorization, provider: declaration.name)

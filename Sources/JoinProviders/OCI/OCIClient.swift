@@ -54,7 +54,7 @@ struct OCIClient: Sendable {
     try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await http.perform { () throws(DiscoveryError) in
         try credentials.sign(
-          HTTPRequest(url: baseURL + path, headers: [("Accept", "application/json")]),
+          CloudRequest(url: baseURL + path, headers: [("Accept", "application/json")]),
           at: clockSkew.serviceDate(from: http.context.wallClock))
       } classify: {
         Self.classify($0, origin: credentialsOrigin)

@@ -21,7 +21,7 @@ struct OCICredentials: Sendable {
   /// Returns the request with its date and a signature, which the service accepts for five minutes.
   ///
   /// API: https://docs.oracle.com/en-us/iaas/Content/API/Concepts/signingrequests.htm
-  func sign(_ request: HTTPRequest, at date: Date) throws(DiscoveryError) -> HTTPRequest {
+  func sign(_ request: CloudRequest, at date: Date) throws(DiscoveryError) -> CloudRequest {
     guard let url = URLParts(request.url) else {
       throw OCI.error(.configuration, "the URL of the service is invalid", remedy: "correct region= or endpoint=")
     }

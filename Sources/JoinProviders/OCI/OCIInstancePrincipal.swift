@@ -93,7 +93,7 @@ struct OCIInstancePrincipal: Sendable {
     let response = try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await client.json(TokenResponse.self) { () throws(DiscoveryError) in
         try credentials.sign(
-          HTTPRequest(method: "POST", url: url, body: body), at: clockSkew.serviceDate(from: context.wallClock))
+          CloudRequest(method: "POST", url: url, body: body), at: clockSkew.serviceDate(from: context.wallClock))
       } classify: {
         OCIClient.classify($0, origin: "the identity of this instance")
       }
@@ -108,7 +108,7 @@ struct OCIInstancePrincipal: Sendable {
   private func metadata(_ path: String) async throws(DiscoveryError) -> String {
     do {
       return try await CloudClient(context, provider: OCI.declaration.name, retries: .metadataProbe).text {
-        HTTPRequest(
+        CloudRequest(
           url: "http://169.254.169.254/opc/v2/\(path)", headers: [("Authorization", "Bearer Oracle")],
           timeout: .seconds(2), connectTimeout: .seconds(1), bypassesProxy: true)
       }

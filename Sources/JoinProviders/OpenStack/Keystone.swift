@@ -153,7 +153,7 @@ struct Keystone: Sendable {
     return try await cache.value(now: now, margin: .zero) { () throws(DiscoveryError) in
       do throws(DiscoveryError) {
         let metadata = try await CloudClient(context, provider: provider, retries: .none).json(Metadata.self) {
-          HTTPRequest(
+          CloudRequest(
             url: "http://169.254.169.254/openstack/latest/meta_data.json", timeout: .seconds(3),
             connectTimeout: .seconds(1), bypassesProxy: true)
         }
@@ -171,8 +171,8 @@ struct Keystone: Sendable {
 
   private func request(
     _ method: String, _ url: String, token: Secret? = nil, body: [UInt8] = []
-  ) throws(DiscoveryError) -> HTTPRequest {
-    var request = HTTPRequest(
+  ) throws(DiscoveryError) -> CloudRequest {
+    var request = CloudRequest(
       method: method, url: url, headers: [("Accept", "application/json")], body: body,
       secrets: [settings.credentials.secret], tls: settings.tls)
     if !body.isEmpty { request.headers.append(("Content-Type", "application/json")) }
@@ -182,7 +182,7 @@ struct Keystone: Sendable {
 
   /// Sends a request, and returns the decoded body of the response and the token in its header.
   private func send<Body: Decodable & Sendable>(
-    _ request: HTTPRequest, for type: Body.Type
+    _ request: CloudRequest, for type: Body.Type
   ) async throws(DiscoveryError) -> (body: Body, token: Secret?) {
     try await client.perform {
       request

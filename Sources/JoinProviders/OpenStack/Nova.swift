@@ -27,7 +27,7 @@ struct Nova: Sendable {
       let endpoint = try endpoint(in: token.computeEndpoints)
       let query = [("status", "ACTIVE"), ("limit", "\(Self.pageSize)")] + (marker.map { [("marker", $0)] } ?? [])
       let page = try await client.json(Page.self) { () throws(DiscoveryError) in
-        try HTTPRequest(
+        try CloudRequest(
           url: "\(endpoint.url)/servers/detail?\(PercentEncoding.query(query))",
           headers: [("Accept", "application/json")], tls: settings.tls
         ).authorized(by: .token(token.secret, in: "X-Auth-Token"), provider: OpenStack.declaration.name)

@@ -1,24 +1,33 @@
-import JoinDiscovery
-import JoinPrimitives
+public import JoinDiscovery
+public import JoinPrimitives
 
-/// Chooses machines by their tags, and one address of each machine: the options `tag.`, `addr_type` and `subnet`.
-struct MachineFilter: Sendable {
+/// Chooses machines by their tags, and one address of each machine.
+///
+/// It implements the options `tag.NAME`, `addr_type` and `subnet` in the same way as the built-in providers.
+/// Add ``options`` and ``ProviderOption/addressType`` to the declaration of your provider.
+public struct MachineFilter: Sendable {
   private static let tags = ProviderOption<[String]>.list(
     "tag.", "A required tag with its accepted values, for example tag.role=server,agent. Repeat it for other tags.")
-  /// The option `tag.`. A provider declares `addr_type` itself, because its default may differ.
-  static let options = [tags.spec]
+  /// The option `tag.NAME`, for the declaration of a provider.
+  public static let options = [tags.spec]
 
   /// The required tags: that of `tag_key`, then the others by key. One of the values is enough. Without values, any
   /// value is accepted.
   var tags: [(key: String, values: [String])]
-  /// The kind of address to use; nil for the first one.
-  let addressType: AddressType?
+  /// The kind of address to use; nil if the entry chooses the address only by its subnet.
+  public let addressType: AddressType?
   /// The subnets that the address must be in; empty if it can be any address.
   let subnets: [Subnet]
 
-  /// Reads the options. `addressType` is the provider's option, and so are `tagKey` and `tagValue` if it has them.
-  /// `hasTags` is whether it has the option `tag.`.
-  init(
+  /// Reads the options of an entry.
+  ///
+  /// - Parameters:
+  ///   - options: The options of the entry.
+  ///   - addressType: The provider's option `addr_type`, usually ``ProviderOption/addressType``.
+  ///   - tagKey: The provider's option for the key of a tag, such as `tag_key`; nil if it has none.
+  ///   - tagValue: The provider's option for the value of that tag; nil if it has none.
+  ///   - hasTags: Whether the provider declares ``options``.
+  public init(
     _ options: ResolvedOptions, addressType: ProviderOption<AddressType>, tagKey: ProviderOption<String>? = nil,
     tagValue: ProviderOption<String>? = nil, hasTags: Bool = true
   ) throws(DiscoveryError) {
@@ -36,15 +45,16 @@ struct MachineFilter: Sendable {
   }
 
   /// Returns whether a machine with these tags has all required ones.
-  func accepts(tags machineTags: [String: String]?) -> Bool {
+  public func accepts(tags machineTags: [String: String]?) -> Bool {
     tags.allSatisfy { key, values in
       machineTags?[key].map { values.isEmpty || values.contains($0) } ?? false
     }
   }
 
-  /// Returns whether a machine has all required tags, in a cloud whose tags have no values. There, the tag
-  /// `role:server` or `role=server` means the key `role` with the value `server`.
-  func accepts(tags machineTags: [String]?) -> Bool {
+  /// Returns whether a machine has all required tags, in a cloud whose tags have no values.
+  ///
+  /// There, the tag `role:server` or `role=server` means the key `role` with the value `server`.
+  public func accepts(tags machineTags: [String]?) -> Bool {
     tags.allSatisfy { key, values in
       values.contains { value in machineTags?.contains { $0 == "\(key):\(value)" || $0 == "\(key)=\(value)" } ?? false }
     }
@@ -58,8 +68,14 @@ struct MachineFilter: Sendable {
     return requirements.isEmpty ? nil : requirements.joined(separator: ",")
   }
 
-  /// Returns the seed for a machine, or why it is skipped. `hostName` replaces the name for `addr_type=hostname`.
-  func result(
+  /// Returns the seed for a machine, or why it is skipped, if the service says which addresses are private.
+  ///
+  /// - Parameters:
+  ///   - name: The name of the machine, for the log.
+  ///   - hostName: The name to resolve for `addr_type=hostname`; nil to use `name`.
+  ///   - privateAddresses: The private addresses, the preferred one first.
+  ///   - publicAddresses: The public addresses, the preferred one first.
+  public func result(
     name: String?, hostName: String? = nil, privateAddresses: [IPAddress], publicAddresses: [IPAddress]
   ) -> RowResult {
     if addressType == .hostname {
@@ -80,9 +96,13 @@ struct MachineFilter: Sendable {
     return address.map { .seed(Seed($0, name: name)) } ?? .skipped(skipReason)
   }
 
-  /// Returns the seed for a machine, or why it is skipped. The address itself shows whether it is private. Without a
-  /// type, the first address that other machines can use is chosen.
-  func result(name: String?, hostName: String? = nil, addresses: [IPAddress]) -> RowResult {
+  /// Returns the seed for a machine, or why it is skipped. The range of an address decides whether it is private.
+  ///
+  /// - Parameters:
+  ///   - name: The name of the machine, for the log.
+  ///   - hostName: The name to resolve for `addr_type=hostname`; nil to use `name`.
+  ///   - addresses: The addresses, the preferred one first.
+  public func result(name: String?, hostName: String? = nil, addresses: [IPAddress]) -> RowResult {
     result(
       name: name, hostName: hostName,
       privateAddresses: addresses.filter { $0.isPrivate || addressType == nil && $0.isPublic },

@@ -1,9 +1,11 @@
-import JoinDiscovery
-import JoinPrimitives
+public import JoinDiscovery
+public import JoinPrimitives
 
 extension ProviderOption where Value == AddressType {
-  /// The option for the kind of address to use.
-  static var addressType: Self {
+  /// The option `addr_type`, which chooses one address of each machine. Its default is `private_v4`.
+  ///
+  /// Pass it to ``MachineFilter``.
+  public static var addressType: Self {
     choice("addr_type", "Which address of each machine to use.", default: .privateV4).alias("address_type")
   }
 
@@ -49,9 +51,11 @@ extension AddressType {
 }
 
 extension IPAddress {
-  /// Returns the valid addresses among the strings. An address may have a prefix length, as in `10.0.0.1/24`. Some APIs
-  /// return 0.0.0.0 for a machine without an address, so it is left out.
-  static func all(in texts: [String?]?) -> [IPAddress] {
+  /// Returns the valid addresses among some strings.
+  ///
+  /// An address may have a prefix length, as in `10.0.0.1/24`. Some APIs return 0.0.0.0 for a machine without an
+  /// address, so it is left out.
+  public static func all(in texts: [String?]?) -> [IPAddress] {
     (texts ?? []).compactMap(\.self).compactMap { IPAddress($0) ?? IPAddress($0.prefix { $0 != "/" }) }
       .filter { !$0.isUnassignable }
   }

@@ -1,9 +1,9 @@
-import CloudHTTP
-import JoinDiscovery
-import JoinPrimitives
+public import CloudHTTP
+public import JoinDiscovery
+public import JoinPrimitives
 
-/// The result for one row of a response.
-enum RowResult: Sendable, Equatable {
+/// The result for one row of a response, for example for one machine.
+public enum RowResult: Sendable, Equatable {
   /// The row matches.
   case seed(Seed)
   /// The row matches. The lookup resolves this host name.
@@ -13,8 +13,13 @@ enum RowResult: Sendable, Equatable {
 }
 
 extension SeedPage {
-  /// Creates a page from the rows of a response. Rows that could not be decoded count as skipped.
-  init<Row>(_ rows: LossyArray<Row>, origin: String, result: (Row) -> RowResult) {
+  /// Creates a page from the rows of a response.
+  ///
+  /// - Parameters:
+  ///   - rows: The rows. Those that could not be decoded count as skipped.
+  ///   - origin: The source of the results for the log, for example `region eu-west-1`.
+  ///   - result: Returns the seed of a row, or the reason why the row is skipped.
+  public init<Row>(_ rows: LossyArray<Row>, origin: String? = nil, result: (Row) -> RowResult) {
     self.init(rowCount: rows.countIncludingInvalid, origin: origin)
     for row in rows.elements { add(result(row)) }
     let invalidRows = rows.countIncludingInvalid - rows.elements.count

@@ -98,7 +98,7 @@ struct TencentClient: Sendable {
         url: url, action: "DescribeInstances", region: region, body: body,
         date: clockSkew.serviceDate(from: http.context.wallClock))
       let headers = [(name: "Accept", value: "application/json"), (name: "X-TC-Language", value: "en-US")]
-      return HTTPRequest(
+      return CloudRequest(
         method: "POST", url: url, headers: signed.headers + headers, body: body, secrets: signed.secrets)
     } classify: {
       classify($0)

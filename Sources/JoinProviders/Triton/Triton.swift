@@ -76,7 +76,7 @@ enum Triton: DiscoveryProvider {
           // The version ~8 is any version 8 of CloudAPI.
           let headers = [(name: "Accept", value: "application/json"), (name: "Accept-Version", value: "~8")]
           return try await signer.sign(
-            HTTPRequest(url: url, headers: headers, tls: tls), at: clockSkew.serviceDate(from: context.wallClock))
+            CloudRequest(url: url, headers: headers, tls: tls), at: clockSkew.serviceDate(from: context.wallClock))
         } classify: {
           classify($0, signer: signer.name)
         } read: { response in

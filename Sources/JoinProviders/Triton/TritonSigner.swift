@@ -16,7 +16,7 @@ struct TritonSigner: Sendable {
   var name: String { user.map { "user \($0) of account \(account)" } ?? "account \(account)" }
 
   /// Returns the request with its date and a signature, which the service accepts for five minutes.
-  func sign(_ request: HTTPRequest, at date: Date) async throws(DiscoveryError) -> HTTPRequest {
+  func sign(_ request: CloudRequest, at date: Date) async throws(DiscoveryError) -> CloudRequest {
     let builder = HTTPSignatureBuilder(date: HTTPDate.format(date))
     do {
       let owner = user.map { "/\(account)/users/\($0)" } ?? "/\(account)"

@@ -63,7 +63,7 @@ struct PropertySession: Sendable {
 
   /// Returns a page of machines. `token` comes from the previous page; nil requests the first one.
   private func machines(_ ids: ArraySlice<String>, after token: String?) async throws(DiscoveryError) -> MachinePage {
-    let request: HTTPRequest
+    let request: CloudRequest
     if let token {
       request = try self.request(
         "ContinueRetrievePropertiesEx", "\(Self.propertyCollector)<token>\(XMLText.escape(token) ?? "")</token>")
@@ -92,7 +92,7 @@ struct PropertySession: Sendable {
 
   // MARK: - Requests
 
-  private func request(_ method: String, _ arguments: String) throws(DiscoveryError) -> HTTPRequest {
+  private func request(_ method: String, _ arguments: String) throws(DiscoveryError) -> CloudRequest {
     var request = Self.request(method, arguments, to: center)
     // A response may repeat the cookie's value without its name and quotes. Error messages must mask that, too.
     let value = cookie.reveal().dropFirst(Self.cookiePrefix.count).filter { $0 != "\"" }
@@ -101,12 +101,12 @@ struct PropertySession: Sendable {
   }
 
   /// Creates a request that calls a method. The XML elements in `arguments` must be in the order of the API's schema.
-  private static func request(_ method: String, _ arguments: String, to center: VCenter) -> HTTPRequest {
+  private static func request(_ method: String, _ arguments: String, to center: VCenter) -> CloudRequest {
     let envelope =
       #"<?xml version="1.0" encoding="UTF-8"?><e:Envelope xmlns:e="http://schemas.xmlsoap.org/soap/envelope/">"#
       + #"<e:Body><\#(method) xmlns="urn:vim25">\#(arguments)</\#(method)></e:Body></e:Envelope>"#
     // The SOAP action selects version 6.0 of the API, which all supported vCenters have.
-    return HTTPRequest(
+    return CloudRequest(
       method: "POST", url: center.endpoint.url("sdk"),
       headers: [("Content-Type", #"text/xml; charset="utf-8""#), ("SOAPAction", "urn:vim25/6.0")],
       body: Array(envelope.utf8))

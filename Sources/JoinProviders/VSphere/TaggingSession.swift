@@ -39,7 +39,7 @@ struct TaggingSession: Sendable {
   }
 
   private static func logIn(to center: VCenter, api: RESTAPI) async throws(DiscoveryError) -> TaggingSession {
-    var request = try HTTPRequest(method: "POST", url: center.endpoint.url(api.sessionPath))
+    var request = try CloudRequest(method: "POST", url: center.endpoint.url(api.sessionPath))
       .authorized(by: .basic(user: center.user, password: center.password), provider: VSphere.declaration.name)
     if api.isLegacy { request.headers.append(("vmware-use-header-authn", "true")) }
     let id = try await center.send(request) {
@@ -138,8 +138,8 @@ struct TaggingSession: Sendable {
 
   private func request(
     _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8] = []
-  ) throws(DiscoveryError) -> HTTPRequest {
-    var request = HTTPRequest(
+  ) throws(DiscoveryError) -> CloudRequest {
+    var request = CloudRequest(
       method: method, url: center.endpoint.url(path, query: query), headers: [("Accept", "application/json")],
       body: body)
     if !body.isEmpty { request.headers.append(("Content-Type", "application/json")) }

@@ -37,7 +37,7 @@ struct VCenter: Sendable {
 
   /// Sends a request, with retries.
   func send<Value: Sendable>(
-    _ request: HTTPRequest, retries: RetryPolicy = .standard,
+    _ request: CloudRequest, retries: RetryPolicy = .standard,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }, read: (HTTPResponse) async throws -> Value
   ) async throws(DiscoveryError) -> Value {
     var request = request
@@ -57,7 +57,7 @@ struct VCenter: Sendable {
 
   /// Runs `body` in a session that is already open, and then sends the request `logout`, even if `body` throws.
   func withSession<Value: Sendable>(
-    endedBy logout: HTTPRequest, _ body: () async throws(DiscoveryError) -> Value
+    endedBy logout: CloudRequest, _ body: () async throws(DiscoveryError) -> Value
   ) async throws(DiscoveryError) -> Value {
     do {
       let value = try await body()
@@ -70,7 +70,7 @@ struct VCenter: Sendable {
   }
 
   /// Ends a session. A failure is only logged, since the vCenter ends idle sessions by itself.
-  private func endSession(with logout: HTTPRequest) async {
+  private func endSession(with logout: CloudRequest) async {
     var logout = logout
     logout.timeout = Self.logoutTimeout
     // A vCenter limits the number of sessions, so the logout must happen even if the lookup is cancelled. Cancellation

@@ -99,7 +99,7 @@ struct AWSMetadataTests {
   /// Runs a lookup in a container, and returns its request for credentials.
   private func credentialsRequest(
     _ variables: [String: String], files: [String: String] = [:]
-  ) async throws -> HTTPRequest {
+  ) async throws -> CloudRequest {
     let credentials = try Fixture.text("aws/container-keys.json")
     let transport = ScriptedTransport { request in
       request.url.contains("amazonaws.com") ? FakeAWS.page([]) : .text(200, credentials)

@@ -6,8 +6,8 @@ enum FakeAWS {
   /// Returns a transport for lookups. By default, EC2 returns one instance, and STS returns credentials for every role.
   static func transport(
     metadata: FakeEC2Metadata = FakeEC2Metadata(),
-    ec2: @escaping @Sendable (HTTPRequest) -> HTTPResponse = { _ in page(["10.0.0.1"]) },
-    sts: @escaping @Sendable (HTTPRequest) -> HTTPResponse = { roleCredentials($0) }
+    ec2: @escaping @Sendable (CloudRequest) -> HTTPResponse = { _ in page(["10.0.0.1"]) },
+    sts: @escaping @Sendable (CloudRequest) -> HTTPResponse = { roleCredentials($0) }
   ) -> ScriptedTransport {
     ScriptedTransport { request in
       if request.isForEC2Metadata { return metadata.response(to: request) }
@@ -45,7 +45,7 @@ enum FakeAWS {
   /// Returns the response of STS to a request for the credentials of a role. The access key ID for the role `reader` is
   /// `ASIA-reader`. By default, the credentials expire one hour after the initial time of `ProviderLookup.wallClock`.
   static func roleCredentials(
-    _ request: HTTPRequest, accessKeyID: String? = nil, expires: String = "2026-11-23T11:00:00Z"
+    _ request: CloudRequest, accessKeyID: String? = nil, expires: String = "2026-11-23T11:00:00Z"
   ) -> HTTPResponse {
     let action = request.formValue("Action") ?? ""
     let role = request.formValue("RoleArn")?.split(separator: "/").last ?? ""
@@ -77,7 +77,7 @@ struct FakeEC2Metadata: Sendable {
   /// The Auto Scaling group in the tags; nil if the instance does not allow access to its tags.
   var group: String?
 
-  func response(to request: HTTPRequest) -> HTTPResponse {
+  func response(to request: CloudRequest) -> HTTPResponse {
     if request.method == "PUT" { return supportsTokens ? .text(200, Self.token) : .text(404) }
     if supportsTokens, request.header("X-aws-ec2-metadata-token") != Self.token { return .text(401) }
     let path = request.url.split(separator: "/latest/").last ?? ""
@@ -96,7 +96,7 @@ struct FakeEC2Metadata: Sendable {
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   var isForEC2Metadata: Bool { url.hasPrefix("http://169.254.169.254/") }
   var isForSTS: Bool { url.hasPrefix("https://sts.") }
 

@@ -15,7 +15,7 @@ struct FakeECS: Sendable {
   /// Returns the ARN of a task.
   static func taskARN(_ id: String) -> String { "arn:aws:ecs:eu-west-1:111122223333:task/jobs/\(id)" }
 
-  func response(to request: HTTPRequest) -> HTTPResponse {
+  func response(to request: CloudRequest) -> HTTPResponse {
     switch request.ecsOperation {
     case "ListClusters": return page("clusterArns", clusters.map { Self.clusterARN($0.name) }, request)
     case "ListTasks":
@@ -30,7 +30,7 @@ struct FakeECS: Sendable {
   }
 
   /// Returns the page of a list that the request asks for.
-  private func page(_ key: String, _ arns: [String], _ request: HTTPRequest) -> HTTPResponse {
+  private func page(_ key: String, _ arns: [String], _ request: CloudRequest) -> HTTPResponse {
     let start = request.bodyText.firstMatch(of: /"nextToken":"from-(\d+)"/).flatMap { Int($0.output.1) } ?? 0
     let end = min(start + pageSize, arns.count)
     return Self.list(key, Array(arns[start..<end]), next: end < arns.count ? "from-\(end)" : nil)
@@ -43,7 +43,7 @@ struct FakeECS: Sendable {
   }
 
   /// Returns a response of DescribeTasks with running tasks that have the tag `dkron=server`.
-  static func describeTasksResponse(to request: HTTPRequest) -> HTTPResponse {
+  static func describeTasksResponse(to request: CloudRequest) -> HTTPResponse {
     struct Body: Decodable {
       let tasks: [String]
     }
@@ -65,7 +65,7 @@ struct FakeECS: Sendable {
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   /// The operation of a request to ECS, for example `ListTasks`.
   var ecsOperation: String? { header("X-Amz-Target")?.split(separator: ".").last.map(String.init) }
 }

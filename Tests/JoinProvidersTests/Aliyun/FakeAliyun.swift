@@ -25,7 +25,7 @@ enum FakeAliyun {
   }
 
   /// Returns the response of the metadata service on an instance with the role `dkron-role`.
-  static func metadata(_ request: HTTPRequest, accessKeyID: String = "STS.ROLE") -> HTTPResponse {
+  static func metadata(_ request: CloudRequest, accessKeyID: String = "STS.ROLE") -> HTTPResponse {
     let token = "canary-metadata-token"
     if request.url.hasSuffix("/latest/api/token") {
       let isValid = request.method == "PUT" && request.header("X-aliyun-ecs-metadata-token-ttl-seconds") == "21600"
@@ -43,7 +43,7 @@ enum FakeAliyun {
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   var isForAliyunMetadata: Bool { url.hasPrefix("http://100.100.100.200/") }
 
   /// The ID of the access key that signed a request to Alibaba Cloud.

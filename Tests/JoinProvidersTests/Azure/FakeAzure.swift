@@ -52,7 +52,7 @@ struct FakeAzure: Sendable {
     .text(status, #"{"error":{"code":"\#(code)","message":"message from Azure"}}"#)
   }
 
-  func response(to request: HTTPRequest) throws(HTTPTransportError) -> HTTPResponse {
+  func response(to request: CloudRequest) throws(HTTPTransportError) -> HTTPResponse {
     if request.url.hasSuffix("/oauth2/v2.0/token") { return .text(200, Self.tokenResponse) }
     if request.url.hasPrefix("http://") {
       guard let managedIdentity else { throw HTTPTransportError(.timedOut, "no response from 169.254.169.254:80") }

@@ -56,7 +56,7 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
   /// The content of files by path. Secrets contain `canary`.
   var files: [String: String] = [:]
   /// Returns the response to a request for anything but a page of the list, for example for a token; nil for a page.
-  var nonPageResponse: @Sendable (HTTPRequest) -> HTTPResponse? = { _ in nil }
+  var nonPageResponse: @Sendable (CloudRequest) -> HTTPResponse? = { _ in nil }
   /// Returns the response to a request for a page of the list.
   let page: @Sendable (FakePage) -> HTTPResponse
   /// A response body without machines.
@@ -76,7 +76,7 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
   /// The number of requests that the provider may send at the same time.
   var concurrentRequests = 1
   /// Returns whether a request is a logout, which the provider sends even after an error, and whose result it ignores.
-  var isLogout: @Sendable (HTTPRequest) -> Bool = { _ in false }
+  var isLogout: @Sendable (CloudRequest) -> Bool = { _ in false }
 
   /// The provider's name.
   var provider: String {
@@ -89,7 +89,7 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
 
 /// The content of a page that a fake service returns.
 struct FakePage: Sendable {
-  let request: HTTPRequest
+  let request: CloudRequest
   /// The private IPv4 addresses of the machines, which all match the entry.
   let addresses: [String]
   /// The token of the next page; nil on the last page.

@@ -8,7 +8,7 @@ import Testing
 struct ConformanceLookup {
   private(set) var pages: [SeedPage] = []
   private(set) var error: DiscoveryError?
-  private(set) var requests: [HTTPRequest] = []
+  private(set) var requests: [CloudRequest] = []
   /// The number of requests for pages of the list of machines.
   private(set) var listRequestCount = 0
   /// The keys of the options that the provider has read.
@@ -75,7 +75,7 @@ struct RequestTranscript: Sendable {
   }
 
   /// Converts the requests of a lookup to text.
-  init(_ requests: [HTTPRequest], of testCase: ConformanceCase) {
+  init(_ requests: [CloudRequest], of testCase: ConformanceCase) {
     let texts = requests.map { request in
       let headers = request.headers.sorted { $0.name < $1.name }.map { "\($0.name): \($0.value)\n" }.joined()
       let body = request.body.isEmpty ? "" : "\n\(String(decoding: request.body, as: UTF8.self))\n"

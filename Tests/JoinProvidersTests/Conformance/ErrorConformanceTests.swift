@@ -13,7 +13,7 @@ import Testing
     var attempts = 1
     var refusesCredentials = false
     var retryAfter: Duration?
-    let response: @Sendable (HTTPRequest, ConformanceCase) -> FakeService.Response
+    let response: @Sendable (CloudRequest, ConformanceCase) -> FakeService.Response
   }
 
   private static let failures = [
@@ -159,7 +159,7 @@ import Testing
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   /// The whole request in one line, without characters that are special in JSON or XML.
   var echo: String {
     let headers = headers.map { "\($0.name): \($0.value)" }.joined(separator: " ")

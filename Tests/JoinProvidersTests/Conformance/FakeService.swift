@@ -18,13 +18,13 @@ final class FakeService: Sendable {
   }
 
   let testCase: ConformanceCase
-  private let script: @Sendable (_ index: Int, _ listIndex: Int?, _ request: HTTPRequest) -> Response
+  private let script: @Sendable (_ index: Int, _ listIndex: Int?, _ request: CloudRequest) -> Response
   private let counts = AwaitableValue((all: 0, list: 0))
 
   /// Creates a service that answers list requests with `listResponse`. The first list request has the index 0.
   init(
     _ testCase: ConformanceCase,
-    listResponse: @escaping @Sendable (_ index: Int, _ request: HTTPRequest) -> Response = { _, _ in .normal }
+    listResponse: @escaping @Sendable (_ index: Int, _ request: CloudRequest) -> Response = { _, _ in .normal }
   ) {
     self.testCase = testCase
     script = { _, listIndex, request in listIndex.map { listResponse($0, request) } ?? .normal }
@@ -32,7 +32,7 @@ final class FakeService: Sendable {
 
   /// Creates a service that answers the first `count` requests normally, and all others with `response`.
   init(
-    _ testCase: ConformanceCase, afterRequests count: Int, response: @escaping @Sendable (HTTPRequest) -> Response
+    _ testCase: ConformanceCase, afterRequests count: Int, response: @escaping @Sendable (CloudRequest) -> Response
   ) {
     self.testCase = testCase
     script = { index, _, request in index < count ? .normal : response(request) }
@@ -58,7 +58,7 @@ final class FakeService: Sendable {
     ScriptedTransport { request throws(HTTPTransportError) in try await self.response(to: request) }
   }
 
-  private func response(to request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+  private func response(to request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     // Without this, a test with an endless list would never suspend, and would block a thread that other tests need.
     await Task.yield()
     let nonPageResponse = testCase.nonPageResponse(request)

@@ -25,7 +25,7 @@ extension ConformanceCase {
 
   private static func gce(
     name: String, entry: String, environment: Environment = [:], files: [String: String] = [:],
-    nonPageResponse: @escaping @Sendable (HTTPRequest) -> HTTPResponse?
+    nonPageResponse: @escaping @Sendable (CloudRequest) -> HTTPResponse?
   ) -> ConformanceCase {
     ConformanceCase(
       name: name, entry: entry, paging: .token, environment: environment, files: files,

@@ -56,7 +56,7 @@ enum FakeOCI {
 
   /// Returns the list of VNIC attachments or private addresses for the instances with the addresses 10.0.0.1 to
   /// 10.0.0.20; nil for any other request.
-  static func networkResponse(to request: HTTPRequest) -> HTTPResponse? {
+  static func networkResponse(to request: CloudRequest) -> HTTPResponse? {
     let addresses = (1...20).map { "10.0.0.\($0)" }
     if request.url.contains("/vnicAttachments?") {
       return .text(200, "[\(addresses.map { attachment(of: $0, vnic: $0) }.joined(separator: ","))]")

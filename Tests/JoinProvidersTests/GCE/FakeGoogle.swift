@@ -7,8 +7,8 @@ enum FakeGoogle {
   /// token request succeeds. `intercept` can respond to any request first.
   static func transport(
     metadata: FakeGoogleMetadata = FakeGoogleMetadata(),
-    api: @escaping @Sendable (HTTPRequest) -> HTTPResponse = { _ in page(["10.0.0.1"]) },
-    intercept: @escaping @Sendable (HTTPRequest) -> HTTPResponse? = { _ in nil }
+    api: @escaping @Sendable (CloudRequest) -> HTTPResponse = { _ in page(["10.0.0.1"]) },
+    intercept: @escaping @Sendable (CloudRequest) -> HTTPResponse? = { _ in nil }
   ) -> ScriptedTransport {
     ScriptedTransport { request in
       if let response = intercept(request) { return response }
@@ -96,7 +96,7 @@ struct FakeGoogleMetadata: Sendable {
   /// Whether responses have the header that identifies Google.
   var isGoogle = true
 
-  func response(to request: HTTPRequest) -> HTTPResponse {
+  func response(to request: CloudRequest) -> HTTPResponse {
     guard request.header("Metadata-Flavor") == "Google", request.bypassesProxy else { return .text(403) }
     let text: String? =
       if request.url.hasSuffix("/computeMetadata/v1/project/project-id") {
@@ -108,7 +108,7 @@ struct FakeGoogleMetadata: Sendable {
   }
 }
 
-extension HTTPRequest {
+extension CloudRequest {
   var isForGoogleMetadata: Bool { url.contains("/computeMetadata/") }
   var isForInstances: Bool { url.contains("/aggregated/instances?") }
 

@@ -13,7 +13,7 @@ struct GoogleCredentialsTests {
   }
 
   /// Looks up instances with the content of a credentials file, and returns all requests.
-  private func requests(_ file: String) async throws -> [HTTPRequest] {
+  private func requests(_ file: String) async throws -> [CloudRequest] {
     let transport = FakeGoogle.transport()
     _ = try await lookup(files: ["/c.json": file]).run(Self.entry, transport)
     return transport.requests

@@ -18,7 +18,7 @@ enum FakeOpenStack {
     ScriptedTransport { isTokenRequest($0) ? token : servers }
   }
 
-  static func isTokenRequest(_ request: HTTPRequest) -> Bool { request.url.hasSuffix("/tokens") }
+  static func isTokenRequest(_ request: CloudRequest) -> Bool { request.url.hasSuffix("/tokens") }
 
   static func token(_ token: String = "canary-token-0123456789", body: String = tokenBody) -> HTTPResponse {
     .text(201, headers: [("X-Subject-Token", token)], body)

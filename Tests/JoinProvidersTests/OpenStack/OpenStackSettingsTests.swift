@@ -9,7 +9,7 @@ import Testing
   /// Runs a lookup, and returns its pages, all requests, and the body of the first request.
   private func run(
     _ entry: String, _ variables: [String: String] = [:], files: [String: String] = [:]
-  ) async throws -> (pages: [SeedPage], requests: [HTTPRequest], body: String) {
+  ) async throws -> (pages: [SeedPage], requests: [CloudRequest], body: String) {
     let transport = FakeOpenStack.transport()
     let pages = try await providerLookup(variables, files: files).run(entry, transport)
     let requests = transport.requests

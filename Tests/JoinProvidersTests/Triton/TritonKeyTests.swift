@@ -15,14 +15,14 @@ import Testing
   /// Finds the key for an entry, and signs a request with it. Returns the origin of the key and the signed request.
   private func sign(
     _ options: String, files: [String: String] = [:], variables: [String: String] = [:], agent: FakeSSHAgent? = nil
-  ) async throws -> (origin: String, request: HTTPRequest) {
+  ) async throws -> (origin: String, request: CloudRequest) {
     var lookup = ProviderLookup(files: InMemoryFiles(files))
     lookup.environment = Environment(variables.merging(["HOME": "/h"]) { $1 })
     let query = try lookup.resolve("provider=triton account=ops url=https://cloudapi.example \(options)")
     let (key, origin) = try await TritonKey.chain(query.options, agent: agent)
       .resolve(in: lookup.context(ScriptedTransport()))
     let request = try await TritonSigner(key: key, account: "ops", user: nil)
-      .sign(HTTPRequest(url: "https://cloudapi.example"), at: lookup.wallClock.now)
+      .sign(CloudRequest(url: "https://cloudapi.example"), at: lookup.wallClock.now)
     return (origin, request)
   }
 

@@ -16,12 +16,12 @@ enum FakeVCenter {
     (1...machines).map { #"{"type":"VirtualMachine","id":"vm-\#($0)"}"# }.joined(separator: ",") + others
   }
 
-  static func isLogout(_ request: HTTPRequest) -> Bool {
+  static func isLogout(_ request: CloudRequest) -> Bool {
     request.method == "DELETE" || soapMethod(of: request) == "Logout"
   }
 
   /// Returns the method that a request to the SOAP API calls, for example `Login`; nil for other requests.
-  static func soapMethod(of request: HTTPRequest) -> String? {
+  static func soapMethod(of request: CloudRequest) -> String? {
     guard request.url.hasSuffix("/sdk") else { return nil }
     let body = String(decoding: request.body, as: UTF8.self)
     return body.firstRange(of: "<e:Body><").map { String(body[$0.upperBound...].prefix { $0 != " " }) }
@@ -30,7 +30,7 @@ enum FakeVCenter {
   /// Returns the response to a request; nil for a request for the properties of machines. A legacy vCenter has no API
   /// under `/api`.
   static func response(
-    _ request: HTTPRequest, isLegacy: Bool = false, objects: String = objects(machines: 20)
+    _ request: CloudRequest, isLegacy: Bool = false, objects: String = objects(machines: 20)
   ) -> HTTPResponse? {
     switch soapMethod(of: request) {
     case "Login":
@@ -43,7 +43,7 @@ enum FakeVCenter {
     }
   }
 
-  private static func restResponse(_ request: HTTPRequest, isLegacy: Bool, objects: String) -> HTTPResponse {
+  private static func restResponse(_ request: CloudRequest, isLegacy: Bool, objects: String) -> HTTPResponse {
     let host = "https://vcenter.example"
     let tagging = "\(host)/\(isLegacy ? "rest/com/vmware" : "api")/cis/tagging"
     let idPrefix = isLegacy ? "id:" : ""

@@ -10,7 +10,7 @@ import Testing
   /// JSON with the tagged objects.
   private func run(
     _ machines: String, objects: String = FakeVCenter.objects(machines: 20), options: String = ""
-  ) async throws -> (pages: [SeedPage], requests: [HTTPRequest]) {
+  ) async throws -> (pages: [SeedPage], requests: [CloudRequest]) {
     let transport = ScriptedTransport { request in
       FakeVCenter.response(request, objects: objects) ?? .text(200, FakeVCenter.properties(machines))
     }
