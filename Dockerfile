@@ -12,8 +12,10 @@ RUN apt-get update \
  && apt-get install -y --no-install-recommends libexpat1-dev libssl-dev libyaml-dev pkg-config \
  && rm -rf /var/lib/apt/lists/*
 COPY Sources Sources
-# The package manager needs the folders of all targets in the manifest, including the tests.
+# The package manager needs the folders of all targets in the manifest, including the tests and the examples that they
+# link to.
 COPY Tests Tests
+COPY Examples Examples
 COPY scripts scripts
 RUN scripts/release
 

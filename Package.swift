@@ -41,13 +41,8 @@ let package = Package(
   name: "dkron",
   products: [
     .executable(name: "dkron", targets: ["dkron"]),
-    .library(
-      name: "JoinDiscovery",
-      targets: [
-        "AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "LocalSystem",
-        "NameResolution",
-      ]),
-    .library(name: "RetryJoin", targets: ["RetryJoin", "JoinMembership"]),
+    .library(name: "PeerDiscovery", targets: ["PeerDiscovery"]),
+    .library(name: "PeerGossip", targets: ["PeerGossip"]),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -104,6 +99,20 @@ let package = Package(
       ]
     ),
     library("RetryJoin", ["JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
+    library(
+      "PeerDiscovery",
+      [
+        "AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
+        "LocalSystem", "NameResolution", "RetryJoin", lifecycle, logging,
+      ]
+    ),
+    library(
+      "PeerGossip",
+      [
+        "AddressTemplate", "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
+        "LocalSystem", "NameResolution", "SeedDialing", logging,
+      ]
+    ),
     library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "YAMLTree"]),
     library(
       "StatusServer", ["JoinMembership", "JoinPrimitives", hummingbird, lifecycle, logging, nioCore],
@@ -113,15 +122,16 @@ let package = Package(
       [
         "AddressTemplate", "AgentConfiguration", "CloudHTTP", "GossipCore", "GossipMembership", "JoinCryptography",
         "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NameResolution",
-        "RetryJoin", "SeedDialing", "SerfMembership", "StatusServer", "StubMembership", asyncHTTPClient, logging,
-        lifecycle, nioCore, nioHTTP1, unixSignals,
+        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership", "StatusServer", "StubMembership",
+        asyncHTTPClient, logging, lifecycle, nioCore, nioHTTP1, unixSignals,
       ]
     ),
     .executableTarget(
       name: "dkron",
       dependencies: [
         "AddressTemplate", "AgentConfiguration", "CloudHTTP", "DkronAgent", "JoinCryptography", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "StatusServer", argumentParser, logging,
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "PeerDiscovery", "PeerGossip", "StatusServer",
+        argumentParser, logging,
       ],
       swiftSettings: strict
     ),
@@ -150,7 +160,7 @@ let package = Package(
       "JoinProviders",
       [
         "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinProviders",
-        "JoinTestKit", "SSHAgent",
+        "JoinTestKit", "PeerDiscovery", "SSHAgent",
       ],
       fixtures: true
     ),
@@ -179,6 +189,10 @@ let package = Package(
         "RetryJoin", logging, lifecycle,
       ]
     ),
+    tests("PeerDiscovery", ["JoinTestKit", "PeerDiscovery", lifecycle, logging]),
+    tests(
+      "PeerGossip",
+      ["AddressTemplate", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "PeerDiscovery", "PeerGossip", logging]),
     tests(
       "AgentConfiguration", ["AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "YAMLTree"],
       fixtures: true),
@@ -189,7 +203,7 @@ let package = Package(
       "DkronAgent",
       [
         "AddressTemplate", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "RetryJoin", logging,
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "PeerGossip", "RetryJoin", logging,
       ]),
     tests(
       "EndToEnd",

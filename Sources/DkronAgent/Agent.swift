@@ -2,6 +2,7 @@ package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 package import Logging
+internal import PeerGossip
 internal import ServiceLifecycle
 internal import UnixSignals
 

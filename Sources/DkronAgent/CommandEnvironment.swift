@@ -1,11 +1,10 @@
-internal import AddressTemplate
 package import AgentConfiguration
-internal import FoundationEssentials
 internal import Glibc
 package import JoinDiscovery
 package import JoinPrimitives
 internal import JoinProviders
 internal import LocalSystem
+internal import PeerDiscovery
 
 /// The environment of a command: the variables of this process, its files and the providers.
 package struct CommandEnvironment: Sendable {
@@ -17,7 +16,7 @@ package struct CommandEnvironment: Sendable {
 
   /// Reads the environment of this process.
   package init() {
-    variables = Environment(ProcessInfo.processInfo.environment, hostName: Self.hostName)
+    variables = .process
   }
 
   /// Raises the limit of open files, since each dial needs a socket.
@@ -32,14 +31,8 @@ package struct CommandEnvironment: Sendable {
     setrlimit(kind, &limit)
   }
 
-  private static var hostName: String {
-    var name = [CChar](repeating: 0, count: Int(HOST_NAME_MAX) + 1)
-    guard gethostname(&name, name.count) == 0 else { return "" }
-    return String(decoding: name.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
-  }
-
   private func makeValidator(_ files: any FileSystem) -> EntryValidator {
-    EntryValidator(registry: registry, environment: variables, files: files, checkTemplate: Self.checkTemplate)
+    EntryValidator(registry: registry, environment: variables, files: files, checkTemplate: LocalTemplates.mistake)
   }
 
   /// Loads the configuration. Throws one failure with all problems.
@@ -77,7 +70,7 @@ package struct CommandEnvironment: Sendable {
   ) async throws(CommandFailure) -> Value {
     let loader = ConfigurationLoader(
       environment: variables, files: InterruptibleFileSystem(files), registry: registry,
-      skipsReferences: skipsReferences, checkTemplate: Self.checkTemplate)
+      skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
     do {
       return try await BlockingExecutor.run { () throws(ConfigurationError) in try body(loader) }
     } catch {
@@ -157,15 +150,6 @@ package struct CommandEnvironment: Sendable {
   private struct NoFiles: FileSystem {
     func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
       throw FileError(path: path, reason: .notFound)
-    }
-  }
-
-  @Sendable private static func checkTemplate(_ template: String) -> String? {
-    do {
-      _ = try AddressTemplate.evaluate(template, interfaces: NetworkInterface.all())
-      return nil
-    } catch {
-      return error.dependsOnAddresses ? nil : "\(error)"
     }
   }
 }

@@ -5,6 +5,7 @@ internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
+internal import PeerGossip
 internal import RetryJoin
 internal import SeedDialing
 internal import SerfMembership
@@ -14,7 +15,7 @@ extension NodeService {
   /// Creates the driver that the setting `membership` names. `addresses` is nil for a Serf agent, which has its own
   /// addresses.
   func makeDriver(_ configuration: AgentConfiguration, _ addresses: NodeAddresses?) -> any MembershipDriver {
-    let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].connectTimeout)
+    let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
     let seed = UInt64.random(in: .min ... .max)
     guard let addresses else {
       let serf = SerfMembershipConfiguration(agent: configuration[Settings.serfRPCAddress], jitterSeed: seed) {
@@ -33,7 +34,7 @@ extension NodeService {
       name: configuration[Settings.nodeName], bindAddress: addresses.boundAddress, port: addresses.boundPort,
       tags: configuration[Settings.tags], randomSeed: seed)
     gossip.advertised = addresses.advertised
-    gossip.timing = configuration[Settings.profile].gossipTiming
+    gossip.timing = configuration[Settings.profile].gossip.timing
     gossip.reconnectTimeout = configuration[Settings.serfReconnectTimeout]
     gossip.key = configuration[Settings.encrypt]
     gossip.keyRingFile = KeyRingFile(folder: configuration[Settings.dataDirectory])
@@ -64,15 +65,8 @@ extension RetryJoinConfiguration {
 }
 
 extension TimingProfile {
-  /// The timeout for connecting to a seed.
-  var connectTimeout: Duration {
-    switch self {
-    case .lan, .local: SeedDialer.localTimeout
-    case .wan: SeedDialer.wideTimeout
-    }
-  }
-
-  fileprivate var gossipTiming: GossipTiming {
+  /// The intervals and timeouts of this profile.
+  var gossip: GossipDriver.Profile {
     switch self {
     case .lan: .lan
     case .wan: .wan

@@ -5,6 +5,7 @@ internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import Logging
+internal import PeerGossip
 internal import RetryJoin
 internal import SeedDialing
 internal import StatusServer

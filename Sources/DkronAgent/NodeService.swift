@@ -10,6 +10,8 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import NameResolution
+internal import PeerDiscovery
+internal import PeerGossip
 internal import RetryJoin
 internal import ServiceLifecycle
 internal import Synchronization
@@ -66,7 +68,7 @@ final class NodeService: Service {
     self.feed = feed
     self.logger = logger
     state = Mutex(State(configuration: configuration))
-    transport = environment.makeTransport()
+    transport = .local(environment: environment.variables)
   }
 
   /// The current configuration. A reload changes only the settings that need no restart.
@@ -96,6 +98,9 @@ final class NodeService: Service {
     } catch let error as MembershipError {
       // Another start may succeed if a port was in use, but not if a key is wrong.
       throw CommandFailure(error.code == .denied ? .configuration : .temporary, "\(error)")
+    } catch let error as NodeAddressError {
+      let remedy = error == .noAddress ? "; connect it to a network, or set --bind-addr" : ""
+      throw CommandFailure(error.isTemporary ? .temporary : .configuration, "\(error)\(remedy)")
     } catch let error as RetryJoinExhausted {
       throw CommandFailure(.notJoined, "\(error)")
     } catch is CancellationError {
@@ -131,7 +136,8 @@ final class NodeService: Service {
 
   /// Creates the sources for these entries. Their common session is new, so all credentials are read again.
   func sources(of entries: [JoinEntry], _ monitor: AddressMonitor?) -> [any SeedSource] {
-    let session = environment.makeSession(transport: transport, logger: logger)
+    let session = DiscoverySession.local(
+      registry: environment.registry, environment: environment.variables, transport: transport, logger: logger)
     return entries.map { entry in
       let source = EntrySource(entry, session: session)
       return monitor?.observing(source) ?? source
@@ -247,36 +253,13 @@ extension NodeService {
       }
       group.addTask { [self] in
         try await gracefulShutdown()
-        await leave(node.driver)
+        let isInTime = await node.driver.leave(within: configuration[Settings.leaveTimeout], logger: logger)
+        state.withLock { $0.hasLeaveTimedOut = !isInTime }
         return true
       }
       while try await group.next() == false {}
       endProcessIfBlocked()
       group.cancelAll()
-    }
-  }
-
-  /// Leaves the cluster, which takes at most `leave-timeout`.
-  private func leave(_ driver: any MembershipDriver) async {
-    let limit = configuration[Settings.leaveTimeout]
-    let hasTimedOut = await withTaskGroup(of: Bool.self) { [logger] group in
-      group.addTask {
-        do {
-          try await driver.leave()
-        } catch {
-          logger.warning("cannot leave the cluster: \(error)")
-        }
-        return false
-      }
-      group.addTask { (try? await ContinuousClock().sleep(for: limit)) != nil }
-      defer { group.cancelAll() }
-      return await group.next() ?? false
-    }
-    if hasTimedOut {
-      state.withLock { $0.hasLeaveTimedOut = true }
-      logger.warning(
-        "leave timed out | other members may list this node as failed",
-        metadata: ["timeout": "\(GoDuration.format(limit))"])
     }
   }
 

@@ -1,5 +1,6 @@
 internal import AgentConfiguration
 internal import Logging
+internal import PeerGossip
 internal import ServiceLifecycle
 internal import Synchronization
 internal import UnixSignals

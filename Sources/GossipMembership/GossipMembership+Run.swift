@@ -44,13 +44,17 @@ extension GossipMembership {
   /// Changes the address of the running node. Throws `MembershipError` and changes nothing
   /// if the address cannot be bound.
   ///
-  /// - Parameter bindAddress: the address to bind; nil keeps the sockets, for example if they listen on all addresses.
+  /// - Parameters:
+  ///   - bindAddress: the address to bind; nil keeps the sockets, for example if they listen on all addresses.
+  ///   - address: the address that other members use.
+  ///   - port: the port that other members use, or 0 for the bound one.
   package func changeAddress(
     bind bindAddress: IPAddress?, advertise address: IPAddress, port: UInt16
   ) async throws {
     guard await waitUntilRunning(), let context else { return }
     var sockets: GossipSockets?
     if let bindAddress { sockets = try await bind(bindAddress, in: context) }
+    let port = port != 0 ? port : sockets?.port ?? localMember?.port ?? port
     if !inputs.post(.changeAddress(sockets, PeerAddress(address, port: port))) { await sockets?.close() }
   }
 
@@ -63,7 +67,7 @@ extension GossipMembership {
         """
         cannot bind the gossip port \(HostPort(address, port: configuration.port)): \
         \(SocketFailure.reason(of: error))
-        """, remedy: "set --bind-addr to an address of this machine and a free port above 1023")
+        """, remedy: "set bind-addr to an address of this machine and a free port above 1023")
     }
   }
 

@@ -119,7 +119,7 @@ package final class GossipMembership: MembershipDriver {
 
   package func forceLeave(_ name: String, prune: Bool) async throws {
     guard let member = snapshot.members.first(where: { $0.name == name }) else {
-      throw MembershipError(.rejected, "unknown member '\(name)'", remedy: "'dkron members' lists all names")
+      throw MembershipError(.rejected, "unknown member '\(name)'", remedy: "use a name from the list of members")
     }
     guard name != configuration.name else {
       throw MembershipError(.rejected, "'\(name)' is this node", remedy: "stop the agent to let it leave")

@@ -94,7 +94,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
       service.onResult()
       if policy == .exit {
         failure = error
-        service.endRequests()
+        service.stop()
       }
     }
   }

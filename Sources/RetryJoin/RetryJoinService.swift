@@ -96,7 +96,7 @@ package final class RetryJoinService: Service {
     let failure = await withGracefulShutdownHandler {
       await loop.run()
     } onGracefulShutdown: {
-      self.endRequests()
+      self.stop()
     }
     // The loop refers to the service, so the service must not keep the loop.
     let lastStatus = loop.status
@@ -105,7 +105,7 @@ package final class RetryJoinService: Service {
   }
 
   /// Ends the loop.
-  func endRequests() {
+  package func stop() {
     requestInput.finish()
   }
 

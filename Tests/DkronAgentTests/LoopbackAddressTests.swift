@@ -3,6 +3,7 @@ import AgentConfiguration
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import RetryJoin
 import Testing
 

@@ -5,14 +5,11 @@ import Testing
 struct ExampleCloudTests {
   private static let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
 
-  @Test(
-    "docs/adding-a-provider.md contains the code that the tests compile",
-    arguments: ["ExampleCloud.swift", "Conformance/ExampleCloudCase.swift"])
-  func guide(file: String) throws {
+  @Test("docs/adding-a-provider.md contains the test case that the tests compile")
+  func guide() throws {
+    let file = "Conformance/ExampleCloudCase.swift"
     let guide = try String(contentsOf: Self.tests.appending(path: "../../docs/adding-a-provider.md"), encoding: .utf8)
-    // In the guide, the provider is part of JoinProviders, so it does not import that module.
     let code = try String(contentsOf: Self.tests.appending(path: file), encoding: .utf8)
-      .replacing("@testable import JoinProviders\n\n", with: "")
     #expect(guide.contains("```swift\n\(code)```"), "copy the code of \(file) into the guide")
   }
 }

@@ -8,7 +8,7 @@ import Testing
 @Suite("Options for tags and addresses")
 struct MachineFilterTests {
   private func filter(_ options: String) throws -> MachineFilter {
-    let query = try ProviderLookup().resolve("provider=example tag=dkron token=canary \(options)")
+    let query = try ProviderLookup().resolve("provider=example token=canary \(options)")
     return try MachineFilter(query.options, addressType: ExampleCloud.addressType)
   }
 

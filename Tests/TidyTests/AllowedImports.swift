@@ -50,16 +50,23 @@ enum AllowedImports {
       "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "SeedDialing",
     ]),
     "RetryJoin": core.union(["ServiceLifecycle"]),
+    "PeerDiscovery": core.union([
+      "AddressTemplate", "CloudHTTP", "JoinProviders", "LocalSystem", "NameResolution", "RetryJoin", "ServiceLifecycle",
+    ]),
+    "PeerGossip": core.union([
+      "AddressTemplate", "GossipCore", "GossipMembership", "LocalSystem", "NameResolution", "SeedDialing",
+    ]),
     "AgentConfiguration": ["JoinDiscovery", "JoinPrimitives", "YAMLTree"],
     "StatusServer": ["Hummingbird", "JoinMembership", "JoinPrimitives", "NIOCore", "ServiceLifecycle"],
     "DkronAgent": core.union([
       "AddressTemplate", "AgentConfiguration", "AsyncHTTPClient", "CloudHTTP", "GossipCore", "GossipMembership",
-      "JoinCryptography", "JoinProviders", "LocalSystem", "NIOCore", "NIOHTTP1", "NameResolution", "RetryJoin",
-      "SeedDialing", "SerfMembership", "ServiceLifecycle", "StatusServer", "StubMembership", "UnixSignals",
+      "JoinCryptography", "JoinProviders", "LocalSystem", "NIOCore", "NIOHTTP1", "NameResolution", "PeerDiscovery",
+      "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership", "ServiceLifecycle", "StatusServer", "StubMembership",
+      "UnixSignals",
     ]),
     "dkron": core.union([
       "AddressTemplate", "AgentConfiguration", "ArgumentParser", "CloudHTTP", "DkronAgent", "JoinCryptography",
-      "JoinProviders", "StatusServer",
+      "JoinProviders", "PeerDiscovery", "PeerGossip", "StatusServer",
     ]),
     "JoinTestKit": core.union(nio).union([
       "CloudHTTP", "COpenSSL", "GossipCore", "HeapModule", "JoinCryptography", "LocalSystem",

@@ -17,7 +17,12 @@ struct CodeTests {
   }
 
   private static let agent = ["Sources/DkronAgent", "Sources/dkron"]
-  private static let clocks = agent + ["Sources/JoinDiscovery/Context/DiscoveryContext.swift"]
+  private static let clocks =
+    agent + ["Sources/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/PeerGossip/Addresses"]
+  /// Code that shows how other programs use the library.
+  private static let examples = [
+    "Sources/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift",
+  ]
   private static let sourcesAndTests = ["Sources", "Tests"]
 
   // Code that is also banned in tests is written in two parts, so that this file does not contain it.
@@ -28,7 +33,8 @@ struct CodeTests {
     Ban(code: "fatalError(", reason: "throw an error instead of crashing"),
     Ban(code: "TO" + "DO", reason: "unfinished work", folders: sourcesAndTests + ["scripts"]),
     Ban(code: "FIX" + "ME", reason: "unfinished work", folders: sourcesAndTests + ["scripts"]),
-    Ban(code: "Task.sle" + "ep(", reason: "use the clock of the context", folders: sourcesAndTests),
+    Ban(
+      code: "Task.sle" + "ep(", reason: "use the clock of the context", folders: sourcesAndTests, exceptions: examples),
     Ban(code: "Thread.sle" + "ep(", reason: "use the clock of the context", folders: sourcesAndTests),
     Ban(code: "usle" + "ep(", reason: "use the clock of the context", folders: sourcesAndTests),
     Ban(code: ".random(", reason: "use a seeded generator", exceptions: agent, unless: "Seed"),
@@ -38,9 +44,11 @@ struct CodeTests {
     Ban(code: "ContinuousClock.now", reason: "use the clock of the context", exceptions: clocks),
     Ban(code: "ContinuousClock().now", reason: "use the clock of the context", exceptions: clocks),
     Ban(code: "Date()", reason: "use the clock of the context", exceptions: clocks),
-    Ban(code: " print(", reason: "only commands write to standard output", exceptions: ["Sources/dkron"]),
+    Ban(code: " print(", reason: "only commands write to standard output", exceptions: ["Sources/dkron"] + examples),
     Ban(code: "String(format:", reason: "needs Foundation"),
-    Ban(code: "@_exported", reason: "hides which module declares a name"),
+    Ban(
+      code: "@_exported", reason: "hides which module declares a name",
+      exceptions: ["Sources/PeerDiscovery/Exports.swift"]),
     Ban(code: "nonisolated(unsafe)", reason: "disables the check for data races"),
     Ban(code: "Optional(\\(", reason: "users would read the word Optional"),
   ]

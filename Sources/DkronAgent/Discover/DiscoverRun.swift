@@ -2,6 +2,7 @@ package import AgentConfiguration
 package import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
+internal import PeerGossip
 internal import RetryJoin
 internal import SeedDialing
 
@@ -33,7 +34,7 @@ package struct DiscoverRun: Sendable {
     self.isProbing = isProbing
     // The entries share the limit, because their seeds are probed at the same time.
     let limit = max(1, SeedDialer.defaultLimit / max(1, entries.count))
-    dialer = SeedDialer(connectTimeout: profile.connectTimeout, limit: limit)
+    dialer = SeedDialer(connectTimeout: profile.gossip.connectTimeout, limit: limit)
     self.output = output
   }
 

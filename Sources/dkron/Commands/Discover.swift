@@ -5,6 +5,8 @@ import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
 import Logging
+import PeerDiscovery
+import PeerGossip
 
 struct Discover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -60,9 +62,11 @@ struct Discover: AsyncParsableCommand {
     let probePort = flagPort ?? configuration.flatMap(NodeAddresses.joinPort) ?? NodeAddresses.defaultPort
     // The default port is for gossip, so it is not a target for Prometheus.
     let targetPort = outputFormat == .fileSD ? flagPort : nil
-    let transport = environment.makeTransport()
+    let transport = AsyncHTTPTransport.local(environment: environment.variables)
+    let session = DiscoverySession.local(
+      registry: environment.registry, environment: environment.variables, transport: transport, logger: logger)
     let run = DiscoverRun(
-      parsedEntries, session: environment.makeSession(transport: transport, logger: logger), timeout: limit,
+      parsedEntries, session: session, timeout: limit,
       port: probe ? probePort : targetPort, isProbing: probe,
       profile: flagProfile ?? configuration?[Settings.profile] ?? .lan,
       output: DiscoverOutput(format: outputFormat, showsProgress: showsProgress))

@@ -2,6 +2,7 @@ import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
+import PeerGossip
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

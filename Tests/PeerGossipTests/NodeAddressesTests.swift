@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinPrimitives
 import Testing
 
-@testable import DkronAgent
+@testable import PeerGossip
 
 @Suite("The bound and the advertised address")
 struct NodeAddressesTests {

@@ -1,5 +1,5 @@
 internal import AddressTemplate
-internal import JoinDiscovery
+package import JoinDiscovery
 internal import JoinPrimitives
 
 /// Chooses the address at which other members reach this node if no setting names one.
@@ -95,7 +95,7 @@ struct AddressSelection {
 }
 
 /// The addresses in the entries, and the addresses that lookups have found.
-struct KnownSeeds: Sendable, Equatable {
+package struct KnownSeeds: Sendable, Equatable {
   /// The maximum number of addresses. It is enough to see whether the kernel reaches all seeds from one address.
   private static let limit = 256
 
@@ -105,7 +105,7 @@ struct KnownSeeds: Sendable, Equatable {
   let hasUnresolvedEntries: Bool
 
   /// Creates the list from the entries that are addresses.
-  init(_ entries: [JoinEntry]) {
+  package init(_ entries: [JoinEntry]) {
     let literals = entries.map { entry -> IPAddress? in
       if case .host(let host) = entry.kind, case .address(let address) = host.host { address } else { nil }
     }

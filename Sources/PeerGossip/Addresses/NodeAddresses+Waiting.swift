@@ -1,7 +1,7 @@
-internal import AddressTemplate
-internal import JoinDiscovery
+package import AddressTemplate
+package import JoinDiscovery
 internal import JoinPrimitives
-internal import Logging
+package import Logging
 
 extension NodeAddresses {
   /// The time to wait for an address, for example while the machine boots.
@@ -10,8 +10,8 @@ extension NodeAddresses {
   private static let shortTimeout = Duration.seconds(5)
 
   /// Waits until this machine has addresses that match the settings. Calls `interfaces` once a second. Throws
-  /// `CommandFailure` if a setting is invalid, or after a timeout.
-  static func wait(
+  /// `NodeAddressError` if a setting is invalid, or after a timeout.
+  package static func wait(
     for settings: AddressSettings, seeds: KnownSeeds, resolver: any NameResolver, clock: any Clock<Duration>,
     logger: Logger, interfaces: @Sendable () async -> [NetworkInterface]
   ) async throws -> NodeAddresses {
@@ -36,11 +36,9 @@ extension NodeAddresses {
         }
       } catch {
         switch error {
-        case .invalid: throw CommandFailure(.configuration, "\(error)")
-        case .noV4Address where waited >= shortTimeout: throw CommandFailure(.configuration, "\(error)")
-        case .noAddress where waited >= timeout:
-          throw CommandFailure(.temporary, "\(error); connect it to a network, or set --bind-addr")
-        case .unresolved where waited >= timeout: throw CommandFailure(.temporary, "\(error)")
+        case .invalid: throw error
+        case .noV4Address where waited >= shortTimeout: throw error
+        case .noAddress where waited >= timeout, .unresolved where waited >= timeout: throw error
         case .noAddress where waited == .zero, .unresolved where waited == .zero:
           logger.warning("\(error); waiting up to \(GoDuration.format(timeout))")
         case .noV4Address where waited == .zero: logger.warning("\(error)")

@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@testable import DkronAgent
+@testable import PeerGossip
 
 @Suite("Host names in bind-addr and advertise-addr")
 struct AddressSettingsTests {

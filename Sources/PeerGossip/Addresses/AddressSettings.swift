@@ -1,20 +1,15 @@
 internal import AddressTemplate
-internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 
 /// The settings `bind-addr` and `advertise-addr`; nil if they are not set.
-struct AddressSettings: Sendable, Equatable {
+package struct AddressSettings: Sendable, Equatable {
   var bind: String?
   var advertise: String?
 
-  init(bind: String? = nil, advertise: String? = nil) {
+  package init(bind: String? = nil, advertise: String? = nil) {
     self.bind = bind
     self.advertise = advertise
-  }
-
-  init(_ configuration: AgentConfiguration) {
-    self.init(bind: configuration[Settings.bindAddress], advertise: configuration[Settings.advertiseAddress])
   }
 
   /// Returns the settings with an address instead of each host name. Throws `unresolved` if a name has no address yet,

@@ -2,10 +2,22 @@ internal import AddressTemplate
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
+package import PeerGossip
 
-// Other machines cannot reach a loopback address, so a node that advertises one can only join members on its own
-// machine.
+extension AddressSettings {
+  init(_ configuration: AgentConfiguration) {
+    self.init(bind: configuration[Settings.bindAddress], advertise: configuration[Settings.advertiseAddress])
+  }
+}
+
 extension NodeAddresses {
+  /// Returns the port for seeds without one: `join-port`, or the port of `bind-addr`. Nil if neither is set.
+  package static func joinPort(in configuration: AgentConfiguration) -> UInt16? {
+    if let port = configuration[Settings.joinPort] { return port }
+    guard let bind = configuration[Settings.bindAddress] else { return nil }
+    return AddressTemplate.port(in: bind) ?? (try? ListenAddress(parsing: bind))?.port
+  }
+
   /// Throws if a setting makes this node advertise a loopback address, and an entry is the address of another machine.
   /// Does nothing if the addresses are not known yet, for example because a setting contains a host name.
   package static func checkLoopback(_ configuration: AgentConfiguration) throws(CommandFailure) {
@@ -23,15 +35,5 @@ extension NodeAddresses {
       else { continue }
       throw CommandFailure(.configuration, error)
     }
-  }
-
-  /// Returns an error if a setting makes this node advertise a loopback address, and the seed is on another machine.
-  /// `source` is the place or the entry that the seed comes from.
-  func loopbackError(for seed: HostPort, from source: String) -> String? {
-    guard !isAutomatic, advertisedAddress.isLoopback, case .address(let other) = seed.host,
-      !other.isOnMachine(with: interfaceAddresses)
-    else { return nil }
-    return "cannot join \(seed) (\(source)): this node advertises \(advertised), which only this machine can reach; "
-      + "set bind-addr or advertise-addr to an address that other members can reach"
   }
 }

@@ -1,17 +1,16 @@
 internal import AddressTemplate
-internal import GossipMembership
-internal import JoinDiscovery
+package import GossipMembership
+package import JoinDiscovery
 internal import JoinMembership
-internal import JoinPrimitives
-internal import Logging
-internal import RetryJoin
+package import JoinPrimitives
+package import Logging
 internal import Synchronization
 
 /// Keeps this node at an address that other members can reach.
 ///
 /// Until a member has accepted this node, each new seed can change the address before the seed is dialed. After that,
 /// the address changes only if this machine loses it, or if a template in the settings matches for the first time.
-final class AddressMonitor: Sendable {
+package final class AddressMonitor: Sendable {
   private struct State {
     var addresses: NodeAddresses
     var seeds: KnownSeeds
@@ -35,7 +34,7 @@ final class AddressMonitor: Sendable {
   private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
   /// Creates a monitor. Without a gossip node, the addresses never change.
-  init(
+  package init(
     _ addresses: NodeAddresses, settings: AddressSettings, seeds: KnownSeeds, resolver: any NameResolver,
     node: GossipMembership?, logger: Logger
   ) {
@@ -47,24 +46,19 @@ final class AddressMonitor: Sendable {
   }
 
   /// The addresses in use.
-  var addresses: NodeAddresses { state.withLock { $0.addresses } }
+  package var addresses: NodeAddresses { state.withLock { $0.addresses } }
 
   /// The reason why other members cannot reach this node; nil if no problem is known.
-  var fault: String? { state.withLock { $0.fault } }
+  package var fault: String? { state.withLock { $0.fault } }
 
   /// Replaces the known seeds after a reload of the configuration.
-  func replaceSeeds(with seeds: KnownSeeds) {
+  package func replaceSeeds(with seeds: KnownSeeds) {
     state.withLock { $0.seeds = seeds }
     wakeups.continuation.yield()
   }
 
-  /// Returns a source that reports its seeds only after the address of this node has been checked with them.
-  func observing(_ source: some SeedSource) -> any SeedSource {
-    MonitoredSource(source: source, monitor: self)
-  }
-
   /// Adds the seeds that an entry has found. Before this node knows a member, waits until its address has been checked.
-  fileprivate func add(_ seeds: [Seed], from entry: String) async {
+  package func add(_ seeds: [Seed], from entry: String) async {
     let addresses = addresses
     if let error = seeds.lazy.compactMap({ addresses.loopbackError(for: $0.endpoint, from: entry) }).first {
       warnOnce(error)
@@ -82,7 +76,7 @@ final class AddressMonitor: Sendable {
   }
 
   /// Checks the address until the task is cancelled. Returns at once if there is no gossip node.
-  func run() async {
+  package func run() async {
     guard let node else { return }
     await withDiscardingTaskGroup { group in
       group.addTask { [wakeups] in
@@ -174,19 +168,5 @@ final class AddressMonitor: Sendable {
       return !state.hasWarned
     }
     if isFirst { logger.warning("\(message)") }
-  }
-}
-
-private struct MonitoredSource<Source: SeedSource>: SeedSource {
-  let source: Source
-  let monitor: AddressMonitor
-
-  var text: String { source.text }
-
-  func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await source.lookUp { [monitor, text] page in
-      await monitor.add(page.seeds, from: text)
-      try await report(page)
-    }
   }
 }

@@ -1,6 +1,5 @@
-internal import AddressTemplate
-package import AgentConfiguration
-internal import JoinPrimitives
+package import AddressTemplate
+package import JoinPrimitives
 
 /// The address at which this node listens for gossip, and the address that other members use.
 package struct NodeAddresses: Sendable {
@@ -8,22 +7,22 @@ package struct NodeAddresses: Sendable {
   package static let defaultPort: UInt16 = 8946
 
   /// The address to bind; `0.0.0.0` or `::` for all addresses of this machine.
-  let boundAddress: IPAddress
-  let boundPort: UInt16
+  package let boundAddress: IPAddress
+  package let boundPort: UInt16
   /// The address that this node tells other members.
-  let advertisedAddress: IPAddress
-  let advertisedPort: UInt16
+  package let advertisedAddress: IPAddress
+  package let advertisedPort: UInt16
   /// Whether no setting names the advertised address, and this program has chosen it.
   let isAutomatic: Bool
   /// The addresses of this machine.
-  let interfaceAddresses: [IPAddress]
+  package let interfaceAddresses: [IPAddress]
   /// The settings, with addresses instead of host names.
   let settings: AddressSettings
   /// The names of the settings whose template matches no address of this machine. Only their port is used.
   let emptyTemplates: [String]
 
   /// Evaluates the settings, and chooses the addresses that they do not name.
-  init(
+  package init(
     _ settings: AddressSettings, interfaces: [NetworkInterface], seeds: KnownSeeds,
     source: @escaping (IPAddress) -> IPAddress? = SourceAddress.find
   ) throws(NodeAddressError) {
@@ -57,17 +56,10 @@ package struct NodeAddresses: Sendable {
     advertisedPort = advertise.port ?? port
   }
 
-  /// Returns the port for seeds without one: `join-port`, or the port of `bind-addr`. Nil if neither is set.
-  package static func joinPort(in configuration: AgentConfiguration) -> UInt16? {
-    if let port = configuration[Settings.joinPort] { return port }
-    guard let bind = configuration[Settings.bindAddress] else { return nil }
-    return AddressTemplate.port(in: bind) ?? (try? ListenAddress(parsing: bind))?.port
-  }
-
   /// The bound address with its port.
-  var bound: HostPort { HostPort(boundAddress, port: boundPort) }
+  package var bound: HostPort { HostPort(boundAddress, port: boundPort) }
   /// The advertised address with its port.
-  var advertised: HostPort { HostPort(advertisedAddress, port: advertisedPort) }
+  package var advertised: HostPort { HostPort(advertisedAddress, port: advertisedPort) }
 
   /// Returns whether the bound and the advertised address are the same, with their ports.
   func hasSameEndpoints(as other: NodeAddresses) -> Bool { bound == other.bound && advertised == other.advertised }
@@ -76,6 +68,16 @@ package struct NodeAddresses: Sendable {
   /// Nil if this machine does not have this address, for example behind a NAT.
   var localAddress: IPAddress? {
     [boundAddress, advertisedAddress].first(where: interfaceAddresses.contains)
+  }
+
+  /// Returns an error if a setting makes this node advertise a loopback address, and the seed is on another machine.
+  /// `source` is the place or the entry that the seed comes from.
+  package func loopbackError(for seed: HostPort, from source: String) -> String? {
+    guard !isAutomatic, advertisedAddress.isLoopback, case .address(let other) = seed.host,
+      !other.isOnMachine(with: interfaceAddresses)
+    else { return nil }
+    return "cannot join \(seed) (\(source)): this node advertises \(advertised), which only this machine can reach; "
+      + "set bind-addr or advertise-addr to an address that other members can reach"
   }
 }
 
@@ -123,7 +125,7 @@ private struct EvaluatedSetting {
 }
 
 /// The reason why this node has no address.
-enum NodeAddressError: Error, Equatable, CustomStringConvertible {
+package enum NodeAddressError: Error, Equatable, CustomStringConvertible {
   /// No interface has a usable address yet.
   case noAddress
   /// `bind-addr` is `0.0.0.0`, but this machine has only IPv6 addresses.
@@ -133,12 +135,20 @@ enum NodeAddressError: Error, Equatable, CustomStringConvertible {
   /// A setting is invalid.
   case invalid(String)
 
-  var description: String {
+  package var description: String {
     switch self {
     case .noAddress: "this machine has no usable network address"
     case .noV4Address:
       "bind-addr 0.0.0.0 listens only on IPv4, but this machine has no IPv4 address; write '[::]' to listen on IPv6"
     case .unresolved(let reason), .invalid(let reason): reason
+    }
+  }
+
+  /// Whether a later start may succeed with the same settings.
+  package var isTemporary: Bool {
+    switch self {
+    case .noAddress, .unresolved: true
+    case .noV4Address, .invalid: false
     }
   }
 }

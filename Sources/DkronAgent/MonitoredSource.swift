@@ -1,0 +1,24 @@
+internal import JoinDiscovery
+internal import PeerGossip
+internal import RetryJoin
+
+extension AddressMonitor {
+  /// Returns a source that reports its seeds only after the address of this node has been checked with them.
+  func observing(_ source: some SeedSource) -> any SeedSource {
+    MonitoredSource(source: source, monitor: self)
+  }
+}
+
+private struct MonitoredSource<Source: SeedSource>: SeedSource {
+  let source: Source
+  let monitor: AddressMonitor
+
+  var text: String { source.text }
+
+  func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
+    await source.lookUp { [monitor, text] page in
+      await monitor.add(page.seeds, from: text)
+      try await report(page)
+    }
+  }
+}

@@ -1,0 +1,42 @@
+import RetryJoin
+
+extension ClusterNode {
+  /// The intervals and limits of joining and leaving.
+  ///
+  /// By default, a node tries to join until it succeeds. Logs and errors write the names of these properties with
+  /// hyphens, as the `dkron` program does: `retry-max` is ``retryMax``.
+  public struct Configuration: Sendable {
+    /// The longest usual wait between two attempts to join, at least 100 ms. The first waits are shorter.
+    public var retryInterval: Duration
+    /// The number of attempts that may fail before the first join; nil for no limit.
+    public var retryMax: Int?
+    /// The time within which the first join must succeed; nil for no limit.
+    public var retryDeadline: Duration?
+    /// How often the cluster looks up the entries again, to merge with members that it misses; nil for never.
+    public var rejoinInterval: Duration?
+    /// The port of seeds without one; nil for the port of this node.
+    public var joinPort: UInt16?
+    /// How long the node may take to tell the other members that it leaves.
+    public var leaveTimeout: Duration
+
+    /// Creates a configuration from the values of its properties.
+    public init(
+      retryInterval: Duration = .seconds(30), retryMax: Int? = nil, retryDeadline: Duration? = nil,
+      rejoinInterval: Duration? = .seconds(900), joinPort: UInt16? = nil, leaveTimeout: Duration = .seconds(12)
+    ) {
+      self.retryInterval = retryInterval
+      self.retryMax = retryMax
+      self.retryDeadline = retryDeadline
+      self.rejoinInterval = rejoinInterval
+      self.joinPort = joinPort
+      self.leaveTimeout = leaveTimeout
+    }
+
+    /// The part for the retry loop, in which zero means no limit.
+    var loop: RetryJoinConfiguration {
+      RetryJoinConfiguration(
+        interval: retryInterval, maxAttempts: retryMax ?? 0, deadline: retryDeadline ?? .zero,
+        rejoinInterval: rejoinInterval ?? .zero)
+    }
+  }
+}

@@ -1,0 +1,153 @@
+import CloudHTTP
+public import JoinDiscovery
+public import JoinPrimitives
+import JoinProviders
+import LocalSystem
+public import Logging
+import Synchronization
+
+/// Finds the addresses of peers from static addresses, DNS names and cloud queries.
+///
+/// ```swift
+/// let discovery = Discovery(logger: Logger(label: "example"))
+/// for seed in try await discovery.seeds(of: "10.0.0.5:8946", "provider=aws tag_key=dkron tag_value=server") {
+///   print(seed.endpoint)
+/// }
+/// ```
+///
+/// Create one instance and share it. It reuses connections and access tokens, but never results. Several tasks can use
+/// it at the same time, and it needs no shutdown.
+///
+/// See <doc:FindingPeers> for the syntax of entries.
+public struct Discovery: Sendable {
+  let session: DiscoverySession
+  let logger: Logger
+  private let environment: Environment
+
+  /// Creates an instance with all built-in providers.
+  ///
+  /// - Parameters:
+  ///   - providers: Your own providers, each with another name. One with the name of a built-in provider replaces it.
+  ///   - environment: The variables for credentials, proxies and `@env:NAME`; nil for those of this process.
+  ///   - logger: Receives failed lookups as warnings, and each request at debug level. No line contains a secret.
+  public init(providers: [any DiscoveryProvider.Type] = [], environment: [String: String]? = nil, logger: Logger) {
+    let names = providers.map { $0.declaration.name }
+    let builtins = BuiltinProviders.registry.providers.filter { !names.contains($0.declaration.name) }
+    let process = Environment.process
+    self.environment = Environment(environment ?? process.variables, hostName: process.hostName)
+    self.logger = logger
+    session = .local(
+      registry: ProviderRegistry(builtins + providers), environment: self.environment,
+      transport: .local(environment: self.environment), logger: logger)
+  }
+
+  /// Returns the seeds of some entries.
+  ///
+  /// All entries are looked up at the same time. If one fails but another gives a seed, the failure is only logged.
+  ///
+  /// - Parameters:
+  ///   - entries: Addresses, DNS names, cloud queries or address templates.
+  ///   - timeout: How long each lookup may take; nil for the entry's own limit, which is usually 60 s.
+  /// - Returns: At least one seed, in the order of the entries. Each endpoint occurs once.
+  /// - Throws: ``NoSeedsError`` if no entry gave a seed, or `CancellationError` if the task was cancelled.
+  public func seeds(of entries: String..., timeout: Duration? = nil) async throws -> [Seed] {
+    try await seeds(of: entries, timeout: timeout)
+  }
+
+  /// Returns the seeds of an array of entries.
+  ///
+  /// All entries are looked up at the same time. If one fails but another gives a seed, the failure is only logged.
+  ///
+  /// - Parameters:
+  ///   - entries: Addresses, DNS names, cloud queries or address templates.
+  ///   - timeout: How long each lookup may take; nil for the entry's own limit, which is usually 60 s.
+  /// - Returns: At least one seed, in the order of the entries. Each endpoint occurs once.
+  /// - Throws: ``NoSeedsError`` if no entry gave a seed, or `CancellationError` if the task was cancelled.
+  public func seeds(of entries: [String], timeout: Duration? = nil) async throws -> [Seed] {
+    let results = await lookUp(entries, timeout: timeout)
+    try Task.checkCancellation()
+    for result in results {
+      for warning in result.warnings { logger.warning("\(warning)", metadata: ["entry": "\(result.entry)"]) }
+    }
+    var endpoints: Set<HostPort> = []
+    let seeds = results.flatMap(\.seeds).filter { endpoints.insert($0.endpoint).inserted }
+    if seeds.isEmpty { throw NoSeedsError(results: results) }
+    for result in results {
+      let metadata: Logger.Metadata = ["entry": "\(result.entry)", "result": "\(result.summary)"]
+      if result.error != nil {
+        logger.warning("lookup failed", metadata: metadata)
+      } else if result.seeds.isEmpty {
+        logger.info("lookup found nothing", metadata: metadata)
+      }
+    }
+    return seeds
+  }
+
+  /// Returns the result of each entry, so that you can handle failures yourself.
+  ///
+  /// All entries are looked up at the same time. Failures and warnings are not logged. If the task is cancelled, the
+  /// unfinished entries fail with ``DiscoveryError/Code/cancelled``.
+  ///
+  /// - Parameters:
+  ///   - entries: Addresses, DNS names, cloud queries or address templates.
+  ///   - timeout: How long each lookup may take; nil for the entry's own limit, which is usually 60 s.
+  /// - Returns: The results in the order of the entries. A string with a list of entries gives several results.
+  public func lookUp(_ entries: [String], timeout: Duration? = nil) async -> [LookupResult] {
+    await withTaskGroup(of: (index: Int, result: LookupResult).self) { group in
+      for (index, entry) in parse(entries).enumerated() {
+        group.addTask {
+          switch entry {
+          case .success(let entry): (index, await lookUp(entry, timeout: timeout))
+          case .failure(let error): (index, LookupResult(error, number: index + 1))
+          }
+        }
+      }
+      return await group.reduce(into: []) { $0.append($1) }.sorted { $0.index < $1.index }.map(\.result)
+    }
+  }
+
+  /// Checks entries without using the network.
+  ///
+  /// Call it when your service starts, so that a mistake in its configuration stops it at once. It checks the syntax,
+  /// the keys and values of cloud queries, and that `@env:` and `@file:` references can be read.
+  ///
+  /// - Parameter entries: Addresses, DNS names, cloud queries or address templates.
+  /// - Throws: ``EntryError`` for the first mistake.
+  public func validate(_ entries: [String]) async throws(EntryError) {
+    _ = try await validEntries(entries)
+  }
+
+  /// Returns the parsed entries, or throws the first mistake.
+  func validEntries(_ texts: [String]) async throws(EntryError) -> [JoinEntry] {
+    let validator = EntryValidator(
+      registry: session.registry, environment: environment, files: InterruptibleFileSystem(DetachedFileSystem.local),
+      checkTemplate: LocalTemplates.mistake)
+    return try await BlockingExecutor.run { () throws(EntryError) in
+      try parse(texts).map { result throws(EntryError) in
+        let entry = try result.get()
+        // Each lookup reads referenced files again. A file server that is too slow now may answer then.
+        if let error = validator.problems(in: entry).first(where: { $0.code != .referenceTimedOut }) { throw error }
+        return entry
+      }
+    }
+  }
+
+  /// Splits each string into entries, like the value of `DKRON_RETRY_JOIN`, and parses those that are not empty.
+  private func parse(_ texts: [String]) -> [Result<JoinEntry, EntryError>] {
+    texts.flatMap { text -> [Result<JoinEntry, EntryError>] in
+      do throws(EntryError) {
+        return try EntryList.parse(text, using: session.registry, splitsTrailingHosts: true)
+          .filter { !$0.allSatisfy(\.isWhitespace) }
+          .map { entry in Result { () throws(EntryError) in try JoinEntry.parse(entry, using: session.registry) } }
+      } catch {
+        return [.failure(error)]
+      }
+    }
+  }
+
+  private func lookUp(_ entry: JoinEntry, timeout: Duration?) async -> LookupResult {
+    let seeds = Mutex<[Seed]>([])
+    let report = await session.lookUp(entry, timeout: timeout) { page in seeds.withLock { $0 += page.seeds } }
+    return LookupResult(report, seeds: seeds.withLock { $0 })
+  }
+}

@@ -1,0 +1,118 @@
+package import GossipCore
+import GossipMembership
+import JoinDiscovery
+import JoinMembership
+public import JoinPrimitives
+import LocalSystem
+import SeedDialing
+
+extension GossipDriver {
+  /// The name, addresses and secrets of a gossip node.
+  ///
+  /// Logs and errors use the names of the `dkron` program's options: `bind-addr` for ``bindAddress``, `advertise-addr`
+  /// for ``advertiseAddress``, `encrypt` for ``encryptionKey``, and `cluster-label` for ``clusterLabel``.
+  public struct Configuration: Sendable {
+    /// The name of this node, unique in the cluster and at most 128 bytes long; nil for the host name.
+    public var name: String?
+    /// The address at which this node listens, over both TCP and UDP; nil to let the driver choose one.
+    ///
+    /// Write `10.0.0.5`, `10.0.0.5:8946`, `:8946` for all addresses, a host name, or an address template such as
+    /// `{{ GetInterfaceIP "eth1" }}`. The default port is 8946. Port 0 means any free port.
+    public var bindAddress: String?
+    /// The address at which other members reach this node, for example behind a NAT; nil for the bound one.
+    ///
+    /// It has the same forms as ``bindAddress``, but needs a host.
+    public var advertiseAddress: String?
+    /// The keys and values that other members see, at most 512 bytes when encoded.
+    public var tags: [String: String]
+    /// The key that encrypts all messages: 16, 24 or 32 random bytes in base64, the same on all members.
+    ///
+    /// Without a key, every machine that reaches the port can join the cluster and read its members.
+    public var encryptionKey: Secret?
+    /// A name that separates clusters in one network, at most 255 bytes long and the same on all members.
+    public var clusterLabel: String?
+    /// The intervals and timeouts with which failed members are found.
+    public var profile: Profile
+
+    /// Creates a configuration from the values of its properties.
+    public init(
+      name: String? = nil, bindAddress: String? = nil, advertiseAddress: String? = nil, tags: [String: String] = [:],
+      encryptionKey: Secret? = nil, clusterLabel: String? = nil, profile: Profile = .lan
+    ) {
+      self.name = name
+      self.bindAddress = bindAddress
+      self.advertiseAddress = advertiseAddress
+      self.tags = tags
+      self.encryptionKey = encryptionKey
+      self.clusterLabel = clusterLabel
+      self.profile = profile
+    }
+  }
+
+  /// The intervals and timeouts for a kind of network. Use the same profile on all members.
+  public enum Profile: Sendable {
+    /// One data center. A node probes another member every second.
+    case lan
+    /// Several regions, or the internet. A node probes another member every five seconds, and waits longer.
+    case wan
+    /// One machine, for example in tests.
+    case local
+
+    /// The intervals and timeouts of gossip.
+    package var timing: GossipTiming {
+      switch self {
+      case .lan: .lan
+      case .wan: .wan
+      case .local: .local
+      }
+    }
+
+    /// The timeout for connecting to a seed.
+    package var connectTimeout: Duration { self == .wan ? SeedDialer.wideTimeout : SeedDialer.localTimeout }
+  }
+}
+
+extension GossipDriver.Configuration {
+  /// Returns the configuration of the node without its addresses, or throws if a value is invalid.
+  func validated() throws(MembershipError) -> GossipMembershipConfiguration {
+    let name = name ?? Environment.process.hostName
+    guard (1...128).contains(name.utf8.count) else {
+      throw invalid("name", "it has \(name.utf8.count) bytes", remedy: "use a name of 1 to 128 bytes, such as web-1")
+    }
+    guard let label = ClusterLabel(clusterLabel ?? "") else {
+      throw invalid("clusterLabel", "it has more than \(ClusterLabel.limit) bytes", remedy: "use a shorter label")
+    }
+    do {
+      _ = try MemberTags.encode(tags)
+    } catch {
+      throw invalid("tags", "they have \(error.bytes) bytes when encoded", remedy: "shorten them to 512 bytes")
+    }
+    if let encryptionKey, (try? GossipKey(encryptionKey)) == nil {
+      throw invalid(
+        "encryptionKey", "it is not 16, 24 or 32 bytes in base64",
+        remedy: "create a key with 'openssl rand -base64 32', and use it for all members")
+    }
+    if let advertiseAddress, !Self.isReachable(advertiseAddress) {
+      throw invalid(
+        "advertiseAddress", "other members cannot dial '\(advertiseAddress)'",
+        remedy: "write the address at which they reach this node")
+    }
+    var node = GossipMembershipConfiguration(
+      name: name, bindAddress: .anyV4, port: 0, tags: tags, randomSeed: .random(in: .min ... .max))
+    node.timing = profile.timing
+    node.key = encryptionKey
+    node.label = label
+    return node
+  }
+
+  /// Returns false for an address such as `0.0.0.0` or `:8946`. Choosing the addresses reports other mistakes.
+  private static func isReachable(_ text: String) -> Bool {
+    guard let endpoint = try? ListenAddress(parsing: text) else { return true }
+    if case .address(let address)? = endpoint.host, address.isUnassignable { return false }
+    return endpoint.host != nil && endpoint.port != 0
+  }
+
+  private func invalid(_ property: String, _ cause: String, remedy: String) -> MembershipError {
+    MembershipError(.configuration, "invalid \(property): \(cause)", remedy: remedy)
+  }
+}

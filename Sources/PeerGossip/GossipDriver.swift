@@ -1,0 +1,112 @@
+import AddressTemplate
+import GossipMembership
+public import JoinMembership
+public import JoinPrimitives
+public import Logging
+import NameResolution
+import SeedDialing
+
+/// A membership driver that makes this process a gossip node.
+///
+/// It uses the protocols of Serf and memberlist, so it can share a cluster with Serf, Dkron and `dkron` agents.
+/// Pass it to a `ClusterNode`, which runs it and makes it leave:
+///
+/// ```swift
+/// let gossip = try await GossipDriver(configuration: .init(tags: ["role": "web"]), logger: logger)
+/// let node = try await ClusterNode(joining: ["peers.internal"], driver: gossip, discovery: discovery)
+/// ```
+///
+/// Without a ``Configuration/bindAddress``, the driver chooses the address from which this machine reaches the seeds.
+/// Until it knows a seed, it prefers the interface of the default route to Docker bridges and VPNs. If the machine
+/// loses the address, the driver moves to another one.
+public final class GossipDriver: MembershipDriver {
+  private let node: GossipMembership
+  private let monitor: AddressMonitor
+
+  /// Creates a driver, and chooses its address. The port is bound when the driver runs.
+  ///
+  /// If this machine has no usable address yet, for example while it boots, this waits for up to a minute.
+  ///
+  /// - Parameters:
+  ///   - configuration: The name, addresses and secrets of this node.
+  ///   - logger: Receives the changes of members, and warnings about the network.
+  /// - Throws: `MembershipError` if the configuration is invalid or no address is found, or `CancellationError`.
+  public init(configuration: Configuration = Configuration(), logger: Logger) async throws {
+    var gossip = try configuration.validated()
+    let settings = AddressSettings(bind: configuration.bindAddress, advertise: configuration.advertiseAddress)
+    let resolver = SystemResolver()
+    let addresses: NodeAddresses
+    do {
+      addresses = try await NodeAddresses.wait(
+        for: settings, seeds: KnownSeeds([]), resolver: resolver, clock: ContinuousClock(), logger: logger,
+        interfaces: { await BlockingExecutor.run { NetworkInterface.all() } })
+    } catch let error as NodeAddressError {
+      throw MembershipError(
+        error.isTemporary ? .unavailable : .configuration, "cannot choose an address: \(error)",
+        remedy: "check bindAddress, advertiseAddress and the network of this machine")
+    }
+    gossip.bindAddress = addresses.boundAddress
+    gossip.port = addresses.boundPort
+    gossip.advertised = HostPort(
+      addresses.advertisedAddress, port: addresses.advertisedPort == 0 ? nil : addresses.advertisedPort)
+    let dialer = SeedDialer(connectTimeout: configuration.profile.connectTimeout)
+    node = GossipMembership(gossip, dialer: dialer, logger: logger)
+    monitor = AddressMonitor(
+      addresses, settings: settings, seeds: KnownSeeds([]), resolver: resolver, node: node, logger: logger)
+  }
+
+  /// Binds the port, and gossips until the task is cancelled. `ClusterNode` calls this method.
+  ///
+  /// - Throws: `MembershipError` if the port cannot be bound.
+  public func run() async throws {
+    try await withThrowingDiscardingTaskGroup { [node, monitor] group in
+      group.addTask { try await node.run() }
+      group.addTask { await monitor.run() }
+    }
+  }
+
+  /// This node, with the address that other members use; nil before the driver runs.
+  public var localMember: Member? { node.localMember }
+
+  /// Returns all known members, including this node, sorted by name.
+  public func members() -> [Member] { node.members() }
+
+  /// Whether another member has shown that it can reach this node.
+  public var isAccepted: Bool { node.isAccepted }
+
+  /// The events of the driver, which only `ClusterNode` reads. Use its `memberUpdates` instead.
+  public var events: AsyncStream<MembershipEvent> { node.events }
+
+  /// Dials many seeds at the same time, and joins through a few of those that answer. `ClusterNode` calls this method.
+  public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
+    node.join(
+      AsyncStream { [monitor] in
+        guard let page = await seeds.first(where: { _ in true }) else { return nil }
+        // The seeds may be in another network than the current address.
+        await monitor.add(page, from: "a seed")
+        return page
+      })
+  }
+
+  /// Replaces the tags of this node, and tells the other members.
+  ///
+  /// - Throws: `MembershipError` if the encoded tags have more than 512 bytes.
+  public func setTags(_ tags: [String: String]) async throws {
+    try await node.setTags(tags)
+  }
+
+  /// Tells the other members that this node leaves. `ClusterNode` calls this method.
+  public func leave() async {
+    await node.leave()
+  }
+
+  /// Marks a failed member as left on all members, so that they stop trying to reach it.
+  ///
+  /// - Parameters:
+  ///   - name: The name of the member.
+  ///   - prune: Whether the members also remove it from their lists.
+  /// - Throws: `MembershipError` if there is no such member, or if it has neither failed nor left.
+  public func forceLeave(_ name: String, prune: Bool) async throws {
+    try await node.forceLeave(name, prune: prune)
+  }
+}

@@ -1,0 +1,1 @@
+../../Examples/Sources/Guides/HandshakeDriver.swift

@@ -1,0 +1,76 @@
+import JoinTestKit
+import PeerDiscovery
+import PeerGossip
+import Testing
+
+@Suite("The gossip driver of the library", .timeLimit(.minutes(3)))
+struct GossipDriverTests {
+  private let log = LogCapture()
+
+  /// Creates a node on any free port of the loopback interface.
+  private func makeNode(
+    _ name: String, joining entries: [String] = [], bindAddress: String = "127.0.0.1:0"
+  ) async throws -> (node: ClusterNode, driver: GossipDriver) {
+    let key = Secret("MDEyMzQ1Njc4OWFiY2RlZg==")
+    let driver = try await GossipDriver(
+      configuration: .init(name: name, bindAddress: bindAddress, encryptionKey: key, clusterLabel: "blue"),
+      logger: log.logger)
+    return (try await ClusterNode(joining: entries, driver: driver, discovery: Discovery(logger: log.logger)), driver)
+  }
+
+  private func endpoint(of node: ClusterNode) async throws -> String {
+    "\(try #require(await node.memberUpdates.first { !$0.isEmpty }?.first).endpoint)"
+  }
+
+  @Test("A node sees another one join, change its tags and leave")
+  func twoNodes() async throws {
+    let first = try await makeNode("first").node
+    async let firstRun: Void = first.run()
+    let (second, driver) = try await makeNode("second", joining: [endpoint(of: first)])
+    async let secondRun: Void = second.run()
+    func waitForSecond(where condition: (Member) -> Bool) async {
+      #expect(await first.memberUpdates.contains { $0.contains { $0.name == "second" && condition($0) } })
+    }
+
+    await waitForSecond { $0.status == .alive }
+    try await driver.setTags(["role": "web"])
+    await waitForSecond { $0.tags == ["role": "web"] }
+    await second.leave()
+    await waitForSecond { $0.status == .left }
+    await first.leave()
+    _ = try await (firstRun, secondRun)
+    #expect(log.text.contains("encryption=AES-128"))
+  }
+
+  @Test("A node whose port is in use throws, and names the port")
+  func portInUse() async throws {
+    let first = try await makeNode("first").node
+    async let run: Void = first.run()
+    let address = try await endpoint(of: first)
+    let second = try await makeNode("second", joining: [address], bindAddress: address).node
+    let error = await #expect(throws: MembershipError.self) { try await second.run() }
+    #expect(error?.message.contains("cannot bind the gossip port \(address)") == true)
+    await first.leave()
+    try await run
+  }
+
+  static let mistakes: [(GossipDriver.Configuration, String)] = [
+    (.init(name: ""), "invalid name"), (.init(encryptionKey: Secret("canary")), "invalid encryptionKey"),
+    (.init(clusterLabel: String(repeating: "x", count: 256)), "invalid clusterLabel"),
+    (.init(tags: ["a": String(repeating: "x", count: 512)]), "invalid tags"),
+    (.init(advertiseAddress: "0.0.0.0"), "invalid advertiseAddress"),
+    (.init(advertiseAddress: ":8946"), "invalid advertiseAddress"),
+    (.init(bindAddress: "10.0.0.5:99999"), "'99999' is not a port"),
+    (.init(bindAddress: "{{ GetPrivateIp }}"), "did you mean 'GetPrivateIP'"),
+  ]
+
+  @Test("An invalid configuration throws at once, and names the mistake", arguments: mistakes)
+  func invalid(configuration: GossipDriver.Configuration, mistake: String) async throws {
+    let error = try await #require(throws: MembershipError.self) {
+      try await GossipDriver(configuration: configuration, logger: log.logger)
+    }
+    #expect(error.code == .configuration)
+    #expect(error.message.contains(mistake), "\(error)")
+    #expect(!error.description.contains("canary"))
+  }
+}
