@@ -1,0 +1,60 @@
+import Foundation
+import JoinPrimitives
+import JoinTestKit
+import LocalSystem
+import Testing
+
+/// The folder with the programs of the package `Examples`. `scripts/test` builds them, and sets this variable.
+private let examples = ProcessInfo.processInfo.environment["DKRON_EXAMPLES"]
+
+@Suite(
+  "The programs in Examples", .serialized, .needsNetworkNamespaces,
+  .enabled(if: examples != nil, "set DKRON_EXAMPLES to the folder of the built examples"))
+struct ExampleTests {
+  private func path(_ program: String) throws -> String { "\(try #require(examples))/\(program)" }
+
+  @Test("FindPeers prints the static seed outside AWS, and logs why the cloud query failed")
+  func findPeers() async throws {
+    try await NetworkNamespaces.with("me") { network in
+      let result = try await withProcess(path("FindPeers"), [], on: network["me"]) { try await $0.result() }
+      #expect(result.status == .code(0))
+      #expect(result.output.hasSuffix("10.0.0.5:8946\n"))
+      #expect((result.output + result.errors).contains("lookup failed"))
+    }
+  }
+
+  @Test("PeerList joins JoinCluster although its default route leads to another network, and sees it leave")
+  func cluster() async throws {
+    try await NetworkNamespaces.with("web", "other") { network in
+      let (web, other) = (network["web"], network["other"])
+      try await web.run(
+        "sh", "-ec",
+        """
+        ip link add docker0 type bridge; ip address add 172.17.0.1/16 dev docker0; ip link set docker0 up
+        ip link add eth1 type veth peer name router; ip link set router up; ip link set eth1 up
+        ip address add 192.168.1.5/24 dev eth1; ip route add default via 192.168.1.1
+        """)
+      @Sendable func waitForPage(_ path: String, containing text: String, _ service: ChildProcess) async throws {
+        try await eventually(text, within: Program.convergence, seen: { service.errors + service.output }) {
+          (try? await web.run("curl", "--silent", "--write-out", "%{http_code}", "127.0.0.1:8080\(path)"))?
+            .contains(text) == true
+        }
+      }
+
+      let variables = ["PEERS": "\(web.address),\(other.address)", "NODE_NAME": "web-1"]
+      try await withProcess(path("PeerList"), [], on: web, environment: variables) { service in
+        try await waitForPage("/ready", containing: "503", service)
+        try await withProcess(path("JoinCluster"), [], on: other) { node in
+          try await waitForPage("/ready", containing: "200", service)
+          try await waitForPage("/", containing: "web-1 \(web.address):8946 alive", service)
+          try await waitForPage("/", containing: "\(other.address):8946 alive", service)
+          node.send(SIGTERM)
+          try await node.expectExit(.code(0))
+        }
+        try await waitForPage("/", containing: "\(other.address):8946 left", service)
+        service.send(SIGTERM)
+        try await service.expectExit(.code(0))
+      }
+    }
+  }
+}
