@@ -9,6 +9,7 @@ extension CloudClient {
     let clientID: String
     let clientSecret: Secret
     let parameters: [String: String]
+    let tls: TLSOptions
   }
 
   /// Runs requests with an OAuth 2 access token, which it gets with client credentials (RFC 6749, section 4.4).
@@ -21,14 +22,15 @@ extension CloudClient {
   ///   - clientID: The ID of the client. It is sent with the secret in an `Authorization: Basic` header.
   ///   - clientSecret: The secret of the client.
   ///   - parameters: More fields for the form, such as `scope` or `audience`.
+  ///   - tls: The TLS settings for the token endpoint.
   ///   - body: Sends the requests, with the token as their authorization.
   /// - Returns: The result of `body`.
   /// - Throws: ``DiscoveryError`` if there is no token, or the error of `body`.
   public func withAccessToken<Value>(
     from url: String, clientID: String, clientSecret: Secret, parameters: [String: String] = [:],
-    _ body: (Authorization) async throws(DiscoveryError) -> Value
+    tls: TLSOptions = TLSOptions(), _ body: (Authorization) async throws(DiscoveryError) -> Value
   ) async throws(DiscoveryError) -> Value {
-    let key = TokenKey(url: url, clientID: clientID, clientSecret: clientSecret, parameters: parameters)
+    let key = TokenKey(url: url, clientID: clientID, clientSecret: clientSecret, parameters: parameters, tls: tls)
     let tokens = context.cache.value("http.tokens.\(provider)") { ExpiringValues<TokenKey, Secret>(provider: provider) }
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
       let token = try await tokens[key].value(now: context.wallClock.now, margin: .seconds(60)) {
@@ -50,7 +52,7 @@ extension CloudClient {
       user: PercentEncoding.encode(key.clientID), password: Secret(PercentEncoding.encode(key.clientSecret.reveal())))
     let request = try CloudRequest(
       method: "POST", url: key.url, headers: [("Content-Type", "application/x-www-form-urlencoded")],
-      body: fields.map { FormField($0.key, $0.value) }.encoded, secrets: [key.clientSecret]
+      body: fields.map { FormField($0.key, $0.value) }.encoded, secrets: [key.clientSecret], tls: key.tls
     ).authorized(by: credentials, provider: provider)
     return try await bearerToken {
       request

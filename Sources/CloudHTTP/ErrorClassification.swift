@@ -32,7 +32,7 @@ public struct ErrorClassification: Sendable, Equatable {
   }
 
   /// The remedy for too many requests.
-  package static let throttlingRemedy = "no action needed: the agent tries again later"
+  package static let throttlingRemedy = "no action needed unless it persists"
 }
 
 extension ErrorClassification {

@@ -141,7 +141,7 @@ extension JoinStatus.Attempt {
 extension JoinStatus.Entry {
   fileprivate init(_ entry: RetryJoinStatus.Entry) {
     self.init(
-      entry: entry.text, result: AttemptLine.describe(entry), found: entry.found, seeds: entry.seeds?.counts,
+      entry: entry.entry, result: AttemptLine.describe(entry), found: entry.found, seeds: entry.seeds?.counts,
       error: entry.error)
   }
 }

@@ -134,9 +134,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .sendEmptyLine(let id): streams.write(Array("\r\n\r\n".utf8), on: id)
     case .closeStream(let id): close(id)
     case .membersChanged(let changes):
-      // A removed member has left or failed before, so its removal is not an event.
-      let members = changes.filter { $0.kind != .removed }.map(\.member)
-      if !members.isEmpty { snapshot.send(.changed(members)) }
+      // A removed member has left or failed before, so it has no new state.
+      snapshot.send(.changed(changes.filter { $0.kind != .removed }.map(\.member)))
       log.note(changes)
     case .joinFinished(let id, let result):
       let answer = joins.removeValue(forKey: id)

@@ -122,10 +122,10 @@ package final class GossipMembership: MembershipDriver {
       throw MembershipError(.rejected, "unknown member '\(name)'", remedy: "use a name from the list of members")
     }
     guard name != configuration.name else {
-      throw MembershipError(.rejected, "'\(name)' is this node", remedy: "stop the agent to let it leave")
+      throw MembershipError(.rejected, "'\(name)' is this node", remedy: "stop it to let it leave")
     }
     guard member.status != .alive else {
-      throw MembershipError(.rejected, "'\(name)' is alive", remedy: "stop its agent to let it leave")
+      throw MembershipError(.rejected, "'\(name)' is alive", remedy: "stop it to let it leave")
     }
     guard member.status != .leaving else {
       throw MembershipError(.rejected, "'\(name)' is leaving", remedy: "wait until it has left or failed")

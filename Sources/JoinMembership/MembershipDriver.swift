@@ -40,6 +40,8 @@ public protocol MembershipDriver: Sendable {
   func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome>
 
   /// Replaces the tags of this node.
+  ///
+  /// - Throws: ``MembershipError`` if the tags are invalid, or if the layer has no tags.
   func setTags(_ tags: [String: String]) async throws
 
   /// Tells the other members that this node leaves the cluster. Later joins fail.
@@ -68,8 +70,8 @@ extension MembershipDriver {
 
 /// An event of a membership layer.
 public enum MembershipEvent: Sendable, Equatable {
-  /// Members that have joined, left or changed, in their new state. Empty if only ``MembershipDriver/isAccepted`` has
-  /// become true.
+  /// Members that have joined, left or changed, in their new state. Empty if members were only removed from the list,
+  /// or if only ``MembershipDriver/isAccepted`` has become true.
   case changed([Member])
   /// The layer can be used, for example because its socket is bound.
   case available

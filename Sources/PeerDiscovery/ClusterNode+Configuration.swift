@@ -3,12 +3,16 @@ import RetryJoin
 extension ClusterNode {
   /// The intervals and limits of joining and leaving.
   ///
-  /// By default, a node tries to join until it succeeds. Logs and errors write the names of these properties with
-  /// hyphens, as the `dkron` program does: `retry-max` is ``retryMax``.
+  /// By default, a node tries to join until it succeeds. The limits do not apply while the node is
+  /// ``RetryJoinStatus/Phase/alone``, that is, while its entries lead to no other address.
+  ///
+  /// Logs and errors write the names of these properties with hyphens: `retry-max` is ``retryMax``.
   public struct Configuration: Sendable {
-    /// The longest usual wait between two attempts to join, at least 100 ms. The first waits are shorter.
+    /// The longest usual wait between two attempts to join, at least 100 ms.
+    ///
+    /// The first waits are shorter, unless ``retryMax`` is set.
     public var retryInterval: Duration
-    /// The number of attempts that may fail before the first join; nil for no limit.
+    /// The number of attempts that may fail before the first join, at least 1; nil for no limit.
     public var retryMax: Int?
     /// The time within which the first join must succeed; nil for no limit.
     public var retryDeadline: Duration?
@@ -35,8 +39,8 @@ extension ClusterNode {
     /// The part for the retry loop, in which zero means no limit.
     var loop: RetryJoinConfiguration {
       RetryJoinConfiguration(
-        interval: retryInterval, maxAttempts: retryMax ?? 0, deadline: retryDeadline ?? .zero,
-        rejoinInterval: rejoinInterval ?? .zero)
+        interval: retryInterval, maxAttempts: retryMax.map { max($0, 1) } ?? 0,
+        deadline: retryDeadline.map { max($0, .nanoseconds(1)) } ?? .zero, rejoinInterval: rejoinInterval ?? .zero)
     }
   }
 }

@@ -34,8 +34,8 @@ public final class ClusterNode: Service {
   /// - Parameters:
   ///   - entries: Addresses, DNS names, cloud queries or address templates. They may include this node. Without
   ///     entries, the node waits until others join it.
-  ///   - driver: The membership layer, for example a `GossipDriver` of the module `PeerGossip`. It belongs to this
-  ///     node: do not run it, and do not read its events.
+  ///   - driver: The membership layer, for example a `GossipDriver` of the module `PeerGossip`. The node runs it,
+  ///     reads its events and makes it leave. You can still call its other methods, for example to change tags.
   ///   - discovery: Looks up the entries. The node also uses its logger.
   ///   - configuration: The intervals and limits.
   /// - Throws: ``EntryError`` if an entry is invalid.
@@ -51,12 +51,8 @@ public final class ClusterNode: Service {
     logger = discovery.logger
     loop = RetryJoinService(
       sources: sources, driver: driver, configuration: configuration.loop, seed: jitterSeed, logger: logger,
-      localNode: {
-        let member = await driver.localMember
-        return LocalNode(
-          joinPort: configuration.joinPort ?? member?.port,
-          addresses: LocalAddresses(bound: member?.endpoint, interfaces: interfaces))
-      }, observe: { [memberList] _ in memberList.invalidate() })
+      localNode: { LocalNode(await driver.localMember, joinPort: configuration.joinPort, interfaces: interfaces) },
+      observe: { [memberList] _ in memberList.invalidate() })
   }
 
   /// All known members, including this node and those that have failed or left. Empty until the driver runs.
@@ -93,11 +89,12 @@ public final class ClusterNode: Service {
       }
       group.addTask { [self] in
         await memberList.follow(driver)
-        return false
+        return true
       }
       group.addTask { [self] in
         await leaveOnRequest()
-        return true
+        memberList.stopFollowing()
+        return false
       }
       while try await group.next() == false {}
       group.cancelAll()

@@ -27,7 +27,8 @@ public struct Discovery: Sendable {
   /// Creates an instance with all built-in providers.
   ///
   /// - Parameters:
-  ///   - providers: Your own providers, each with another name. One with the name of a built-in provider replaces it.
+  ///   - providers: Your own providers. A provider replaces the built-in one with the same name. Two of your own with
+  ///     the same name are a programming error, and stop the program.
   ///   - environment: The variables for credentials, proxies and `@env:NAME`; nil for those of this process.
   ///   - logger: Receives failed lookups as warnings, and each request at debug level. No line contains a secret.
   public init(providers: [any DiscoveryProvider.Type] = [], environment: [String: String]? = nil, logger: Logger) {
@@ -150,4 +151,9 @@ public struct Discovery: Sendable {
     let report = await session.lookUp(entry, timeout: timeout) { page in seeds.withLock { $0 += page.seeds } }
     return LookupResult(report, seeds: seeds.withLock { $0 })
   }
+}
+
+extension Discovery: CustomReflectable {
+  /// A mirror with only the names of the providers, so that printing shows no credentials.
+  public var customMirror: Mirror { Mirror(self, children: ["providers": session.registry.names]) }
 }

@@ -24,7 +24,8 @@ public struct LookupResult: Sendable, CustomStringConvertible {
 
   /// Creates the result of an entry that cannot be parsed. Its `number` names it if no part of it can be shown.
   init(_ mistake: EntryError, number: Int) {
-    let error = DiscoveryError(.configuration, in: "entry", mistake.message, remedy: mistake.remedy)
+    let correction = mistake.corrected.map { " (corrected: \($0))" } ?? ""
+    let error = DiscoveryError(.configuration, in: "entry", mistake.message, remedy: mistake.remedy + correction)
     self.init(EntryReport(entry: mistake.excerpt ?? "entry \(number)", found: 0, error: error), seeds: [])
   }
 

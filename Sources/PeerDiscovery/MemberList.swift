@@ -33,7 +33,13 @@ final class MemberList: Sendable {
     invalidations.continuation.yield()
   }
 
-  /// Reads the members of a driver now and after each invalidation, until the task is cancelled.
+  /// Makes `follow` read the members for the last time, and return.
+  func stopFollowing() {
+    invalidate()
+    invalidations.continuation.finish()
+  }
+
+  /// Reads the members of a driver now and after each invalidation, until it is stopped or cancelled.
   func follow(_ driver: any MembershipDriver) async {
     invalidate()
     for await _ in invalidations.stream {

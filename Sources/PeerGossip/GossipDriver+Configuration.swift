@@ -9,8 +9,9 @@ import SeedDialing
 extension GossipDriver {
   /// The name, addresses and secrets of a gossip node.
   ///
-  /// Logs and errors use the names of the `dkron` program's options: `bind-addr` for ``bindAddress``, `advertise-addr`
-  /// for ``advertiseAddress``, `encrypt` for ``encryptionKey``, and `cluster-label` for ``clusterLabel``.
+  /// Logs and errors use the names of the `dkron` program's options: `node-name` for ``name``, `bind-addr` for
+  /// ``bindAddress``, `advertise-addr` for ``advertiseAddress``, `encrypt` for ``encryptionKey``, and `cluster-label`
+  /// for ``clusterLabel``.
   public struct Configuration: Sendable {
     /// The name of this node, unique in the cluster and at most 128 bytes long; nil for the host name.
     public var name: String?

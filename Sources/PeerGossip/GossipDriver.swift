@@ -25,7 +25,8 @@ public final class GossipDriver: MembershipDriver {
 
   /// Creates a driver, and chooses its address. The port is bound when the driver runs.
   ///
-  /// If this machine has no usable address yet, for example while it boots, this waits for up to a minute.
+  /// If this machine has no network yet, this waits for up to 5 s. The driver then starts on the loopback interface,
+  /// and moves when an address appears. For a host name in the configuration, it waits for up to a minute.
   ///
   /// - Parameters:
   ///   - configuration: The name, addresses and secrets of this node.
@@ -83,7 +84,7 @@ public final class GossipDriver: MembershipDriver {
       AsyncStream { [monitor] in
         guard let page = await seeds.first(where: { _ in true }) else { return nil }
         // The seeds may be in another network than the current address.
-        await monitor.add(page, from: "a seed")
+        await monitor.add(page, from: "found through the entries")
         return page
       })
   }

@@ -68,7 +68,7 @@ package enum AttemptLine {
     case .failed, .finishedLate: break
     }
     var hints = [report.assumedPort?.hint].compactMap(\.self)
-    if report.seeds.refused.count > 0 { hints.append("refused: start the agent there, or correct the port") }
+    if report.seeds.refused.count > 0 { hints.append("refused: start the node there, or correct the port") }
     if report.seeds.timedOut.count > 0 {
       hints.append("timed out: check the address, and open the port in firewalls for TCP and UDP")
     }
@@ -173,7 +173,7 @@ extension AttemptLine {
     guard let summary = entry.summary else { return "no answer yet" }
     if entry.found == 0 { return summary }
     guard let seeds = entry.seeds else { return "\(summary), not dialed yet" }
-    guard let place = try? HostPort(parsing: entry.text), case .address = place.host else {
+    guard let place = try? HostPort(parsing: entry.entry), case .address = place.host else {
       return "\(summary): \(describe(seeds))"
     }
     // `dkron join-status` shows many entries with the same result in one line, so the result omits the address.

@@ -1,3 +1,4 @@
+package import JoinMembership
 package import JoinPrimitives
 
 /// The facts about this node that decide which seeds are dialed.
@@ -14,6 +15,12 @@ package struct LocalNode: Sendable, Equatable {
     self.joinPort = joinPort
     self.usualPort = usualPort
     self.addresses = addresses
+  }
+
+  /// Creates the description of a driver's local member. Without a `joinPort`, the member's own port is used.
+  package init(_ member: Member?, joinPort: UInt16? = nil, interfaces: [IPAddress] = []) {
+    self.init(
+      joinPort: joinPort ?? member?.port, addresses: LocalAddresses(bound: member?.endpoint, interfaces: interfaces))
   }
 }
 

@@ -3,7 +3,7 @@ import JoinPrimitives
 package import Logging
 
 extension MembershipDriver {
-  /// Leaves the cluster, and logs a warning if that fails. Returns false if it was cancelled after `limit`.
+  /// Leaves the cluster, and logs a warning if that fails. Returns false if leaving takes longer than `limit`.
   @discardableResult
   package func leave(within limit: Duration, logger: Logger) async -> Bool {
     let hasTimedOut = await withTaskGroup(of: Bool.self) { group in
@@ -11,7 +11,7 @@ extension MembershipDriver {
         do {
           try await leave()
         } catch {
-          logger.warning("cannot leave the cluster: \(error)")
+          if !(error is CancellationError) { logger.warning("cannot leave the cluster: \(error)") }
         }
         return false
       }

@@ -27,7 +27,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
       ? "correct the entries"
       : "check that members listen at these addresses, with the same key and cluster-label"
     if isOneShot { return "\(cause); then run 'dkron join', or use retry-join instead of join" }
-    return "\(cause), or raise retry-max and retry-deadline (0 means no limit)"
+    return "\(cause), or raise or remove retry-max and retry-deadline"
   }
 
   /// The error in one line.

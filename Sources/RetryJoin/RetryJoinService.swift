@@ -57,12 +57,7 @@ package final class RetryJoinService: Service {
     self.seed = seed
     self.clock = clock
     self.logger = logger
-    self.localNode =
-      localNode
-      ?? {
-        guard let member = await driver.localMember else { return LocalNode() }
-        return LocalNode(joinPort: member.port, addresses: LocalAddresses(bound: member.endpoint))
-      }
+    self.localNode = localNode ?? { LocalNode(await driver.localMember) }
     self.observe = observe
     self.onResult = onResult
     self.peersFile = peersFile

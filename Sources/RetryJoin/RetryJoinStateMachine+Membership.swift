@@ -97,7 +97,7 @@ extension RetryJoinStateMachine {
       phase: statusPhase, attempt: attempt.number, hasGivenUp: hasGivenUp,
       entries: entries.enumerated().map { index, entry in
         RetryJoinStatus.Entry(
-          text: entry.text, isRunning: entry.isRunning, found: entry.lastAnswer?.found, error: entry.lastErrorText,
+          entry: entry.text, isRunning: entry.isRunning, found: entry.lastAnswer?.found, error: entry.lastErrorText,
           heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index))
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),

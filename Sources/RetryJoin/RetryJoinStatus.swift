@@ -24,7 +24,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   /// The state of one entry.
   public struct Entry: Sendable, Equatable {
     /// The entry without secrets.
-    public let text: String
+    public let entry: String
     /// Whether a lookup runs.
     package let isRunning: Bool
     /// The number of seeds that the last successful lookup has found; nil before the first.

@@ -125,11 +125,11 @@ struct ProblemTests {
     ),
     (
       TestMachine(configFile: "/a/b.yml", denied: ["/a/b.yml"]),
-      "--config: /a/b.yml cannot be read by this user; run dkron as a user who can read it, or name another file with --config"
+      "--config: /a/b.yml cannot be read by this user; run the program as a user who can read it, or name another file with --config"
     ),
     (
       TestMachine(denied: ["/etc/dkron/dkron.yml"]),
-      "/etc/dkron/dkron.yml cannot be read by this user; run dkron as a user who can read it, "
+      "/etc/dkron/dkron.yml cannot be read by this user; run the program as a user who can read it, "
         + "or name another file with --config"
     ),
     (

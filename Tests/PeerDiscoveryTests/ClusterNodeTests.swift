@@ -60,7 +60,7 @@ struct ClusterNodeTests {
     async let run: Void = node.run()
     _ = await node.memberUpdates.first { $0.count == 2 }
     await node.leave()
-    #expect(await driver.localMember?.status == .left)
+    #expect(node.members.first?.status == .left)
     #expect(node.status.phase == .stopped)
     try await run
     for stream in [earlyStream, node.memberUpdates] {
@@ -96,9 +96,9 @@ struct ClusterNodeTests {
     #expect(await driver.localMember?.status == .alive)
   }
 
-  @Test("A node throws when it reaches its limit of attempts")
-  func limit() async throws {
-    let node = try await makeNode("10.0.0.3", configuration: .init(retryMax: 1))
+  @Test("A node throws when it reaches its limit of attempts, and 0 does not mean no limit", arguments: [0, 1])
+  func limit(retryMax: Int) async throws {
+    let node = try await makeNode("10.0.0.3", configuration: .init(retryMax: retryMax))
     let error = await #expect(throws: RetryJoinExhausted.self) { try await node.run() }
     #expect(error?.attempts == 1)
   }

@@ -3,7 +3,7 @@ import Logging
 import PeerDiscovery
 import Testing
 
-@Suite("Finding peers with the library")
+@Suite("Finding peers with the library", .timeLimit(.minutes(2)))
 struct DiscoveryTests {
   private let log = LogCapture()
 
@@ -109,6 +109,19 @@ struct DiscoveryTests {
     let seeds = try await Discovery(providers: [OwnConsul.self], logger: log.logger).seeds(of: "provider=consul")
     #expect(seeds.map { "\($0.endpoint)" } == ["10.0.0.9"])
     #expect(log.texts(.warning) == ["old API entry=provider=consul"])
+  }
+
+  @Test("Printing the values that contain credentials does not show them")
+  func printing() {
+    var tls = TLSOptions()
+    tls.privateKeyPEM = "canary"
+    let request = CloudRequest(url: "https://cloud.example/?key=canary", headers: [("X-Key", "canary")], tls: tls)
+    let context = DiscoveryContext.test(environment: ["TOKEN": "canary"])
+    for value in [discovery, context, request, tls] as [Any] {
+      var output = "\(value) \(String(reflecting: value))"
+      dump(value, to: &output)
+      #expect(!output.contains("canary"), "\(type(of: value))")
+    }
   }
 
   static let mistakes: [(String, EntryError.Code)] = [

@@ -22,9 +22,9 @@ struct GossipDriverTests {
     "\(try #require(await node.memberUpdates.first { !$0.isEmpty }?.first).endpoint)"
   }
 
-  @Test("A node sees another one join, change its tags and leave")
+  @Test("A node sees another one join, change its tags and leave, and can remove it")
   func twoNodes() async throws {
-    let first = try await makeNode("first").node
+    let (first, firstDriver) = try await makeNode("first")
     async let firstRun: Void = first.run()
     let (second, driver) = try await makeNode("second", joining: [endpoint(of: first)])
     async let secondRun: Void = second.run()
@@ -37,6 +37,8 @@ struct GossipDriverTests {
     await waitForSecond { $0.tags == ["role": "web"] }
     await second.leave()
     await waitForSecond { $0.status == .left }
+    try await firstDriver.forceLeave("second", prune: true)
+    #expect(await first.memberUpdates.contains { $0.map(\.name) == ["first"] })
     await first.leave()
     _ = try await (firstRun, secondRun)
     #expect(log.text.contains("encryption=AES-128"))

@@ -171,7 +171,7 @@ struct RetryJoinServiceTests {
     try await fixture.run(service) { [log] in
       try await log.waitForEntry(
         containing: "joined details=attempt=1 elapsed=10ms peers=n2@10.0.0.2:8946 | new: 1 found")
-      #expect(service.status.entries.map(\.text) == ["new"])
+      #expect(service.status.entries.map(\.entry) == ["new"])
     }
   }
 

@@ -68,7 +68,7 @@ struct StopAndReloadTests {
     let actions = loop.send(.reloaded(["x", "y"]))
     #expect(loop.lookups(in: actions) == (isJoined ? [] : [0, 1]))
     let status = loop.status
-    #expect(status.entries.map(\.text) == ["x", "y"])
+    #expect(status.entries.map(\.entry) == ["x", "y"])
     #expect((loop.phase == .joined) == isJoined)
     #expect(status.attempt == (isJoined ? 0 : 1))
     #expect(!status.hasGivenUp)

@@ -27,6 +27,9 @@ actor HandshakeDriver: MembershipDriver {
       try await Task.sleep(for: .seconds(5))
       for var peer in peers.values {
         let name = try? await handshake(peer.endpoint)
+        try Task.checkCancellation()
+        // During the handshake, a join may have found the peer at another address.
+        guard peers[peer.name] == peer else { continue }
         peer.status = name == peer.name ? .alive : .failed
         update(peer)
       }
@@ -49,9 +52,8 @@ actor HandshakeDriver: MembershipDriver {
     }
   }
 
-  func setTags(_ tags: [String: String]) {
-    local = Member(name: local.name, address: local.address, port: local.port, tags: tags, status: local.status)
-    eventInput.yield(.changed([local]))
+  func setTags(_ tags: [String: String]) throws {
+    throw MembershipError(.rejected, "the handshake has no tags", remedy: "use another driver")
   }
 
   func leave() {

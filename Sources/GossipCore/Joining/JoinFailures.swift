@@ -3,7 +3,7 @@ internal import JoinMembership
 /// The results of failed joins.
 extension SeedOutcome.Result {
   static let silent = failed(
-    reason: "connected, but no answer in time; check the port, or restart the agent there if it hangs")
+    reason: "connected, but no answer in time; check the port, or restart the node there if it hangs")
 
   /// The seed has closed the connection without an answer.
   static func closed(port: UInt16) -> Self {

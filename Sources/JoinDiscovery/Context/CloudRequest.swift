@@ -46,6 +46,11 @@ public struct CloudRequest: HTTPMessage, Sendable {
   }
 }
 
+extension CloudRequest: CustomReflectable {
+  /// A mirror without the URL, the headers and the body, which may contain secrets.
+  public var customMirror: Mirror { Mirror(self, children: ["method": method]) }
+}
+
 /// The TLS settings of a request. Requests with equal settings can share connections.
 public struct TLSOptions: Sendable, Hashable {
   /// Root certificates as PEM text, instead of the system's.
@@ -63,6 +68,11 @@ public struct TLSOptions: Sendable, Hashable {
 
   /// Creates the default settings: the system's root certificates, full verification and no client certificate.
   public init() {}
+}
+
+extension TLSOptions: CustomReflectable {
+  /// A mirror without certificates and keys.
+  public var customMirror: Mirror { Mirror(self, children: ["isInsecure": isInsecure]) }
 }
 
 /// A proxy that replaces the one in environment variables such as `HTTPS_PROXY`.

@@ -49,6 +49,11 @@ public struct DiscoveryContext: Sendable {
   }
 }
 
+extension DiscoveryContext: CustomReflectable {
+  /// A mirror with only the time limit, so that printing shows no credentials.
+  public var customMirror: Mirror { Mirror(self, children: ["timeLimit": timeLimit]) }
+}
+
 /// A clock that returns the current date and time.
 package protocol WallClock: Sendable {
   /// The current date and time.

@@ -63,7 +63,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// Returns the remedy: what to do with the file, `alternative` (for example `correct the path`), or both.
   package func remedy(or alternative: String) -> String {
     switch reason {
-    case .denied: "run dkron as a user who can read it, or \(alternative)"
+    case .denied: "run the program as a user who can read it, or \(alternative)"
     case .notFound: "create the file, or \(alternative)"
     case .timedOut: Self.timeoutRemedy
     case .other: "check the file, or \(alternative)"

@@ -14,7 +14,7 @@ struct EC2Metadata: Sendable {
     if environment.isTrue("AWS_EC2_METADATA_DISABLED") { return nil }
     // Version 1 of the service works without a token.
     let v1DisabledVariable = "AWS_EC2_METADATA_V1_DISABLED"
-    let hopLimitRemedy = "if dkron runs in a container, set the metadata hop limit of the instance to 2"
+    let hopLimitRemedy = "if this process runs in a container, set the metadata hop limit of the instance to 2"
     let service = InstanceMetadataClient.Service(
       name: "the metadata service of EC2", url: try Self.url(environment),
       lifetimeHeader: "X-aws-ec2-metadata-token-ttl-seconds", tokenHeader: "X-aws-ec2-metadata-token",

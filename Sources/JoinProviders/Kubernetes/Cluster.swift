@@ -82,7 +82,7 @@ struct Cluster: Sendable {
     if let fallback { return fallback }
     throw Kubernetes.error(
       .noCredentials, "cannot read the token: \(problem)",
-      remedy: "check that the file contains one token, and that the agent can read it")
+      remedy: "check that the file contains one token, and that this process can read it")
   }
 }
 

@@ -104,10 +104,10 @@ struct ExecPlugin: Sendable, Hashable {
     let (code, remedy): (DiscoveryError.Code, String) =
       switch error.reason {
       case .notFound: (.configuration, "install it, or set command in the kubeconfig to its full path\(hint)")
-      case .denied, .notStarted: (.configuration, "run it by hand as the user of the agent, and correct the problem")
+      case .denied, .notStarted: (.configuration, "run it by hand as the user of this process, and correct the problem")
       case .timedOut: (.timedOut, "run it by hand: it may be waiting for a login")
       case .exited, .killed, .tooMuchOutput:
-        (.noCredentials, "run it by hand with the environment of the agent\(hint)")
+        (.noCredentials, "run it by hand with the environment of this process\(hint)")
       case .cancelled: (.cancelled, "no action needed: the lookup was cancelled")
       }
     return Kubernetes.error(code, "the credential plugin failed: \(error)", remedy: remedy)

@@ -102,7 +102,7 @@ struct ObjectSearch<Object: KubernetesObject> {
       let names = foundNamespaces.sorted().prefix(3).map { UntrustedText.excerpt($0, limit: 63) }
       page.warnings.append(
         "pods of several namespaces match (\(names.joined(separator: ", "))); "
-          + "add namespace= unless they all belong to the same dkron cluster")
+          + "add namespace= unless they all belong to the same cluster")
     }
     return page
   }

@@ -26,7 +26,7 @@ extension NodeAddresses {
         if !mayBecomeBetter || waited >= shortTimeout {
           if addresses.isLoopbackForFirstNode(seeds) {
             logger.warning(
-              "\(NodeAddressError.noAddress); until it has one, only agents on this machine can join this node")
+              "\(NodeAddressError.noAddress); until it has one, only nodes on this machine can join this node")
           }
           for setting in addresses.emptyTemplates {
             logger.warning(

@@ -56,7 +56,7 @@ struct FileSystemTests {
     "The remedy fits the reason why a file cannot be read",
     arguments: [
       (FileError.Reason.notFound, "create the file, or correct key_file"), (.tooLarge(limit: 4096), "correct key_file"),
-      (.denied, "run dkron as a user who can read it, or correct key_file"), (.timedOut, FileError.timeoutRemedy),
+      (.denied, "run the program as a user who can read it, or correct key_file"), (.timedOut, FileError.timeoutRemedy),
     ])
   func remedy(reason: FileError.Reason, remedy: String) {
     #expect(FileError(path: "/key", reason: reason).remedy(or: "correct key_file") == remedy)

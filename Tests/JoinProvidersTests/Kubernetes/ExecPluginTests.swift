@@ -129,7 +129,7 @@ import Testing
   }
 
   static let commandErrors: [(CommandError.Reason, DiscoveryError.Code, String)] = [
-    (.notFound, .configuration, "brew install login"), (.denied, .configuration, "as the user of the agent"),
+    (.notFound, .configuration, "brew install login"), (.denied, .configuration, "as the user of this process"),
     (.exited(code: 3), .noCredentials, "run it by hand"), (.timedOut(.seconds(60)), .timedOut, "waiting for a login"),
     (.tooMuchOutput(limit: 1), .noCredentials, "run it by hand"),
   ]
