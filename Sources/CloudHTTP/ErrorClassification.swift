@@ -14,12 +14,14 @@ public struct ErrorClassification: Sendable, Equatable {
   /// Whether the same request may succeed within seconds. If so, ``CloudClient`` repeats it.
   public var isTransient: Bool
   /// Whether the service refused the credentials themselves, so that new ones may be accepted.
+  ///
+  /// If so, ``CloudClient/withAccessToken(from:clientID:clientSecret:parameters:tls:_:)`` gets a new token.
   public var refusesCredentials: Bool
   /// How long to wait before the next attempt; nil to use the `Retry-After` header.
   public var retryAfter: Duration?
 
-  /// Creates a classification from the values of its properties.
-  public init(
+  /// Creates a classification that ignores the status, so the caller must decide about retries and new credentials.
+  package init(
     code: DiscoveryError.Code, message: String, remedy: String, isTransient: Bool = false,
     refusesCredentials: Bool = false, retryAfter: Duration? = nil
   ) {

@@ -38,9 +38,9 @@ struct GeneratedDocumentsTests {
         try String(contentsOf: root.appending(path: path), encoding: .utf8)
       }
       let page = try text("docs/providers/gull.md")
-      #expect(page.hasPrefix(ProviderPages.notice + "\n\n# Gull Cloud\n"))
+      #expect(page.hasPrefix("# Gull Cloud\n"))
       #expect(page.contains("| `tag` | TEXT |"))
-      #expect(page.hasSuffix("\n\n## Mistakes\n\nNone.\n"))
+      #expect(page.hasSuffix("\n\n## Mistakes\n\nNone.\n\n\(ProviderPages.notice)\n"))
       #expect(try text("docs/options.md").contains("`DKRON_RETRY_JOIN`"))
       #expect(try text("docs/dkron.1").contains("\n.TP\n0\nsuccess\n"))
       #expect(try text("config/dkron.schema.json").contains(##""$ref": "#/definitions/tern""##))

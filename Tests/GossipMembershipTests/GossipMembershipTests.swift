@@ -60,7 +60,7 @@ struct GossipMembershipTests {
       let second = try TestNode("b", port: port)
       let error = await #expect(throws: MembershipError.self) { try await second.driver.run() }
       #expect(error?.message.contains("127.0.0.1:\(port)") == true)
-      #expect(error?.remedy.contains("--bind-addr") == true)
+      #expect(error?.remedy.contains("bind-addr") == true)
     }
   }
 

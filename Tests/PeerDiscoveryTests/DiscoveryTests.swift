@@ -75,6 +75,17 @@ struct DiscoveryTests {
     }
   }
 
+  @Test("If no machine of a page can be decoded, a warning names the key")
+  func invalidMachines() async throws {
+    try await withFakeHTTPServer { _ in
+      .text(200, #"{"machines":[{"name":7,"state":"running"}],"pages":1}"#)
+    } _: { server in
+      let warnings = await discovery.lookUp(["provider=example endpoint=\(server.url())"]).flatMap(\.warnings)
+      #expect(warnings.count == 1)
+      #expect(warnings.first?.contains("'name' in the response is not a string") == true)
+    }
+  }
+
   @Test("An entry that does not answer ends at the timeout")
   func timeout() async throws {
     try await withFakeHTTPServer(answering: { _ in .silence }) { server in

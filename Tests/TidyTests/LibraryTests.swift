@@ -29,6 +29,13 @@ struct LibraryTests {
     expectNone(missing.map(\.line), "make it `package`, or list it on the landing page")
   }
 
+  @Test("The documentation of the library lists the page of each provider")
+  func providerPages() throws {
+    let list = try Repository.file("Sources/PeerDiscovery/PeerDiscovery.docc/BuiltInProviders.md").text
+    let names = Repository.files.compactMap { $0.path.wholeMatch(of: /docs\/providers\/notes\/(\w+)\.md/)?.1 }
+    #expect(Set(list.matches(of: /<doc:(\w+)>/).map(\.1)) == Set(names))
+  }
+
   @Test("No public type has the name of a common type of another package")
   func names() {
     expectNone(Self.publicTypes.filter { Self.foreignNames.contains($0.name) }.map(\.line), "choose another name")

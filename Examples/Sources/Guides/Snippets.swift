@@ -73,8 +73,11 @@ func findExampleMachines(logger: Logger) async throws -> [Seed] {
 func classify(_ response: ErrorResponse) -> ErrorClassification? {
   struct Failure: Decodable { let code: String }
   guard response.json(Failure.self)?.code == "quota_exceeded" else { return nil }
-  return ErrorClassification(
-    code: .throttled, message: "the daily quota is used up", remedy: "raise the quota", retryAfter: .seconds(600))
+  var classification = ErrorClassification(statusOf: response, serviceMessage: "the daily quota is used up")
+  classification.code = .throttled
+  classification.remedy = "raise the quota"
+  classification.retryAfter = .seconds(600)
+  return classification
 }
 
 func listRegions(

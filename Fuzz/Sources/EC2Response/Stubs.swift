@@ -13,6 +13,7 @@ enum AWS {
 public struct LossyArray<Element> {
   let elements: [Element]
   let countIncludingInvalid: Int
+  let firstMistake: String?
 }
 
 extension MachineFilter {

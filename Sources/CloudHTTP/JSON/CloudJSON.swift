@@ -34,7 +34,8 @@ package enum CloudJSON {
     }
   }
 
-  private static func message(for error: any Error, in bytes: [UInt8]) -> String {
+  /// Returns the key that is missing or invalid, in words; nil if the error is not about a single value.
+  static func mistake(for error: any Error) -> String? {
     switch error as? DecodingError {
     case .keyNotFound(let key, let context):
       return "the response has no '\(path(context.codingPath + [key]))'"
@@ -44,8 +45,12 @@ package enum CloudJSON {
       return "\(valueName(context.codingPath)) is not \(noun(for: type))"
     case .dataCorrupted(let context) where !context.codingPath.isEmpty:
       return "\(valueName(context.codingPath)) is invalid"
-    default: break
+    default: return nil
     }
+  }
+
+  private static func message(for error: any Error, in bytes: [UInt8]) -> String {
+    if let mistake = mistake(for: error) { return mistake }
     return switch firstVisibleCharacter(of: bytes) {
     case nil: "the response is empty instead of JSON"
     case UInt8(ascii: "<"): "the response is a web page or XML instead of JSON"

@@ -3,10 +3,10 @@
 /// Use it for the machines in a response, so that one machine with unexpected data does not hide the others.
 public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   private struct Attempt: Decodable {
-    let element: Element?
+    let result: Result<Element, any Error>
 
     init(from decoder: any Decoder) {
-      element = try? Element(from: (decoder as? JSONValueDecoder)?.withRelativePath ?? decoder)
+      result = Result { try Element(from: (decoder as? JSONValueDecoder)?.withRelativePath ?? decoder) }
     }
   }
 
@@ -14,6 +14,8 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   public private(set) var elements: [Element] = []
   /// The number of elements, including those that could not be decoded.
   public private(set) var countIncludingInvalid = 0
+  /// Why the first invalid element could not be decoded, without its values; nil if this is unknown or all are valid.
+  package private(set) var firstMistake: String?
 
   /// Creates an array from elements that have all been decoded.
   package init(_ elements: [Element]) {
@@ -35,7 +37,10 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
     elements.reserveCapacity(list.count ?? 0)
     while !list.isAtEnd {
       countIncludingInvalid += 1
-      if let element = try list.decode(Attempt.self).element { elements.append(element) }
+      switch try list.decode(Attempt.self).result {
+      case .success(let element): elements.append(element)
+      case .failure(let error): firstMistake = firstMistake ?? CloudJSON.mistake(for: error)
+      }
     }
   }
 }

@@ -74,11 +74,8 @@ public struct ProviderDeclaration: Sendable {
       placeholder: "PORT", expecting: "a port from 1 to 65535")
   ) { UInt16($0).flatMap { $0 > 0 ? $0 : nil } }
   /// The option for the maximum number of seeds.
-  package static let maximum = ProviderOption(
-    OptionSpec(
-      key: "max", summary: "The number of addresses after which the lookup ends. Default: all.", placeholder: "NUMBER",
-      expecting: "a positive number")
-  ) { Int($0).flatMap { $0 > 0 ? $0 : nil } }
+  package static let maximum = ProviderOption.positiveInteger(
+    "max", "The number of addresses after which the lookup ends. Default: all.")
   /// The option for the deadline of a lookup.
   package static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
 

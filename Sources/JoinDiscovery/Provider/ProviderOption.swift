@@ -166,6 +166,16 @@ extension ProviderOption where Value == Bool {
   }
 }
 
+extension ProviderOption where Value == Int {
+  /// Creates an option whose value is a whole number of at least 1.
+  public static func positiveInteger(_ key: String, _ summary: String, default defaultValue: Int? = nil) -> Self {
+    let spec = OptionSpec(
+      key: key, summary: summary, placeholder: "NUMBER", default: defaultValue.map(String.init),
+      expecting: "a positive number")
+    return Self(spec) { Int($0).flatMap { $0 > 0 ? $0 : nil } }
+  }
+}
+
 extension ProviderOption where Value == Duration {
   /// Creates an option whose value is a positive duration such as `30s` or `1m30s`.
   public static func duration(_ key: String, _ summary: String, default defaultValue: Duration? = nil) -> Self {

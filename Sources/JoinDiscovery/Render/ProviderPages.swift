@@ -1,6 +1,6 @@
 /// The Markdown pages in `docs/providers`. Each provider's page consists of a generated part and of handwritten notes.
 package struct ProviderPages: Sendable {
-  /// The first line of every page.
+  /// The mark of a generated page. On a provider's page, it is the last line, because DocC needs the title first.
   package static let notice = "<!-- Written by `dkron generate-docs` from the provider's declaration and its notes. -->"
 
   /// The pages by file name. `README.md` lists all providers.
@@ -15,7 +15,7 @@ package struct ProviderPages: Sendable {
     for declaration in registry.providers.map({ $0.declaration }) {
       if let notes = notes(declaration.name), !notes.allSatisfy(\.isWhitespace) {
         let finalNewline = notes.hasSuffix("\n") ? "" : "\n"
-        pages["\(declaration.name).md"] = "\(Self.notice)\n\n\(declaration.markdown)\n\(notes)\(finalNewline)"
+        pages["\(declaration.name).md"] = "\(declaration.markdown)\n\(notes)\(finalNewline)\n\(Self.notice)\n"
       } else {
         problems.append("\(declaration.name) has no notes; write docs/providers/notes/\(declaration.name).md")
       }

@@ -24,6 +24,9 @@ extension SeedPage {
     for row in rows.elements { add(result(row)) }
     let invalidRows = rows.countIncludingInvalid - rows.elements.count
     if invalidRows > 0 { skip("with invalid data", count: invalidRows) }
+    if rows.elements.isEmpty, let mistake = rows.firstMistake {
+      warnings.append("cannot decode any row of a page: \(UntrustedText.excerpt(mistake)); check the endpoint")
+    }
   }
 
   /// Moves the seeds that are ready before the others.
