@@ -92,7 +92,7 @@ extension ProgramTests {
         try await Program.withAgent(["--membership", "gossip", "--bind-addr", "\(serf.seed.endpoint)"]) { _, agent in
           try await agent.expectExit(.code(75))
           #expect(agent.errors.contains("cannot bind the gossip port \(serf.seed.endpoint)"))
-          #expect(agent.errors.contains("--bind-addr"))
+          #expect(agent.errors.contains("set bind-addr"))
         }
       }
     }
