@@ -15,6 +15,11 @@ package final class RetryJoinService: Service {
     case manualJoin
   }
 
+  /// A function in a struct. A `Mutex` would store a bare function with one more wrapper after each access.
+  private struct StatusReader {
+    let read: @Sendable () -> RetryJoinStatus
+  }
+
   let sources: [any SeedSource]
   let driver: any MembershipDriver
   let logger: Logger
@@ -29,7 +34,7 @@ package final class RetryJoinService: Service {
   private let seed: UInt64
   private let clock: any Clock<Duration>
   /// Returns the state of the loop; nil before it runs.
-  private let currentStatus = Mutex<(@Sendable () -> RetryJoinStatus)?>(nil)
+  private let currentStatus = Mutex<StatusReader?>(nil)
 
   /// Creates a service.
   ///
@@ -66,7 +71,7 @@ package final class RetryJoinService: Service {
 
   /// The current state of the loop.
   package var status: RetryJoinStatus {
-    currentStatus.withLock { $0 }?() ?? firstStatus(on: clock)
+    currentStatus.withLock { $0 }?.read() ?? firstStatus(on: clock)
   }
 
   /// Replaces the entries, and the configuration if one is given. The membership stays, and so does a hold for
@@ -87,7 +92,7 @@ package final class RetryJoinService: Service {
 
   private func run(on clock: some Clock<Duration>) async throws {
     let loop = RetryJoinLoop(self, clock: clock)
-    currentStatus.withLock { $0 = { loop.status } }
+    currentStatus.withLock { $0 = StatusReader { loop.status } }
     let failure = await withGracefulShutdownHandler {
       await loop.run()
     } onGracefulShutdown: {
@@ -95,7 +100,7 @@ package final class RetryJoinService: Service {
     }
     // The loop refers to the service, so the service must not keep the loop.
     let lastStatus = loop.status
-    currentStatus.withLock { $0 = { lastStatus } }
+    currentStatus.withLock { $0 = StatusReader { lastStatus } }
     if let failure { throw failure }
   }
 

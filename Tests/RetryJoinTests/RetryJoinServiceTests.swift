@@ -34,6 +34,17 @@ struct RetryJoinServiceTests {
     }
   }
 
+  @Test("The status can be read more often than the stack has room for calls")
+  func statusReads() async throws {
+    let driver = fixture.membership()
+    driver.set(seed.endpoint, to: .result(.joined(name: "n2")))
+    let service = fixture.service([ScriptedSource("10.0.0.2", .seeds([.host(2)]))], driver)
+    try await fixture.run(service) { [log] in
+      try await log.waitForEntry(containing: "peers=n2@10.0.0.2:8946")
+      #expect((1...30_000).allSatisfy { _ in service.status.phase == .joined })
+    }
+  }
+
   @Test("The lookup is repeated until a member is found")
   func retries() async throws {
     let driver = fixture.membership()
