@@ -42,17 +42,27 @@ extension ErrorResponse {
   /// The error codes and messages in a JSON body, for example `unauthorized: unknown token`; nil if it has none under
   /// the usual keys.
   private var jsonMessage: String? {
-    guard let document = JSONDocument(body) else { return nil }
-    let objects = document.values.indices.filter { document.values[$0].kind == .object }
-    let texts = objects.flatMap { object in
-      ["code", "error", "reason", "message"].compactMap { document.value(for: $0, inObjectAt: object) }
-        .filter { [.string, .escapedString].contains(document.values[$0].kind) }.map(document.text)
-    }
+    let texts = (try? JSONValue(body))?.errorTexts ?? []
     return texts.isEmpty ? nil : texts.joined(separator: ": ")
   }
 
   /// Decodes the body as JSON; nil if that fails, for example because the response is from a proxy.
   public func json<Body: Decodable>(_ type: Body.Type) -> Body? {
     try? CloudJSON.decode(type, from: body, provider: "")
+  }
+}
+
+extension JSONValue {
+  /// The strings under the usual keys for errors, in this value and in all values inside it.
+  fileprivate var errorTexts: [String] {
+    switch self {
+    case .null, .string, .literal: return []
+    case .array(let elements): return elements.flatMap(\.errorTexts)
+    case .object(let fields):
+      let texts = ["code", "error", "reason", "message"].compactMap { key -> String? in
+        if case .string(let text) = self[key] { text } else { nil }
+      }
+      return texts + fields.flatMap(\.value.errorTexts)
+    }
   }
 }

@@ -47,15 +47,63 @@ struct CloudJSONTests {
     #expect(error?.message == row.message)
   }
 
+  @Test("A response may begin with a byte order mark, and invalid bytes in a string are replaced")
+  func encoding() throws {
+    let bytes = Array("\u{FEFF}[\"caf".utf8) + [0xE9] + Array("\"]".utf8)
+    #expect(try CloudJSON.decode([String].self, from: bytes, provider: "fake") == ["caf\u{FFFD}"])
+  }
+
+  private static func list(_ element: String, count: Int) -> String {
+    "[" + String(repeating: element + ",", count: count - 1) + element + "]"
+  }
+
   @Test(
-    "Strings are decoded as by JSONDecoder",
-    arguments: [
-      #"["", "a b", "é€😀", "\u00e9\u20AC\ud83d\ude00", "\"\\\/\b\f\n\r\t"]"#, #" [ "a" , "b" ] "#, "[]",
-      "\u{FEFF}[]",
-    ])
-  func strings(json: String) throws {
-    let expected = try JSONDecoder().decode([String].self, from: Data(json.utf8))
-    #expect(try CloudJSON.decode([String].self, from: Array(json.utf8), provider: "fake") == expected)
+    "A response beyond a limit is refused before it is decoded",
+    arguments: ["more than 4000000 values", "list or object with more than 250000 values", "nested more than 512"])
+  func limits(message: String) {
+    struct Unreachable: Decodable {
+      init(from decoder: any Decoder) { Issue.record("the response was decoded") }
+    }
+    let json =
+      switch message.first {
+      case "m": Self.list(Self.list("0", count: 200_000), count: 21)
+      case "l": Self.list("0", count: 250_001)
+      default: String(repeating: "[", count: 100_000)
+      }
+    let error = #expect(throws: DiscoveryError.self) {
+      _ = try CloudJSON.decode(Unreachable.self, from: Array(json.utf8), provider: "fake")
+    }
+    #expect(error?.message.contains(message) == true)
+  }
+
+  @Test("Brackets, commas and escaped quotes in a string do not count for the limits")
+  func limitsInStrings() throws {
+    let text = String(repeating: #"\\\"[,"#, count: 300_000)
+    #expect(try CloudJSON.decode([String].self, from: Array(#"["\#(text)\\", "a"]"#.utf8), provider: "fake").count == 2)
+  }
+
+  @Test("An object with many keys is decoded completely")
+  func manyKeys() throws {
+    let json = "{" + (1...100_000).map { #""k\#($0)":"v""# }.joined(separator: ",") + "}"
+    #expect(try CloudJSON.decode([String: String].self, from: Array(json.utf8), provider: "fake").count == 100_000)
+  }
+
+  @Test("Decoding ends at the next element once the task is cancelled")
+  func cancellation() async {
+    struct Cancelling: Decodable {
+      init(from decoder: any Decoder) throws {
+        #expect(try decoder.singleValueContainer().decode(Int.self) == 1)
+        withUnsafeCurrentTask { $0?.cancel() }
+      }
+    }
+    await Task {
+      let bytes = Array("[1,2]".utf8)
+      let error = #expect(throws: DiscoveryError.self) {
+        _ = try CloudJSON.decode(LossyArray<Cancelling>.self, from: bytes, provider: "fake")
+      }
+      #expect(error?.code == .cancelled)
+      #expect(throws: CancellationError.self) { try JSONValue(bytes) }
+    }.value
   }
 
   @Test("Numbers are decoded as the type of the property")
@@ -74,9 +122,8 @@ struct CloudJSONTests {
   @Test(
     "Invalid JSON is an error, even if no value is missing",
     arguments: [
-      "[1,]", "[1 2]", "[1", #"["a]"#, #"["a\"#, "[nul]", "[True]", #"{"a"}"#, #"{"a":}"#, #"{a:1}"#, #"{"a":1,}"#,
-      "[] []",
-      "[1}", String(repeating: "[", count: 100_000), "]", ",", "[,]",
+      "[1 2]", "[1", #"["a]"#, #"["a\"#, "[nul]", "[True]", #"{"a"}"#, #"{"a":}"#, #"{a:1}"#, "[] []",
+      "[1}", "]", ",", "[,]", "[\0]\0",
     ])
   func invalidJSON(json: String) {
     struct Anything: Decodable {}

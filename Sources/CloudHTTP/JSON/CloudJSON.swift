@@ -9,12 +9,14 @@ package enum CloudJSON {
     _ type: Value.Type, from bytes: [UInt8], provider: String
   ) throws(DiscoveryError) -> Value {
     do {
-      guard let document = JSONDocument(bytes) else {
-        throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "The text is not valid JSON."))
-      }
-      return try JSONValueDecoder(document).decode(type)
+      return try JSONDecoder().decode(type, fromUntrusted: bytes)
     } catch let error as DiscoveryError {
       throw error
+    } catch let error as JSONLimitError {
+      throw DiscoveryError(
+        .badResponse, in: provider, "the response \(error)", remedy: "check the endpoint, or narrow the query")
+    } catch is CancellationError {
+      throw DiscoveryError(HTTPTransportError(.cancelled, "decoding the response was cancelled"), in: provider)
     } catch {
       throw DiscoveryError(
         .badResponse, in: provider, "\(message(for: error, in: bytes))\(excerpt(of: bytes))",
@@ -34,17 +36,19 @@ package enum CloudJSON {
     }
   }
 
-  /// Returns the key that is missing or invalid, in words; nil if the error is not about a single value.
-  static func mistake(for error: any Error) -> String? {
+  /// Returns the key that is missing or invalid, in words; nil if the error is not about a single value. `depth` is the
+  /// number of keys to omit at the start of its path.
+  static func mistake(for error: any Error, depth: Int = 0) -> String? {
+    func keys(_ context: DecodingError.Context) -> [any CodingKey] { Array(context.codingPath.dropFirst(depth)) }
     switch error as? DecodingError {
     case .keyNotFound(let key, let context):
-      return "the response has no '\(path(context.codingPath + [key]))'"
+      return "the response has no '\(path(keys(context) + [key]))'"
     case .valueNotFound(_, let context):
-      return "\(valueName(context.codingPath)) has no value"
+      return "\(valueName(keys(context))) has no value"
     case .typeMismatch(let type, let context):
-      return "\(valueName(context.codingPath)) is not \(noun(for: type))"
-    case .dataCorrupted(let context) where !context.codingPath.isEmpty:
-      return "\(valueName(context.codingPath)) is invalid"
+      return "\(valueName(keys(context))) is not \(noun(for: type))"
+    case .dataCorrupted(let context) where !keys(context).isEmpty:
+      return "\(valueName(keys(context))) is invalid"
     default: return nil
     }
   }
@@ -80,7 +84,8 @@ package enum CloudJSON {
       if let index = key.intValue {
         path += "[\(index)]"
       } else {
-        path += path.isEmpty ? key.stringValue : ".\(key.stringValue)"
+        // The keys of labels and tags come from the response.
+        path += (path.isEmpty ? "" : ".") + UntrustedText.excerpt(key.stringValue, limit: 60)
       }
     }
     return path

@@ -6,7 +6,7 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
     let result: Result<Element, any Error>
 
     init(from decoder: any Decoder) {
-      result = Result { try Element(from: (decoder as? JSONValueDecoder)?.withRelativePath ?? decoder) }
+      result = Result { try Element(from: decoder) }
     }
   }
 
@@ -31,15 +31,17 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
     return removed
   }
 
-  /// Decodes an array. Throws only if the value is not an array.
+  /// Decodes an array. Throws only if the value is not an array, or if the task is cancelled.
   public init(from decoder: any Decoder) throws {
     var list = try decoder.unkeyedContainer()
     elements.reserveCapacity(list.count ?? 0)
     while !list.isAtEnd {
+      try Task.checkCancellation()
       countIncludingInvalid += 1
       switch try list.decode(Attempt.self).result {
       case .success(let element): elements.append(element)
-      case .failure(let error): firstMistake = firstMistake ?? CloudJSON.mistake(for: error)
+      case .failure(let error):
+        firstMistake = firstMistake ?? CloudJSON.mistake(for: error, depth: list.codingPath.count + 1)
       }
     }
   }

@@ -59,7 +59,7 @@ import Testing
     arguments: [
       ("data.nodes.address", #"{"data":{"nodes":[{"address":"10.0.0.1"},{"address":"10.0.0.2"}]}}"#),
       ("nodes", #"{"nodes":[{"host":"10.0.0.1"},"10.0.0.2"]}"#),
-      ("items.*.ip", #"{"items":{"b":{"ip":"10.0.0.1"},"a":{"ip":["10.0.0.2"]}}}"#),
+      ("items.*.ip", #"{"items":{"b":{"ip":["10.0.0.2"]},"a":{"ip":"10.0.0.1"}}}"#),
       ("items.*.ip", #"{"items":[{"ip":"10.0.0.1"},{"ip":"10.0.0.2"}]}"#),
       ("Address", #"[{"Address":"10.0.0.1"},{"Address":"10.0.0.2"}]"#),
     ])
@@ -85,6 +85,7 @@ import Testing
     "An invalid host is an error with its position, but the valid hosts are found",
     arguments: [
       ("10.0.0.1\n10.0.0.300 10.0.0.2", "/hosts, line 2: '10.0.0.300' is not a valid IP address"),
+      ("10.0.0.1 # a\r\n\r10.0.0.300\u{A0}10.0.0.2", "/hosts, line 3: '10.0.0.300' is not a valid IP address"),
       (#"["10.0.0.1",{"host":"a","port":0},"10.0.0.2"]"#, "/hosts, host 2: '0' is not a port from 1 to 65535"),
     ])
   func invalidHost(content: String, message: String) async {
@@ -108,5 +109,19 @@ import Testing
     let result = await lookUp(content, path: path)
     #expect(result.found == [])
     #expect(try #require(result.error).message.hasPrefix(message), "\(result.error?.message ?? "")")
+  }
+
+  @Test("A list with too many hosts is an error, even if they are invalid", arguments: [false, true])
+  func tooLong(isJSON: Bool) async throws {
+    let hosts = String(repeating: "null,", count: 250_000) + "null"
+    let message = try #require(await lookUp(isJSON ? "[\(hosts)]" : hosts).error).message
+    #expect(message.hasPrefix("/hosts has ") && message.contains("more than 250000"), "\(message)")
+  }
+
+  @Test("A long list is reported in pages, so that a lookup can end before the rest is read")
+  func pages() async throws {
+    let lookup = ProviderLookup(files: InMemoryFiles(["/hosts": String(repeating: "10.0.0.1\n", count: 20_001)]))
+    #expect(
+      try await lookup.run("provider=file file=/hosts", ScriptedTransport()).map(\.rowCount) == [10_000, 10_000, 1])
   }
 }
