@@ -34,9 +34,9 @@ package final class FakeHTTPServer: Sendable {
     try await state.first { $0.requests.count >= count ? $0.requests : nil }
   }
 
-  /// Waits until all connections are closed.
-  package func waitForDisconnection() async throws {
-    try await state.waitUntil { $0.openConnectionCount == 0 }
+  /// Waits until all connections are closed, except for a number of them.
+  package func waitForDisconnection(except count: Int = 0) async throws {
+    try await state.waitUntil { $0.openConnectionCount <= count }
   }
 
   fileprivate func handle(_ connection: LoopbackServer<HTTPServerRequestPart>.Connection) async throws {

@@ -10,15 +10,13 @@ import Synchronization
 /// `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` select the proxy. `SSL_CERT_FILE` and `SSL_CERT_DIR` select the root
 /// certificates. Redirects are returned as responses.
 package final class AsyncHTTPTransport: HTTPTransport {
-  private enum State {
-    case running([ClientSettings: HTTPClient])
-    case shutDown
-  }
+  /// The maximum number of hosts in `addresses`.
+  private static let addressLimit = 256
 
   private let rules: ProxyRules
   private let certificates: TrustedCertificates
   private let resolver: (any NameResolver)?
-  private let state = Mutex(State.running([:]))
+  private let clients = HTTPClientCache()
   /// Whether every request reads all root certificates. False at first: BoringSSL then reads only the one that it
   /// needs, if `openssl rehash` has indexed their folder. Becomes true when a server is trusted only at the second
   /// attempt, which uses all of them.
@@ -36,21 +34,9 @@ package final class AsyncHTTPTransport: HTTPTransport {
     certificates = TrustedCertificates(environment, files: files)
   }
 
-  deinit {
-    // AsyncHTTPClient requires a shutdown, but `deinit` cannot await it.
-    if case .running(let clients) = state.withLock({ $0 }) {
-      for client in clients.values { _ = client.shutdown() as EventLoopFuture<Void> }
-    }
-  }
-
   /// Closes all connections. Current and later requests fail.
   package func shutdown() async {
-    let clients = state.withLock { state -> [HTTPClient] in
-      guard case .running(let clients) = state else { return [] }
-      state = .shutDown
-      return Array(clients.values)
-    }
-    for client in clients { try? await client.shutdown() }
+    await clients.shutdown()
   }
 
   /// Sends a request; see `HTTPTransport`.
@@ -74,7 +60,10 @@ package final class AsyncHTTPTransport: HTTPTransport {
         throw error
       }
       let address = await Self.address(of: url.host, from: resolver, timeout: request.connectTimeout)
-      addresses.withLock { $0[url.host] = address }
+      addresses.withLock { addresses in
+        if addresses.count >= Self.addressLimit { addresses = [:] }
+        addresses[url.host] = address
+      }
       guard let address, address != knownAddress else { throw error }
       settings.addresses[url.host] = address
       return try await send(request, url: url, settings: settings)
@@ -119,7 +108,7 @@ package final class AsyncHTTPTransport: HTTPTransport {
     _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
-    let client = try await client(for: settings, errors: errors)
+    let shared = try await client(for: settings, errors: errors)
     let delegate = ResponseDelegate(bodyLimit: request.responseLimit)
     let clientRequest: HTTPClient.Request
     do {
@@ -127,9 +116,9 @@ package final class AsyncHTTPTransport: HTTPTransport {
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
-    let task = client.execute(
+    let task = shared.client.execute(
       request: clientRequest, delegate: delegate, deadline: .now() + TimeAmount(request.timeout))
-    let reader = ResponseReader(delegate: delegate, request: task, errors: errors)
+    let reader = ResponseReader(delegate: delegate, request: task, client: shared, errors: errors)
     let head = try await reader.head()
     if case .forward(let proxy) = settings.route { try Self.checkResponse(head, of: proxy, errors: errors) }
     return HTTPResponse(
@@ -139,30 +128,14 @@ package final class AsyncHTTPTransport: HTTPTransport {
 
   private func client(
     for settings: ClientSettings, errors: TransportErrorTranslator
-  ) async throws(HTTPTransportError) -> HTTPClient {
-    if let client = try existingClient(for: settings, errors: errors) { return client }
-    let configuration = try await BlockingExecutor.run { () throws(HTTPTransportError) in
-      try settings.configuration(trusting: certificates)
-    }
-    return try state.withLock { (state) throws(HTTPTransportError) in
-      guard case .running(var clients) = state else {
-        throw errors.translate(HTTPClientError.alreadyShutdown, didReceiveHead: false)
+  ) async throws(HTTPTransportError) -> SharedHTTPClient {
+    let client = try await clients.client(for: settings) { () async throws(HTTPTransportError) in
+      try await BlockingExecutor.run { () throws(HTTPTransportError) in
+        try settings.configuration(trusting: certificates)
       }
-      if let client = clients[settings] { return client }
-      let client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
-      clients[settings] = client
-      state = .running(clients)
-      return client
     }
-  }
-
-  private func existingClient(
-    for settings: ClientSettings, errors: TransportErrorTranslator
-  ) throws(HTTPTransportError) -> HTTPClient? {
-    guard case .running(let clients) = state.withLock({ $0 }) else {
-      throw errors.translate(HTTPClientError.alreadyShutdown, didReceiveHead: false)
-    }
-    return clients[settings]
+    guard let client else { throw errors.translate(HTTPClientError.alreadyShutdown, didReceiveHead: false) }
+    return client
   }
 
   private static func clientRequest(

@@ -8,9 +8,15 @@ import Synchronization
 final class ResponseReader: Sendable {
   private let delegate: ResponseDelegate
   private let request: HTTPClient.Task<Void>
+  /// Keeps the connection open, even if the cache releases the client.
+  private let client: SharedHTTPClient
   private let errors: TransportErrorTranslator
 
-  init(delegate: ResponseDelegate, request: HTTPClient.Task<Void>, errors: TransportErrorTranslator) {
+  init(
+    delegate: ResponseDelegate, request: HTTPClient.Task<Void>, client: SharedHTTPClient,
+    errors: TransportErrorTranslator
+  ) {
+    self.client = client
     self.delegate = delegate
     self.request = request
     self.errors = errors

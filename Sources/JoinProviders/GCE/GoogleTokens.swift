@@ -21,9 +21,8 @@ struct GoogleTokens: Sendable {
     self.metadata = metadata
     self.context = context
     client = CloudClient(context, provider: GCE.declaration.name)
-    cachedToken = context.cache.value("gce.token.\(credentials.digest)") {
-      ExpiringValue(provider: GCE.declaration.name)
-    }
+    let tokens = context.cache.value("gce.tokens") { ExpiringValues<String, Secret>(provider: GCE.declaration.name) }
+    cachedToken = tokens[credentials.digest]
   }
 
   /// Adds the token and the quota project to a request.
