@@ -75,9 +75,31 @@ struct SettingsTests {
   ]
 
   @Test(
-    "Settings of the scheduler and unknown ones can have any value, and cause one warning", arguments: unusedSettings)
+    "Settings of the scheduler and unknown ones can have any value, and are listed in one warning",
+    arguments: unusedSettings)
   func unused(_ machine: TestMachine, warning: String) throws {
-    #expect(try machine.load().warnings == [warning])
+    #expect(try machine.load().warnings.first == warning)
+  }
+
+  @Test("Settings of the scheduler cause one warning that this program runs no jobs, and unknown ones cause none")
+  func noJobs() throws {
+    var machine = TestMachine.file("unheard-of: 1\n")
+    #expect(try !machine.load().warnings.contains { $0.contains("runs no jobs") })
+    machine = TestMachine.file("mail_port: 25\n")
+    machine.environment = ["DKRON_REGION": "eu"]
+    machine.flags = [FlagValue("ui", [])]
+    #expect(try machine.load().warnings.count { $0.hasPrefix("this program runs no jobs") } == 1)
+  }
+
+  static let servers: [(TestMachine, Bool)] = [
+    (TestMachine(), false), (.file("Server: yes\n"), true), (.file("server: false\n"), false),
+    (TestMachine(environment: ["DKRON_SERVER": "true"]), true), (TestMachine(flags: [FlagValue("server", [])]), true),
+    (TestMachine(environment: ["DKRON_SERVER": "1"], flags: [FlagValue("server", ["false"])]), false),
+  ]
+
+  @Test("The setting server is read like any other Boolean", arguments: servers)
+  func server(_ machine: TestMachine, isServer: Bool) throws {
+    #expect(try machine.load().isForDkronServer == isServer)
   }
 
   @Test("The settings region, server and bootstrap-expect do not add tags")
@@ -99,8 +121,8 @@ struct SettingsTests {
     let warnings = try TestMachine(flags: [FlagValue("tags", ["region=eu"])]).load().warnings
     #expect(
       warnings == [
-        "--tag: because of the tag 'region=eu', Dkron servers may send jobs to this node, which cannot run them; "
-          + "remove the tag"
+        "--tag: the tag 'region=eu' is not sent while the cluster has Dkron members, because they would send jobs to "
+          + "this node; rename the tag"
       ])
   }
 

@@ -29,10 +29,10 @@ struct ExampleTests {
     ).load(configFile: path)
   }
 
-  @Test("Each example is valid and has entries, and only existing-dkron.yml causes a warning", arguments: examples)
+  @Test("Each example is valid and has entries, and only existing-dkron.yml causes warnings", arguments: examples)
   func example(_ name: String) throws {
     let loaded = try Self.load("config/examples/\(name)")
-    #expect(loaded.warnings.count == (name == "existing-dkron.yml" ? 1 : 0))
+    #expect(loaded.warnings.count == (name == "existing-dkron.yml" ? 2 : 0))
     #expect(!loaded[Settings.retryJoin].isEmpty)
   }
 

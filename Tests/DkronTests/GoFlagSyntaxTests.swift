@@ -18,7 +18,7 @@ struct GoFlagSyntaxTests {
     (["agent", "-enable-prometheus=false"], ["agent", "--enable-prometheus=false"]),
     (
       ["agent", "--server=false", "--ui", "false", "-kubernetes"],
-      ["agent", "--unused-flag=server", "--unused-flag=ui", "--unused-flag=kubernetes"]
+      ["agent", "--unused-flag=server=false", "--unused-flag=ui", "--unused-flag=kubernetes"]
     ),
     (
       ["agent", "--mail-password", "x", "-mail-port=1"],

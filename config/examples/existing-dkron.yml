@@ -1,4 +1,5 @@
-# The file of a Dkron 4 server, which works without changes. The log lists the options that have no effect here.
+# The file of a Dkron 4 server. This program reads its entries and its key, but runs no jobs, so it cannot replace the
+# server. The log lists the options that have no effect here.
 server: true
 bootstrap-expect: 3
 node-name: dkron-1

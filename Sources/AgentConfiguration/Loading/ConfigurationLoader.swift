@@ -9,17 +9,18 @@ package struct ConfigurationLoader: Sendable {
   /// Creates a loader.
   ///
   /// - Parameters:
+  ///   - entryFiles: Reads the files that entries refer to, if not `files`.
   ///   - skipsReferences: Whether to accept `@file:` and `@env:` references without reading them.
   ///   - checkTemplate: Returns the mistake in an address template, as `mistake` or `mistake; remedy`, or nil if the
   ///     template is valid.
   package init(
-    environment: Environment, files: any FileSystem, registry: ProviderRegistry, skipsReferences: Bool = false,
-    checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
+    environment: Environment, files: any FileSystem, entryFiles: (any FileSystem)? = nil, registry: ProviderRegistry,
+    skipsReferences: Bool = false, checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
   ) {
     context = ConfigurationContext(
       environment: environment, files: files, registry: registry, skipsReferences: skipsReferences,
       validator: EntryValidator(
-        registry: registry, environment: environment, files: files, checkTemplate: checkTemplate))
+        registry: registry, environment: environment, files: entryFiles ?? files, checkTemplate: checkTemplate))
   }
 
   /// Loads the configuration, or throws an error with all problems. If `configFile` is nil, searches the default
@@ -45,6 +46,7 @@ package struct ConfigurationLoader: Sendable {
     if !context.problems.isEmpty {
       throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
     }
+    configuration.isForDkronServer = (try? given[SchedulerSettings.server]?.boolean()) ?? false
     configuration.warnings = context.warnings + Self.warnings(about: configuration, given: given)
     let exposed = context.exposedFlags + context.exposedOptions
     if !exposed.isEmpty { configuration.warnings.append(AgentConfiguration.warning(aboutExposedSecrets: exposed)) }
@@ -102,9 +104,14 @@ package struct ConfigurationLoader: Sendable {
     return nil
   }
 
-  /// Returns warnings about settings that have no effect because of other settings.
+  /// Returns warnings about settings that have no effect in this program, or because of other settings.
   private static func warnings(about configuration: AgentConfiguration, given: [String: ConfigNode]) -> [String] {
     var warnings: [String] = []
+    if given.keys.contains(where: SchedulerSettings.all.contains) {
+      warnings.append(
+        "this program runs no jobs, but the configuration has settings of Dkron's scheduler; do not replace a Dkron "
+          + "node with it")
+    }
     if !configuration[Settings.retryJoin].isEmpty, let join = given[Settings.joinOnce.key] {
       warnings.append("\(join.origin): join has no effect, because retry-join is set")
     }

@@ -37,6 +37,7 @@ enum FileSource {
               at: field.keyOrigin, "unknown key '\(field.shownKey)'", suggestion: suggestion, remedy: "correct the key")
           )
         } else {
+          if let key = SchedulerSettings.named(field.key) { nodes[key] = field.value }
           unused.append("\(field.shownKey) (\(field.line))")
         }
         continue

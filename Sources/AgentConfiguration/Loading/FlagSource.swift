@@ -2,7 +2,8 @@
 package struct FlagValue: Sendable, Hashable {
   /// The key of the setting, for example `tags` for `--tag`, or the name of a flag that has no effect.
   package let key: String
-  /// The strings in the order of the command line; empty for a flag that has no effect.
+  /// The strings in the order of the command line. A flag that has no effect has none, unless it is
+  /// `--server` with another value than true.
   package let texts: [String]
 
   /// Creates the value of a flag.
@@ -29,6 +30,7 @@ enum FlagSource {
       if let setting = Settings.named(flag.key) {
         nodes[setting.key] = ConfigNode(flag.texts, of: setting, at: .flag(setting.flag))
       } else {
+        nodes[flag.key] = ConfigNode(.scalar(flag.texts.last ?? "true"), at: .flag(flag.key))
         unused.append("--\(flag.key)")
       }
     }

@@ -1,3 +1,4 @@
+import JoinDiscovery
 import JoinPrimitives
 
 /// The rules for the tags that this node sends to other members.
@@ -16,6 +17,42 @@ enum TagRules {
     }
   }
 
+  /// Removes the tags that contain a secret option, and adds a warning for each. Returns the names of these options.
+  ///
+  /// A line that is indented too far becomes a tag, and so does a pair after other tags in a variable or flag.
+  static func removeSecrets(
+    from tags: inout [String: String], in node: ConfigNode, _ context: inout ConfigurationContext
+  ) -> [String] {
+    let providerOptions = context.registry.providers.flatMap { $0.declaration.options }.filter(\.isSecret)
+    let settings = Settings.all.filter { $0.kind == .secret }
+    let secrets = Set(
+      (settings.flatMap(\.names) + SchedulerSettings.secrets + providerOptions.flatMap { [$0.key] + $0.aliases })
+        .map(Settings.canonical))
+    var options: [String] = []
+    for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
+      // A name that only resembles `encrypt` counts if its value is a key, so that `encryption=on` is sent.
+      let isKey = (try? ValueValidator.checkEncryptionKey(value)) != nil
+      let option = keys(in: "\(name)=\(value)").first { key in
+        let key = String(Settings.canonical(key).trimmingPrefix("dkron"))
+        return secrets.contains(key) || isKey && Settings.suggestion(for: key) == Settings.encrypt.key
+      }
+      guard let option else { continue }
+      tags[name] = nil
+      options.append(option)
+      context.warnings.append(
+        "\(origin(of: name, in: node)): ignored the secret option \(option.quotedExcerpt) in tags, because all members "
+          + "can read tags; it has no effect there, so move it out of tags, for example by removing its indentation")
+    }
+    return options
+  }
+
+  /// Returns each word that stands before a `=` or `:`.
+  private static func keys(in text: String) -> [String] {
+    text.split(omittingEmptySubsequences: false) { $0 == "=" || $0 == ":" }.dropLast().compactMap { part in
+      part.split { $0.isWhitespace || ",{\"'".contains($0) }.last.map(String.init)
+    }
+  }
+
   /// Returns the tags without those that mark a Dkron server. Adds a warning for each of them, and for the tag
   /// `region`. Throws an error if the other tags are too large.
   static func allowedTags(
@@ -29,8 +66,8 @@ enum TagRules {
     }
     if let region = allowed["region"] {
       context.warnings.append(
-        "\(origin(of: "region", in: node)): because of the tag \("region=\(region)".quotedExcerpt), Dkron servers may "
-          + "send jobs to this node, which cannot run them; remove the tag")
+        "\(origin(of: "region", in: node)): the tag \("region=\(region)".quotedExcerpt) is not sent while the cluster "
+          + "has Dkron members, because they would send jobs to this node; rename the tag")
     }
     // The size in MessagePack: a marker byte and a map header of 1 or 3 bytes come before the tags.
     let size = allowed.reduce(allowed.count < 16 ? 2 : 4) { $0 + encodedSize($1.key) + encodedSize($1.value) }

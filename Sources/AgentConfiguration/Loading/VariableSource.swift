@@ -21,6 +21,7 @@ enum VariableSource {
       } else if let hint = hint(for: key) {
         context.warnings.append("unknown variable \(UntrustedText.excerpt(name, limit: 60)); \(hint)")
       } else {
+        if let key = SchedulerSettings.named(key) { nodes[key] = ConfigNode(.scalar(text), at: .variable(name)) }
         unused.append(UntrustedText.excerpt(name, limit: 60))
       }
     }

@@ -10,6 +10,8 @@ package struct AgentConfiguration: Sendable {
   package let overriddenKeys: [String]
   /// Warnings for the operator, without secrets.
   package internal(set) var warnings: [String] = []
+  /// Whether the setting `server` of Dkron's scheduler is true.
+  package internal(set) var isForDkronServer = false
   /// The values by key, except invalid ones.
   private(set) var values: [String: SettingValue]
 

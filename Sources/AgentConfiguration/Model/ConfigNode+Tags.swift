@@ -54,7 +54,9 @@ extension ConfigNode {
     for part in parts {
       let sides = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard sides.count == 2 else {
-        throw error("the tag \(String(part).quotedExcerpt) has no '='", remedy: "write name=value")
+        // A secret may follow a colon, in a line of the file that is indented too far.
+        let shown = part.firstIndex(of: ":").map { "\(part[...$0])…" } ?? String(part)
+        throw error("the tag \(shown.quotedExcerpt) has no '='", remedy: "write name=value")
       }
       tags.append((String(sides[0]).trimmed, QuotedText.string(in: String(sides[1])) ?? "", origin))
     }

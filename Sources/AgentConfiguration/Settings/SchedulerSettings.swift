@@ -24,4 +24,15 @@ package enum SchedulerSettings {
 
   /// All of these settings.
   package static let all = booleans.union(nonBooleans)
+
+  /// The setting that makes a Dkron node a server. It is the only one whose value is read.
+  package static let server = "server"
+
+  /// Settings whose value is a secret.
+  static let secrets = ["backend-password", "mail-password", "password", "pre-webhook-headers", "webhook-headers"]
+
+  /// Returns the setting with this name in any spelling, for example `mail-port` for `MAIL_PORT`.
+  static func named(_ name: String) -> String? { byName[Settings.canonical(name)] }
+
+  private static let byName = Dictionary(all.map { (Settings.canonical($0), $0) }) { min($0, $1) }
 }

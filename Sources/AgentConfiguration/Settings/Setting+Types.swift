@@ -187,8 +187,9 @@ extension Setting where Value == [String: String] {
   static func tags(_ key: String, _ summary: String) -> Self {
     Self(key, summary, kind: .tags, default: [:]) { node, context throws(ValueError) in
       guard let node else { return ([:], .mapping([:])) }
-      let tags = try node.tags()
-      return (try TagRules.allowedTags(tags, from: node, &context), .mapping(tags))
+      var tags = try node.tags()
+      let secrets = TagRules.removeSecrets(from: &tags, in: node, &context).map { ($0, Secret.placeholder) }
+      return (try TagRules.allowedTags(tags, from: node, &context), .mapping(tags.merging(secrets) { $1 }))
     }
   }
 }

@@ -15,7 +15,11 @@ struct AgentFlags: ParsableArguments {
 
   /// The values of all given flags.
   var values: [FlagValue] {
-    join.values + node.values + membership.values + output.values + unused.map { FlagValue($0, []) }
+    let unused = unused.map { text in
+      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+      return FlagValue(parts[0], Array(parts.dropFirst()))
+    }
+    return join.values + node.values + membership.values + output.values + unused
   }
 }
 

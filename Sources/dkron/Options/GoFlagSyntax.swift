@@ -4,7 +4,8 @@ import JoinPrimitives
 
 /// Converts flags in Go syntax, such as `-retry-join x`, `--server=true` and `--retry-max -1`, for ArgumentParser.
 enum GoFlagSyntax {
-  /// A hidden option of `dkron agent` that replaces each flag of Dkron's scheduler. Its value is the name of the flag.
+  /// A hidden option of `dkron agent` that replaces each flag of Dkron's scheduler. Its value is the name of the flag,
+  /// or `server=VALUE` for `--server` with another value than true.
   static let unusedFlag = "unused-flag"
 
   /// Options of the subcommands that need a value, except those with the name of a setting.
@@ -43,13 +44,11 @@ enum GoFlagSyntax {
           result.append(argument)
           continue
         }
-        // The value is not used.
-        if SchedulerSettings.nonBooleans.contains(flag.name) {
-          _ = withValue(flag, from: &rest)
-        } else {
-          _ = withBoolean(flag, from: &rest)
-        }
-        result.append("--\(unusedFlag)=\(flag.name)")
+        let given =
+          SchedulerSettings.nonBooleans.contains(flag.name)
+          ? withValue(flag, from: &rest) : withBoolean(flag, from: &rest)
+        let keepsValue = flag.name == SchedulerSettings.server && given != flag.with("true")
+        result.append("--\(unusedFlag)=\(keepsValue ? String(given[0].dropFirst(2)) : flag.name)")
       } else if nonBooleans.contains(flag.name) {
         result += withValue(flag, from: &rest)
       } else if booleans.contains(flag.name) {
