@@ -14,12 +14,14 @@ let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl")
+let nioHTTPTypes: Target.Dependency = .product(name: "NIOHTTPTypes", package: "swift-nio-extras")
 let nioHTTPCompression: Target.Dependency = .product(name: "NIOHTTPCompression", package: "swift-nio-extras")
 let asyncHTTPClient: Target.Dependency = .product(name: "AsyncHTTPClient", package: "async-http-client")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let lifecycle: Target.Dependency = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let unixSignals: Target.Dependency = .product(name: "UnixSignals", package: "swift-service-lifecycle")
 let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hummingbird")
+let hummingbirdCore: Target.Dependency = .product(name: "HummingbirdCore", package: "hummingbird")
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
@@ -98,7 +100,8 @@ let package = Package(
         "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "SeedDialing", logging, nioCore, nioPosix,
       ]
     ),
-    library("RetryJoin", ["JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
+    library(
+      "RetryJoin", ["JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
     library(
       "PeerDiscovery",
       [
@@ -115,7 +118,11 @@ let package = Package(
     ),
     library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "YAMLTree"]),
     library(
-      "StatusServer", ["JoinMembership", "JoinPrimitives", hummingbird, lifecycle, logging, nioCore],
+      "StatusServer",
+      [
+        "JoinCryptography", "JoinMembership", "JoinPrimitives", hummingbird, hummingbirdCore, lifecycle, logging,
+        nioCore, nioHTTPTypes,
+      ],
       resources: [.embedInCode("Page/index.html")]),
     library(
       "DkronAgent",
@@ -154,7 +161,8 @@ let package = Package(
       "NameResolution", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "NameResolution", nioCore, nioPosix]),
     tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives"]),
     tests("CloudSigning", ["CloudSigning", "JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
-    tests("CloudHTTP", ["CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
+    tests(
+      "CloudHTTP", ["CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", asyncHTTPClient]),
     tests("SSHAgent", ["JoinCryptography", "JoinTestKit", "SSHAgent", nioCore, nioPosix]),
     tests(
       "JoinProviders",
@@ -203,8 +211,9 @@ let package = Package(
       "DkronAgent",
       [
         "AddressTemplate", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "PeerGossip", "RetryJoin", logging,
-      ]),
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "RetryJoin",
+        logging,
+      ], fixtures: true),
     tests(
       "EndToEnd",
       [

@@ -83,15 +83,26 @@ package struct NetworkInterface: Sendable, Equatable {
   }
 }
 
+/// The kernel does not list the interfaces, for example because this process has no free descriptor.
+package struct InterfaceListError: Error, Sendable, CustomStringConvertible {
+  fileprivate let code: Int32
+
+  /// The failure and its cause.
+  package var description: String { "cannot list the network interfaces: \(String(cString: strerror(code)))" }
+}
+
 // MARK: - The interfaces of this machine
 
 extension NetworkInterface {
   /// Returns all interfaces in the kernel's order, or an empty list if the kernel does not report them.
-  package static func all() -> [NetworkInterface] {
+  package static func all() -> [NetworkInterface] { (try? list()) ?? [] }
+
+  /// Returns all interfaces in the kernel's order. Use this if a missing address would cause a change or a report.
+  package static func list() throws(InterfaceListError) -> [NetworkInterface] {
     let routes = DefaultRoutes()
     let addressFlags = IPv6AddressFlags()
     var interfaces: [NetworkInterface] = []
-    forEachEntry { entry in
+    try forEachEntry { entry in
       // If an address has a label, the C library returns it after the name: `eth0:backup`.
       let name = String(String(cString: entry.ifa_name).prefix { $0 != ":" })
       let position = interfaces.firstIndex { $0.name == name } ?? interfaces.count
@@ -120,18 +131,18 @@ extension NetworkInterface {
   }
 
   /// Returns whether an interface of this machine has the address now. This is faster than `all()`.
-  package static func hasAddress(_ address: IPAddress) -> Bool {
+  package static func hasAddress(_ address: IPAddress) throws(InterfaceListError) -> Bool {
     var isFound = false
-    forEachEntry { entry in
+    try forEachEntry { entry in
       if let socketAddress = entry.ifa_addr, IPAddress(socketAddress) == address { isFound = true }
     }
     return isFound
   }
 
   /// Calls `body` for each address of each interface, and also for interfaces without an address.
-  private static func forEachEntry(_ body: (ifaddrs) -> Void) {
+  private static func forEachEntry(_ body: (ifaddrs) -> Void) throws(InterfaceListError) {
     var head: UnsafeMutablePointer<ifaddrs>?
-    guard getifaddrs(&head) == 0 else { return }
+    guard getifaddrs(&head) == 0 else { throw InterfaceListError(code: errno) }
     defer { freeifaddrs(head) }
     var node = head
     while let entry = node?.pointee {

@@ -62,6 +62,7 @@ public struct CloudClient: Sendable {
     while true {
       let prepared = try await request()
       context.secrets.add(prepared.secrets)
+      if prepared.header("Authorization")?.hasPrefix("Basic ") == true { context.secrets.notePassword() }
       switch await send(prepared, classify: classify, remedy: remedy, read: read) {
       case .success(let value): return value
       case .failure(let error, let isTransient):

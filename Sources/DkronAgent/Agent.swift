@@ -27,18 +27,28 @@ package enum Agent {
       try DataFolderLock.acquire(in: configuration[Settings.dataDirectory], logger: logger)
     }
     defer { withExtendedLifetime(lock) {} }
-    let node = NodeService(configuration, environment: environment, feed: feed, logger: logger)
+    let watchdog = ExitWatchdog(logger: logger)
+    let node = NodeService(configuration, environment: environment, feed: feed, watchdog: watchdog, logger: logger)
+    let stopTime = configuration[Settings.leaveTimeout] + ExitWatchdog.stopTime
     let systemd = SystemdNotifier(environment.variables)
     let status = StatusListeners(
       configuration: configuration, source: node, logger: logger, recordStart: node.recordStart)
+    let serveHTTP = { @Sendable () async throws in
+      do {
+        try await status.serveHTTP()
+      } catch let failure as CommandFailure {
+        watchdog.expectExit(within: stopTime, after: failure)
+        throw failure
+      }
+    }
     let reload = ReloadService(
       signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
     // The services stop one after the other, from last to first.
     var services: [ServiceGroupConfiguration.ServiceConfiguration] = [
-      .init(service: ForcedExitService()),
+      .init(service: ForcedExitService { watchdog.expectExit(within: stopTime) }),
       .init(service: StatusService(serve: status.serveSocket)),
       // If the HTTP server cannot start, the node leaves the cluster before the agent ends.
-      .init(service: StatusService(serve: status.serveHTTP), failureTerminationBehavior: .gracefullyShutdownGroup),
+      .init(service: StatusService(serve: serveHTTP), failureTerminationBehavior: .gracefullyShutdownGroup),
       .init(service: node),
       .init(service: reload),
     ]

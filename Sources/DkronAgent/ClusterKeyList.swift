@@ -55,9 +55,9 @@ struct ClusterKeyList {
     return silent.isEmpty ? nil : "no answer from \(Self.list(silent)); try again, or use --force to ignore this"
   }
 
-  /// Returns up to five names, and the number of the others.
-  static func list(_ names: [String]) -> String {
-    let shown = names.prefix(5).joined(separator: ", ")
-    return names.count > 5 ? "\(shown) and \(names.count - 5) more" : shown
+  /// Returns the first names, and the number of the others.
+  static func list(_ names: [String], limit: Int = 5) -> String {
+    let shown = names.prefix(limit).joined(separator: ", ")
+    return names.count > limit ? "\(shown) and \(names.count - limit) more" : shown
   }
 }

@@ -68,9 +68,10 @@ package struct CommandEnvironment: Sendable {
   private func load<Value>(
     skipsReferences: Bool = false, _ body: (ConfigurationLoader) throws(ConfigurationError) -> Value
   ) async throws(CommandFailure) -> Value {
+    // A file of an entry that hangs must not shorten the time for the file with the gossip key.
     let loader = ConfigurationLoader(
-      environment: variables, files: InterruptibleFileSystem(files), registry: registry,
-      skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
+      environment: variables, files: InterruptibleFileSystem(files), entryFiles: InterruptibleFileSystem(files),
+      registry: registry, skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
     do {
       return try await BlockingExecutor.run { () throws(ConfigurationError) in try body(loader) }
     } catch {

@@ -121,7 +121,9 @@ package struct LocalAgent: Sendable {
     } catch {
       throw await commandFailure(for: error, after: timeout)
     }
-    if response.status != 200 { throw CommandFailure(.configuration, response.errorMessage) }
+    if response.status != 200 {
+      throw CommandFailure(response.status == 503 ? .unavailable : .configuration, response.errorMessage)
+    }
   }
 
   /// Waits until no agent uses the data folder, but at most for five seconds, since another one may start at once.

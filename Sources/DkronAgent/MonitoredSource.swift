@@ -13,11 +13,11 @@ private struct MonitoredSource<Source: SeedSource>: SeedSource {
   let source: Source
   let monitor: AddressMonitor
 
-  var text: String { source.text }
+  var entry: LoopEntry { source.entry }
 
   func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await source.lookUp { [monitor, text] page in
-      await monitor.add(page.seeds, from: text)
+    await source.lookUp { [monitor, label = entry.label] page in
+      await monitor.add(page.seeds, from: label)
       try await report(page)
     }
   }

@@ -48,6 +48,12 @@ extension NodeService {
         "failed members do not use the key yet: \(ClusterKeyList.list(failed)); set their encrypt to it before they return"
       )
     }
+    let forgetful = node.members().filter(\.isDkron).map(\.name)
+    if !forgetful.isEmpty {
+      warnings.append(
+        "Dkron members forget the new key when they restart: \(ClusterKeyList.list(forgetful, limit: 50)); set their "
+          + "encrypt to it as soon as it is in use")
+    }
     let results = try await node.requestKeys(change(Base64.decode(key.base64.reveal()) ?? []))
     return KeyResponse(live, results, nextStep: list.nextStep(after: request.action, key), warnings: warnings)
   }

@@ -19,7 +19,13 @@ extension NodeService: StatusSource {
     guard let driver = runningNode?.driver else { return [] }
     let members = try await driver.members()
     let latencies = await (driver as? GossipMembership)?.latencies() ?? [:]
-    return members.map { MemberStatus($0, latencies[$0.name]) }
+    let versions = await (driver as? any MemberVersionSource)?.memberVersions() ?? [:]
+    return members.map { MemberStatus($0, versions[$0.name] ?? .unknown, latencies[$0.name]) }
+  }
+
+  func replacesDkronServer() async -> Bool {
+    guard configuration.isForDkronServer, let members = try? await runningNode?.driver.members() else { return false }
+    return members.contains(where: \.isDkronServer)
   }
 
   func forceLeave(_ name: String, prune: Bool) async throws {
@@ -123,9 +129,9 @@ extension NodeService: StatusSource {
 }
 
 extension MemberStatus {
-  fileprivate init(_ member: Member, _ latency: MemberLatency?) {
+  fileprivate init(_ member: Member, _ versions: MemberVersions, _ latency: MemberLatency?) {
     self.init(
-      member, roundTrip: latency?.roundTrip,
+      member, versions: versions, roundTrip: latency?.roundTrip,
       coordinate: latency.map { Coordinate(position: $0.coordinate.position, height: $0.coordinate.height) })
   }
 }

@@ -3,7 +3,6 @@ internal import AgentConfiguration
 internal import CloudHTTP
 internal import Glibc
 internal import GossipMembership
-internal import JoinCryptography
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
@@ -51,6 +50,8 @@ final class NodeService: Service {
     var hasLeaveTimedOut = false
     /// Why the membership layer is unavailable, with the remedy.
     var membershipError: String?
+    /// Whether the warning about Dkron members was logged.
+    var hasWarnedOfDkron = false
   }
 
   let environment: CommandEnvironment
@@ -62,8 +63,13 @@ final class NodeService: Service {
   /// Finishes when `run` ends.
   let end = AsyncStream.makeStream(of: Never.self)
   private let transport: AsyncHTTPTransport
+  private let watchdog: ExitWatchdog
 
-  init(_ configuration: AgentConfiguration, environment: CommandEnvironment, feed: LogFeed, logger: Logger) {
+  init(
+    _ configuration: AgentConfiguration, environment: CommandEnvironment, feed: LogFeed, watchdog: ExitWatchdog,
+    logger: Logger
+  ) {
+    self.watchdog = watchdog
     self.environment = environment
     self.feed = feed
     self.logger = logger
@@ -95,18 +101,31 @@ final class NodeService: Service {
         self.changes.continuation.yield()
         self.logger.info("agent stopping")
       }
-    } catch let error as MembershipError {
-      // Another start may succeed if a port was in use, but not if a key is wrong.
-      throw CommandFailure(error.code == .denied ? .configuration : .temporary, "\(error)")
-    } catch let error as NodeAddressError {
-      let remedy = error == .noAddress ? "; connect it to a network, or set --bind-addr" : ""
-      throw CommandFailure(error.isTemporary ? .temporary : .configuration, "\(error)\(remedy)")
-    } catch let error as RetryJoinExhausted {
-      throw CommandFailure(.notJoined, "\(error)")
-    } catch is CancellationError {
-      // The agent was stopped while this node waited for an address.
-      if Task.isShuttingDownGracefully { endProcessIfBlocked() }
+    } catch {
+      expectExit(after: error)
+      if let failure = Self.failure(for: error) { throw failure }
     }
+  }
+
+  /// Returns the failure with which the agent ends after an error; nil if it was only stopped.
+  private static func failure(for error: any Error) -> CommandFailure? {
+    switch error {
+    case is CancellationError: return nil
+    case let failure as CommandFailure: return failure
+    case let error as MembershipError:
+      // Another start may succeed if a port was in use, but not if a key is wrong.
+      return CommandFailure(error.code == .denied ? .configuration : .temporary, "\(error)")
+    case let error as NodeAddressError:
+      let remedy = error == .noAddress ? "; connect it to a network, or set --bind-addr" : ""
+      return CommandFailure(error.isTemporary ? .temporary : .configuration, "\(error)\(remedy)")
+    case let error as RetryJoinExhausted: return CommandFailure(.notJoined, "\(error)")
+    default: return CommandFailure(unexpected: error)
+    }
+  }
+
+  /// Tells the watchdog that the agent ends now, and why.
+  private func expectExit(after error: (any Error)?) {
+    watchdog.expectExit(within: ExitWatchdog.stopTime, after: error.flatMap(Self.failure))
   }
 
   /// Applies the settings that need no restart. Returns all settings that have changed.
@@ -200,35 +219,46 @@ extension NodeService {
     }
     let peersFile = PeersFile(
       dataDirectory: configuration[Settings.dataDirectory], nodeName: configuration[Settings.nodeName],
-      fingerprint: peersFingerprint)
+      files: DetachedFileSystem.local, fingerprint: peersFingerprint)
     let loop = RetryJoinService(
       sources: sources(of: entries, monitor), driver: driver, configuration: RetryJoinConfiguration(configuration),
       seed: .random(in: .min ... .max), logger: logger, localNode: localNode, peersFile: peersFile,
-      observe: recordAvailability, onResult: { self.changes.continuation.yield() })
+      observe: observe, onResult: { self.changes.continuation.yield() }, onFailure: { self.expectExit(after: $0) })
     return RunningNode(driver: driver, monitor: monitor, localNode: localNode, loop: loop)
   }
 
-  /// Returns a hash of the cluster and the machine to which saved peers belong. It does not include secrets in entries,
-  /// because new credentials lead to the same cluster.
-  @Sendable private func peersFingerprint() -> String {
+  /// Returns the fingerprint of the cluster and the machine to which saved peers belong.
+  @Sendable private func peersFingerprint() -> PeersFile.Fingerprint {
     let configuration = configuration
     let machine = (try? LocalFileSystem().read("/etc/machine-id", limit: 256)) ?? []
-    let parts =
-      configuration.entries.map { $0.entry.redacted(using: environment.registry) }
-      + [
+    return PeersFile.Fingerprint(
+      entries: configuration.entries.map(\.entry), registry: environment.registry, environment: environment.variables,
+      scope: [
         configuration[Settings.clusterLabel] ?? "", configuration[Settings.encrypt]?.reveal() ?? "",
         String(decoding: machine, as: UTF8.self),
-      ]
-    return Hex.encode(Digest.sha256(Array(parts.map { "\($0.utf8.count):\($0)" }.joined().utf8)))
+      ])
   }
 
-  @Sendable private func recordAvailability(_ event: MembershipEvent) {
+  @Sendable private func observe(_ event: MembershipEvent) {
     switch event {
     case .available: state.withLock { $0.membershipError = nil }
     case .unavailable(let reason): state.withLock { $0.membershipError = reason }
-    case .changed: break
+    case .changed(let members): if members.contains(where: \.isDkron) { warnOfDkron() }
     }
     recordStart(of: .membership)
+  }
+
+  private func warnOfDkron() {
+    let isFirst = state.withLock { state in
+      defer { state.hasWarnedOfDkron = true }
+      return !state.hasWarnedOfDkron
+    }
+    guard isFirst else { return }
+    logger.warning(
+      """
+      the cluster has Dkron members | this program runs no jobs; if it has replaced Dkron on this machine, start Dkron \
+      again
+      """)
   }
 }
 
@@ -257,20 +287,15 @@ extension NodeService {
         state.withLock { $0.hasLeaveTimedOut = !isInTime }
         return true
       }
-      while try await group.next() == false {}
-      endProcessIfBlocked()
+      do {
+        while try await group.next() == false {}
+      } catch {
+        // The group waits for its other tasks before it throws.
+        expectExit(after: error)
+        throw error
+      }
+      expectExit(after: nil)
       group.cancelAll()
-    }
-  }
-
-  /// Ends the process after a few seconds if it is still running then. Otherwise, a file call that hangs on a network
-  /// mount would block the exit, because it cannot be cancelled.
-  private func endProcessIfBlocked() {
-    DetachedThread.start { [logger] in
-      sleep(6)
-      logger.warning("file access timed out | the agent exits now; check the disk or network mount of data-dir")
-      sleep(1)
-      _exit(ExitCode.success.rawValue)
     }
   }
 }

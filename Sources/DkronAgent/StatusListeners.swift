@@ -43,13 +43,25 @@ struct StatusListeners: Sendable {
     do {
       try await StatusServer(
         address: resolve(address), source: source, allowedNetworks: configuration[Settings.httpAllow],
-        servesMetrics: configuration[Settings.enablePrometheus], onListening: onListening
+        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], onListening: onListening
       ).run()
       return nil
     } catch {
       // A server that is stopped while it starts may also throw.
       return Task.isCancelled || Task.isShuttingDownGracefully ? nil : error
     }
+  }
+
+  /// Returns the names of this machine, including those in the settings for addresses.
+  @Sendable private func ownNames() async -> Set<String> {
+    let settings = [
+      configuration[Settings.httpAddress], configuration[Settings.bindAddress],
+      configuration[Settings.advertiseAddress],
+    ]
+    let configured = settings.compactMap { text -> String? in
+      if let text, case .name(let name)? = (try? ListenAddress(parsing: text))?.host { name.lowercased() } else { nil }
+    }
+    return await BlockingExecutor.run { MachineNames.read() }.union(configured)
   }
 
   /// Resolves the host name in an address. The server itself would block a thread of Swift's pool for this.
@@ -74,7 +86,7 @@ extension StatusListeners {
       return
     }
     do {
-      let socket = try AgentSocket(folder: folder)
+      let socket = try await BlockingExecutor.run { try AgentSocket(folder: folder) }
       defer { socket.remove() }
       let error = await serve(at: .socket(path: socket.path)) { _ in
         socket.restrictAccess()
@@ -112,7 +124,7 @@ extension StatusListeners {
   /// Serves HTTP. If `http-addr` is a template, the server moves when the result of the template changes.
   private func serveAtConfiguredAddress() async throws {
     guard let setting = configuration[Settings.httpAddress] else { return }
-    let (address, isFallback) = try Self.address(from: setting)
+    let (address, isFallback) = try Self.address(from: setting, on: NetworkInterface.all())
     if isFallback {
       logger.warning(
         "the template in http-addr matches no address of this machine; until it does, only this machine has access")
@@ -169,15 +181,14 @@ extension StatusListeners {
   /// Evaluates a template after five seconds. Returns nil if this fails.
   private func evaluateLater(_ template: String) async throws -> StatusServer.Address? {
     try await ContinuousClock().sleep(for: .seconds(5))
-    return await BlockingExecutor.run { try? Self.address(from: template).address }
+    return await BlockingExecutor.run { try? Self.address(from: template, on: NetworkInterface.list()).address }
   }
 
   /// Parses `http-addr`. The fallback for a template without a match is loopback, because the server must not become
   /// reachable from other machines by accident.
   private static func address(
-    from setting: String
+    from setting: String, on interfaces: [NetworkInterface]
   ) throws(CommandFailure) -> (address: StatusServer.Address, isFallback: Bool) {
-    let interfaces = NetworkInterface.all()
     do {
       guard let endpoint = try AddressTemplate.evaluateEndpointIfPossible(setting, interfaces: interfaces) else {
         let port = AddressTemplate.port(in: setting).map(Int.init)

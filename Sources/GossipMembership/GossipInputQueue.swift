@@ -23,6 +23,8 @@ enum GossipLoopInput: Sendable {
   case ready(AsyncStream<Never>.Continuation)
   /// Yield the latency of each member, then finish this async stream.
   case latencies(AsyncStream<[String: MemberLatency]>.Continuation)
+  /// Yield the protocol versions of each member, then finish this async stream.
+  case versions(AsyncStream<[String: MemberVersions]>.Continuation)
   /// Join the cluster of a seed. The async stream yields the result and finishes.
   case join(JoinID, PeerAddress, AsyncStream<SeedOutcome.Result>.Continuation)
   /// End a join without a result.
@@ -39,6 +41,7 @@ enum GossipLoopInput: Sendable {
     case .join(_, _, let answer): answer.finish()
     case .requestKeys(_, let answer): answer.finish()
     case .latencies(let answer): answer.finish()
+    case .versions(let answer): answer.finish()
     case .leave(let completion), .ready(let completion): completion.finish()
     case .changeAddress(let sockets, _): await sockets?.close()
     case .node, .stream, .ended, .keyRingResponse, .cancelJoin: break
@@ -79,7 +82,8 @@ final class GossipInputQueue: Sendable {
       case .node(.packet(let packet, let sender)) where packet.isProbe: state.probes.append(packet, from: sender)
       case .node(.packet(let packet, let sender)): state.gossip.append(packet, from: sender)
       case .accepted, .opened, .stream, .ended: state.streams.append(input)
-      case .node, .keyRingResponse, .requestKeys, .ready, .latencies, .join, .cancelJoin, .changeAddress, .leave:
+      case .node, .keyRingResponse, .requestKeys, .ready, .latencies, .versions, .join, .cancelJoin, .changeAddress,
+        .leave:
         state.requests.append(input)
       }
       return (true, state.reader.take())
@@ -128,6 +132,9 @@ final class GossipInputQueue: Sendable {
     reader?.resume()
     return rest
   }
+
+  /// Whether the node has ended, or could not start.
+  var isClosed: Bool { state.withLock { $0.isClosed } }
 
   /// The number of packets that were dropped because too many were waiting.
   var dropped: (probes: Int, gossip: Int) { state.withLock { ($0.probes.dropped, $0.gossip.dropped) } }

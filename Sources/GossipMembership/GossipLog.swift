@@ -77,6 +77,11 @@ struct GossipLog: Sendable {
     case .mergeRejected(let reason): return (.warning, "push/pull rejected", ["cause": "\(reason)"])
     case .commandRejected(let reason): return (.warning, "command rejected", ["cause": "\(reason)"])
     case .memberLimitReached: return (.warning, "too many members | new ones are ignored", [:])
+    case .tagOmitted(let name):
+      return (
+        .warning, "tag not sent | beside Dkron members, the tag rpc_addr needs 14 bytes; use fewer or shorter tags",
+        ["name": "\(name)"]
+      )
     }
   }
 

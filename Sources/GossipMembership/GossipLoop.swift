@@ -34,8 +34,17 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
   /// Runs until the node has left or the task is cancelled. Then it closes everything.
   mutating func run() async {
     await withDiscardingTaskGroup { group in
-      group.addTask { [sockets, clock] in await sockets.keepOpen(clock: clock) }
+      // A write that hangs must not delay the end of a leave.
       group.addTask(executorPreference: BlockingExecutor.shared) { [context] in await context.keys.applyChanges() }
+      await serve()
+      await close()
+      group.cancelAll()
+    }
+  }
+
+  private mutating func serve() async {
+    await withDiscardingTaskGroup { group in
+      group.addTask { [sockets, clock] in await sockets.keepOpen(clock: clock) }
       while !Task.isCancelled, !hasLeft {
         snapshot.updateStatistics(from: node)
         await waitForWork()
@@ -47,7 +56,6 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       }
       group.cancelAll()
     }
-    await close()
   }
 
   private var now: GossipInstant { GossipInstant(offset: start.duration(to: clock.now)) }
@@ -89,6 +97,9 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .ready(let completion): completion.finish()
     case .latencies(let answer):
       answer.yield(node.latencies)
+      answer.finish()
+    case .versions(let answer):
+      answer.yield(node.memberVersions)
       answer.finish()
     case .join(let id, let seed, let answer):
       joins[id] = answer

@@ -6,18 +6,27 @@ internal import NIOCore
 internal import SeedDialing
 
 extension GossipMembership {
+  /// How long reading the stored keys may take.
+  private static let keyRingTimeout = Duration.seconds(10)
+
   /// Runs the node. If the node leaves, waits until the task is cancelled.
   ///
   /// Throws `MembershipError` if the port cannot be bound or the keys cannot be read.
   package func run() async throws {
-    try await serve(on: clock)
+    do {
+      try await serve(on: clock)
+    } catch {
+      // Joins and other requests wait for the node.
+      for input in inputs.close() { await input.discard() }
+      if !(error is CancellationError) { throw error }
+    }
     let cancellation = AsyncStream<Never> { _ in }
     for await _ in cancellation {}
   }
 
   private func serve<C: Clock<Duration>>(on clock: C) async throws {
     let start = clock.now
-    let keys = try await BlockingExecutor.run { try loadKeys() }
+    let keys = try await loadKeysInTime()
     let context = GossipContext(inputs: inputs, keys: keys, limiter: limiter, rejections: rejections)
     self.context = context
     let sockets = try await bind(configuration.bindAddress, in: context)
@@ -85,6 +94,20 @@ extension GossipMembership {
     node.packetOverhead = overhead
     node.usesCoordinates = true
     return node
+  }
+
+  private func loadKeysInTime() async throws -> ClusterKeys {
+    guard let file = configuration.keyRingFile else { return try loadKeys() }
+    let result = try await withTimeLimit(Self.keyRingTimeout, clock: ContinuousClock()) {
+      guard let result = await DetachedThread.result(of: { Result { try self.loadKeys() } }) else {
+        throw CancellationError()
+      }
+      return try result.get()
+    }
+    if let result { return result }
+    throw MembershipError(
+      .unavailable, "cannot use the key ring \(file.path): it could not be read in time",
+      remedy: "check the disk or network mount of data-dir")
   }
 
   private func loadKeys() throws -> ClusterKeys {

@@ -8,7 +8,7 @@ internal import Synchronization
 /// A node of the cluster that implements the protocols of memberlist and Serf.
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
-package final class GossipMembership: MembershipDriver {
+package final class GossipMembership: MembershipDriver, MemberVersionSource {
   /// The most exchanges of one join that run at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"
@@ -67,6 +67,12 @@ package final class GossipMembership: MembershipDriver {
     return await answers.first { _ in true } ?? [:]
   }
 
+  package func memberVersions() async -> [String: MemberVersions] {
+    let (answers, answer) = AsyncStream.makeStream(of: [String: MemberVersions].self)
+    guard snapshot.local != nil, inputs.post(.versions(answer)) else { return [:] }
+    return await answers.first { _ in true } ?? [:]
+  }
+
   private static func uptime<C: Clock<Duration>>(by clock: C) -> @Sendable () -> Duration {
     let start = clock.now
     return { start.duration(to: clock.now) }
@@ -101,7 +107,8 @@ package final class GossipMembership: MembershipDriver {
   package func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     .reported { [self] report in
       guard await waitUntilRunning(), !state.withLock({ $0.hasLeft }) else {
-        return await seeds.fail(reason: Self.hasLeftReason, report: report)
+        let reason = snapshot.local == nil && inputs.isClosed ? "this node could not start" : Self.hasLeftReason
+        return await seeds.fail(reason: reason, report: report)
       }
       let join = SeedJoin(
         dialer: dialer, exchangeLimit: Self.exchangeLimit, knownResult: { self.knownResult(of: $0) },
@@ -130,15 +137,15 @@ package final class GossipMembership: MembershipDriver {
     guard member.status != .leaving else {
       throw MembershipError(.rejected, "'\(name)' is leaving", remedy: "wait until it has left or failed")
     }
-    inputs.post(.node(.forceLeave(name: name, prune: prune)))
+    inputs.post(.node(.forceLeave(name: member.name, prune: prune)))
   }
 
-  /// Waits until the node runs or the task is cancelled. Returns false if the node has ended.
+  /// Waits until the node runs or the task is cancelled. Returns false if the node has ended or cannot start.
   func waitUntilRunning() async -> Bool {
     let (signal, completion) = AsyncStream.makeStream(of: Never.self)
     guard inputs.post(.ready(completion)) else { return false }
     for await _ in signal {}
-    return true
+    return !inputs.isClosed
   }
 
   /// Returns the result of a seed that needs no exchange: this node, or a live member.

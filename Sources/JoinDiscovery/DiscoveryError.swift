@@ -8,7 +8,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
     /// No credentials were found, or they cannot be read.
     case noCredentials
     /// The service refused the credentials, or they lack a permission (usually HTTP status 401 or 403). A node
-    /// waits at least five minutes before the next attempt.
+    /// tries a token a few more times within a minute, and then waits at least five minutes. After a password, which
+    /// is Basic authentication or a secret option with `pass` in its key, it waits at once.
     case denied
     /// The service received too many requests. The next attempt follows after `retryAfter`, or after a delay that
     /// doubles each time if the service did not ask for one.
@@ -44,7 +45,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   package var response: ErrorResponse?
   /// Whether the service refused the credentials themselves. A retry with new ones may succeed.
   package var refusesCredentials = false
-
+  /// Whether the lookup has used a password, so that more attempts could lock an account.
+  package var mayLockAccount = false
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false
 

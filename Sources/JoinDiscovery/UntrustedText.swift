@@ -11,7 +11,7 @@ public enum UntrustedText {
     for character in text.trimming(while: \.isWhitespace) {
       let isSpace = character.isWhitespace
       if isSpace, line.isEmpty || line.hasSuffix(" ") { continue }
-      let isControl = character.unicodeScalars.contains { $0.properties.generalCategory == .control }
+      let isControl = character.unicodeScalars.contains(where: \.isControl)
       if isControl && !isSpace { continue }
       if count == limit { return line + "…" }
       line.append(isSpace ? " " : character)

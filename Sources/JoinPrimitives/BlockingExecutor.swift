@@ -9,13 +9,17 @@ package final class BlockingExecutor: TaskExecutor {
   private struct State {
     var jobs: ArraySlice<UnownedJob> = []
     var threadCount = 0
-    /// The number of threads that wait for a job and have not been woken yet.
-    var idleCount = 0
+    /// The semaphores of the threads that wait for a job. The last one is woken first, so that the others can end even
+    /// if jobs are frequent.
+    var idleThreads: [DispatchSemaphore] = []
+    /// The number of threads in `waiting`, which do not count for the limit.
+    var waitingCount = 0
   }
 
   /// The way a new job gets a thread.
   private enum Action {
-    case wakeThread, startThread, waitForThread
+    case wakeThread(DispatchSemaphore)
+    case startThread, waitForThread
   }
 
   /// The executor that the whole process shares.
@@ -24,7 +28,6 @@ package final class BlockingExecutor: TaskExecutor {
 
   private let threadLimit: Int
   private let state = Mutex(State())
-  private let wakeup = DispatchSemaphore(value: 0)
 
   /// Creates an executor with at most `threadLimit` threads. Further tasks wait for a free one.
   package init(threadLimit: Int) {
@@ -38,21 +41,32 @@ package final class BlockingExecutor: TaskExecutor {
     try await withTaskExecutorPreference(shared) { () async throws(Failure) in try body() }
   }
 
+  /// Runs `body`, which may block for a long time, and lets another thread take the place of the current one. The
+  /// caller must limit the number of such waits.
+  package func waiting<Value>(_ body: () -> Value) -> Value {
+    let needsThread = state.withLock { state in
+      state.waitingCount += 1
+      guard !state.jobs.isEmpty, state.threadCount - state.waitingCount < threadLimit else { return false }
+      state.threadCount += 1
+      return true
+    }
+    defer { state.withLock { $0.waitingCount -= 1 } }
+    if needsThread { startThread() }
+    return body()
+  }
+
   /// Schedules a job. The Swift runtime calls this method.
   package func enqueue(_ job: consuming ExecutorJob) {
     let job = UnownedJob(job)
     let action = state.withLock { state -> Action in
       state.jobs.append(job)
-      if state.idleCount > 0 {
-        state.idleCount -= 1
-        return .wakeThread
-      }
-      guard state.threadCount < threadLimit else { return .waitForThread }
+      if let wakeup = state.idleThreads.popLast() { return .wakeThread(wakeup) }
+      guard state.threadCount - state.waitingCount < threadLimit else { return .waitForThread }
       state.threadCount += 1
       return .startThread
     }
     switch action {
-    case .wakeThread: wakeup.signal()
+    case .wakeThread(let wakeup): wakeup.signal()
     case .startThread: startThread()
     case .waitForThread: break
     }
@@ -70,11 +84,12 @@ package final class BlockingExecutor: TaskExecutor {
   }
 
   private func runJobs() {
+    let wakeup = DispatchSemaphore(value: 0)
     while true {
-      if let job = nextJob() {
+      if let job = nextJob(orWakeBy: wakeup) {
         run(job)
       } else if wakeup.wait(timeout: .now() + Self.idleTimeout) == .timedOut {
-        if removeIdleThread() { return }
+        if removeIdleThread(wakeup) { return }
         // `enqueue` no longer counts this thread as idle, and is about to signal it.
         wakeup.wait()
       }
@@ -82,19 +97,19 @@ package final class BlockingExecutor: TaskExecutor {
   }
 
   /// Returns the next job. If no job is waiting, counts the current thread as idle, and returns nil.
-  private func nextJob() -> UnownedJob? {
+  private func nextJob(orWakeBy wakeup: DispatchSemaphore) -> UnownedJob? {
     state.withLock { state in
       if let job = state.jobs.popFirst() { return job }
-      state.idleCount += 1
+      state.idleThreads.append(wakeup)
       return nil
     }
   }
 
   /// Removes the current thread from the counts. Returns false if the thread must stay, since it is about to be woken.
-  private func removeIdleThread() -> Bool {
+  private func removeIdleThread(_ wakeup: DispatchSemaphore) -> Bool {
     state.withLock { state in
-      guard state.idleCount > 0 else { return false }
-      state.idleCount -= 1
+      guard let index = state.idleThreads.firstIndex(where: { $0 === wakeup }) else { return false }
+      state.idleThreads.remove(at: index)
       state.threadCount -= 1
       return true
     }

@@ -17,6 +17,13 @@ package enum DetachedThread {
     if !startIfPossible(body) { body() }
   }
 
+  /// Returns the result of `body`, which may block forever, or nil as soon as the task is cancelled.
+  package static func result<Value: Sendable>(of body: @escaping @Sendable () -> Value) async -> Value? {
+    let (results, continuation) = AsyncStream.makeStream(of: Value.self)
+    start { continuation.yield(body()) }
+    return await results.first { _ in true }
+  }
+
   /// Runs `body` on a new thread. Returns false if the system cannot create one.
   package static func startIfPossible(_ body: @escaping @Sendable () -> Void) -> Bool {
     var thread = pthread_t()

@@ -42,8 +42,14 @@ package enum LocalTemplates {
 
   @Sendable fileprivate static func expand(_ template: String) throws -> String {
     var reason = "the address template matches no address of this machine yet"
+    let interfaces: [NetworkInterface]
+    do {
+      interfaces = try NetworkInterface.list()
+    } catch {
+      throw DiscoveryError(.unreachable, in: "template", "\(error)", remedy: "check the limits of this process")
+    }
     do throws(AddressTemplateError) {
-      let hosts = try AddressTemplate.evaluateEndpoint(template, interfaces: NetworkInterface.all())
+      let hosts = try AddressTemplate.evaluateEndpoint(template, interfaces: interfaces)
       if let hosts { return hosts }
     } catch {
       guard error.dependsOnAddresses else { throw error }

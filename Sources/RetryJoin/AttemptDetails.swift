@@ -38,7 +38,7 @@ package struct AttemptDetails: CustomStringConvertible, Sendable {
     let entries = AttemptLine.shownEntries(in: report.entries)
     fields["entries"] = .array(
       entries.prefix(AttemptLine.longestList).map {
-        ["entry": "\($0.text)", "result": "\(AttemptLine.describe($0.result))"]
+        ["entry": "\($0.entry.label)", "result": "\(AttemptLine.describe($0.result))"]
       })
     if entries.count > AttemptLine.longestList {
       fields["more_entries"] = .stringConvertible(entries.count - AttemptLine.longestList)

@@ -50,7 +50,7 @@ package enum AttemptLine {
   /// Returns the results of entries and seeds, and the hint.
   package static func parts(_ report: AttemptReport) -> [String] {
     let entries = shownEntries(in: report.entries)
-    var parts = entries.prefix(longestList).map { "\($0.text): \(describe($0.result))" }
+    var parts = entries.prefix(longestList).map { "\($0.entry.label): \(describe($0.result))" }
     parts += rest(entries.dropFirst(longestList))
     let seeds = describe(report.seeds)
     if !seeds.isEmpty { parts.append("seeds: \(seeds)") }
@@ -79,14 +79,8 @@ package enum AttemptLine {
   package static func shownEntries(in entries: [AttemptReport.Entry]) -> [AttemptReport.Entry] {
     entries.filter { entry in
       guard case .answered(let report) = entry.result, report.error == nil else { return true }
-      return !isAddress(entry.text)
+      return entry.entry.kind.address == nil
     }
-  }
-
-  /// Returns whether an entry is an address.
-  package static func isAddress(_ entry: String) -> Bool {
-    guard let place = try? HostPort(parsing: entry), case .address = place.host else { return false }
-    return true
   }
 
   /// Returns the first peers, and the number of the others.
@@ -173,9 +167,7 @@ extension AttemptLine {
     guard let summary = entry.summary else { return "no answer yet" }
     if entry.found == 0 { return summary }
     guard let seeds = entry.seeds else { return "\(summary), not dialed yet" }
-    guard let place = try? HostPort(parsing: entry.entry), case .address = place.host else {
-      return "\(summary): \(describe(seeds))"
-    }
+    guard let place = entry.kind.address else { return "\(summary): \(describe(seeds))" }
     // `dkron join-status` shows many entries with the same result in one line, so the result omits the address.
     let port = seeds.refused.named.first?.port ?? seeds.timedOut.named.first?.port
     let words = seeds.onlyResult.map(describe) ?? "being dialed"

@@ -29,14 +29,14 @@ package struct AttemptReport: Sendable, Equatable {
 
   /// An entry with its result.
   package struct Entry: Sendable, Equatable {
-    /// The entry without secrets.
-    package let text: String
+    /// The entry.
+    package let entry: LoopEntry
     /// The result.
     package let result: EntryResult
 
     /// Creates an entry.
-    package init(_ text: String, _ result: EntryResult) {
-      self.text = text
+    package init(_ entry: LoopEntry, _ result: EntryResult) {
+      self.entry = entry
       self.result = result
     }
   }

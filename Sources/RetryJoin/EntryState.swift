@@ -1,5 +1,4 @@
 import JoinDiscovery
-import JoinPrimitives
 
 /// The state of one entry.
 struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
@@ -16,9 +15,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// The most warnings that are logged for one entry.
   private static var warningLimit: Int { 16 }
 
-  let text: String
-  /// The address, if the entry is one.
-  let address: HostPort?
+  let entry: LoopEntry
   var lookup = Lookup.pending
   var hold = Hold<Instant>()
   /// The error of the last lookup.
@@ -33,10 +30,11 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var hasDroppedSeeds = false
   private var warnings: Set<String> = []
 
-  init(text: String) {
-    self.text = text
-    address = (try? HostPort(parsing: text)).flatMap { if case .address = $0.host { $0 } else { nil } }
+  init(_ entry: LoopEntry) {
+    self.entry = entry
   }
+
+  var label: String { entry.label }
 
   var isRunning: Bool {
     if case .running = lookup { true } else { false }
@@ -50,10 +48,10 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// the name may exist then.
   var isMissingName: Bool {
     guard case .ended(let report) = lookup, report.error?.isMissingName == true else { return false }
-    return switch (try? JoinEntry.parse(text))?.kind {
-    case .host, .query("dns", _): true
+    return switch entry.kind {
+    case .host, .dnsQuery: true
     // The name belongs to a machine that a cloud lists, so another node may exist.
-    case .query, .template, nil: false
+    case .other: false
     }
   }
 
@@ -65,10 +63,10 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Returns the entry with the result that a report shows.
   func reported(at now: Instant) -> AttemptReport.Entry {
     switch lookup {
-    case .pending: .init(text, .running(found: 0))
-    case .running(let found): .init(text, .running(found: found))
-    case .ended(let report): .init(text, .answered(report))
-    case .held: .init(text, .held(for: hold.remaining(at: now) ?? .zero, because: lastError))
+    case .pending: .init(entry, .running(found: 0))
+    case .running(let found): .init(entry, .running(found: found))
+    case .ended(let report): .init(entry, .answered(report))
+    case .held: .init(entry, .held(for: hold.remaining(at: now) ?? .zero, because: lastError))
     }
   }
 }

@@ -68,12 +68,12 @@ package struct LocalAddresses: Sendable, Equatable {
 
 /// An entry without a port whose seeds were dialed at this node's own port.
 struct AssumedPort: Sendable, Equatable {
-  private let entry: String
+  private let entry: LoopEntry
   private let port: UInt16
   private let usualPort: UInt16
 
   /// Returns nil unless a seed got this node's own port, and led to no other node.
-  init?(_ entry: String, _ seeds: SeedCounts?, _ local: LocalNode?) {
+  init?(_ entry: LoopEntry, _ seeds: SeedCounts?, _ local: LocalNode?) {
     guard let seeds, seeds.atOwnPort > 0, let port = local?.joinPort, let usualPort = local?.usualPort else {
       return nil
     }
@@ -84,10 +84,10 @@ struct AssumedPort: Sendable, Equatable {
 
   /// The cause, with the remedy.
   var hint: String {
-    let host = (try? HostPort(parsing: entry))?.host
+    let host = entry.kind.host?.host
     let example = host.map { "add it, as in \(HostPort(host: $0, port: usualPort)), or " } ?? ""
     return """
-      \(host == nil ? "an entry" : entry) names no port, so port \(port) of this node's own bind-addr was dialed; \
+      \(host == nil ? "an entry" : entry.label) names no port, so port \(port) of this node's own bind-addr was dialed; \
       if members listen at another port, \(example)set join-port
       """
   }

@@ -63,7 +63,7 @@ private actor RunningJoin<C: Clock> where C.Duration == Duration {
     start = clock.now
     self.queue = queue
     random = SeededGenerator(seed: seed)
-    entries = sources.map { EntryOutcome(entry: $0.text) }
+    entries = sources.map { EntryOutcome(source: $0.entry) }
     (seeds, input) = AsyncStream.makeStream()
   }
 
@@ -73,7 +73,7 @@ private actor RunningJoin<C: Clock> where C.Duration == Duration {
       var entry = entry
       entry.seeds = result ?? SeedCounts()
       entry.seeds.withoutPort = queue.countWaitingSeeds(of: .entry(index))
-      entry.assumedPort = AssumedPort(entry.entry, result, queue.local)
+      entry.assumedPort = AssumedPort(entry.source, result, queue.local)
       return entry
     }
   }
@@ -130,8 +130,7 @@ private actor RunningJoin<C: Clock> where C.Duration == Duration {
 
 /// The outcome of one entry of a manual join.
 package struct EntryOutcome: Sendable, Equatable {
-  /// The entry without secrets.
-  package let entry: String
+  fileprivate let source: LoopEntry
   /// The result of the lookup.
   package fileprivate(set) var lookup = AttemptReport.EntryResult.running(found: 0)
   /// The members that were joined.
@@ -142,9 +141,12 @@ package struct EntryOutcome: Sendable, Equatable {
   /// The time until the first member was joined.
   fileprivate(set) var elapsed = Duration.zero
 
-  fileprivate init(entry: String) {
-    self.entry = entry
+  fileprivate init(source: LoopEntry) {
+    self.source = source
   }
+
+  /// The entry without secrets.
+  package var entry: String { source.label }
 
   /// The number of seeds that were found.
   package var found: Int {
@@ -166,7 +168,7 @@ package struct EntryOutcome: Sendable, Equatable {
     var parts = [
       peers.isEmpty ? "join failed" : "joined \(AttemptLine.list(peers)) in \(AttemptLine.format(elapsed))"
     ]
-    parts += AttemptLine.shownEntries(in: [.init(entry, lookup)]).map { AttemptLine.describe($0.result) }
+    parts += AttemptLine.shownEntries(in: [.init(source, lookup)]).map { AttemptLine.describe($0.result) }
     let seeds = AttemptLine.describe(seeds)
     if !seeds.isEmpty { parts.append("seeds: \(seeds)") }
     if peers.isEmpty, let assumedPort { parts.append("hint: \(assumedPort.hint)") }

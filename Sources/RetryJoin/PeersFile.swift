@@ -1,4 +1,5 @@
 import FoundationEssentials
+import JoinCryptography
 package import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -7,6 +8,27 @@ import JoinPrimitives
 ///
 /// A fingerprint ties the file to one configuration on one machine. A file with another fingerprint is not used.
 package struct PeersFile: Sendable {
+  /// The digests of a configuration and a machine.
+  package struct Fingerprint: Sendable {
+    /// The digest in a file of the current version.
+    let current: String
+    /// The digests that earlier releases have written into a file of version 1.
+    let earlier: [String]
+
+    /// Creates the fingerprint of entries. `scope` are the other values that determine the cluster and the machine.
+    package init(entries: [JoinEntry], registry: ProviderRegistry, environment: Environment, scope: [String]) {
+      func digest(_ texts: [String]) -> String {
+        Hex.encode(Digest.sha256(Array((texts + scope).map { "\($0.utf8.count):\($0)" }.joined().utf8)))
+      }
+      current = digest(
+        Set(entries.map { LoopEntry($0, registry: registry, environment: environment).identity }).sorted())
+      earlier = [
+        digest(entries.map { $0.redacted(using: registry) }),
+        digest(entries.map { $0.redactedAsInFirstRelease(using: registry) }),
+      ]
+    }
+  }
+
   /// The content of a file.
   enum Content: Sendable, Equatable {
     /// There is no file.
@@ -24,7 +46,8 @@ package struct PeersFile: Sendable {
     let peers: [String]
   }
 
-  private static let version = 1
+  /// Version 1 differs only in its fingerprint, which is made of the entries as logs show them.
+  private static let version = 2
   private static let sizeLimit = 64 << 10
   /// The longest age in seconds.
   private static let longestAge: Int64 = 72 * 3600
@@ -34,7 +57,8 @@ package struct PeersFile: Sendable {
   /// The path of the file.
   package let path: String
   private let folder: String
-  private let fingerprint: @Sendable () -> String
+  private let files: any FileSystem
+  private let fingerprint: @Sendable () -> Fingerprint
   private let wallClock: any WallClock
 
   /// Creates the description of a file, which need not exist.
@@ -42,31 +66,35 @@ package struct PeersFile: Sendable {
   /// - Parameters:
   ///   - dataDirectory: the data folder of the agent.
   ///   - nodeName: the name of the node. Nodes that share a folder have different files.
-  ///   - fingerprint: returns a digest of the entries, the cluster, its key and the machine.
+  ///   - files: reads the file.
+  ///   - fingerprint: returns the fingerprint of the current configuration.
   package init(
-    dataDirectory: String, nodeName: String, fingerprint: @escaping @Sendable () -> String,
+    dataDirectory: String, nodeName: String, files: any FileSystem, fingerprint: @escaping @Sendable () -> Fingerprint,
     wallClock: any WallClock = SystemWallClock()
   ) {
     folder = "\(dataDirectory)/join"
     path = "\(folder)/\(Self.fileName(of: nodeName)).json"
+    self.files = files
     self.fingerprint = fingerprint
     self.wallClock = wallClock
   }
 
+  /// Blocks the thread until the file is read, the task is cancelled, or five seconds have passed.
   func load() -> Content {
     let document: Document
     do {
-      guard let bytes = try PrivateFile.read(path, limit: Self.sizeLimit) else { return .absent }
+      let bytes = try InterruptibleFileSystem(files).read(path, limit: Self.sizeLimit)
       document = try JSONDecoder().decode(Document.self, from: Data(bytes))
-    } catch let error as PrivateFile.Failure {
-      return .discarded(reason: "the file cannot be read: \(error)")
+    } catch let error as FileError {
+      return error.reason == .notFound ? .absent : .discarded(reason: "\(error)")
     } catch {
       return .discarded(reason: "the file is invalid")
     }
-    guard document.version == Self.version else {
+    guard (1...Self.version).contains(document.version) else {
       return .discarded(reason: "another version of dkron has written the file")
     }
-    guard document.fingerprint == fingerprint() else {
+    let fingerprint = fingerprint()
+    guard (document.version == 1 ? fingerprint.earlier : [fingerprint.current]).contains(document.fingerprint) else {
       return .discarded(reason: "the file belongs to another configuration or machine")
     }
     let now = Int64(wallClock.now.timeIntervalSince1970)
@@ -85,7 +113,7 @@ package struct PeersFile: Sendable {
     let step = max(1, (all.count + Self.peerLimit - 1) / Self.peerLimit)
     let peers = stride(from: 0, to: all.count, by: step).map { all[$0] }
     let document = Document(
-      fingerprint: fingerprint(), written: Int64(wallClock.now.timeIntervalSince1970), peers: peers)
+      fingerprint: fingerprint().current, written: Int64(wallClock.now.timeIntervalSince1970), peers: peers)
     guard let bytes = try? JSONEncoder().encode(document) else { return }
     try PrivateFile.makeFolder(folder)
     try PrivateFile.write(Array(bytes), to: path)
@@ -97,7 +125,7 @@ package struct PeersFile: Sendable {
   }
 
   /// Returns the name with percent escapes for all characters except ASCII letters, digits, `-`, `_`, and dots after
-  /// the first character.
+  /// the first character. A name that would be too long for a file ends with a digest instead.
   private static func fileName(of nodeName: String) -> String {
     var name = ""
     for byte in nodeName.utf8 {
@@ -107,6 +135,7 @@ package struct PeersFile: Sendable {
         || (character == "." && !name.isEmpty)
       name += isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
     }
-    return name
+    // A file name has at most 255 bytes, including `.json.new`.
+    return name.utf8.count <= 246 ? name : name.prefix(180) + Hex.encode(Digest.sha256(Array(nodeName.utf8)))
   }
 }

@@ -21,6 +21,7 @@ final class PeersFileStore: Sendable {
   /// Returns the saved peers, and logs whether the file is used.
   func read() -> [Seed] {
     switch file.load() {
+    case _ where Task.isCancelled: return []
     case .absent: return []
     case .discarded(let reason):
       log("saved peers ignored file=\(file.path) | \(reason)")

@@ -52,7 +52,7 @@ extension AttemptReport {
 extension AttemptReport.Entry {
   /// Whether two results are equal, apart from their times.
   fileprivate func hasSameResults(as other: AttemptReport.Entry) -> Bool {
-    guard text == other.text else { return false }
+    guard entry == other.entry else { return false }
     switch (result, other.result) {
     case (.answered(let report), .answered(let other)): return Self.gist(report.summary) == Self.gist(other.summary)
     case (.held(_, let error), .held(_, let other)): return error == other

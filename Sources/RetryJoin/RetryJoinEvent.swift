@@ -22,8 +22,8 @@ package enum RetryJoinEvent: Sendable, Equatable {
   case membersUnknown
   /// A timer has fired.
   case timerFired(RetryJoinTimer)
-  /// The configuration was reloaded. It contains these entries, without secrets.
-  case reloaded([String], RetryJoinConfiguration? = nil)
+  /// The configuration was reloaded. It contains these entries.
+  case reloaded([LoopEntry], RetryJoinConfiguration? = nil)
   /// An operator has started a manual join. A loop that has given up starts again.
   case manualJoin
   /// The agent stops.

@@ -6,6 +6,8 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
     public let entry: String
     /// The result of its last lookup, in words.
     public let reason: String
+    /// What the entry names.
+    package let kind: LoopEntry.Kind
   }
 
   /// The number of failed attempts.
@@ -35,7 +37,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
     let tries = attempts == 1 ? "1 failed attempt" : "\(attempts) failed attempts"
     var parts = ["gave up after \(tries) in \(AttemptLine.format(elapsed))"]
     // Entries that are addresses appear only among the seeds.
-    let shown = reasons.filter { seeds.isEmpty || !AttemptLine.isAddress($0.entry) }
+    let shown = reasons.filter { seeds.isEmpty || $0.kind.address == nil }
     parts += shown.prefix(AttemptLine.longestList).map { "\($0.entry): \($0.reason)" }
     if shown.count > AttemptLine.longestList {
       parts.append("\(shown.count - AttemptLine.longestList) more entries")

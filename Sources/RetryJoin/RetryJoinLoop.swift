@@ -44,7 +44,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
         case .reload(let sources, let configuration):
           cancelTasks()
           self.sources = sources
-          handle(.reloaded(sources.map(\.text), configuration))
+          handle(.reloaded(sources.map(\.entry), configuration))
         case .manualJoin: handle(.manualJoin)
         }
       }
@@ -65,7 +65,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
     let (actions, isDialing, nextTimer) = machine.withLock { machine in
       (machine.handle(event, now: clock.now), machine.isDialing, machine.nextTimer)
     }
-    log.debug(event) { sources[$0].text }
+    log.debug(event) { sources[$0].entry.label }
     if !isDialing {
       join?.task.cancel()
       join = nil
@@ -94,6 +94,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
       service.onResult()
       if policy == .exit {
         failure = error
+        service.onFailure(error)
         service.stop()
       }
     }

@@ -26,6 +26,7 @@ package final class RetryJoinService: Service {
   let localNode: @Sendable () async -> LocalNode
   let observe: @Sendable (MembershipEvent) -> Void
   let onResult: @Sendable () -> Void
+  let onFailure: @Sendable (RetryJoinExhausted) -> Void
   let peersFile: PeersFile?
   /// The loop stops when the requests end.
   let requests: AsyncStream<Request>
@@ -50,11 +51,13 @@ package final class RetryJoinService: Service {
   ///   - peersFile: stores the live members, which are dialed if an entry cannot be looked up; nil for no file.
   ///   - observe: receives the events of the driver.
   ///   - onResult: is called when `status` contains the result of another attempt.
+  ///   - onFailure: receives the error that `run()` will throw, even if a file that hangs delays this.
   package init(
     sources: [any SeedSource], driver: any MembershipDriver, configuration: RetryJoinConfiguration, seed: UInt64,
     clock: any Clock<Duration> = ContinuousClock(), logger: Logger,
     localNode: (@Sendable () async -> LocalNode)? = nil, peersFile: PeersFile? = nil,
-    observe: @escaping @Sendable (MembershipEvent) -> Void = { _ in }, onResult: @escaping @Sendable () -> Void = {}
+    observe: @escaping @Sendable (MembershipEvent) -> Void = { _ in }, onResult: @escaping @Sendable () -> Void = {},
+    onFailure: @escaping @Sendable (RetryJoinExhausted) -> Void = { _ in }
   ) {
     self.sources = sources
     self.driver = driver
@@ -65,6 +68,7 @@ package final class RetryJoinService: Service {
     self.localNode = localNode ?? { LocalNode(await driver.localMember) }
     self.observe = observe
     self.onResult = onResult
+    self.onFailure = onFailure
     self.peersFile = peersFile
     (requests, requestInput) = AsyncStream.makeStream()
   }
@@ -110,7 +114,7 @@ package final class RetryJoinService: Service {
   }
 
   func makeMachine<Instant>(startingAt now: Instant) -> RetryJoinStateMachine<Instant> {
-    RetryJoinStateMachine(entries: sources.map(\.text), configuration: configuration, seed: seed, now: now)
+    RetryJoinStateMachine(entries: sources.map(\.entry), configuration: configuration, seed: seed, now: now)
   }
 
   private func firstStatus(on clock: some Clock<Duration>) -> RetryJoinStatus {

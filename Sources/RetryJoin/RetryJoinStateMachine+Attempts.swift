@@ -92,7 +92,7 @@ extension RetryJoinStateMachine {
       peers: seeds.peers, liveMembers: liveMembers, seeds: seeds.counts, nextAttempt: nextAttempt)
     report.assumedPort =
       entries.indices.lazy.compactMap { [entries, seeds] index in
-        AssumedPort(entries[index].text, seeds.result(of: .entry(index)), seeds.local)
+        AssumedPort(entries[index].entry, seeds.result(of: .entry(index)), seeds.local)
       }.first
     lastReport = report
     history.append(report, at: now)

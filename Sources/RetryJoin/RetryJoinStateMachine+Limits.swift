@@ -48,7 +48,8 @@ extension RetryJoinStateMachine {
   mutating func giveUp(_ now: Instant) {
     let pause = configuration.onExhausted == .continue ? slowWait() : nil
     let reasons = entries.map { entry in
-      RetryJoinExhausted.Reason(entry: entry.text, reason: AttemptLine.describe(entry.reported(at: now).result))
+      RetryJoinExhausted.Reason(
+        entry: entry.label, reason: AttemptLine.describe(entry.reported(at: now).result), kind: entry.entry.kind)
     }
     if case .attempting = phase { report(.failed, nextAttempt: pause, now) }
     counters.exhaustions += 1

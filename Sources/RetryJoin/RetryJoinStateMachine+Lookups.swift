@@ -33,7 +33,7 @@ extension RetryJoinStateMachine {
     guard entries.indices.contains(index), entries[index].isRunning else { return }
     counters.count(report)
     for warning in report.warnings where entries[index].record(warning) {
-      send(.warn("lookup warning | \(entries[index].text): \(warning)"))
+      send(.warn("lookup warning | \(entries[index].label): \(warning)"))
     }
     entries[index].lookup = .ended(report)
     entries[index].lastError = report.error
@@ -45,7 +45,7 @@ extension RetryJoinStateMachine {
     }
     if entries[index].hold.record(report.error, at: now), let error = report.error {
       let wait = entries[index].hold.remaining(at: now) ?? .zero
-      send(.warn("entry held next_lookup=\(AttemptLine.format(wait)) | \(entries[index].text): \(error)"))
+      send(.warn("entry held next_lookup=\(AttemptLine.format(wait)) | \(entries[index].label): \(error)"))
     }
     // This lookup dropped seeds while none were wanted. The current attempt needs them.
     if case .attempting = phase, entries[index].hasDroppedSeeds { startLookup(index, now) }

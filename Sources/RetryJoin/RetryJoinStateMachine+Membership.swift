@@ -97,8 +97,9 @@ extension RetryJoinStateMachine {
       phase: statusPhase, attempt: attempt.number, hasGivenUp: hasGivenUp,
       entries: entries.enumerated().map { index, entry in
         RetryJoinStatus.Entry(
-          entry: entry.text, isRunning: entry.isRunning, found: entry.lastAnswer?.found, error: entry.lastErrorText,
-          heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index))
+          entry: entry.label, kind: entry.entry.kind, isRunning: entry.isRunning, found: entry.lastAnswer?.found,
+          error: entry.lastErrorText, heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary,
+          seeds: seedResults(of: index))
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters)
@@ -106,7 +107,7 @@ extension RetryJoinStateMachine {
 
   /// Returns the results of an entry's seeds. An address counts as joined while a live member has it.
   private func seedResults(of index: Int) -> SeedCounts? {
-    guard let address = entries[index].address,
+    guard let address = entries[index].entry.kind.address,
       memberEndpoints.contains(HostPort(host: address.host, port: address.port ?? seeds.local?.joinPort))
     else { return seeds.result(of: .entry(index)) }
     var results = SeedCounts()

@@ -70,7 +70,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   var lastReport: AttemptReport?
   var history = AttemptHistory<Instant>()
   var entries: [EntryState<Instant>]
-  /// Holds for throttling at the last reload. An entry that is removed and comes back is still held.
+  /// Holds for throttling at the last reload, by identity. An entry that is removed and comes back is still held.
   private var throttled: [String: Hold<Instant>] = [:]
   var seeds = SeedQueue()
   /// The results of seeds that rejoin checks do not dial again before a certain time.
@@ -87,10 +87,10 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   var timers: [RetryJoinTimer: Instant] = [:]
   private var actions: [RetryJoinAction] = []
 
-  /// Creates a loop that has not started. The entries contain no secrets.
-  package init(entries: [String], configuration: RetryJoinConfiguration, seed: UInt64, now: Instant) {
+  /// Creates a loop that has not started.
+  package init(entries: [LoopEntry], configuration: RetryJoinConfiguration, seed: UInt64, now: Instant) {
     self.configuration = configuration
-    self.entries = entries.map { EntryState(text: $0) }
+    self.entries = entries.map(EntryState.init)
     random = SeededGenerator(seed: seed)
     backoff = Backoff(configuration)
     startedAt = now
@@ -122,7 +122,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
       knowsMembers = false
       timers[.isolation] = nil
     case .timerFired(let timer): fire(timer, now)
-    case .reloaded(let texts, let configuration): reload(texts, configuration ?? self.configuration, now)
+    case .reloaded(let entries, let configuration): reload(entries, configuration ?? self.configuration, now)
     case .manualJoin: resume(now)
     case .stopRequested: phase = .stopped
     }
@@ -153,14 +153,14 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   }
 
   /// Replaces the entries and the configuration. The membership stays, and so do holds for throttling.
-  private mutating func reload(_ texts: [String], _ new: RetryJoinConfiguration, _ now: Instant) {
+  private mutating func reload(_ newEntries: [LoopEntry], _ new: RetryJoinConfiguration, _ now: Instant) {
     configuration = new
-    // Entries that differ only in a secret have the same text. The longest hold counts for all of them.
-    let holds = Dictionary(entries.map { ($0.text, $0.hold.afterReload()) }) { $0.later(of: $1) }
+    // Entries that differ only in a secret have the same identity. The longest hold counts for all of them.
+    let holds = Dictionary(entries.map { ($0.entry.identity, $0.hold.afterReload()) }) { $0.later(of: $1) }
     throttled.merge(holds) { $1 }
-    let hasNewEntries = Set(texts) != Set(entries.map(\.text))
-    entries = texts.map { EntryState(text: $0) }
-    for index in entries.indices { entries[index].hold = throttled[entries[index].text] ?? Hold() }
+    let hasNewEntries = Set(newEntries.map(\.identity)) != Set(entries.map(\.entry.identity))
+    entries = newEntries.map(EntryState.init)
+    for index in entries.indices { entries[index].hold = throttled[entries[index].entry.identity] ?? Hold() }
     throttled = throttled.filter { $0.value.remaining(at: now) != nil }
     seeds = SeedQueue(local: seeds.local)
     lastReport = nil

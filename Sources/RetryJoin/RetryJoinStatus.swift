@@ -25,6 +25,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
   public struct Entry: Sendable, Equatable {
     /// The entry without secrets.
     public let entry: String
+    /// What the entry names.
+    package let kind: LoopEntry.Kind
     /// Whether a lookup runs.
     package let isRunning: Bool
     /// The number of seeds that the last successful lookup has found; nil before the first.

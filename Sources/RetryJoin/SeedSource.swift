@@ -1,9 +1,56 @@
+import JoinCryptography
 package import JoinDiscovery
+package import JoinPrimitives
+
+/// An entry as the retry loop knows it.
+package struct LoopEntry: Sendable, Hashable {
+  /// What an entry names.
+  package enum Kind: Sendable, Hashable {
+    /// An IP address or a DNS name.
+    case host(HostPort)
+    /// A query of the provider `dns`.
+    case dnsQuery
+    /// Any other query, or an address template.
+    case other
+
+    /// The host, if the entry is one.
+    var host: HostPort? { if case .host(let host) = self { host } else { nil } }
+
+    /// The IP address, if the entry is one.
+    var address: HostPort? { if case .address = host?.host { host } else { nil } }
+  }
+
+  /// A digest that is the same for entries that ask for the same machines, even with other secrets.
+  package let identity: String
+  /// What the entry names.
+  package let kind: Kind
+  /// The entry without secrets, for people. Different entries may have the same label.
+  package let label: String
+
+  /// Describes an entry. `environment` contains the variables to which it refers.
+  package init(_ entry: JoinEntry, registry: ProviderRegistry, environment: Environment) {
+    identity = Hex.encode(Digest.sha256(Array(entry.identifyingText(using: registry, environment: environment).utf8)))
+    label = entry.redacted(using: registry)
+    kind =
+      switch entry.kind {
+      case .host(let host): .host(host)
+      case .query("dns", _): .dnsQuery
+      case .query, .template: .other
+      }
+  }
+
+  /// Creates an entry from its parts.
+  init(identity: String, kind: Kind, label: String) {
+    self.identity = identity
+    self.kind = kind
+    self.label = label
+  }
+}
 
 /// An entry that can be looked up repeatedly.
 package protocol SeedSource: Sendable {
-  /// The entry without secrets.
-  var text: String { get }
+  /// The identity, kind and label of the entry.
+  var entry: LoopEntry { get }
 
   /// Looks up the entry, and reports each page of seeds as it comes.
   ///
@@ -14,20 +61,20 @@ package protocol SeedSource: Sendable {
 
 /// An entry of the configuration, looked up through a discovery session.
 package struct EntrySource: SeedSource {
-  private let entry: JoinEntry
+  private let configured: JoinEntry
   private let session: DiscoverySession
-  /// The entry without secrets.
-  package let text: String
+  /// The identity, kind and label of the entry.
+  package let entry: LoopEntry
 
   /// Creates a source.
   package init(_ entry: JoinEntry, session: DiscoverySession) {
-    self.entry = entry
+    configured = entry
     self.session = session
-    text = entry.redacted(using: session.registry)
+    self.entry = LoopEntry(entry, registry: session.registry, environment: session.environment)
   }
 
   /// Looks up the entry within the time that the entry allows.
   package func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await session.lookUp(entry, report: report)
+    await session.lookUp(configured, report: report)
   }
 }

@@ -7,6 +7,9 @@ struct SerfMemberTable: Sendable {
   /// The member with this name.
   subscript(_ name: String) -> Member? { members[name] }
 
+  /// Returns whether a member with another name than this one is a Dkron node.
+  func hasDkronMember(besides name: String) -> Bool { members.values.contains { $0.isDkron && $0.name != name } }
+
   /// Stores a complete list, and returns the changes. A member that is no longer listed counts as failed, unless it has
   /// left.
   mutating func replace(with list: [Member]) -> [Member] {

@@ -66,6 +66,7 @@ extension SerfMembership {
     for await record in records {
       guard let event = record["Event"]?.string, let list = try? SerfMember.list(record) else { continue }
       reportChanges(table.apply(event: event, list))
+      if list.contains(where: { DkronTags.markDkron($0.tags) }) { await applyRequiredTags(session) }
     }
     try Task.checkCancellation()
     // The stream ends with its connection. Another call throws the reason.
@@ -108,6 +109,7 @@ extension SerfMembership {
   /// Sets missing or different tags, and removes tags that an earlier call has set.
   func apply(_ tags: [String: String], _ session: SerfSession) async throws {
     let present = localMember?.tags ?? [:]
+    let tags = table.hasDkronMember(besides: session.localName) ? tagsBesideDkron(tags, present: present) : tags
     let missing = tags.filter { present[$0.key] != $0.value }
     let surplus = managedTags.subtracting(tags.keys)
     managedTags.formUnion(tags.keys)
@@ -115,6 +117,14 @@ extension SerfMembership {
     try await session.setTags(missing, deleting: Array(surplus))
     managedTags.subtract(surplus)
     updateMembers(try await session.members())
+  }
+
+  /// Returns the tags to set in a cluster with Dkron members. An `rpc_addr` that another program has set stays.
+  private func tagsBesideDkron(_ tags: [String: String], present: [String: String]) -> [String: String] {
+    let key = DkronTags.rpcAddress
+    var result = DkronTags.harmless(tags)
+    if tags[key] == nil, present[key]?.isEmpty == false, !managedTags.contains(key) { result[key] = nil }
+    return result
   }
 
   private func applyRequiredTags(_ session: SerfSession) async {

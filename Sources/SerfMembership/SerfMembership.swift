@@ -7,7 +7,7 @@ package import SeedDialing
 /// members. It never stops the agent.
 ///
 /// A seed counts as joined if the agent lists another live member after the join.
-package actor SerfMembership: MembershipDriver {
+package actor SerfMembership: MembershipDriver, MemberVersionSource {
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
   nonisolated let configuration: SerfMembershipConfiguration
@@ -46,6 +46,11 @@ package actor SerfMembership: MembershipDriver {
     // The connection may have ended in the meantime.
     if self.session != nil { updateMembers(members) }
     return members
+  }
+
+  /// Reads the protocol versions from the agent.
+  package func memberVersions() async -> [String: MemberVersions] {
+    (try? await session?.memberVersions()) ?? [:]
   }
 
   /// Joins over a separate connection, because a join may keep a connection busy for a long time. It does not wait

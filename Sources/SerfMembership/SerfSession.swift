@@ -49,6 +49,15 @@ struct SerfSession: Sendable {
     }
   }
 
+  /// Returns the protocol versions of all members by name.
+  func memberVersions() async throws -> [String: MemberVersions] {
+    let members = try await Self.translatingErrors(agent) { try await connection.request(.members) }["Members"]?.array
+    return (members ?? []).reduce(into: [:]) { versions, member in
+      guard let name = member["Name"]?.string else { return }
+      versions[name] = MemberVersions(MemberVersions.keys.map { member[$0]?.integer(UInt8.self) ?? 0 })
+    }
+  }
+
   /// Returns the events of members: the kind, and the members with their new state.
   func memberEvents() async throws -> AsyncStream<MessagePackValue> {
     try await Self.translatingErrors(agent) { try await connection.records(.memberEvents) }

@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import Hummingbird
 internal import JoinMembership
+internal import JoinPrimitives
 internal import NIOCore
 internal import ServiceLifecycle
 
@@ -8,7 +9,9 @@ internal import ServiceLifecycle
 extension StatusServer {
   func addCommands(to router: Router<StatusContext>) {
     router.post("v1/force-leave/:name") { [source] request, context in
-      let name = try context.parameters.require("name")
+      guard let name = PercentEncoding.decode(try context.parameters.require("name")) else {
+        throw HTTPError(.badRequest, message: "the name is invalid; percent-encode it as UTF-8")
+      }
       return try await Self.translatingErrors {
         try await source.forceLeave(name, prune: request.uri.queryParameters["prune"] == "true")
         return Response(status: .noContent)
@@ -34,7 +37,12 @@ extension StatusServer {
       let keys = try await Self.decode(KeyRequest.self, from: request, example: #"{"action": "list"}"#)
       return try await Self.translatingErrors { try Self.json(try await source.changeKeys(keys)) }
     }
-    router.get("v1/monitor") { [source] request, _ in
+    router.get("v1/monitor") { [source, connections] request, _ in
+      // These responses do not end, so they must leave room for other commands.
+      guard connections.count <= connections.limit / 2 else {
+        throw HTTPError(
+          .serviceUnavailable, message: "\(connections.limit / 2) commands are running; end another 'dkron monitor'")
+      }
       let level = request.uri.queryParameters["level"].map(String.init)
       let lines = try await Self.translatingErrors { try source.logLines(from: level) }
       let body = ResponseBody { writer in

@@ -1,5 +1,6 @@
 internal import FoundationEssentials
 internal import Hummingbird
+internal import HummingbirdCore
 internal import JoinMembership
 package import JoinPrimitives
 internal import Logging
@@ -35,9 +36,14 @@ package struct StatusServer: Sendable {
     }
   }
 
+  /// The maximum numbers of connections.
+  private static let connectionLimit = (tcp: 256, socket: 64)
+
   let source: any StatusSource
+  let connections: ConnectionTable
   private let address: Address
   private let allowedNetworks: [Subnet]
+  private let ownNames: @Sendable () async -> Set<String>
   private let servesMetrics: Bool
   private let onListening: @Sendable (Int?) async -> Void
 
@@ -45,14 +51,19 @@ package struct StatusServer: Sendable {
   ///
   /// - Parameters:
   ///   - allowedNetworks: other machines that may see the members.
+  ///   - ownNames: returns the names of this machine in lowercase. Local callers may use them instead of an address.
   ///   - onListening: receives the port that was bound; nil for a socket.
   package init(
-    address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [], servesMetrics: Bool = false,
+    address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [],
+    ownNames: @escaping @Sendable () async -> Set<String> = { [] }, servesMetrics: Bool = false,
     onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) {
     self.address = address
     self.source = source
     self.allowedNetworks = allowedNetworks
+    self.ownNames = ownNames
+    let limit = if case .tcp = address { Self.connectionLimit.tcp } else { Self.connectionLimit.socket }
+    connections = ConnectionTable(maximum: limit)
     self.servesMetrics = servesMetrics
     self.onListening = onListening
   }
@@ -68,7 +79,11 @@ package struct StatusServer: Sendable {
     // The caller logs errors, so the log lines of Hummingbird are not needed.
     let quiet = Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
     let application = Application(
-      router: routes(), configuration: ApplicationConfiguration(address: bind, serverName: nil),
+      router: routes(),
+      server: .http1(configuration: .init(additionalChannelHandlers: [IdleConnectionHandler(table: connections)])),
+      configuration: ApplicationConfiguration(
+        address: bind, serverName: nil,
+        availableConnectionsDelegate: MaximumAvailableConnections(connections.limit, logger: quiet)),
       onServerRunning: { [onListening] channel in await onListening(channel.localAddress?.port) }, logger: quiet)
     do {
       try await application.run()
@@ -80,7 +95,8 @@ package struct StatusServer: Sendable {
   private func routes() -> Router<StatusContext> {
     let router = Router(context: StatusContext.self, options: .autoGenerateHeadEndpoints)
     addHealthChecks(to: router)
-    addClusterPages(to: router.group().add(middleware: AccessCheck(address: address, networks: allowedNetworks)))
+    let access = AccessCheck(address: address, networks: allowedNetworks, ownNames: ownNames)
+    addClusterPages(to: router.group().add(middleware: access))
     if servesMetrics {
       router.get("metrics") { [source] _, _ in
         let text = PrometheusText.format(await source.metrics())
@@ -101,21 +117,32 @@ package struct StatusServer: Sendable {
         try Self.json(HealthDocument(status: "ok", of: await source.joinStatus()))
       }
     }
-    // The pods of Dkron's Helm chart are ready once `/v1/leader` answers.
-    for path in ["ready", "v1/leader"] as [RouterPath] {
-      router.get(path) { [source] _, _ in
-        let join = await source.joinStatus()
-        return try Self.json(
-          HealthDocument(status: join.phase.rawValue, of: join),
-          status: join.isReady ? .ok : .serviceUnavailable)
-      }
+    router.get("ready") { [source] _, _ in try Self.readiness(await source.joinStatus(), obstacle: nil) }
+    // The pods of Dkron's Helm chart are ready once `/v1/leader` answers. A rolling update waits for that.
+    router.get("v1/leader") { [source] _, _ in
+      let join = await source.joinStatus()
+      let reason =
+        "this program runs no jobs and has no vote, so it cannot replace a Dkron server; run Dkron here, or remove the "
+        + "setting server"
+      return try Self.readiness(join, obstacle: await source.replacesDkronServer() ? reason : nil)
     }
+  }
+
+  private static func readiness(_ join: JoinStatus, obstacle: String?) throws -> Response {
+    try json(
+      HealthDocument(status: join.phase.rawValue, of: join, error: obstacle),
+      status: join.isReady && obstacle == nil ? .ok : .serviceUnavailable)
   }
 
   private func addClusterPages(to router: RouterGroup<StatusContext>) {
     router.get("/") { _, _ in StatusPage.response }
     router.get("v1/join") { [source] _, _ in try Self.json(await source.joinStatus()) }
-    router.get("v1/members") { [source] _, _ in try Self.json(try await Self.members(of: source)) }
+    router.get("v1/members") { [source] _, _ in
+      let members = try await Self.members(of: source)
+      var response = try Self.json(members)
+      if let name = HTTPFields.Element.Name("X-Total-Count") { response.headers[name] = "\(members.count)" }
+      return response
+    }
     router.get("v1/sd") { [source] request, context in
       let text = request.uri.queryParameters["port"]
       guard let port = text.map({ UInt16($0) }) ?? context.localPort.flatMap(UInt16.init), port > 0 else {
@@ -145,10 +172,10 @@ package struct StatusServer: Sendable {
   static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    let body = try encoder.encode(value)
+    let body = String(decoding: try encoder.encode(value), as: UTF8.self).escapingControlsInJSON
     return Response(
       status: status, headers: [.contentType: "application/json"],
-      body: ResponseBody(byteBuffer: ByteBuffer(bytes: Array(body))))
+      body: ResponseBody(byteBuffer: ByteBuffer(string: body)))
   }
 }
 
@@ -158,11 +185,11 @@ private struct HealthDocument: Encodable {
   let node: String
   let membership: String
   let version = Version.current
-  /// The reason why other members cannot reach this node; nil if no problem is known.
+  /// The reason why this node cannot be reached or used; nil if no problem is known.
   let error: String?
 
-  init(status: String, of join: JoinStatus) {
-    error = join.addressError
+  init(status: String, of join: JoinStatus, error: String? = nil) {
+    self.error = error ?? join.addressError
     self.status = status
     node = join.node
     membership = join.membership

@@ -15,6 +15,8 @@ package protocol StatusSource: Sendable {
   func join(_ request: JoinRequest) async throws -> JoinResponse
   /// Returns whether this node has joined, and the result of each entry.
   func joinStatus() async -> JoinStatus
+  /// Returns whether this node is configured as a Dkron server, and its cluster has real ones.
+  func replacesDkronServer() async -> Bool
   /// Returns the current values of all metrics.
   func metrics() async -> [MetricFamily]
 }

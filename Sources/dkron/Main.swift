@@ -3,7 +3,6 @@ import ArgumentParser
 import DkronAgent
 import Glibc
 import JoinDiscovery
-import JoinPrimitives
 import Logging
 
 @main
@@ -41,7 +40,8 @@ enum Main {
         message =
           (failure ?? usageError)?.formatted(as: style)
           ?? style.withPriority(Dkron.fullMessage(for: error), of: .critical)
-        exitWithinOneSecond(with: code)
+        // A supervisor must see that the agent has failed, even if no program reads the message.
+        ExitWatchdog(logger: nil).expectExit(within: .seconds(1), after: failure ?? CommandFailure(.usage, ""))
       } else {
         message = failure?.formatted(as: .text) ?? Dkron.fullMessage(for: error)
       }
@@ -67,15 +67,6 @@ enum Main {
     var descriptor: Int32
     repeat { descriptor = open("/dev/null", O_RDONLY) } while STDIN_FILENO...STDERR_FILENO ~= descriptor
     close(descriptor)
-  }
-
-  /// Ends the process after one second, even if no program reads the error message. A supervisor then sees that the
-  /// agent has failed.
-  private static func exitWithinOneSecond(with code: Int32) {
-    DetachedThread.start {
-      sleep(1)
-      _exit(code)
-    }
   }
 
   /// Handles signals until the agent does so itself. Until then, there is nothing to reload and no cluster to leave.

@@ -7,16 +7,21 @@ struct TextTable {
 
   /// Creates a table. Cells may come from the network, so control characters are removed.
   init(_ rows: [[String]]) {
-    let rows = rows.map { $0.map { UntrustedText.excerpt($0, limit: 500) } }
+    let rows = rows.map(Self.cleaned)
     self.rows = rows
     widths = rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
   }
 
   /// All rows as lines.
-  var text: String { rows.map(line).joined() }
+  var text: String { rows.map(aligned).joined() }
+
+  /// Returns another row as a line with the same columns.
+  func line(_ row: [String]) -> String { aligned(Self.cleaned(row)) }
+
+  private static func cleaned(_ row: [String]) -> [String] { row.map { UntrustedText.excerpt($0, limit: 500) } }
 
   /// Returns a row as a line without spaces at its end.
-  func line(_ row: [String]) -> String {
+  private func aligned(_ row: [String]) -> String {
     let cells = zip(row, widths).map { cell, width in
       cell + String(repeating: " ", count: max(0, width - cell.count))
     }

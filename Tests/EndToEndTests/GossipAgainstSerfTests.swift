@@ -228,7 +228,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 40: in a cluster with Dkron's tags, a node has only its own tags, and leaves")
+  @Test("Item 40: in a cluster with Dkron's tags, a node has Dkron's version, and leaves")
   func dkron() async throws {
     let tags = ["-tag", "role=dkron", "-tag", "server=true", "-tag", "region=global", "-tag", "port=6868"]
     let serf = try SerfAgent("server", options: tags + ["-protocol=4"])

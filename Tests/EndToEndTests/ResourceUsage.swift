@@ -1,16 +1,18 @@
 import Foundation
 
-/// The memory and open files of a process, as the kernel reports them.
+/// The memory, open files and threads of a process, as the kernel reports them.
 struct ResourceUsage: Sendable {
   /// Bytes in physical memory that are not backed by a file.
   let anonymousMemory: Int
   /// The number of open file descriptors.
   let openFiles: Int
+  let threads: Int
 
   init(of process: Int32) throws {
     let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
     let line = status.split(separator: "\n").first { $0.hasPrefix("RssAnon:") }
     anonymousMemory = (line?.split(whereSeparator: { !$0.isNumber }).first.flatMap { Int($0) } ?? 0) * 1024
     openFiles = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process)/fd").count
+    threads = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process)/task").count
   }
 }

@@ -72,7 +72,10 @@ struct LeaveTests {
 
   @Test("A leave whose messages cannot be sent ends after its timeouts")
   func timeout() {
-    var test = TestNode { $0.timing.gossipInterval = .seconds(3600) }
+    var test = TestNode { configuration in
+      configuration.timing.gossipInterval = .seconds(3600)
+      configuration.timing.probeInterval = .seconds(3600)
+    }
     test.addMembers(2)
     test.step(.leave)
     test.advance(by: .seconds(10))
@@ -160,5 +163,17 @@ struct LeaveTests {
     test.effects = []
     test.advance(by: .seconds(31))
     #expect(test.openedStreams.contains { $0.to == TestNode.peerAddress(2) })
+  }
+
+  @Test("A leave ends as soon as the last other member has left or failed", arguments: ["n3", "n2"], [0, 500, 1000])
+  func lastMember(accuser: String, milliseconds: Int) {
+    var test = TestNode()
+    test.addMembers(2, 3)
+    test.step(.leave)
+    test.advance(by: .milliseconds(milliseconds))
+    test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n2")))
+    #expect(!test.effects.contains(.left))
+    test.receive(.dead(Accusation(incarnation: 1, node: "n3", from: accuser)))
+    #expect(test.effects.contains(.left))
   }
 }

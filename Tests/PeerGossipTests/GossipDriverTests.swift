@@ -1,3 +1,4 @@
+import JoinPrimitives
 import JoinTestKit
 import PeerDiscovery
 import PeerGossip
@@ -54,6 +55,25 @@ struct GossipDriverTests {
     #expect(error?.message.contains("cannot bind the gossip port \(address)") == true)
     await first.leave()
     try await run
+  }
+
+  @Test(
+    "A join ends with a failure if the driver cannot run, whether it began before or after", arguments: [false, true])
+  func joinAfterFailure(isEarly: Bool) async throws {
+    let listener = try LoopbackListener()
+    let driver = try await makeNode("node", bindAddress: "127.0.0.1:\(listener.port)").driver
+    func join() -> AsyncStream<SeedOutcome> {
+      driver.join(
+        AsyncStream { seeds in
+          seeds.yield([Seed(.loopbackV4, port: 1)])
+          seeds.finish()
+        })
+    }
+    let early = isEarly ? join() : nil
+    await #expect(throws: MembershipError.self) { try await driver.run() }
+    let results = await (early ?? join()).reduce(into: []) { $0.append($1.result) }
+    #expect(results == [.failed(reason: "this node could not start")])
+    withExtendedLifetime(listener) {}
   }
 
   static let mistakes: [(GossipDriver.Configuration, String)] = [

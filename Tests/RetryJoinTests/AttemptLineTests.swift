@@ -17,14 +17,16 @@ struct AttemptLineTests {
   private static func entry(
     _ text: String, found: Int, rows: Int? = nil, skipped: [String: Int] = [:], origin: String? = nil
   ) -> AttemptReport.Entry {
-    .init(text, .answered(EntryReport(entry: text, found: found, rowCount: rows, skipped: skipped, origin: origin)))
+    .init(
+      LoopEntry(text: text),
+      .answered(EntryReport(entry: text, found: found, rowCount: rows, skipped: skipped, origin: origin)))
   }
 
   private static func failed(
     _ text: String, _ code: DiscoveryError.Code, _ message: String, _ remedy: String, found: Int = 0
   ) -> AttemptReport.Entry {
     let error = DiscoveryError(code, in: "aws", message, remedy: remedy)
-    return .init(text, .answered(EntryReport(entry: text, found: found, error: error)))
+    return .init(LoopEntry(text: text), .answered(EntryReport(entry: text, found: found, error: error)))
   }
 
   private static func peer(_ number: UInt8, _ name: String?) -> AttemptReport.Peer {
@@ -93,7 +95,8 @@ struct AttemptLineTests {
     Example(
       testDescription: "a held entry",
       report: AttemptReport(
-        number: 9, conclusion: .failed, entries: [.init(aws, .held(for: .seconds(290), because: .denied))],
+        number: 9, conclusion: .failed,
+        entries: [.init(LoopEntry(text: aws), .held(for: .seconds(290), because: .denied))],
         nextAttempt: .seconds(30)),
       line: "join failed attempt=9 next_attempt=30s"
         + " | \(aws): held for 4m50s after: aws: the key was refused; check the key"),
@@ -201,7 +204,10 @@ struct AttemptLineTests {
   func exhausted() {
     let error = RetryJoinExhausted(
       attempts: 1, elapsed: .seconds(1.5),
-      reasons: [.init(entry: "10.0.0.5", reason: "1 found"), .init(entry: "db.example", reason: "failed: x; do y")],
+      reasons: [
+        .init(entry: "10.0.0.5", reason: "1 found", kind: LoopEntry(text: "10.0.0.5").kind),
+        .init(entry: "db.example", reason: "failed: x; do y", kind: LoopEntry(text: "db.example").kind),
+      ],
       seeds: "1 timed out", isOneShot: false)
     #expect(
       "\(error)" == "gave up after 1 failed attempt in 1.5s | db.example: failed: x; do y | seeds: 1 timed out"

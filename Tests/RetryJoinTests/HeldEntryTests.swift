@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -62,5 +63,27 @@ struct HeldEntryTests {
     #expect(loop.dials.count == 2)
     loop.finish([.host(2, port: 8946)], .joined(name: "b"))
     #expect(loop.phase == .joined)
+  }
+
+  @Test(
+    "A new role that is refused for its first 8 seconds is tried again within 45 seconds",
+    arguments: 1...20 as ClosedRange<UInt64>)
+  func newRole(seed: UInt64) {
+    var loop = TestLoop.started(["aws"], RetryJoinConfiguration(interval: .seconds(10)), seed: seed)
+    let start = loop.now
+    while start.duration(to: loop.now) < .seconds(8) {
+      loop.fail(0, .refusedToken)
+      #expect(loop.lookups(in: loop.fire(.wait)) == [0])
+    }
+    #expect(start.duration(to: loop.now) < .seconds(45))
+    #expect(loop.warnings.isEmpty)
+  }
+
+  @Test("After a reload, an entry with the same label but another identity does not inherit a hold")
+  func sameLabel() {
+    var loop = TestLoop.started(["url=…"])
+    loop.fail(0, .throttled(for: .seconds(600)))
+    let other = LoopEntry(identity: "other", kind: .other, label: "url=…")
+    #expect(loop.lookups(in: loop.send(.reloaded(["url=…", other]))) == [1])
   }
 }

@@ -17,7 +17,8 @@ struct HoldTests {
 
   static let examples = [
     Example(testDescription: "throttled", error: .throttled, seconds: [5, 10, 20, 40, 80, 160, 300, 300]),
-    Example(testDescription: "refused", error: .denied, seconds: [300, 600, 1200, 1800, 1800]),
+    Example(testDescription: "a refused password", error: .denied, seconds: [300, 600, 1200, 1800, 1800]),
+    Example(testDescription: "a refused token", error: .refusedToken, seconds: [5, 10, 15, 20, 300, 600]),
     Example(testDescription: "a missing file", error: .missingFile, seconds: [nil, nil]),
     Example(testDescription: "Retry-After", error: .throttled(for: .seconds(42)), seconds: [42, 42]),
     Example(testDescription: "Retry-After of a day", error: .throttled(for: .seconds(86400)), seconds: [3600]),
@@ -43,6 +44,14 @@ struct HoldTests {
     let results: [DiscoveryError?] = [.denied, .denied, nil, .denied]
     let warnings = results.map { hold.record($0, at: now) }
     #expect(warnings == [true, false, false, true])
+  }
+
+  @Test("A token that is still refused after a minute gets the long hold, and only that causes a warning")
+  func slowRefusals() {
+    var hold = Hold<ManualClock.Instant>()
+    let warnings = [0, 30, 60].map { hold.record(.refusedToken, at: now.advanced(by: .seconds($0))) }
+    #expect(warnings == [false, false, true])
+    #expect(hold.remaining(at: now.advanced(by: .seconds(60))) == .seconds(300))
   }
 
   @Test("A success ends the hold, and the next one is short again")

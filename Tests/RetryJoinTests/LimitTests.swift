@@ -17,7 +17,10 @@ struct LimitTests {
     }
     let exhaustion = try #require(loop.exhaustion)
     #expect(exhaustion.attempts == limit)
-    #expect(exhaustion.reasons == [.init(entry: "a", reason: "failed: x is not resolvable yet; check the name")])
+    #expect(
+      exhaustion.reasons == [
+        .init(entry: "a", reason: "failed: x is not resolvable yet; check the name", kind: LoopEntry(text: "a").kind)
+      ])
     #expect(loop.reports.count == limit)
     #expect(loop.reports.last?.nextAttempt == nil)
     #expect(loop.phase == .exhausted)

@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import RetryJoin
@@ -15,7 +16,9 @@ struct PeersFileTests {
   private let folder = URL.temporaryDirectory.appending(path: "peers-\(UUID())")
 
   private func file(_ node: String = "web-1", fingerprint: String = "abc") -> PeersFile {
-    PeersFile(dataDirectory: folder.path(), nodeName: node, fingerprint: { fingerprint }, wallClock: clock)
+    PeersFile(
+      dataDirectory: folder.path(), nodeName: node, files: LocalFileSystem(),
+      fingerprint: { .init(scope: fingerprint) }, wallClock: clock)
   }
 
   private func withFolder(_ body: () throws -> Void) throws {
@@ -39,7 +42,9 @@ struct PeersFileTests {
     }
   }
 
-  @Test("Each node has its own file in the data folder, whatever its name", arguments: ["../x", "a/b", ".."])
+  @Test(
+    "Each node has its own file in the data folder, whatever its name",
+    arguments: ["../x", "a/b", "..", String(repeating: "é", count: 64)])
   func names(name: String) throws {
     try withFolder {
       try file(name).store(peers)
@@ -74,7 +79,7 @@ struct PeersFileTests {
         #expect(file().load() == .discarded(reason: "the file is invalid"), "\(text)")
       }
       try String(repeating: " ", count: 100_000).write(toFile: file().path, atomically: false, encoding: .utf8)
-      #expect(file().load() == .discarded(reason: "the file cannot be read: read: File too large"))
+      #expect(file().load() == .discarded(reason: "\(file().path) is larger than 65536 bytes"))
     }
   }
 
@@ -82,7 +87,8 @@ struct PeersFileTests {
   func impossibleTime(written: Int64) throws {
     try withFolder {
       try file().store(peers)
-      let text = #"{"version":1,"fingerprint":"abc","written":\#(written),"peers":["10.0.0.2:8946"]}"#
+      let fingerprint = PeersFile.Fingerprint(scope: "abc").current
+      let text = #"{"version":2,"fingerprint":"\#(fingerprint)","written":\#(written),"peers":["10.0.0.2:8946"]}"#
       try text.write(toFile: file().path, atomically: false, encoding: .utf8)
       let reason = written < 0 ? "the file is older than 72 hours" : "the time in the file is in the future"
       #expect(file().load() == .discarded(reason: reason))
@@ -184,5 +190,12 @@ struct PeersFileTests {
     var loop = TestLoop.started(["a"])
     loop.fire(.attemptEnd)
     #expect(loop.actions.contains(.readSavedPeers))
+  }
+}
+
+extension PeersFile.Fingerprint {
+  /// Creates the fingerprint of a configuration without entries.
+  init(scope: String) {
+    self.init(entries: [], registry: ProviderRegistry([]), environment: [:], scope: [scope])
   }
 }

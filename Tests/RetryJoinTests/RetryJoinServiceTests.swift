@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Logging
 import ServiceLifecycle
 import Testing
@@ -223,7 +224,8 @@ struct RetryJoinServiceTests {
     let folder = URL.temporaryDirectory.appending(path: "service-\(UUID())")
     defer { try? FileManager.default.removeItem(at: folder) }
     let file = PeersFile(
-      dataDirectory: folder.path(), nodeName: "a", fingerprint: { "f" }, wallClock: ManualWallClock())
+      dataDirectory: folder.path(), nodeName: "a", files: LocalFileSystem(), fingerprint: { .init(scope: "f") },
+      wallClock: ManualWallClock())
     try file.store([Seed.host(7, port: 8946).endpoint])
     let driver = fixture.membership()
     let service = fixture.service([ScriptedSource("aws", .fails(.unreachable))], driver, peersFile: file)
@@ -262,7 +264,7 @@ struct RetryJoinServiceTests {
     let entry = JoinEntry(try HostPort(parsing: "10.0.0.2:8946"))
     let session = DiscoverySession(registry: ProviderRegistry([]), context: .test(clock: clock))
     let source = EntrySource(entry, session: session)
-    #expect(source.text == "10.0.0.2:8946")
+    #expect(source.entry.label == "10.0.0.2:8946")
     let driver = fixture.membership()
     driver.set(seed.endpoint, to: .result(.joined(name: "n2")))
     try await fixture.run(fixture.service([source], driver)) { [log] in

@@ -20,12 +20,12 @@ final class ScriptedSource: SeedSource {
     var runningCount = 0
   }
 
-  let text: String
+  let entry: LoopEntry
   private let state: AwaitableValue<State>
 
   /// Creates a source with an answer for each lookup. The last answer is repeated.
   init(_ text: String, _ answers: Answer...) {
-    self.text = text
+    entry = LoopEntry(text: text)
     state = AwaitableValue(State(answers: answers))
   }
 
@@ -46,6 +46,7 @@ final class ScriptedSource: SeedSource {
       return state.answers.count > 1 ? state.answers.removeFirst() : state.answers[0]
     }
     defer { state.change { $0.runningCount -= 1 } }
+    let text = entry.label
     switch answer {
     case .seeds(let seeds):
       try? await report(SeedPage(seeds: seeds))

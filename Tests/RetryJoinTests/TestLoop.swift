@@ -14,7 +14,8 @@ struct TestLoop {
   init(
     _ entries: [String] = ["a"], _ configuration: RetryJoinConfiguration = RetryJoinConfiguration(), seed: UInt64 = 1
   ) {
-    machine = RetryJoinStateMachine(entries: entries, configuration: configuration, seed: seed, now: now)
+    machine = RetryJoinStateMachine(
+      entries: entries.map(LoopEntry.init(text:)), configuration: configuration, seed: seed, now: now)
   }
 
   /// Returns a loop that has started and knows this node.
@@ -119,6 +120,16 @@ struct TestLoop {
   var phase: RetryJoinStatus.Phase { status.phase }
 }
 
+extension LoopEntry: ExpressibleByStringLiteral {
+  /// Creates an entry whose identity and label are this text.
+  init(text: String) {
+    let kind = (try? JoinEntry.parse(text)).map { LoopEntry($0, registry: ProviderRegistry([]), environment: [:]).kind }
+    self.init(identity: text, kind: kind ?? .other, label: text)
+  }
+
+  package init(stringLiteral text: String) { self.init(text: text) }
+}
+
 extension LocalNode {
   /// A node at 10.0.0.1:8946 whose join port is 8946.
   static let sample = LocalNode(
@@ -135,7 +146,13 @@ extension Seed {
 
 extension DiscoveryError {
   static let unreachable = DiscoveryError(.unreachable, in: "dns", "x is not resolvable yet", remedy: "check the name")
-  static let denied = DiscoveryError(.denied, in: "aws", "the key was refused", remedy: "check the key")
+  static let refusedToken = DiscoveryError(.denied, in: "aws", "the key was refused", remedy: "check the key")
+  /// The refusal of a password.
+  static let denied = {
+    var error = refusedToken
+    error.mayLockAccount = true
+    return error
+  }()
   static let missingFile = DiscoveryError(.configuration, in: "aws", "/run/key does not exist", remedy: "create it")
   static let throttled = DiscoveryError(.throttled, in: "aws", "too many calls", remedy: "wait")
   static func throttled(for wait: Duration) -> DiscoveryError {

@@ -17,6 +17,7 @@ struct ListenFailureTests {
     func joinStatus() async -> JoinStatus {
       JoinStatus(node: "a", membership: "stub", phase: .standalone, attempt: 0, peers: 0, entries: [])
     }
+    func replacesDkronServer() -> Bool { false }
     func metrics() async -> [MetricFamily] { [] }
   }
 

@@ -100,6 +100,13 @@ struct StatusServerTests {
     #expect(text.contains(#""coordinate":{"height":0.05,"position":[1.235,-500]}"#))
     #expect(text.contains(#""roundTripMs":0.42"#))
     #expect(try JSONDecoder().decode(Member.self, from: json) == member)
-    #expect(try encoder.encode(MemberStatus(member)) == encoder.encode(member))
+    #expect(!String(decoding: try encoder.encode(MemberStatus(member)), as: UTF8.self).contains("roundTripMs"))
+  }
+
+  @Test(
+    "The status of a member has Serf's number", arguments: zip([Member.Status.alive, .leaving, .left, .failed], 1...4))
+  func statusNumber(status: Member.Status, number: Int) throws {
+    let json = try JSONEncoder().encode(MemberStatus(Member(name: "a", address: .loopbackV4, port: 1, status: status)))
+    #expect(String(decoding: json, as: UTF8.self).contains(#""Status":\#(number)"#))
   }
 }

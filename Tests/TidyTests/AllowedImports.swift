@@ -49,7 +49,7 @@ enum AllowedImports {
     "GossipMembership": nio.union([
       "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "SeedDialing",
     ]),
-    "RetryJoin": core.union(["ServiceLifecycle"]),
+    "RetryJoin": core.union(["JoinCryptography", "ServiceLifecycle"]),
     "PeerDiscovery": core.union([
       "AddressTemplate", "CloudHTTP", "JoinProviders", "LocalSystem", "NameResolution", "RetryJoin", "ServiceLifecycle",
     ]),
@@ -57,7 +57,10 @@ enum AllowedImports {
       "AddressTemplate", "GossipCore", "GossipMembership", "LocalSystem", "NameResolution", "SeedDialing",
     ]),
     "AgentConfiguration": ["JoinDiscovery", "JoinPrimitives", "YAMLTree"],
-    "StatusServer": ["Hummingbird", "JoinMembership", "JoinPrimitives", "NIOCore", "ServiceLifecycle"],
+    "StatusServer": [
+      "Hummingbird", "HummingbirdCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "NIOCore",
+      "NIOHTTPTypes", "ServiceLifecycle",
+    ],
     "DkronAgent": core.union([
       "AddressTemplate", "AgentConfiguration", "AsyncHTTPClient", "CloudHTTP", "GossipCore", "GossipMembership",
       "JoinCryptography", "JoinProviders", "LocalSystem", "NIOCore", "NIOHTTP1", "NameResolution", "PeerDiscovery",

@@ -50,6 +50,8 @@ struct CodeTests {
       code: "@_exported", reason: "hides which module declares a name",
       exceptions: ["Sources/PeerDiscovery/Exports.swift"]),
     Ban(code: "nonisolated(unsafe)", reason: "disables the check for data races"),
+    Ban(code: "Mutex<(@", reason: "each access would wrap the function again; put it into a struct"),
+    Ban(code: "Mutex<@", reason: "each access would wrap the function again; put it into a struct"),
     Ban(code: "Optional(\\(", reason: "users would read the word Optional"),
   ]
 

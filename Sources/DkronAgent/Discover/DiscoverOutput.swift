@@ -122,6 +122,6 @@ package actor DiscoverOutput {
 
   private func encode(_ value: some Encodable) -> String {
     // These types contain only strings, numbers, arrays and dictionaries, so encoding them cannot fail.
-    (try? encoder.encode(value)).map { String(decoding: $0, as: UTF8.self) } ?? "null"
+    (try? encoder.encode(value)).map { String(decoding: $0, as: UTF8.self).escapingControlsInJSON } ?? "null"
   }
 }

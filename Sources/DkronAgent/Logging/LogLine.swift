@@ -105,7 +105,7 @@ struct LogLine {
   }
 
   private static func isPlain(_ scalar: Unicode.Scalar) -> Bool {
-    !scalar.properties.isWhitespace && scalar != "\"" && scalar != "=" && scalar.properties.generalCategory != .control
+    !scalar.properties.isWhitespace && scalar != "\"" && scalar != "=" && !scalar.isControl
   }
 
   /// Replaces line feeds, because names from the network could contain a forged log line. Removes other control
@@ -113,7 +113,7 @@ struct LogLine {
   private static func singleLine(_ text: String) -> String {
     let line = text.split(whereSeparator: \.isNewline).joined(separator: " | ")
     var clean = ""
-    clean.unicodeScalars += line.unicodeScalars.filter { $0.properties.generalCategory != .control }
+    clean.unicodeScalars += line.unicodeScalars.filter { !$0.isControl }
     return clean
   }
 }

@@ -105,6 +105,7 @@ extension GossipNode {
     join.memberAddresses = members.map { address(of: $0) }
     join.record = record
     joins[id] = join
+    noteDkronMembers(in: state)
     open(.joinAnnounce(id), to: join.seed, for: id)
   }
 

@@ -10,7 +10,7 @@ extension GossipNode {
   mutating func beginLeave() {
     // During an address change, this node already leaves. Now it does not return.
     nextAddress = nil
-    guard phase == .running else { return }
+    guard phase == .running else { return endLeaveIfAlone() }
     if !isLeavePending, outgoingStreams.values.contains(where: \.hasAnnouncedNode) {
       isLeavePending = true
       timers.schedule(.leave, at: now + GossipTiming.leavePropagationDelay)
@@ -18,13 +18,21 @@ extension GossipNode {
     }
     timers.cancel(.leave)
     endJoins(because: "this node is leaving")
-    if peers.others.contains(where: { !$0.state.isDeadOrLeft }) {
+    if hasLivePeers {
       announceLeave()
     } else {
       setStatus(.leaving, of: configuration.name)
       finishLeave()
     }
   }
+
+  /// Ends a leave as soon as no live member remains to hear it, for example because the whole cluster stops.
+  mutating func endLeaveIfAlone() {
+    guard phase != .running, phase != .left, nextAddress == nil, !hasLivePeers else { return }
+    finishLeave()
+  }
+
+  private var hasLivePeers: Bool { peers.others.contains { !$0.state.isDeadOrLeft } }
 
   mutating func endJoins(because reason: String) {
     for id in joins.keys.sorted(by: { $0.number < $1.number }) { finishJoin(id, .failed(reason: reason)) }

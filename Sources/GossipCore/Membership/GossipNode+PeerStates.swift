@@ -89,16 +89,6 @@ extension GossipNode {
     if lastLogged != nil { counters.nameConflicts += 1 }
     log(.nameConflict(name: known.name, known: known.address, claimed: address, isLasting: lastLogged != nil))
   }
-
-  mutating func setTags(_ tags: [String: String]) {
-    guard let meta = try? MemberTags.encode(tags), meta != peers.local.meta, phase == .running || nextAddress != nil
-    else { return }
-    peers.local.meta = meta
-    peers.local.advanceIncarnation()
-    handleNodeUpdate(peers.local)
-    // During an address change, the alive message with the new address announces the tags.
-    if phase == .running { broadcast(.alive(peers.local.alive), about: configuration.name) }
-  }
 }
 
 // MARK: - Suspect and dead

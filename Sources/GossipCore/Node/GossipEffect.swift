@@ -73,4 +73,6 @@ package enum GossipLogEvent: Sendable, Hashable {
   case commandRejected(reason: String)
   /// There are too many members. Logged once.
   case memberLimitReached
+  /// A tag is not sent, because the tag that Dkron members need would not fit otherwise.
+  case tagOmitted(name: String)
 }

@@ -11,7 +11,7 @@ extension GossipNode {
     let names = nodes.map(\.configuration.name)
     // Copies of these trees share their memory.
     let peers = TreeDictionary(uniqueKeysWithValues: nodes.map { ($0.configuration.name, $0.peers.local) })
-    let records = peers.mapValues { MemberRecord(member: Member($0)) }
+    let records = peers.mapValues { MemberRecord($0) }
     for index in nodes.indices {
       let others = (names[..<index] + names[(index + 1)...]).shuffled(using: &random)
       nodes[index].peers = PeerTable(local: nodes[index].peers.local, others: peers, probeOrder: others)

@@ -186,6 +186,7 @@ extension GossipNode {
         close(outgoing.key)
         return fail(outgoing.value, .thisNode)
       }
+      if state.isJoin { noteDkronMembers(in: state) }
       write(.pushPull(localState(isJoin: state.isJoin, origin: 0)), on: id)
       close(id)
       // In the first step of a join, the other node only reads the state.

@@ -80,6 +80,8 @@ package struct GossipNode: Sendable {
   /// When this node refuted that it has failed, in the last five minutes. Emptied when `refutedOften` is logged.
   var refutationTimes: [GossipInstant] = []
   var hasLoggedMemberLimit = false
+  /// Whether the cluster has Dkron members, or this node joins one that has.
+  var isBesideDkron = false
 
   // Streams and joins.
 
@@ -106,7 +108,7 @@ package struct GossipNode: Sendable {
       meta: (try? MemberTags.encode(configuration.tags)) ?? MemberTags.none, versions: configuration.versions,
       incarnation: 1, state: .alive, since: now)
     peers = PeerTable(local: local)
-    memberRecords = [local.name: MemberRecord(member: Member(local))]
+    memberRecords = [local.name: MemberRecord(local)]
     broadcast(.alive(local.alive), about: local.name)
     // Random start times spread the traffic of nodes that start together.
     for (timer, interval) in [
@@ -136,6 +138,10 @@ package struct GossipNode: Sendable {
     case .requestKeys(let request): requestKeys(request)
     }
     fireTimers()
+    if !changes.isEmpty {
+      noteDkronMembersInChanges()
+      endLeaveIfAlone()
+    }
     defer {
       effects = []
       changes = []

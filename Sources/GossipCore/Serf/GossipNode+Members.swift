@@ -5,16 +5,23 @@ internal import JoinPrimitives
 /// A member, and the times that the Serf layer records for it.
 struct MemberRecord: Sendable {
   var member: Member
+  var versions: ProtocolVersions
   /// The Lamport time of the latest intent about it.
   var statusTime: UInt64 = 0
   /// When the member left or failed; nil if it is alive or leaving.
   var inactiveSince: GossipInstant?
+
+  /// Creates the record of a live member.
+  init(_ peer: Peer) {
+    member = Member(peer)
+    versions = peer.versions
+  }
 }
 
 extension GossipNode {
   /// Handles a node that is new to the failure detector, or alive again.
   mutating func handleNodeJoin(_ peer: Peer) {
-    var record = MemberRecord(member: Member(peer))
+    var record = MemberRecord(peer)
     if let known = memberRecords[peer.name] {
       record.statusTime = known.statusTime
     } else if let intent = intents.remove(peer.name) {
@@ -31,6 +38,7 @@ extension GossipNode {
     var member = Member(peer)
     member.status = known.status
     memberRecords[peer.name]?.member = member
+    memberRecords[peer.name]?.versions = peer.versions
     if member != known { changes.append(MemberChange(kind: .updated, member: member)) }
   }
 
@@ -139,6 +147,7 @@ extension GossipNode {
       return record.inactiveSince.map { now - $0 > timeout } ?? false
     }
     for name in expired.map(\.member.name).sorted() { removeMember(name) }
+    checkDkronMembers()
   }
 
   /// Sometimes exchanges the state with a random failed member, to reunite the cluster after a network partition. Since

@@ -19,12 +19,22 @@ final class ClusterKeys: Sendable {
     var hasUsedStoredKey = false
   }
 
+  /// Work that may write to the disk.
+  private enum Change {
+    case request(KeyRingRequest, report: @Sendable (KeyRingResponse) -> Void)
+    case storedKeyInUse
+    case newKeyAccepted(GossipKey)
+  }
+
+  /// The number of changes that can wait for a disk that hangs. Further requests get no answer.
+  private static let changeLimit = 256
+
   private let label: ClusterLabel
   private let file: KeyRingFile?
   private let logger: Logger
   private let state: Mutex<State>
-  /// Changes that may write to the disk. They run one by one in `applyChanges`, so that the node never waits for them.
-  private let changes = AsyncStream.makeStream(of: (@Sendable () -> Void).self)
+  /// The changes run one by one in `applyChanges`, so that the node never waits for them.
+  private let changes = AsyncStream.makeStream(of: Change.self, bufferingPolicy: .bufferingOldest(changeLimit))
 
   /// Reads the keys from `file`. If it does not exist, `configured` is the only key; without either, encryption is off.
   init(label: ClusterLabel, configured: GossipKey?, file: KeyRingFile?, logger: Logger) throws(KeyRingFileError) {
@@ -96,18 +106,18 @@ final class ClusterKeys: Sendable {
   /// Records that a member has sent its state on a stream. It has encrypted with `key`, and this node with `localKey`.
   /// If either is the new key in `encrypt`, that becomes the primary key.
   func recordUse(of key: GossipKey, localKey: GossipKey?) {
-    let change = state.withLock { (state) -> (@Sendable () -> Void)? in
+    let change = state.withLock { state -> Change? in
       guard let newKey = state.newKey else { return nil }
       if key != newKey, localKey != newKey {
         if state.hasUsedStoredKey { return nil }
         state.hasUsedStoredKey = true
-        return { self.logStoredKeyInUse() }
+        return .storedKeyInUse
       }
       // Members may still use `key`. They use other stored keys only if the new one was stored with them.
       let stored = state.ring?.keys ?? []
       state.ring = KeyRing([newKey, key] + (stored.contains(newKey) ? stored : [])) ?? state.ring
       state.newKey = nil
-      return { self.store(newKey) }
+      return .newKeyAccepted(newKey)
     }
     if let change { changes.continuation.yield(change) }
   }
@@ -134,12 +144,18 @@ final class ClusterKeys: Sendable {
 
   /// Applies queued changes until the task is cancelled. It blocks its thread while it writes to the disk.
   func applyChanges() async {
-    for await change in changes.stream { change() }
+    for await change in changes.stream {
+      switch change {
+      case .request(let request, let report): report(answer(request))
+      case .storedKeyInUse: logStoredKeyInUse()
+      case .newKeyAccepted(let key): store(key)
+      }
+    }
   }
 
   /// Carries out a request about keys, which an operator has sent to all members.
   func answer(_ request: KeyRingRequest, report: @escaping @Sendable (KeyRingResponse) -> Void) {
-    changes.continuation.yield { report(self.answer(request)) }
+    changes.continuation.yield(.request(request, report: report))
   }
 
   private func answer(_ request: KeyRingRequest) -> KeyRingResponse {

@@ -43,13 +43,16 @@ package struct KeyRingFile: Sendable {
   }
 
   /// Whether the setting `encrypt` has changed since `remember`. If not, the cluster may already have a newer key.
+  ///
+  /// False without a digest, which the first release did not store: a retired key must not replace the stored ones.
   func isNew(_ configured: GossipKey) -> Bool {
-    (try? PrivateFile.read(digestPath, limit: 256)) != Self.digest(of: configured)
+    storedDigest.map { $0 != Self.digest(of: configured) } ?? false
   }
 
-  /// Stores a digest of the key in `encrypt` for `isNew`. If that fails, the key counts as new at the next start.
+  /// Stores a digest of the key in `encrypt` for `isNew`. Ignores errors.
   func remember(_ configured: GossipKey) {
-    if isNew(configured) { try? PrivateFile.write(Self.digest(of: configured), to: digestPath) }
+    let digest = Self.digest(of: configured)
+    if storedDigest != digest { try? PrivateFile.write(digest, to: digestPath) }
   }
 
   /// Stores the key ring. If that fails, the old file remains.
@@ -64,6 +67,10 @@ package struct KeyRingFile: Sendable {
   }
 
   private var digestPath: String { "\(path).encrypt-sha256" }
+
+  private var storedDigest: [UInt8]? {
+    (try? PrivateFile.read(digestPath, limit: 256)).flatMap { $0.isEmpty ? nil : $0 }
+  }
 
   private static func digest(of key: GossipKey) -> [UInt8] {
     Array(Hex.encode(Digest.sha256(Array(key.base64.reveal().utf8))).utf8)

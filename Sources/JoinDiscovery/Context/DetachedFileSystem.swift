@@ -19,8 +19,8 @@ package final class DetachedFileSystem: FileSystem {
     let result = Mutex<Result<[UInt8], FileError>?>(nil)
   }
 
-  /// How often a waiting caller checks whether its task is cancelled.
-  private static let checkInterval = DispatchTimeInterval.milliseconds(20)
+  /// The first and the longest time between two checks whether the task of a caller is cancelled, in milliseconds.
+  private static let checkInterval = (first: 20, longest: 200)
 
   private let files: any FileSystem
   private let pendingReads = Mutex<[Key: PendingRead]>([:])
@@ -41,8 +41,15 @@ package final class DetachedFileSystem: FileSystem {
     if Task.isCancelled { throw FileError(path: path, reason: .timedOut) }
     let deadline = timeout.map { DispatchTime.now() + .milliseconds(Int($0 / .milliseconds(1))) } ?? .distantFuture
     let read = pendingRead(for: Key(path: path, limit: limit))
-    while read.completion.wait(timeout: min(deadline, .now() + Self.checkInterval)) == .timedOut {
-      if Task.isCancelled || deadline <= .now() { throw FileError(path: path, reason: .timedOut) }
+    var interval = Self.checkInterval.first
+    func isRead() -> Bool { read.completion.wait(timeout: min(deadline, .now() + .milliseconds(interval))) == .success }
+    if !isRead() {
+      // Otherwise, many entries that wait for files would occupy all threads of the executor.
+      BlockingExecutor.shared.waiting {
+        while !Task.isCancelled, .now() < deadline, !isRead() {
+          interval = min(interval * 2, Self.checkInterval.longest)
+        }
+      }
     }
     guard let result = read.result.withLock({ $0 }) else { throw FileError(path: path, reason: .timedOut) }
     return try result.get()

@@ -71,6 +71,9 @@ package struct SystemWallClock: WallClock {
 /// Values that providers keep between the lookups of a session, such as tokens. A reload of the configuration starts a
 /// new session.
 package final class SessionCache: Sendable {
+  /// The number of values at which the cache starts empty again. Keys can come from files that change.
+  package static let limit = 4096
+
   private let values = Mutex<[String: any Sendable]>([:])
 
   /// Creates an empty cache.
@@ -82,6 +85,7 @@ package final class SessionCache: Sendable {
   package func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
     values.withLock { values in
       if let value = values[key] as? Value { return value }
+      if values.count >= Self.limit { values = [:] }
       let value = makeValue()
       values[key] = value
       return value
@@ -92,6 +96,7 @@ package final class SessionCache: Sendable {
 /// The secrets that a lookup has used. A server may repeat them in its response to any later request.
 package final class UsedSecrets: Sendable {
   private let secrets: Mutex<Set<Secret>>
+  private let hasPassword = Atomic(false)
 
   /// Creates a set that contains these secrets.
   package init(_ secrets: [Secret] = []) {
@@ -100,6 +105,12 @@ package final class UsedSecrets: Sendable {
 
   /// Adds the secrets of a request.
   package func add(_ newSecrets: [Secret]) { secrets.withLock { $0.formUnion(newSecrets) } }
+
+  /// Records that one of the secrets is the password of an account.
+  package func notePassword() { hasPassword.store(true, ordering: .relaxed) }
+
+  /// Whether one of the secrets is the password of an account.
+  var includePassword: Bool { hasPassword.load(ordering: .relaxed) }
 
   /// Returns the error with the secrets masked in its message and remedy.
   package func mask(_ error: DiscoveryError) -> DiscoveryError {

@@ -8,9 +8,10 @@ import Synchronization
 package final class InterruptibleFileSystem: FileSystem {
   /// The timeout of each read for callers without a deadline of their own.
   package static let defaultTimeout = Duration.seconds(5)
-  /// The timeout of a read while another one is pending or has timed out. It is short, because the timeouts of many
-  /// files add up.
+  /// The timeout of a read while another one is pending or has timed out. The timeouts of many files add up, so it
+  /// shrinks with each further file, down to `shortestTimeout`.
   private static let shortTimeout = Duration.milliseconds(100)
+  private static let shortestTimeout = Duration.milliseconds(2)
 
   private let files: DetachedFileSystem
   private let timeout: Duration?
@@ -46,7 +47,8 @@ package final class InterruptibleFileSystem: FileSystem {
   /// timed out gets no time. As long as there is such a file, others get little time.
   private func timeout(for path: String, pendingPaths: [String]) -> Duration? {
     guard let timeout, !pendingPaths.isEmpty else { return timeout }
-    return pendingPaths.contains(path) ? .zero : min(timeout, Self.shortTimeout)
+    if pendingPaths.contains(path) { return .zero }
+    return min(timeout, max(Self.shortTimeout / Set(pendingPaths).count, Self.shortestTimeout))
   }
 
   private func removePending(_ path: String) {

@@ -52,8 +52,12 @@ struct EntryMask {
   /// Returns whether a value contains a pair or a flag whose name suggests a secret: a command with `--token`, or
   /// another pair of the entry because a quote is missing.
   private static func containsSecretPair(_ value: String) -> Bool {
-    if value.split(separator: " ").contains(where: { $0.hasPrefix("--") && isSecretName(String($0)) }) { return true }
-    return value.split(separator: "=", omittingEmptySubsequences: false).dropLast().contains { textBeforeEquals in
+    value.split(separator: " ").contains { $0.hasPrefix("--") && isSecretName(String($0)) } || containsSecretKey(value)
+  }
+
+  /// Returns whether a value contains a pair whose key suggests a secret.
+  static func containsSecretKey(_ value: String) -> Bool {
+    value.split(separator: "=", omittingEmptySubsequences: false).dropLast().contains { textBeforeEquals in
       let reversedKey = textBeforeEquals.reversed().prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }
       return isSecretName(String(reversedKey.reversed()))
     }

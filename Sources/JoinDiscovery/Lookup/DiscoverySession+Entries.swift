@@ -54,6 +54,7 @@ extension DiscoverySession {
         context.commands = commands
         context.timeLimit = timeLimit
         let secrets = UsedSecrets(query.options.secrets)
+        if query.options.hasPassword { secrets.notePassword() }
         context.secrets = secrets
         do throws(DiscoveryError) {
           try await discover(query, in: context, report: report) { isResolving in
@@ -61,6 +62,8 @@ extension DiscoverySession {
           }
         } catch {
           var error = secrets.mask(error)
+          // With status 407, a proxy has refused its password.
+          error.mayLockAccount = secrets.includePassword || error.response?.status == 407
           // The response may contain secrets, and only the provider needs it.
           error.response = nil
           throw error

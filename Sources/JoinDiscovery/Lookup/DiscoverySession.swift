@@ -31,6 +31,9 @@ package struct DiscoverySession: Sendable {
     .configuration, in: "template", "this program does not support address templates",
     remedy: "give an IP address or a host name")
 
+  /// The variables to which entries refer.
+  package var environment: Environment { context.environment }
+
   /// Looks up an entry. Calls `report` for each page of results, without seeds that earlier pages contained.
   ///
   /// `timeout` replaces the entry's own deadline: for a cloud query, its `timeout=` or the default of the provider; for

@@ -41,6 +41,11 @@ public struct ResolvedOptions: Sendable {
       remedy: "add \(option.spec.key)=… to the entry")
   }
 
+  /// Whether a secret option for a password has a value.
+  var hasPassword: Bool {
+    declaration.options.contains { $0.isSecret && $0.key.contains("pass") && values[$0.key] != nil }
+  }
+
   /// Creates an error for values that are not valid together.
   public func error(_ message: String, remedy: String) -> DiscoveryError {
     DiscoveryError(.configuration, in: declaration.name, message, remedy: remedy)

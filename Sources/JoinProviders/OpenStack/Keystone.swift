@@ -17,7 +17,8 @@ struct Keystone: Sendable {
     var project = settings.project
     switch settings.credentials {
     case .password where project == nil: project = try await Self.instanceProject(in: context)
-    case .password, .token: break
+    case .password: context.secrets.notePassword()
+    case .token: break
     // An application credential belongs to one project. Keystone refuses a request that also names a project.
     case .applicationCredential, .namedApplicationCredential: project = nil
     }

@@ -71,7 +71,7 @@ package final class AddressMonitor: Sendable {
       if isFirstJoin { state.waitingLookups.append(continuation) }
     }
     guard isFirstJoin else { return }
-    if case .terminated = wakeups.continuation.yield() { return }
+    if case .terminated = wakeups.continuation.yield() { finish(takeWaitingLookups()) }
     for await _ in check {}
   }
 
@@ -85,18 +85,30 @@ package final class AddressMonitor: Sendable {
       }
       var missingSince: ContinuousClock.Instant?
       for await _ in wakeups.stream {
-        let waitingLookups = state.withLock { state in
-          defer { state.waitingLookups = [] }
-          return state.waitingLookups
-        }
+        let waitingLookups = takeWaitingLookups()
+        defer { finish(waitingLookups) }
         let address = addresses.localAddress
-        let isMissing = await BlockingExecutor.run { address.map { !NetworkInterface.hasAddress($0) } ?? false }
+        // A failure to list the interfaces tells nothing about the address.
+        guard let isMissing = try? await BlockingExecutor.run({ try address.map(NetworkInterface.hasAddress) == false })
+        else { continue }
         let now = ContinuousClock.now
         missingSince = isMissing ? missingSince ?? now : nil
         await check(node, isLost: missingSince.map { now - $0 >= Self.shortestLoss } ?? false)
-        for lookup in waitingLookups { lookup.finish() }
       }
+      wakeups.continuation.finish()
+      finish(takeWaitingLookups())
     }
+  }
+
+  private func takeWaitingLookups() -> [AsyncStream<Never>.Continuation] {
+    state.withLock { state in
+      defer { state.waitingLookups = [] }
+      return state.waitingLookups
+    }
+  }
+
+  private func finish(_ lookups: [AsyncStream<Never>.Continuation]) {
+    for lookup in lookups { lookup.finish() }
   }
 
   private func check(_ node: GossipMembership, isLost: Bool) async {
@@ -105,8 +117,8 @@ package final class AddressMonitor: Sendable {
     guard isLost || !node.isAccepted || !current.emptyTemplates.isEmpty else { return report(nil) }
     let lost = isLost ? current.localAddress.map { "this machine has lost the address \($0)" } : nil
     if isLost { seeds.add(node.members().filter { $0.name != node.localMember?.name }.map(\.address)) }
+    guard let interfaces = try? await BlockingExecutor.run({ try NetworkInterface.list() }) else { return }
     do {
-      let interfaces = await BlockingExecutor.run { NetworkInterface.all() }
       // Host names are resolved again only after a loss, because DNS can return their addresses in another order.
       let settings = isLost ? try await settings.resolved(by: resolver, on: interfaces) : current.settings
       let new = try NodeAddresses(settings, interfaces: interfaces, seeds: seeds)

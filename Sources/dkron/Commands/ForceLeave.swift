@@ -18,11 +18,19 @@ struct ForceLeave: AsyncParsableCommand {
   func run() async throws {
     if name.isEmpty { throw CommandFailure(.configuration, "the name is empty; 'dkron members' lists all names") }
     let path = "/v1/force-leave/\(PercentEncoding.encode(name))\(prune ? "?prune=true" : "")"
-    let response = try await local.agent().post(path)
+    let agent = try await local.agent()
+    let shown = UntrustedText.excerpt(name, limit: 500)
+    let members = prune ? try await agent.fetch([Member].self, from: "/v1/members").document : []
+    let response = try await agent.post(path)
     guard response.status == 204 else {
-      throw CommandFailure(.unavailable, "cannot mark \(name) as left: \(response.errorMessage)")
+      throw CommandFailure(.unavailable, "cannot mark \(shown) as left: \(response.errorMessage)")
     }
-    StandardOutput.write(prune ? "\(name) is removed.\n" : "\(name) is marked as left.\n")
+    StandardOutput.write(prune ? "\(shown) is removed.\n" : "\(shown) is marked as left.\n")
+    if members.contains(where: { $0.name == name && $0.isDkronServer }) {
+      StandardError.write(
+        "warning: \(shown) is a Dkron server, and after --prune it keeps its vote in Dkron's Raft cluster; remove the "
+          + "vote with Dkron's own 'raft remove-peer'\n")
+    }
   }
 
   /// Returns the names of the members that have failed or left. The command line selects the agent.
@@ -36,6 +44,8 @@ struct ForceLeave: AsyncParsableCommand {
     else { return [] }
     let names = members.filter { $0.status == .failed || $0.status == .left }.map(\.name)
     // Names come from the network, and bash would run a command in a name.
-    return names.filter { $0.wholeMatch(of: /[A-Za-z0-9._-]+/) != nil }
+    return names.filter { name in
+      name.unicodeScalars.allSatisfy { $0.properties.isIDContinue && !$0.isControl || $0 == "." || $0 == "-" }
+    }
   }
 }

@@ -26,8 +26,8 @@ struct JoinStatusCommand: AsyncParsableCommand {
         details.append("seeds: \(status.seeds)")
       }
       if let hint = status.hint { details.append("hint: \(hint)") }
-      StandardOutput.write("\(status.headline)\n")
       // Names and errors come from the network and may contain control characters.
+      StandardOutput.write("\(UntrustedText.excerpt(status.headline, limit: 4000))\n")
       for line in details { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
     }
     if status.gaveUp { throw CommandFailure(.gaveUp, "") }

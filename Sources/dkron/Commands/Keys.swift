@@ -94,7 +94,7 @@ extension Keys.Options {
       let rows = result.members.map { [$0.name, $0.error.map { "failed: \($0)" } ?? describe($0)] }
       StandardOutput.write(TextTable([header] + rows).text)
     }
-    for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 500))\n") }
+    for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 8000))\n") }
     if let hint = result.hint { StandardError.write("hint: \(hint)\n") }
     if result.members.contains(where: { $0.error != nil }) { throw CommandFailure(.unavailable, "") }
   }

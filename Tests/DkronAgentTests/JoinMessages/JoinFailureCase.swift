@@ -72,7 +72,7 @@ struct JoinFailureCase: Sendable {
     seeds("The seeds do not answer", .timedOut),
     cloud(
       "The credentials are invalid (401)", 401,
-      #"{"id": "Unauthorized", "message": "Unable to authenticate you"}"#),
+      #"{"id": "Unauthorized", "message": "Unable to authenticate you"}"#, attempts: 5),
     cloud(
       "The credentials lack a permission (403)", 403,
       #"{"id": "Forbidden", "message": "You are not authorized to perform this operation"}"#),

@@ -30,14 +30,15 @@ struct HangingFileTests {
   }
 
   // Swift's cooperative thread pool has one thread for each core. Reads that blocked them would stop all other tasks.
-  @Test("A hundred lookups can wait for hanging files at the same time")
+  @Test("More lookups than the executor has threads can wait for hanging files, and other work continues")
   func cooperativePool() async throws {
     defer { files.close() }
-    let count = 100
+    let count = 300
     try await withThrowingTaskGroup(of: Void.self) { group in
       for number in 1...count { group.addTask { _ = try await lookUp("token=@file:/run/\(number)") } }
       try await withDeadline(.seconds(60), for: "all reads to start") { [files] in
         try await files.waitForReads(count)
+        await BlockingExecutor.run {}
       }
       group.cancelAll()
       try await group.waitForAll()

@@ -1,0 +1,27 @@
+extension Member {
+  /// Whether this is a node of Dkron's scheduler that has not left. One that has failed may return.
+  package var isDkron: Bool { status != .left && DkronTags.markDkron(tags) }
+
+  /// Whether this is a Dkron server that has not left, and so has a vote in Dkron's Raft cluster.
+  package var isDkronServer: Bool { isDkron && tags["server"] == "true" }
+}
+
+/// The tags with a meaning for Dkron.
+package enum DkronTags {
+  /// Returns whether these are the tags of a Dkron node.
+  package static func markDkron(_ tags: [String: String]) -> Bool { tags["role"] == "dkron" }
+
+  /// Returns the tags that a node without a scheduler can send to Dkron members.
+  ///
+  /// Dkron sends jobs to all members with its `region`. While it has no leader, it reports a member without `rpc_addr`
+  /// as the leader.
+  package static func harmless(_ tags: [String: String]) -> [String: String] {
+    var tags = tags
+    tags["region"] = nil
+    if tags[rpcAddress]?.isEmpty ?? true { tags[rpcAddress] = "none" }
+    return tags
+  }
+
+  /// The name of the tag with the address at which a Dkron node receives jobs.
+  package static let rpcAddress = "rpc_addr"
+}

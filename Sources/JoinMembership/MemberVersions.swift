@@ -1,0 +1,34 @@
+/// The protocol versions of a member, with the names that Serf and Dkron give them in JSON. Zero means unknown.
+package struct MemberVersions: Encodable, Sendable, Equatable {
+  private struct Key: CodingKey {
+    let stringValue: String
+    var intValue: Int? { nil }
+
+    init(stringValue: String) { self.stringValue = stringValue }
+    init?(intValue: Int) { nil }
+  }
+
+  /// The lowest, highest and current version of memberlist, and then those of Serf.
+  package static let keys = ["ProtocolMin", "ProtocolMax", "ProtocolCur", "DelegateMin", "DelegateMax", "DelegateCur"]
+  /// The versions of a member whose membership layer does not know them.
+  package static let unknown = MemberVersions(keys.map { _ in 0 })
+
+  private let numbers: [UInt8]
+
+  /// Creates versions from numbers in the order of `keys`.
+  package init(_ numbers: [UInt8]) {
+    self.numbers = numbers
+  }
+
+  /// Encodes each version under its key.
+  package func encode(to encoder: any Encoder) throws {
+    var fields = encoder.container(keyedBy: Key.self)
+    for (key, number) in zip(Self.keys, numbers) { try fields.encode(number, forKey: Key(stringValue: key)) }
+  }
+}
+
+/// A membership layer that knows the protocol versions of its members.
+package protocol MemberVersionSource: Sendable {
+  /// Returns the versions by name; empty while the layer is unavailable.
+  func memberVersions() async -> [String: MemberVersions]
+}

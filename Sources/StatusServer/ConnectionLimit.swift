@@ -1,0 +1,116 @@
+internal import Glibc
+internal import NIOCore
+internal import NIOHTTPTypes
+internal import Synchronization
+
+/// The open connections of one server, which accepts no more than `limit`.
+final class ConnectionTable: Sendable {
+  /// Tells a connection that the server is full.
+  fileprivate struct FullEvent: Sendable {}
+
+  let limit: Int
+  private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
+
+  /// Creates a table for up to `maximum` connections, but at most an eighth of the descriptors of this process. The
+  /// others remain for gossip, lookups and the other server.
+  init(maximum: Int) {
+    var files = rlimit()
+    let isKnown = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files) == 0
+    limit = isKnown ? max(4, Int(min(files.rlim_cur / 8, rlim_t(maximum)))) : maximum
+  }
+
+  var count: Int { channels.withLock { $0.count } }
+
+  fileprivate func add(_ channel: any Channel) {
+    let crowd = channels.withLock { channels in
+      channels[ObjectIdentifier(channel)] = channel
+      return channels.count >= limit ? Array(channels.values) : []
+    }
+    for channel in crowd { channel.pipeline.fireUserInboundEventTriggered(FullEvent()) }
+  }
+
+  fileprivate func remove(_ channel: any Channel) {
+    channels.withLock { $0[ObjectIdentifier(channel)] = nil }
+  }
+}
+
+/// Closes a connection whose client does not send a complete request in time.
+///
+/// While the server is full, that time is short, and also applies to a client that does not read its response. So idle
+/// connections cannot keep out a health check.
+final class IdleConnectionHandler: ChannelDuplexHandler, RemovableChannelHandler {
+  typealias InboundIn = HTTPRequestPart
+  typealias OutboundIn = HTTPResponsePart
+
+  static let timeout = TimeAmount.seconds(10)
+  static let timeoutWhenFull = TimeAmount.milliseconds(250)
+
+  private let table: ConnectionTable
+  /// The number of complete requests without a complete response.
+  private var pendingRequests = 0
+  /// When the connection was opened, its last response ended, or its client stopped or resumed reading.
+  private var lastProgress = NIODeadline.distantPast
+  private var timer: (deadline: NIODeadline, task: Scheduled<Void>)?
+  private var isOpen = false
+
+  init(table: ConnectionTable) {
+    self.table = table
+  }
+
+  func handlerAdded(context: ChannelHandlerContext) {
+    isOpen = true
+    noteProgress(context)
+    table.add(context.channel)
+  }
+
+  func handlerRemoved(context: ChannelHandlerContext) {
+    isOpen = false
+    timer?.task.cancel()
+    timer = nil
+    table.remove(context.channel)
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    if case .end = unwrapInboundIn(data) { pendingRequests += 1 }
+    context.fireChannelRead(data)
+  }
+
+  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+    if case .end = unwrapOutboundIn(data) {
+      pendingRequests -= 1
+      noteProgress(context)
+    }
+    context.write(data, promise: promise)
+  }
+
+  func channelWritabilityChanged(context: ChannelHandlerContext) {
+    noteProgress(context)
+    context.fireChannelWritabilityChanged()
+  }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    guard event is ConnectionTable.FullEvent else { return context.fireUserInboundEventTriggered(event) }
+    check(context)
+  }
+
+  private func noteProgress(_ context: ChannelHandlerContext) {
+    lastProgress = context.eventLoop.now
+    check(context)
+  }
+
+  /// Closes the connection if its time is over. Otherwise, makes sure that it is checked again in time.
+  private func check(_ context: ChannelHandlerContext) {
+    let isFull = table.count >= table.limit
+    let isWaitingForClient = context.channel.isWritable ? pendingRequests <= 0 : isFull
+    guard isOpen, isWaitingForClient else { return }
+    let deadline = lastProgress + (isFull ? Self.timeoutWhenFull : Self.timeout)
+    if deadline <= context.eventLoop.now { return context.close(promise: nil) }
+    if let timer, timer.deadline <= deadline { return }
+    timer?.task.cancel()
+    let task = context.eventLoop.assumeIsolated().scheduleTask(deadline: deadline) {
+      self.timer = nil
+      self.check(context)
+    }
+    timer = (deadline, task)
+  }
+}

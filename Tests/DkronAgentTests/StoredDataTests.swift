@@ -1,0 +1,101 @@
+import Foundation
+import GossipCore
+import JoinDiscovery
+import JoinPrimitives
+import JoinProviders
+import JoinTestKit
+import LocalSystem
+import Testing
+
+@testable import GossipMembership
+@testable import RetryJoin
+
+/// Earlier releases have written the folders in `Fixtures`: the node `stored` started with the first key in `encrypt`,
+/// and then its cluster changed to the second key. All keys and IDs are made up.
+@Suite("The data-dir of earlier releases, and the identity of entries")
+struct StoredDataTests {
+  private static let firstKey = Data("made-up first key, not a secret.".utf8).base64EncodedString()
+  private static let secondKey = Data("made-up second key, not a secret".utf8).base64EncodedString()
+  private static let entry =
+    "provider=digitalocean region=ams3 tag_name=dkron api_token=made-up endpoint=http://127.0.0.1:1/"
+
+  private func withCopy(of name: String, _ body: (String) throws -> Void) throws {
+    let folder = URL.temporaryDirectory.appending(path: "stored-\(UUID())")
+    try FileManager.default.copyItem(
+      at: try #require(Bundle.module.url(forResource: "Fixtures/\(name)", withExtension: nil)), to: folder)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    try body(folder.path())
+  }
+
+  private func fingerprint(_ entry: String, _ environment: Environment = [:]) throws -> PeersFile.Fingerprint {
+    PeersFile.Fingerprint(
+      entries: [try JoinEntry.parse(entry)], registry: BuiltinProviders.registry, environment: environment,
+      scope: ["", Self.firstKey, "0123456789abcdef0123456789abcdef\n"])
+  }
+
+  @Test("The rotated key stays, and the retired one in encrypt is not tried", arguments: ["data-1", "data-2"])
+  func keys(name: String) throws {
+    try withCopy(of: name) { folder in
+      let file = KeyRingFile(folder: folder)
+      let (first, second) = (try GossipKey(Secret(Self.firstKey)), try GossipKey(Secret(Self.secondKey)))
+      let seed = PeerAddress(.loopbackV4, port: 8946)
+      for _ in 1...2 {
+        let keys = try ClusterKeys(label: .none, configured: first, file: file, logger: LogCapture().logger)
+        #expect(!keys.beginTrial(with: seed))
+        keys.recordUse(of: first, localKey: second)
+        #expect(keys.packetEnvelope.ring?.keys == [second, first])
+      }
+      let third = try GossipKey(bytes: [UInt8](repeating: 3, count: 16))
+      let keys = try ClusterKeys(label: .none, configured: third, file: file, logger: LogCapture().logger)
+      #expect(keys.beginTrial(with: seed), "a later change of encrypt counts")
+    }
+  }
+
+  @Test("The saved peers open with the same entry, but not with another one", arguments: ["data-1", "data-2"])
+  func peers(name: String) throws {
+    try withCopy(of: name) { folder in
+      func load(_ entry: String) throws -> PeersFile.Content {
+        let fingerprint = try fingerprint(entry)
+        return PeersFile(
+          dataDirectory: folder, nodeName: "stored", files: LocalFileSystem(), fingerprint: { fingerprint },
+          wallClock: ManualWallClock(Date(timeIntervalSince1970: 1_798_240_000))
+        ).load()
+      }
+      let (same, other) = (try load(Self.entry), try load("10.0.0.5"))
+      #expect(same == .peers([Seed(.loopbackV4, port: 8947)]))
+      #expect(other == .discarded(reason: "the file belongs to another configuration or machine"))
+    }
+  }
+
+  @Test(
+    "An entry that is masked differently today still has the text of the first release",
+    arguments: [
+      ("provider=k8s kubeconfig=kubeconfig", "provider=k8s kubeconfig=kubeconfig"),
+      (
+        "provider=hcloud endpoint=http://a/?b api_token=@env:token",
+        "provider=hcloud endpoint=http://a/?b api_token=@env:token"
+      ),
+      ("provider=aws access_key_id=x secret_access_key=y", "provider=aws access_key_id=x secret_access_key=<secret>"),
+      (#"provider=k8s label_selector="key=a""#, #"provider=k8s label_selector="…""#),
+    ])
+  func firstRelease(entry: String, text: String) throws {
+    #expect(try JoinEntry.parse(entry).redactedAsInFirstRelease(using: BuiltinProviders.registry) == text)
+  }
+
+  @Test(
+    "Entries have the same identity if they differ only in secrets, order and spelling",
+    arguments: [
+      (#"provider=http url="http://a/?cluster=prod""#, #"provider=http url="http://a/?cluster=test""#, false),
+      ("provider=k8s kubeconfig=prod", "provider=k8s kubeconfig=test", false),
+      (#"provider=k8s label_selector="key=prod""#, #"provider=k8s label_selector="key=test""#, false),
+      (#"exec=list --token-file prod"#, #"exec=list --token-file test"#, false),
+      ("provider=aws tag_value=@env:CLUSTER", "provider=aws tag_value=@env:CLUSTER", false),
+      ("provider=http url=https://a/ token=old", "provider=http token=@file:/new url=https://a/", true),
+      ("provider=aws access_key_id=@env:CLUSTER", "provider=aws access_key_id=@env:CLUSTER", true),
+      ("provider=aws addr_type=private_v4", "provider=aws address_type=private_v4", true),
+    ])
+  func identity(first: String, second: String, isSame: Bool) throws {
+    let fingerprints = (try fingerprint(first, ["CLUSTER": "prod"]), try fingerprint(second, ["CLUSTER": "test"]))
+    #expect((fingerprints.0.current == fingerprints.1.current) == isSame)
+  }
+}
