@@ -1,0 +1,291 @@
+import Foundation
+import JoinPrimitives
+import JoinTestKit
+import LocalSystem
+import Testing
+
+/// An agent in a cluster with a Serf agent, which repeats everything that repeats in its life, as fast as it can.
+struct AgeingAgent: Sendable {
+  /// How often each thing happens at least.
+  struct Round: Sendable {
+    let statusReads: Int
+    let watchdogTicks: Int
+    /// Lookups of the retry loop. Each hundred follows two reloads.
+    let lookups: Int
+    /// Runs of all commands, each with a new token and client certificate.
+    let commandRuns: Int
+    /// Members that join, and then leave or fail. A change of the key follows each.
+    let guests: Int
+
+    static let short = Round(statusReads: 10_000, watchdogTicks: 5000, lookups: 500, commandRuns: 20, guests: 2)
+    /// A year has a health check every ten seconds, and a lookup every 15 minutes.
+    static let halfYear = Round(
+      statusReads: 1_580_000, watchdogTicks: 100_000, lookups: 17_600, commandRuns: 400, guests: 14)
+  }
+
+  struct Usage: Sendable, CustomStringConvertible {
+    let memory: Int
+    let descriptors: Int
+    let threads: Int
+
+    var description: String { "\(memory / 1024) kB of private memory, \(descriptors) descriptors, \(threads) threads" }
+  }
+
+  private struct State {
+    var statusReads = 0
+    var watchdogTicks = 0
+    /// The number of times that the agent has reported that it is ready: at the start, and after each reload.
+    var loads = 0
+    var credentials = 0
+    var guests = 0
+    var key = firstKey
+  }
+
+  private static let firstKey = "MDEyMzQ1Njc4OWFiY2RlZg=="
+  private static let kubernetes = "provider=k8s namespace=a kubeconfig=./kubeconfig.yml"
+  /// Entries that find the Serf agent, and entries that fail in different ways.
+  private static let entries = [
+    kubernetes, "provider=http url=https://127.0.0.1:8443/hosts token=@file:./token", "provider=file file=./www/hosts",
+    #"provider=exec command="cat www/hosts""#, "provider=http url=https://127.0.0.1:8443/missing",
+    "provider=http url=https://127.0.0.1:8443/denied", "provider=http url=https://127.0.0.1:1/",
+    "provider=hcloud api_token=@file:./token endpoint=https://127.0.0.1:8443", "provider=file file=./missing",
+    "provider=dns name=missing.invalid",
+  ]
+  /// Serves the folder `www` over TLS, and asks for a client certificate.
+  private static let server = """
+    import http.server, ssl, sys
+    class Files(http.server.SimpleHTTPRequestHandler):
+        def do_GET(self): self.send_error(403) if self.path == "/denied" else super().do_GET()
+        def log_message(self, *arguments): pass
+    http.server.ThreadingHTTPServer.request_queue_size = 256
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 8443), lambda *arguments: Files(*arguments, directory=sys.argv[1]))
+    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=sys.argv[2] + "/ca.pem")
+    tls.verify_mode = ssl.CERT_OPTIONAL
+    tls.load_cert_chain(sys.argv[2] + "/server.pem", sys.argv[2] + "/server.key")
+    server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    print("serving", flush=True)
+    server.serve_forever()
+    """
+
+  private let agent: GossipAgent
+  private let guestHost: NetworkNamespaces.Host
+  private let authority: TestAuthority
+  private let state = AwaitableValue(State())
+
+  /// Runs the agent and the servers that it needs for as long as `body` runs.
+  static func run(_ body: @escaping @Sendable (AgeingAgent) async throws -> Void) async throws {
+    try await NetworkNamespaces.with("me", "serf", "guest") { network in
+      let serf = try SerfAgent("serf", on: network["serf"], profile: "lan", options: ["-encrypt=\(firstKey)"])
+      try await serf.run { _ in
+        try await withTestAuthority { authority in
+          try await Program.with { program in
+            try writeFiles(of: program, authority, serf)
+            let arguments = ["-c", server, "\(program.folder)/www", authority.folder]
+            try await withProcess("python3", arguments, on: network["me"]) { server in
+              try await server.waitForLine(containing: "serving")
+              try await run(program, in: network, authority, serf, body)
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static func run(
+    _ program: Program, in network: NetworkNamespaces, _ authority: TestAuthority, _ serf: SerfAgent,
+    _ body: @escaping @Sendable (AgeingAgent) async throws -> Void
+  ) async throws {
+    let systemd = try NotifySocket(path: "\(program.folder)/notify")
+    // With one arena, the memory does not depend on which thread happens to do the work.
+    let variables = [
+      "NOTIFY_SOCKET": systemd.path, "WATCHDOG_USEC": "4000", "SSL_CERT_FILE": authority.path("ca.pem"),
+      "MALLOC_ARENA_MAX": "1",
+    ]
+    let flags = ["--config", "dkron.yml", "--encrypt", firstKey, "--enable-prometheus", "--join-port", "7946"]
+    try await GossipAgent.run(of: program, on: network["me"], flags, variables: variables) { running in
+      let agent = AgeingAgent(agent: running, guestHost: network["guest"], authority: authority)
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        group.addTask { try await agent.countMessages(of: systemd) }
+        defer { group.cancelAll() }
+        try await running.waitFor("serf", "alive")
+        try await agent.state.waitUntil { $0.loads > 0 }
+        try await body(agent)
+      }
+      try await serf.waitFor("me", "alive")
+      try await running.process.stop()
+    }
+  }
+
+  private static func writeFiles(of program: Program, _ authority: TestAuthority, _ serf: SerfAgent) throws {
+    try program.write("retry-join: ['\(serf.address)']\n", to: "dkron.yml")
+    try program.write("\(serf.address)\n", to: "www/hosts")
+    try program.write("not JSON", to: "www/servers")
+    try program.write(
+      #"{"items":[{"status":{"phase":"Running","podIP":"\#(serf.address)"}}]}"#, to: "www/api/v1/namespaces/a/pods")
+    try program.write(
+      """
+      current-context: a
+      contexts: [{name: a, context: {cluster: a, user: a}}]
+      clusters: [{name: a, cluster: {server: "https://127.0.0.1:8443"}}]
+      users: [{name: a, user: {client-certificate: client.pem, client-key: \(authority.path("server.key"))}}]
+      """, to: "kubeconfig.yml")
+  }
+
+  private func countMessages(of systemd: NotifySocket) async throws {
+    while true {
+      let messages = try await systemd.messages(until: "=")
+      state.change { state in
+        state.watchdogTicks += messages.count { $0 == "WATCHDOG=1" }
+        state.loads += messages.count { $0 == "READY=1" }
+      }
+    }
+  }
+
+  // MARK: - A round
+
+  /// Does everything in a round.
+  func live(_ round: Round) async throws {
+    let ticks = state.current.watchdogTicks + round.watchdogTicks
+    try renewCredentials()
+    try await reload(entries: Self.entries)
+    try await withThrowingDiscardingTaskGroup { group in
+      group.addTask { try await readStatus(times: round.statusReads) }
+      group.addTask { for _ in 1...round.commandRuns { try await runCommands() } }
+      group.addTask { for _ in 1...round.guests { try await hostGuestAndChangeKey() } }
+    }
+    try await lookUp(times: round.lookups)
+    try await state.waitUntil { $0.watchdogTicks >= ticks }
+  }
+
+  /// Reads each route. Most requests are health checks, as in real life.
+  private func readStatus(times: Int) async throws {
+    let others = "{,v1,v1/leader,v1/join,v1/members,v1/sd,metrics,unknown}"
+    let end = state.current.statusReads + times
+    while state.current.statusReads < end {
+      let urls = ["{health,ready}?n=[1-2300]", "\(others)?n=[1-50]"].flatMap {
+        ["-o", "/dev/null", "127.0.0.1:8080/\($0)"]
+      }
+      let codes = try await runTool(
+        "curl", ["-sS", "-w", "%{http_code}\n"] + urls, on: agent.host, within: .seconds(600)
+      ).split(separator: "\n")
+      try #require(codes.count == 5000 && codes.allSatisfy { ["200", "404", "503"].contains($0) })
+      state.change { $0.statusReads += codes.count }
+    }
+  }
+
+  private func runCommands() async throws {
+    try renewCredentials()
+    for command in ["members", "join-status", "health"] { try #require(try await !agent.ask(command).output.isEmpty) }
+    try #require(try await agent.ask("force-leave", "nobody").errors.contains("unknown member"))
+    try await succeed("join", Self.kubernetes, Self.entries[1])
+    try await agent.program.start(["monitor", "--log-level", "debug", "--data-dir", "data"], on: agent.host) {
+      _ = try await $0.waitForLine(containing: " ")
+    }
+  }
+
+  private func hostGuestAndChangeKey() async throws {
+    let (number, oldKey) = state.change { state in
+      state.guests += 1
+      return (state.guests, state.key)
+    }
+    let name = "guest-\(number)"
+    let options = ["-encrypt=\(oldKey)", "-retry-join=\(agent.host.address):8946", "-retry-interval=1s"]
+    let guest = try SerfAgent(name, on: guestHost, port: 7946, profile: "lan", options: options)
+    try await guest.run { process in
+      try await agent.waitFor(name, "alive")
+      process.send(number.isMultiple(of: 2) ? SIGINT : SIGKILL)
+      try await process.waitForExit()
+    }
+    // This succeeds as soon as the guest has left or failed.
+    try await succeed("force-leave", "--prune", name)
+
+    let newKey = Data(String("made-up key \(number)".padding(toLength: 16, withPad: ".", startingAt: 0)).utf8)
+      .base64EncodedString()
+    for (action, key) in [("install", newKey), ("use", newKey), ("remove", oldKey)] {
+      try await succeed("keys", action, key)
+    }
+    state.change { $0.key = newKey }
+  }
+
+  /// Lets the retry loop look up a hundred entries again and again.
+  private func lookUp(times: Int) async throws {
+    let entries = (1...10).flatMap { number in Self.entries.map { "\($0) max=\(number)" } }
+    let end = try await lookups().total + times
+    while case let start = try await lookups().total, start < end {
+      try renewCredentials()
+      try await reload(entries: [])
+      try await reload(entries: entries)
+      try await eventually("a rejoin check", within: Program.convergence) {
+        try await lookups().total >= start + entries.count
+      }
+    }
+  }
+
+  /// Writes a token and a client certificate that differ from all earlier ones.
+  private func renewCredentials() throws {
+    let number = state.change { state in
+      state.credentials += 1
+      return state.credentials
+    }
+    try replace("token", with: "token-\(number)")
+    try replace("client.pem", with: "# \(number)\n" + (try authority.text("server.pem")))
+  }
+
+  private func reload(entries: [String]) async throws {
+    let loads = state.current.loads
+    let list = entries.map { "'\($0)'" }.joined(separator: ", ")
+    try replace("dkron.yml", with: "rejoin-interval: 1s\ntags: {load: \(loads)}\nretry-join: [\(list)]\n")
+    agent.process.send(SIGHUP)
+    try await withDeadline(for: "a reload") { try await state.waitUntil { $0.loads > loads } }
+  }
+
+  private func replace(_ name: String, with text: String) throws {
+    try Data(text.utf8).write(to: URL(filePath: "\(agent.program.folder)/\(name)"), options: .atomic)
+  }
+
+  /// Repeats a command until it succeeds. On a busy machine, a member may answer too late.
+  private func succeed(_ arguments: String...) async throws {
+    let last = AwaitableValue("")
+    try await eventually("\(arguments[0]) succeeds", within: Program.convergence, seen: { last.current }) {
+      let result = try await agent.program.run(arguments + ["--data-dir", "data"], on: agent.host)
+      last.change { $0 = result.output + result.errors }
+      return result.status == .code(0)
+    }
+  }
+
+  // MARK: - Measuring
+
+  /// Removes the entries, and returns the lowest usage within three seconds.
+  func idleUsage() async throws -> Usage {
+    try await reload(entries: [])
+    var samples: [ResourceUsage] = []
+    for _ in 1...30 {
+      try await ContinuousClock().sleep(for: .milliseconds(100))
+      samples.append(try ResourceUsage(of: agent.process.id))
+    }
+    return Usage(
+      memory: samples.map(\.anonymousMemory).min() ?? 0, descriptors: samples.map(\.openFiles).min() ?? 0,
+      threads: samples.map(\.threads).min() ?? 0)
+  }
+
+  /// Returns what has happened so far, in words.
+  func counts() async throws -> String {
+    let (state, lookups) = (state.current, try await lookups())
+    try #require(lookups.failed > 0 && lookups.failed < lookups.total)
+    return """
+      so far \(state.statusReads) status reads, \(state.watchdogTicks) watchdog ticks, \(lookups.total) lookups \
+      (\(lookups.failed) failed), \(state.loads - 1) reloads, \(state.credentials) tokens and certificates, \
+      \(state.guests) guests and key changes
+      """
+  }
+
+  /// Reads the numbers of the retry loop's lookups from the metrics.
+  private func lookups() async throws -> (total: Int, failed: Int) {
+    let lines = try await agent.get("/metrics").text.split(separator: "\n")
+    func sum(_ name: String) -> Int {
+      lines.filter { $0.hasPrefix(name) }.compactMap { $0.split(separator: " ").last.flatMap { Int($0) } }.reduce(0, +)
+    }
+    let failed = sum("dkron_retry_join_lookup_failures_total")
+    return (sum("dkron_retry_join_lookups_total") + failed, failed)
+  }
+}

@@ -1,0 +1,32 @@
+import Foundation
+import JoinTestKit
+import Testing
+
+extension ProgramTests {
+  @Suite("An agent that grows old", .needsNetworkNamespaces)
+  struct Ageing {
+    /// The allocator keeps a varying amount of free memory.
+    private static let memoryTolerance = 2 << 20
+
+    @Test("A second round of everything that repeats costs no more memory, descriptors or threads than the first")
+    func secondRound() async throws {
+      let round = ProcessInfo.processInfo.environment["DKRON_AGEING"] == "year" ? AgeingAgent.Round.halfYear : .short
+      try await AgeingAgent.run { agent in
+        try await agent.live(round)
+        let first = try await agent.idleUsage()
+        print("after round 1: \(first); \(try await agent.counts())")
+        try await agent.live(round)
+        var second = try await agent.idleUsage()
+        // Idle threads and connections end after some seconds.
+        for _ in 1...20 where !Self.isNoMore(second, than: first) { second = try await agent.idleUsage() }
+        print("after round 2: \(second); \(try await agent.counts())")
+        #expect(Self.isNoMore(second, than: first), "first \(first), then \(second)")
+      }
+    }
+
+    private static func isNoMore(_ second: AgeingAgent.Usage, than first: AgeingAgent.Usage) -> Bool {
+      second.memory <= first.memory + memoryTolerance && second.descriptors <= first.descriptors
+        && second.threads <= first.threads
+    }
+  }
+}
