@@ -17,11 +17,15 @@ package enum DkronTags {
   /// as the leader.
   package static func harmless(_ tags: [String: String]) -> [String: String] {
     var tags = tags
-    tags["region"] = nil
-    if tags[rpcAddress]?.isEmpty ?? true { tags[rpcAddress] = "none" }
+    tags[region] = nil
+    if tags[rpcAddress]?.isEmpty ?? true { tags[rpcAddress] = noAddress }
     return tags
   }
 
   /// The name of the tag with the address at which a Dkron node receives jobs.
   package static let rpcAddress = "rpc_addr"
+  /// Its value for a node that receives no jobs.
+  package static let noAddress = "none"
+  /// The name of the tag by which Dkron chooses the nodes for a job.
+  package static let region = "region"
 }

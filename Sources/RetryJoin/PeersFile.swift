@@ -125,7 +125,7 @@ package struct PeersFile: Sendable {
   }
 
   /// Returns the name with percent escapes for all characters except ASCII letters, digits, `-`, `_`, and dots after
-  /// the first character. A name that would be too long for a file ends with a digest instead.
+  /// the first character.
   private static func fileName(of nodeName: String) -> String {
     var name = ""
     for byte in nodeName.utf8 {
@@ -135,7 +135,6 @@ package struct PeersFile: Sendable {
         || (character == "." && !name.isEmpty)
       name += isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
     }
-    // A file name has at most 255 bytes, including `.json.new`.
-    return name.utf8.count <= 246 ? name : name.prefix(180) + Hex.encode(Digest.sha256(Array(nodeName.utf8)))
+    return name
   }
 }

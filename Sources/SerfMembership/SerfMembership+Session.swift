@@ -109,7 +109,13 @@ extension SerfMembership {
   /// Sets missing or different tags, and removes tags that an earlier call has set.
   func apply(_ tags: [String: String], _ session: SerfSession) async throws {
     let present = localMember?.tags ?? [:]
-    let tags = table.hasDkronMember(besides: session.localName) ? tagsBesideDkron(tags, present: present) : tags
+    var tags = tags
+    if table.hasDkronMember(besides: session.localName), !DkronTags.markDkron(present) {
+      // An earlier run of this program may have set these, so they count as its own.
+      if present[DkronTags.region] != nil { managedTags.insert(DkronTags.region) }
+      if present[DkronTags.rpcAddress] == DkronTags.noAddress { managedTags.insert(DkronTags.rpcAddress) }
+      tags = tagsBesideDkron(tags, present: present)
+    }
     let missing = tags.filter { present[$0.key] != $0.value }
     let surplus = managedTags.subtracting(tags.keys)
     managedTags.formUnion(tags.keys)

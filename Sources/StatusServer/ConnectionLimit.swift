@@ -8,7 +8,26 @@ final class ConnectionTable: Sendable {
   /// Tells a connection that the server is full.
   fileprivate struct FullEvent: Sendable {}
 
+  /// Counts a response without an end for as long as it exists.
+  final class Stream: Sendable {
+    private let table: ConnectionTable
+
+    /// Returns nil if half of the connections already have such a response. The others remain for short requests.
+    init?(in table: ConnectionTable) {
+      let hasRoom = table.streamCount.withLock { count in
+        guard count < table.limit / 2 else { return false }
+        count += 1
+        return true
+      }
+      guard hasRoom else { return nil }
+      self.table = table
+    }
+
+    deinit { table.streamCount.withLock { $0 -= 1 } }
+  }
+
   let limit: Int
+  private let streamCount = Mutex(0)
   private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
 
   /// Creates a table for up to `maximum` connections, but at most an eighth of the descriptors of this process. The
@@ -19,7 +38,7 @@ final class ConnectionTable: Sendable {
     limit = isKnown ? max(4, Int(min(files.rlim_cur / 8, rlim_t(maximum)))) : maximum
   }
 
-  var count: Int { channels.withLock { $0.count } }
+  fileprivate var count: Int { channels.withLock { $0.count } }
 
   fileprivate func add(_ channel: any Channel) {
     let crowd = channels.withLock { channels in

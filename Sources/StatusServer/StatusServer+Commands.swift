@@ -38,14 +38,14 @@ extension StatusServer {
       return try await Self.translatingErrors { try Self.json(try await source.changeKeys(keys)) }
     }
     router.get("v1/monitor") { [source, connections] request, _ in
-      // These responses do not end, so they must leave room for other commands.
-      guard connections.count <= connections.limit / 2 else {
+      guard let stream = ConnectionTable.Stream(in: connections) else {
         throw HTTPError(
-          .serviceUnavailable, message: "\(connections.limit / 2) commands are running; end another 'dkron monitor'")
+          .serviceUnavailable, message: "\(connections.limit / 2) monitors are running; end one of them")
       }
       let level = request.uri.queryParameters["level"].map(String.init)
       let lines = try await Self.translatingErrors { try source.logLines(from: level) }
       let body = ResponseBody { writer in
+        defer { withExtendedLifetime(stream) {} }
         try await request.body.consumeWithCancellationOnInboundClose { _ in
           // Otherwise, an open response would delay the end of the agent.
           for await line in lines.cancelOnGracefulShutdown() { try await writer.write(ByteBuffer(string: line)) }

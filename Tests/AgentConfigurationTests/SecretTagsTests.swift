@@ -11,6 +11,7 @@ struct SecretTagsTests {
     .file("tags: |\n  rack=r7\n  encrypt: \(key)\n"), .file("tags:\n  rack: r7\n  gossip_key: \(key)\n"),
     .file("tags:\n  rack: r7\n  serf_rpc_auth: \(key)\n"), .file("tags:\n  rack: r7\n  mail-password: \(key)\n"),
     .file("tags:\n  rack: r7\n  retry-join: provider=cloud password=\(key)\n"),
+    .file("tags:\n  rack: r7\n  retry-join: provider=http url=https://me:\(key)@a.example/\n"),
     .file(#"{"tags": {"rack": "r7", "encrypt": "\#(key)"}}"#, at: "dkron.json"),
     TestMachine(environment: ["DKRON_TAGS": "rack=r7 DKRON_ENCRYPT=\(key)"]),
     TestMachine(flags: [FlagValue("tags", ["rack=r7", "note=a encrypt=\(key)"])]),
@@ -30,7 +31,9 @@ struct SecretTagsTests {
     #expect(error.contains("'encrypt:…' has no '='") && !error.contains("Y2Fu"))
   }
 
-  @Test("Tags that only resemble a secret option are sent", arguments: ["encryption=on", "key=a", "use=encrypt"])
+  @Test(
+    "Tags that only resemble a secret option are sent",
+    arguments: ["encryption=on", "key=a", "use=encrypt", "kind=token:a", "join=late"])
   func similar(tag: String) throws {
     let loaded = try TestMachine(flags: [FlagValue("tags", [tag])]).load()
     #expect(loaded[Settings.tags].count == 1 && loaded.warnings.isEmpty)

@@ -53,6 +53,15 @@ struct CloudJSONTests {
     #expect(try CloudJSON.decode([String].self, from: bytes, provider: "fake") == ["caf\u{FFFD}"])
   }
 
+  @Test(
+    "An escape for half a character is replaced",
+    arguments: [
+      (#"\ud83d"#, "\u{FFFD}"), (#"\ude00a\ud83d\u0041"#, "\u{FFFD}a\u{FFFD}A"), (#"\ud83d\ude00\\ud83d"#, #"😀\ud83d"#),
+    ])
+  func surrogates(json: String, text: String) throws {
+    #expect(try CloudJSON.decode([String].self, from: Array("[\"\(json)\"]".utf8), provider: "fake") == [text])
+  }
+
   private static func list(_ element: String, count: Int) -> String {
     "[" + String(repeating: element + ",", count: count - 1) + element + "]"
   }

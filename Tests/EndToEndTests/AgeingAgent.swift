@@ -53,12 +53,12 @@ struct AgeingAgent: Sendable {
   ]
   /// Serves the folder `www` over TLS, and asks for a client certificate.
   private static let server = """
-    import http.server, ssl, sys
+    import functools, http.server, ssl, sys
     class Files(http.server.SimpleHTTPRequestHandler):
         def do_GET(self): self.send_error(403) if self.path == "/denied" else super().do_GET()
         def log_message(self, *arguments): pass
     http.server.ThreadingHTTPServer.request_queue_size = 256
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 8443), lambda *arguments: Files(*arguments, directory=sys.argv[1]))
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", 8443), functools.partial(Files, directory=sys.argv[1]))
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=sys.argv[2] + "/ca.pem")
     tls.verify_mode = ssl.CERT_OPTIONAL
     tls.load_cert_chain(sys.argv[2] + "/server.pem", sys.argv[2] + "/server.key")
@@ -162,7 +162,7 @@ struct AgeingAgent: Sendable {
     let others = "{,v1,v1/leader,v1/join,v1/members,v1/sd,metrics,unknown}"
     let end = state.current.statusReads + times
     while state.current.statusReads < end {
-      let urls = ["{health,ready}?n=[1-2300]", "\(others)?n=[1-50]"].flatMap {
+      let urls = ["{health,ready}?n=[1-2460]", "\(others)?n=[1-10]"].flatMap {
         ["-o", "/dev/null", "127.0.0.1:8080/\($0)"]
       }
       let codes = try await runTool(

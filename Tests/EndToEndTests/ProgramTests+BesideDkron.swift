@@ -57,6 +57,22 @@ extension ProgramTests {
       }
     }
 
+    @Test("A Serf agent loses a tag region that an earlier run has set")
+    func earlierRegion() async throws {
+      try await NetworkNamespaces.with("me", "other") { network in
+        let dkron = try SerfAgent("other", on: network["other"], options: ["-tag=role=dkron"])
+        let own = try SerfAgent("me", on: network["me"], options: ["-tag=region=eu", "-tag=own=1"])
+        try await SerfAgent.run([dkron, own]) { _ in
+          try await Program.with { program in
+            let flags = ["--membership", "serf", "--retry-join", "\(dkron.seed.endpoint)"]
+            try await program.withAgent(flags, on: network["me"]) { _ in
+              try await dkron.waitFor("me", "alive", tags: ["own": "1", "rpc_addr": "none"])
+            }
+          }
+        }
+      }
+    }
+
     @Test(
       "With each driver, the tags are harmless, and /v1/members has Dkron's fields and header",
       arguments: DriverUnderTest.allCases)

@@ -11,6 +11,7 @@ struct AccountLockTests {
       ("provider=http url=https://a.example/ user=me password=p", true),
       ("provider=vsphere category_name=a tag_name=b host=a.example user=me password=p", true),
       ("provider=k8s kubeconfig=/kubeconfig", true), ("provider=os cloud=a tag_key=a tag_value=b", true),
+      ("provider=os cloud=b tag_key=a tag_value=b", true),
     ])
   func refusal(entry: String, mayLockAccount: Bool) async throws {
     let files = InMemoryFiles([
@@ -21,11 +22,14 @@ struct AccountLockTests {
       users: [{name: a, user: {username: me, password: p}}]
       """,
       "/clouds.yaml": """
-      clouds: {a: {auth: {auth_url: "https://a.example/v3", user_id: me, password: p, project_id: a}}}
+      clouds:
+        a: {auth: {auth_url: "https://a.example/v3", user_id: me, password: p, project_id: a}}
+        b: {auth: {auth_url: "https://a.example/v3", user_id: me, password: p}}
       """,
     ])
     let context = DiscoveryContext.test(
-      transport: ScriptedTransport { _ in .text(401, "") }, files: files,
+      transport: ScriptedTransport { .text($0.url.contains("a.example") || $0.url.contains(":8500") ? 401 : 404, "") },
+      files: files,
       environment: ["OS_CLIENT_CONFIG_FILE": "/clouds.yaml"])
     let session = DiscoverySession(registry: ProviderLookup.registry, context: context)
     let error = try #require(await session.lookUp(try JoinEntry.parse(entry)) { _ in }.error)

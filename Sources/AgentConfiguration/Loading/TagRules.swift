@@ -28,20 +28,29 @@ enum TagRules {
     let secrets = Set(
       (settings.flatMap(\.names) + SchedulerSettings.secrets + providerOptions.flatMap { [$0.key] + $0.aliases })
         .map(Settings.canonical))
+    let remedy =
+      if case .file = node.origin { "remove its indentation, or rename the tag" } else {
+        "set it as an option of its own, or rename the tag"
+      }
     var options: [String] = []
     for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
       // A name that only resembles `encrypt` counts if its value is a key, so that `encryption=on` is sent.
       let isKey = (try? ValueValidator.checkEncryptionKey(value)) != nil
-      let option = keys(in: "\(name)=\(value)").first { key in
+      // Entries can also have a secret in a URL.
+      let isQuery = value.contains("=") || value.contains("@")
+      // In a value, `token:a` is one word, but `token: a` is an option.
+      let words = value.replacing(#/:(?![\s"'])/#, with: ".")
+      let option = keys(in: "\(name)=\(words)").first { key in
         let key = String(Settings.canonical(key).trimmingPrefix("dkron"))
         return secrets.contains(key) || isKey && Settings.suggestion(for: key) == Settings.encrypt.key
+          || isQuery && Settings.named(key)?.kind == .entries
       }
       guard let option else { continue }
       tags[name] = nil
       options.append(option)
       context.warnings.append(
         "\(origin(of: name, in: node)): ignored the secret option \(option.quotedExcerpt) in tags, because all members "
-          + "can read tags; it has no effect there, so move it out of tags, for example by removing its indentation")
+          + "can read tags; \(remedy)")
     }
     return options
   }

@@ -50,13 +50,34 @@ package enum JSONLimits {
 }
 
 extension JSONDecoder {
-  /// Decodes UTF-8 text from outside, in which invalid bytes are replaced. Throws `JSONLimitError` or `DecodingError`.
+  /// Decodes UTF-8 text from outside, and replaces invalid characters. Throws `JSONLimitError` or `DecodingError`.
   func decode<Value: Decodable>(_ type: Value.Type, fromUntrusted bytes: [UInt8]) throws -> Value {
     // The decoder would take a NUL as a sign of UTF-16, in which the count of values is wrong.
     if bytes.prefix(4).contains(0) {
       throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "The text is not UTF-8."))
     }
     try JSONLimits.check(bytes)
-    return try decode(type, from: Data(String(decoding: bytes, as: UTF8.self).utf8))
+    return try decode(type, from: Data(String(decoding: Self.withoutLoneSurrogates(bytes), as: UTF8.self).utf8))
+  }
+
+  /// Replaces escapes for one half of a character, which remain if a service cuts off a name in an emoji. The decoder
+  /// would reject them.
+  private static func withoutLoneSurrogates(_ bytes: [UInt8]) -> [UInt8] {
+    func unit(at index: Int) -> UInt16? {
+      guard bytes.dropFirst(index).starts(with: #"\u"#.utf8), index + 6 <= bytes.count else { return nil }
+      return UInt16(String(decoding: bytes[index + 2..<index + 6], as: UTF8.self), radix: 16)
+    }
+    var result = bytes
+    var next = 0
+    while let index = bytes.dropFirst(next).firstIndex(of: UInt8(ascii: "\\")) {
+      next = index + 2
+      guard let first = unit(at: index), UTF16.isSurrogate(first) else { continue }
+      if UTF16.isLeadSurrogate(first), unit(at: index + 6).map(UTF16.isTrailSurrogate) == true {
+        next = index + 12
+      } else {
+        result.replaceSubrange(index + 2..<index + 6, with: "FFFD".utf8)
+      }
+    }
+    return result
   }
 }

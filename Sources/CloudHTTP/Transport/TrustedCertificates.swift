@@ -62,13 +62,23 @@ struct TrustedCertificates: Sendable {
 
 /// A folder with certificates. In an indexed one, `openssl rehash` has created links such as `5ed36f99.0`.
 private struct CertificateFolder {
+  /// Lists a folder as if it were a file with a NUL after each name, so that a caller can stop waiting for it.
+  private struct Listing: FileSystem {
+    static let shared = DetachedFileSystem(Listing())
+
+    func read(_ path: String, limit: Int) -> [UInt8] {
+      ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).flatMap { $0.utf8 + [0] }
+    }
+  }
+
   private let path: String
   private let names: Set<String>
   private let links: Set<String>
 
   init(_ path: String) {
     self.path = path
-    names = Set((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [])
+    let listing = (try? InterruptibleFileSystem(Listing.shared).read(path, limit: .max)) ?? []
+    names = Set(listing.split(separator: 0).map { String(decoding: $0, as: UTF8.self) })
     links = names.filter { $0.wholeMatch(of: /[0-9A-Fa-f]{8}\.[0-9]+/) != nil }
   }
 

@@ -15,10 +15,10 @@ struct Keystone: Sendable {
 
   init(_ settings: OpenStackSettings, in context: DiscoveryContext) async throws(DiscoveryError) {
     var project = settings.project
+    if case .password = settings.credentials { context.secrets.notePassword() }
     switch settings.credentials {
     case .password where project == nil: project = try await Self.instanceProject(in: context)
-    case .password: context.secrets.notePassword()
-    case .token: break
+    case .password, .token: break
     // An application credential belongs to one project. Keystone refuses a request that also names a project.
     case .applicationCredential, .namedApplicationCredential: project = nil
     }
