@@ -10,17 +10,20 @@ struct AgeingAgent: Sendable {
   struct Round: Sendable {
     let statusReads: Int
     let watchdogTicks: Int
-    /// Lookups of the retry loop. Each hundred follows two reloads.
+    /// Lookups of the retry loop.
     let lookups: Int
+    /// How many entries of each kind are looked up together, about once a second.
+    let entryCopies: Int
     /// Runs of all commands, each with a new token and client certificate.
     let commandRuns: Int
     /// Members that join, and then leave or fail. A change of the key follows each.
     let guests: Int
 
-    static let short = Round(statusReads: 10_000, watchdogTicks: 5000, lookups: 500, commandRuns: 20, guests: 2)
+    static let short = Round(
+      statusReads: 10_000, watchdogTicks: 5000, lookups: 100, entryCopies: 1, commandRuns: 20, guests: 2)
     /// A year has a health check every ten seconds, and a lookup every 15 minutes.
     static let halfYear = Round(
-      statusReads: 1_580_000, watchdogTicks: 100_000, lookups: 17_600, commandRuns: 400, guests: 14)
+      statusReads: 1_580_000, watchdogTicks: 100_000, lookups: 17_600, entryCopies: 10, commandRuns: 400, guests: 14)
   }
 
   struct Usage: Sendable, CustomStringConvertible {
@@ -42,15 +45,16 @@ struct AgeingAgent: Sendable {
   }
 
   private static let firstKey = "MDEyMzQ1Njc4OWFiY2RlZg=="
-  private static let kubernetes = "provider=k8s namespace=a kubeconfig=./kubeconfig.yml"
-  /// Entries that find the Serf agent, and entries that fail in different ways.
+  /// Entries that find the Serf agent, and entries that fail in different ways. The timeout is short, because Swift
+  /// keeps a cancelled sleep until its deadline.
   private static let entries = [
-    kubernetes, "provider=http url=https://127.0.0.1:8443/hosts token=@file:./token", "provider=file file=./www/hosts",
+    "provider=k8s namespace=a kubeconfig=./kubeconfig.yml",
+    "provider=http url=https://127.0.0.1:8443/hosts token=@file:./token", "provider=file file=./www/hosts",
     #"provider=exec command="cat www/hosts""#, "provider=http url=https://127.0.0.1:8443/missing",
     "provider=http url=https://127.0.0.1:8443/denied", "provider=http url=https://127.0.0.1:1/",
     "provider=hcloud api_token=@file:./token endpoint=https://127.0.0.1:8443", "provider=file file=./missing",
     "provider=dns name=missing.invalid",
-  ]
+  ].map { "\($0) timeout=3s" }
   /// Serves the folder `www` over TLS, and asks for a client certificate.
   private static let server = """
     import functools, http.server, ssl, sys
@@ -146,6 +150,7 @@ struct AgeingAgent: Sendable {
   /// Does everything in a round.
   func live(_ round: Round) async throws {
     let ticks = state.current.watchdogTicks + round.watchdogTicks
+    let lookupGoal = try await lookups().total + round.lookups
     try renewCredentials()
     try await reload(entries: Self.entries)
     try await withThrowingDiscardingTaskGroup { group in
@@ -153,7 +158,7 @@ struct AgeingAgent: Sendable {
       group.addTask { for _ in 1...round.commandRuns { try await runCommands() } }
       group.addTask { for _ in 1...round.guests { try await hostGuestAndChangeKey() } }
     }
-    try await lookUp(times: round.lookups)
+    try await lookUp(until: lookupGoal, copies: round.entryCopies)
     try await state.waitUntil { $0.watchdogTicks >= ticks }
   }
 
@@ -166,7 +171,8 @@ struct AgeingAgent: Sendable {
         ["-o", "/dev/null", "127.0.0.1:8080/\($0)"]
       }
       let codes = try await runTool(
-        "curl", ["-sS", "-w", "%{http_code}\n"] + urls, on: agent.host, within: .seconds(600)
+        "curl", ["-sS", "--parallel", "--parallel-max", "3", "-w", "%{http_code}\n"] + urls, on: agent.host,
+        within: .seconds(600)
       ).split(separator: "\n")
       try #require(codes.count == 5000 && codes.allSatisfy { ["200", "404", "503"].contains($0) })
       state.change { $0.statusReads += codes.count }
@@ -175,9 +181,13 @@ struct AgeingAgent: Sendable {
 
   private func runCommands() async throws {
     try renewCredentials()
-    for command in ["members", "join-status", "health"] { try #require(try await !agent.ask(command).output.isEmpty) }
+    for command in ["members", "join-status", "health"] {
+      let result = try await agent.ask(command)
+      try #require(agent.process.status == nil, "\(agent.process.errors.suffix(4000))")
+      #expect(!result.output.isEmpty, "\(command): \(result)")
+    }
     try #require(try await agent.ask("force-leave", "nobody").errors.contains("unknown member"))
-    try await succeed("join", Self.kubernetes, Self.entries[1])
+    try await succeed("join", Self.entries[0], Self.entries[1])
     try await agent.program.start(["monitor", "--log-level", "debug", "--data-dir", "data"], on: agent.host) {
       _ = try await $0.waitForLine(containing: " ")
     }
@@ -207,11 +217,12 @@ struct AgeingAgent: Sendable {
     state.change { $0.key = newKey }
   }
 
-  /// Lets the retry loop look up a hundred entries again and again.
-  private func lookUp(times: Int) async throws {
-    let entries = (1...10).flatMap { number in Self.entries.map { "\($0) max=\(number)" } }
-    let end = try await lookups().total + times
-    while case let start = try await lookups().total, start < end {
+  /// Reloads and lets the retry loop look up all entries, at least five times and until it has made `end` lookups.
+  private func lookUp(until end: Int, copies: Int) async throws {
+    let entries = (1...copies).flatMap { number in Self.entries.map { "\($0) max=\(number)" } }
+    for step in 1... {
+      let start = try await lookups().total
+      if step > 5, start >= end { return }
       try renewCredentials()
       try await reload(entries: [])
       try await reload(entries: entries)

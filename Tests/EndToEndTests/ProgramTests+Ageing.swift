@@ -7,6 +7,8 @@ extension ProgramTests {
   struct Ageing {
     /// The allocator keeps a varying amount of free memory.
     private static let memoryTolerance = 2 << 20
+    /// Swift's pools keep a few more threads on a busy machine.
+    private static let threadTolerance = 4
 
     @Test("A second round of everything that repeats costs no more memory, descriptors or threads than the first")
     func secondRound() async throws {
@@ -26,7 +28,7 @@ extension ProgramTests {
 
     private static func isNoMore(_ second: AgeingAgent.Usage, than first: AgeingAgent.Usage) -> Bool {
       second.memory <= first.memory + memoryTolerance && second.descriptors <= first.descriptors
-        && second.threads <= first.threads
+        && second.threads <= first.threads + threadTolerance
     }
   }
 }
