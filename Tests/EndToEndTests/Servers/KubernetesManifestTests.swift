@@ -17,7 +17,7 @@ struct KubernetesManifestTests {
 
   /// Returns a file with the namespace `jobs` instead of `default`.
   private static func text(_ name: String) throws -> String {
-    let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../config/kubernetes")
+    let folder = BuiltTool.root.appending(path: "config/kubernetes")
     return try String(contentsOf: folder.appending(path: name), encoding: .utf8).replacing("default", with: "jobs")
   }
 

@@ -52,7 +52,7 @@ struct PrometheusTests {
   private static func run(
     in program: Program, agentPort: UInt16, _ body: @Sendable (String) async throws -> Void
   ) async throws {
-    let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../config/prometheus")
+    let folder = BuiltTool.root.appending(path: "config/prometheus")
     let example = try String(contentsOf: folder.appending(path: "prometheus.yml"), encoding: .utf8)
       .replacing("127.0.0.1:8080", with: "127.0.0.1:\(agentPort)").replacing("15s", with: "1s")
       .replacing("rule_files: [alerts.yml]", with: "rule_files: [\(folder.path)/alerts.yml]")
