@@ -140,7 +140,9 @@ let package = Package(
         "JoinMembership", "JoinPrimitives", "JoinProviders", "PeerDiscovery", "PeerGossip", "StatusServer",
         argumentParser, logging,
       ],
-      swiftSettings: strict
+      swiftSettings: strict,
+      // As a shared library, Dispatch finds the function in OpenWithoutProc.swift only if the program exports it.
+      linkerSettings: [.unsafeFlags(["-Xlinker", "--export-dynamic-symbol=open"])]
     ),
 
     library(

@@ -1,5 +1,7 @@
 # shellcheck shell=bash
 # Definitions for all scripts, which source this file. It also handles --help, and enters the folder of the repository.
+# The scripts use the variables.
+# shellcheck disable=SC2034
 
 case " $* " in
   *" --help "* | *" -h "*)
@@ -12,7 +14,8 @@ esac
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root" || exit 1
 tools="$root/.build-tools"
-export PATH="$tools/moto/bin:$PATH:/usr/sbin:/sbin"
+release_program="$root/.build-release/release/dkron"
+export PATH="$PATH:/usr/sbin:/sbin"
 
 say() { printf '%s\n' "$*" >&2; }
 
@@ -23,13 +26,8 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
-# Builds with the options that all builds of the program and its tests need. Targets may import only what Package.swift
-# declares. In a debug build, Dispatch is a shared library, and finds the program's own functions only if they are
-# exported (see Sources/dkron/OpenWithoutProc.swift and KeepPriority.swift).
-swift_build() {
-  swift build --explicit-target-dependency-import-check error -Xlinker --export-dynamic-symbol=open \
-    -Xlinker --export-dynamic-symbol=setpriority "$@"
-}
+# Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
+swift_build() { swift build --explicit-target-dependency-import-check error "$@"; }
 
 # build_tool PACKAGE NAME: builds a program of the package Benchmarks or Fuzz, and prints its path.
 build_tool() {
