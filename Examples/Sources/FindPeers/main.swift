@@ -1,7 +1,12 @@
+import Glibc
 import Logging
 import PeerDiscovery
 
-let discovery = Discovery(logger: Logger(label: "example"))
-for seed in try await discovery.seeds(of: "10.0.0.5:8946", "provider=aws tag_key=dkron tag_value=server") {
-  print(seed.endpoint)
+let logger = Logger(label: "example")
+do {
+  let entries = Array(CommandLine.arguments.dropFirst())
+  for seed in try await Discovery(logger: logger).seeds(of: entries) { print(seed.endpoint) }
+} catch {
+  logger.error("\(error)")
+  exit(1)
 }

@@ -1,3 +1,4 @@
+import Glibc
 import Hummingbird
 import Logging
 import PeerDiscovery
@@ -6,9 +7,18 @@ import PeerGossip
 /// A web service that finds its peers, joins their cluster and shows them.
 @main
 enum PeerList {
-  static func main() async throws {
+  static func main() async {
+    let logger: Logger = Logger(label: "peer-list")
+    do {
+      try await run(logger: logger)
+    } catch {
+      logger.error("\(error)")
+      exit(1)
+    }
+  }
+
+  private static func run(logger: Logger) async throws {
     let environment = Environment()
-    let logger = Logger(label: "peer-list")
     // One string can contain several entries, separated by commas.
     let entries = [environment.get("PEERS") ?? ""]
     let discovery = Discovery(logger: logger)
