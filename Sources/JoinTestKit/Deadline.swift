@@ -17,7 +17,12 @@ package func withDeadline<Result: Sendable>(
   try await withThrowingTaskGroup(of: Result.self) { group in
     group.addTask(operation: operation)
     group.addTask {
-      try await ContinuousClock().sleep(for: limit)
+      // While other tests occupy all threads, each step takes longer, and so does each step of the operation.
+      var remaining: Duration = limit
+      while remaining > .zero {
+        try await ContinuousClock().sleep(for: min(remaining, .seconds(1)))
+        remaining -= .seconds(1)
+      }
       throw WaitError(purpose: purpose, seen: seen())
     }
     defer { group.cancelAll() }
@@ -26,14 +31,18 @@ package func withDeadline<Result: Sendable>(
   }
 }
 
-/// Checks `condition` every 50 ms until it is true. This is for the state of other processes, which cannot notify a
-/// test.
+/// Checks `condition` until it is true, with pauses that grow from 50 to 400 ms. This is for the state of other
+/// processes, which cannot notify a test.
 package func eventually(
   _ purpose: String, within limit: Duration = .seconds(60), seen: @escaping @Sendable () -> String = { "" },
   _ condition: @escaping @Sendable () async throws -> Bool
 ) async throws {
   try await withDeadline(limit, for: purpose, seen: seen) {
-    while try await !condition() { try await ContinuousClock().sleep(for: .milliseconds(50)) }
+    var pause: Duration = .milliseconds(50)
+    while try await !condition() {
+      try await ContinuousClock().sleep(for: pause)
+      pause = min(pause * 2, .milliseconds(400))
+    }
   }
 }
 

@@ -1,8 +1,9 @@
 internal import Glibc
+internal import JoinPrimitives
 internal import NIOCore
 internal import Synchronization
 
-/// Finds free ports on 127.0.0.1, for programs that cannot choose one themselves, and for tests of refused connections.
+/// Finds free ports at `ownAddress`, for programs that cannot choose one themselves, and for refused connections.
 package enum FreePort {
   /// Ports below the ephemeral range of Linux, from which outgoing connections take their ports.
   private static let range: ClosedRange<UInt16> = 10_000...31_999
@@ -16,13 +17,13 @@ package enum FreePort {
       let port = range.lowerBound + UInt16(attempt.magnitude % UInt(range.count))
       if try isFree(port, SOCK_STREAM), try isFree(port, SOCK_DGRAM) { return port }
     }
-    throw IOError(errnoCode: EADDRINUSE, reason: "no free port on 127.0.0.1")
+    throw IOError(errnoCode: EADDRINUSE, reason: "no free port at \(ownAddress)")
   }
 
   private static func isFree(_ port: UInt16, _ type: __socket_type) throws -> Bool {
     let descriptor = socket(AF_INET, Int32(type.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     defer { _ = close(descriptor) }
-    return try SocketAddress(ipAddress: "127.0.0.1", port: Int(port))
+    return try SocketAddress(ipAddress: "\(ownAddress)", port: Int(port))
       .withSockAddr { bind(descriptor, $0, socklen_t($1)) } == 0
   }
 }

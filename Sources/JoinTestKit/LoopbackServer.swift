@@ -1,3 +1,4 @@
+internal import JoinPrimitives
 internal import NIOCore
 internal import NIOPosix
 
@@ -42,10 +43,12 @@ struct LoopbackServer<Inbound: Sendable>: Sendable {
   }
 }
 
-/// Opens a TCP connection to a port of 127.0.0.1.
-func connect(toLoopbackPort port: UInt16) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
+/// Opens a TCP connection to a port of a loopback address.
+func connect(
+  toLoopbackPort port: UInt16, at address: IPAddress = .loopbackV4
+) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
   try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-    .connect(host: "127.0.0.1", port: Int(port)) { channel in
+    .connect(host: "\(address)", port: Int(port)) { channel in
       channel.eventLoop.makeCompletedFuture {
         try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
       }

@@ -32,9 +32,9 @@ package struct TestSocket: Sendable {
   /// The address and port.
   package var address: PeerAddress { PeerAddress(.loopbackV4, port: port) }
 
-  /// Sends a packet to a port on 127.0.0.1.
+  /// Sends a packet to a port of `ownAddress`.
   package func send(_ bytes: [UInt8], to port: UInt16) async throws {
-    let target = try SocketAddress(ipAddress: "127.0.0.1", port: Int(port))
+    let target = try SocketAddress(ipAddress: "\(ownAddress)", port: Int(port))
     try await channel.writeAndFlush(AddressedEnvelope(remoteAddress: target, data: ByteBuffer(bytes: bytes)))
   }
 
@@ -68,11 +68,11 @@ package struct TestSocket: Sendable {
   }
 }
 
-/// Opens a TCP connection to a port of 127.0.0.1 and sends `bytes`. Returns everything that arrives until the other
+/// Opens a TCP connection to a port of `ownAddress` and sends `bytes`. Returns everything that arrives until the other
 /// side closes the connection.
 package func exchange(_ bytes: [UInt8], withPort port: UInt16) async throws -> [UInt8] {
   try await withDeadline(for: "the end of a stream") {
-    try await connect(toLoopbackPort: port).executeThenClose { inbound, outbound in
+    try await connect(toLoopbackPort: port, at: ownAddress).executeThenClose { inbound, outbound in
       try await outbound.write(ByteBuffer(bytes: bytes))
       var response: [UInt8] = []
       for try await buffer in inbound { response += buffer.readableBytesView }

@@ -6,7 +6,7 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
-@Suite("HTTP requests to a local server")
+@Suite("HTTP requests to a local server", .realTime)
 struct AsyncHTTPTransportTests {
   /// Sends a request and reads its response. Returns the error, or nil if there is none.
   static func failure(

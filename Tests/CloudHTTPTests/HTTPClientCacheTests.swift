@@ -5,7 +5,7 @@ import Testing
 
 @testable import CloudHTTP
 
-@Suite("The HTTP clients of a transport")
+@Suite("The HTTP clients of a transport", .realTime)
 struct HTTPClientCacheTests {
   @Test("A client is released after others have replaced it, but not while it is in use")
   func release() async throws {

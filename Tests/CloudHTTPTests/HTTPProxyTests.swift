@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinTestKit
 import Testing
 
-@Suite("Requests through an HTTP proxy")
+@Suite("Requests through an HTTP proxy", .realTime)
 struct HTTPProxyTests {
   /// Sends a request through a proxy that always returns `answer`, and passes the result and the proxy to `check`.
   static func send(

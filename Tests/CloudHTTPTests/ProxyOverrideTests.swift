@@ -4,7 +4,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("Requests with their own proxy")
+@Suite("Requests with their own proxy", .realTime)
 struct ProxyOverrideTests {
   private func proxyOverride(_ url: String) -> ProxyOverride {
     ProxyOverride(url: Secret(url), source: "proxy-url in config.yml")

@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinTestKit
 import Testing
 
-@Suite("Requests through a SOCKS proxy")
+@Suite("Requests through a SOCKS proxy", .realTime)
 struct SOCKSTests {
   private static func environment(_ proxy: SOCKSProxy, _ otherVariables: [String: String] = [:]) -> Environment {
     let address = "socks5://127.0.0.1:\(proxy.port)"
@@ -26,7 +26,7 @@ struct SOCKSTests {
     }
   }
 
-  @Test("An https request uses TLS between the client and the server")
+  @Test("An https request uses TLS between the client and the server", .needs("openssl"))
   func https() async throws {
     try await withTLSServer { server in
       try await withSOCKSProxy { proxy in

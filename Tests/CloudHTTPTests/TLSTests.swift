@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinTestKit
 import Testing
 
-@Suite("Trusted certificates", .serialized)
+@Suite("Trusted certificates", .realTime, .needs("openssl"))
 struct TLSTests {
   @Test("Certificates in SSL_CERT_FILE are trusted")
   func certFile() async throws {

@@ -1,10 +1,11 @@
 import Foundation
 import Glibc
+import JoinTestKit
 import Testing
 
 @testable import DkronAgent
 
-@Suite("Requests to the agent on this machine")
+@Suite("Requests to the agent on this machine", .realTime)
 struct LocalAgentTests {
   /// Creates a socket that never accepts a connection, like that of a stopped process.
   private func listen(at path: String) throws -> Int32 {

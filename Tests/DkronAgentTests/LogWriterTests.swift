@@ -5,7 +5,7 @@ import Glibc
 import JoinTestKit
 import Testing
 
-@Suite("The log writer")
+@Suite("The log writer", .realTime)
 struct LogWriterTests {
   /// Returns lines of one kilobyte that begin with these numbers.
   private static func lines(_ numbers: Range<Int>) -> [String] {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import DkronAgent
 
-@Suite("Messages for systemd")
+@Suite("Messages for systemd", .realTime)
 struct SystemdNotifierTests {
   @Test("Without systemd, there is no notifier", arguments: [[:], ["NOTIFY_SOCKET": ""]])
   func withoutSystemd(_ variables: [String: String]) {

@@ -30,10 +30,3 @@ enum DriverUnderTest: String, CaseIterable, CustomTestStringConvertible {
     }
   }
 }
-
-extension IPAddress {
-  /// Returns the address in 127.0.0.0/8 with this number. All of them belong to the loopback interface.
-  static func loopback(_ number: Int) -> IPAddress {
-    IPAddress(bytes: [127, UInt8(number >> 16 & 0xFF), UInt8(number >> 8 & 0xFF), UInt8(number & 0xFF)]) ?? .loopbackV4
-  }
-}

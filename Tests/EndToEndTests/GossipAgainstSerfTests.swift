@@ -5,8 +5,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-/// The table in `docs/gossip.md` lists the numbered items.
-@Suite("Gossip with Serf agents")
+/// The table in `docs/gossip-conformance.md` lists the numbered items.
+@Suite("Gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipAgainstSerfTests {
   @Test("Item 18: a node joins a Serf agent, and both see each other as alive with their tags")
   func joins() async throws {
@@ -182,7 +182,8 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Items 36 and 37: twenty seeds that never answer do not delay a live one, and the node recognizes itself")
+  @Test(
+    "Items 36 and 37: twenty seeds that never answer do not delay a live one, and the node recognizes itself", .alone)
   func silentSeeds() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")

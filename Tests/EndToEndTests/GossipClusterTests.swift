@@ -4,13 +4,12 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("A cluster of gossip nodes")
+@Suite("A cluster of gossip nodes", .realTime, .ownAddresses)
 struct GossipClusterTests {
   @Test("Three nodes with different addresses and the same port become one cluster")
   func three() async throws {
     let port = try FreePort.find()
-    let addresses = try ["127.0.0.1", "127.0.0.2", "127.0.0.3"].map { try #require(IPAddress($0)) }
-    let nodes = try addresses.enumerated().map { try GossipTestNode("n\($0)", at: $1, port: port) }
+    let nodes = try (0...2).map { try GossipTestNode("n\($0)", at: .own($0 + 1), port: port) }
     try await nodes[0].run {
       try await nodes[1].run {
         try await nodes[2].run {
@@ -24,7 +23,7 @@ struct GossipClusterTests {
     }
   }
 
-  @Test("Two nodes join over IPv6")
+  @Test("Two nodes join over IPv6", .needsIPv6)
   func v6() async throws {
     let loopback = try #require(IPAddress("::1"))
     let (a, b) = (try GossipTestNode("a", at: loopback), try GossipTestNode("b", at: loopback))

@@ -8,8 +8,8 @@ import LocalSystem
 import Logging
 import Testing
 
-/// The table in `docs/gossip.md` lists the numbered items.
-@Suite("Encrypted gossip with Serf agents")
+/// The table in `docs/gossip-conformance.md` lists the numbered items.
+@Suite("Encrypted gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipEncryptionTests {
   private static func key(_ byte: UInt8, count: Int = 32) -> [UInt8] { [UInt8](repeating: byte, count: count) }
 

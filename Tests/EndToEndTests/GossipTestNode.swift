@@ -14,7 +14,7 @@ struct GossipTestNode: Sendable {
 
   /// Creates a node with the profile `local`.
   init(
-    _ name: String, at address: IPAddress = .loopbackV4, port: UInt16? = nil, tags: [String: String] = [:],
+    _ name: String, at address: IPAddress = ownAddress, port: UInt16? = nil, tags: [String: String] = [:],
     key: [UInt8]? = nil, keyRingFile: KeyRingFile? = nil
   ) throws {
     self.name = name

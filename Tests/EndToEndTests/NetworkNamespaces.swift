@@ -139,7 +139,7 @@ extension NetworkNamespaces {
 extension NetworkNamespaces {
   /// Why this machine cannot create simulated hosts; nil if it can. This needs root, `ip`, `nft` and kernel support.
   static let obstacle: String? = {
-    guard getuid() == 0 else { return "network namespaces need root" }
+    guard getuid() == 0 else { return "cannot create network namespaces; run the tests as root" }
     let name = "\(prefix)-try"
     let script = """
       ip netns add \(name)
@@ -159,7 +159,7 @@ extension NetworkNamespaces {
     let process = Process()
     process.executableURL = URL(filePath: "/bin/sh")
     process.arguments = ["-ec", script]
-    process.environment = ["PATH": "/usr/sbin:/usr/bin:/sbin:/bin"]
+    process.environment = ["PATH": programFolders]
     let errors = Pipe()
     process.standardError = errors
     process.standardInput = FileHandle.nullDevice
@@ -174,8 +174,6 @@ extension NetworkNamespaces {
 }
 
 extension Trait where Self == ConditionTrait {
-  /// Skips the tests on a machine that cannot create `NetworkNamespaces`.
-  static var needsNetworkNamespaces: Self {
-    .enabled(if: NetworkNamespaces.obstacle == nil, "\(NetworkNamespaces.obstacle ?? "")")
-  }
+  /// Skips the tests on a machine that cannot create `NetworkNamespaces`, or mounts of their own.
+  static var needsNetworkNamespaces: Self { .skipped(because: NetworkNamespaces.obstacle) }
 }

@@ -30,7 +30,7 @@ func withProcess<Result: Sendable>(
   let command = (host.map { ["ip", "netns", "exec", $0.namespace] } ?? []) + [program] + arguments
   return try await withChildProcess(
     command[0], arguments: Array(command.dropFirst()),
-    environment: ["PATH": "/usr/sbin:/usr/bin:/sbin:/bin"].merging(environment) { $1 }, body)
+    environment: ["PATH": programFolders].merging(environment) { $1 }, body)
 }
 
 /// Runs a program to its end and returns its output. Throws `SetupError` if the program fails.
@@ -61,14 +61,8 @@ enum BuiltTool {
   static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
 
-  /// Returns the path of a program. Throws `SetupError` if the program is missing.
-  static func path(_ name: String) throws -> String {
-    let path = root.appending(path: ".build-tools/\(name)").path
-    guard FileManager.default.isExecutableFile(atPath: path) else {
-      throw SetupError("cannot find \(path); run scripts/install")
-    }
-    return path
-  }
+  /// Returns the path of a program, which may not be installed.
+  static func path(_ name: String) -> String { root.appending(path: ".build-tools/\(name)").path }
 
   /// Returns the path of a file in `Tests/Simulators`.
   static func source(_ name: String) -> String { root.appending(path: "Tests/Simulators/\(name)").path }

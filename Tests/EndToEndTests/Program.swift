@@ -124,7 +124,14 @@ extension ChildProcess {
   }
 }
 
-/// The tests of the built program. They run one after the other because many programs at once would slow down all other
-/// tests on a small machine.
-@Suite("The program", .serialized)
+extension Trait where Self == ConditionTrait {
+  /// Skips the tests unless `DKRON_BIN` names the program, which must be one of `scripts/release`.
+  static var needsReleaseProgram: Self {
+    let isSet = ProcessInfo.processInfo.environment["DKRON_BIN"] != nil
+    return .skipped(because: isSet ? nil : "cannot find the release program; run scripts/test --only release")
+  }
+}
+
+/// The tests of the built program. `scripts/test --integration` runs them a second time, with the release program.
+@Suite("The program", .realTime, .ownAddresses)
 enum ProgramTests {}

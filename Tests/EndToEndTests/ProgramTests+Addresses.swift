@@ -114,7 +114,9 @@ extension ProgramTests {
       }
     }
 
-    @Test("An agent whose machine gets another address returns to the cluster without a restart")
+    @Test(
+      "An agent whose machine gets another address returns to the cluster without a restart", .needsSerf, .needs("curl")
+    )
     func changedAddress() async throws {
       try await NetworkNamespaces.with("me", "serf", "other") { network in
         let me = network["me"]

@@ -4,7 +4,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("A system without /proc or with a read-only data folder", .enabled(if: getuid() == 0, "mounts need root"))
+  @Suite("A system without /proc or with a read-only data folder", .needsNetworkNamespaces)
   struct BareSystem {
     /// Replaces `/proc` with an empty folder.
     private static let withoutProc = Program.isolated("--mount", script: "mount -t tmpfs none /proc")
@@ -29,14 +29,15 @@ extension ProgramTests {
     func agent() async throws {
       let (firstPort, port) = (try FreePort.find(), try FreePort.find())
       try await Program.withAgent([
-        "--membership", "gossip", "--bind-addr", "127.0.0.1:\(firstPort)", "--node-name", "first", "--data-dir",
+        "--membership", "gossip", "--bind-addr", "\(ownAddress):\(firstPort)", "--node-name", "first", "--data-dir",
         "first",
       ]) { program, first in
         try await first.waitForLine(containing: "HTTP server started")
         // This agent has no --node-name, so that it reads the host name.
         let arguments = [
-          "agent", "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--data-dir", "data", "--http-addr",
-          "127.0.0.1:0", "--retry-join", "127.0.0.1:\(firstPort)",
+          "agent", "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--data-dir", "data",
+          "--http-addr",
+          "127.0.0.1:0", "--retry-join", "\(ownAddress):\(firstPort)",
         ]
         try await program.start(arguments, under: Self.withoutProc) { agent in
           try await agent.expectFirstAttempt(joins: "first")

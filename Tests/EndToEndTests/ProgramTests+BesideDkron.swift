@@ -6,7 +6,7 @@ import Testing
 
 extension ProgramTests {
   /// Serf agents with Dkron's tags stand in for Dkron.
-  @Suite("In a cluster with Dkron members", .needsNetworkNamespaces)
+  @Suite("In a cluster with Dkron members", .needsSerf, .needs("curl"), .needsNetworkNamespaces)
   struct BesideDkron {
     private static let key = "MDEyMzQ1Njc4OWFiY2RlZg=="
 

@@ -45,7 +45,7 @@ extension ProgramTests {
       #expect(try await run("bash", commands) == Self.lines.map(\.1))
     }
 
-    @Test("fish completes commands, flags and values")
+    @Test("fish completes commands, flags and values", .needs("fish"))
     func fish() async throws {
       // fish adds a tab and a description to each value.
       let completions = try await run("fish", Self.lines.map { line, _ in "complete -C'\(line)'" })
@@ -70,7 +70,9 @@ extension ProgramTests {
       ) { try await $0.result().output }
     }
 
-    @Test("A shell completes the options of a query in open quotes", arguments: interactiveShells)
+    @Test(
+      "A shell completes the options of a query in open quotes", .needs("fish", "script", "zsh"),
+      arguments: interactiveShells)
     func query(_ shell: (String, String, String)) async throws {
       try await Program.with { program in
         let line = "\(try Program.binary()) validate 'provider=aws tag_k\tx tag_v\ty'"
@@ -79,15 +81,15 @@ extension ProgramTests {
       }
     }
 
-    @Test("bash completes the name of a member that has left")
+    @Test("bash completes the name of a member that has left", .needs("script"))
     func memberName() async throws {
       try await Program.with { program in
-        let seed = "127.0.0.1:\(try FreePort.find())"
+        let seed = "\(ownAddress):\(try FreePort.find())"
         let flags = ["--membership", "gossip", "--profile", "local", "--bind-addr"]
         try await program.withAgent(flags + [seed]) { agent in
           try await agent.waitForLine(containing: "gossip started")
           let otherFlags = [
-            "127.0.0.1:\(try FreePort.find())", "--node-name", "other", "--data-dir", "other", "--retry-join", seed,
+            "\(ownAddress):\(try FreePort.find())", "--node-name", "other", "--data-dir", "other", "--retry-join", seed,
           ]
           try await program.withAgent(flags + otherFlags) { other in
             try await other.expectFirstAttempt(joins: "me")

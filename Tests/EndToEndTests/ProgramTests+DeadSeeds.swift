@@ -4,7 +4,7 @@ import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("Many seeds that never answer")
+  @Suite("Many seeds that never answer", .needsSerf)
   struct DeadSeeds {
     /// Returns a comma-separated list of entries with different loopback addresses and the same port.
     private func entries(_ count: Int, port: UInt16) -> String {
@@ -49,7 +49,9 @@ extension ProgramTests {
       return maximum
     }
 
-    @Test("An agent that dials a thousand seeds stops without waiting for them", arguments: DriverUnderTest.allCases)
+    @Test(
+      "An agent that dials a thousand seeds stops without waiting for them", .alone, arguments: DriverUnderTest.allCases
+    )
     func stopWhileDialing(_ driver: DriverUnderTest) async throws {
       let silent = try LoopbackListener(isFull: true, listensOnAllAddresses: true)
       try await Program.with { program in

@@ -2,7 +2,7 @@ import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("Arguments from Dkron's official Kubernetes deployments", .needsNetworkNamespaces)
+  @Suite("Arguments from Dkron's official Kubernetes deployments", .needs("curl", "python3"), .needsNetworkNamespaces)
   struct ExistingDeployments {
     /// The arguments as Kubernetes passes them, including the quotes. Only `--data-dir` is changed to a relative path.
     static let deployments: [[String]] = [

@@ -5,7 +5,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("An agent that is a gossip node")
+  @Suite("An agent that is a gossip node", .needsSerf)
   struct Gossip {
     @Test("The agent joins a Serf agent, lists its members, and leaves when it stops")
     func joinsAndLeaves() async throws {
@@ -13,13 +13,13 @@ extension ProgramTests {
       let port = try FreePort.find()
       try await serf.run { _ in
         try await Program.withAgent([
-          "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--profile", "local", "--tag", "dc=x",
+          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--profile", "local", "--tag", "dc=x",
           "--retry-join", "\(serf.seed.endpoint)",
         ]) { program, agent in
           try await serf.waitFor("me", "alive", tags: ["dc": "x"])
           let members = try await program.ask("members")
           #expect(members.status == .code(0))
-          #expect(members.output.contains("127.0.0.1:\(port)"))
+          #expect(members.output.contains("\(ownAddress):\(port)"))
           #expect(members.output.contains("color=red"))
           let status = try await program.ask("join-status")
           #expect(status.status == .code(0), "\(status.output)")
@@ -35,7 +35,7 @@ extension ProgramTests {
       let serf = try SerfAgent("serf")
       let port = try FreePort.find()
       let flags = [
-        "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--profile", "local", "--retry-join",
+        "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--profile", "local", "--retry-join",
         "\(serf.seed.endpoint)",
       ]
       try await serf.run { process in
@@ -72,7 +72,7 @@ extension ProgramTests {
       try await serf.run { _ in
         try await Program.withAgent(
           [
-            "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--encrypt", "@env:KEY", "--retry-join",
+            "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--encrypt", "@env:KEY", "--retry-join",
             "\(serf.seed.endpoint)",
           ], variables: ["KEY": "Dw4NDAsKCQgHBgUEAwIBAA=="]
         ) { _, agent in

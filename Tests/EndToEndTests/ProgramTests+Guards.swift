@@ -5,7 +5,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("Callers, members and files that misbehave", .needsNetworkNamespaces)
+  @Suite("Callers, members and files that misbehave", .needsSerf, .needs("curl", "python3"), .needsNetworkNamespaces)
   struct Guards {
     @Test("With few descriptors and many idle connections, commands and health checks get an answer")
     func idleConnections() async throws {

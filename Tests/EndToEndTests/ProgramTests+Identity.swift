@@ -3,16 +3,16 @@ import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("An agent recognizes itself and other members among its seeds")
+  @Suite("An agent recognizes itself and other members among its seeds", .needsSerf)
   struct Identity {
-    /// A driver, and the last byte of each node's address 127.0.0.x. Each node has its own port.
+    /// A driver, and the last byte of each node's address. Each node has its own port.
     static let clusters: [(DriverUnderTest, [Int])] =
       [(.gossip, [1, 2, 3]), (.gossip, [1, 1, 1]), (.serf, [1, 2, 3])]
       + (LongTests.areEnabled ? [(.serf, [1, 1, 1])] : [])
 
     @Test("Three agents on one machine become three members", arguments: clusters)
     func threeAgents(_ driver: DriverUnderTest, addresses: [Int]) async throws {
-      let seeds = try addresses.map { Seed(.loopback($0), port: try FreePort.find()) }
+      let seeds = try addresses.map { Seed(.own($0), port: try FreePort.find()) }
       let flags =
         ["--profile", "local", "--retry-interval", "1s"] + seeds.flatMap { ["--retry-join", "\($0.endpoint)"] }
       try await run(seeds[...], driver, flags) { programs in
@@ -46,13 +46,13 @@ extension ProgramTests {
       let port = try FreePort.find()
       try await other.run { _ in
         try await Program.withAgent([
-          "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--retry-join", "\(other.seed.endpoint)",
+          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--retry-join", "\(other.seed.endpoint)",
         ]) { _, agent in
           let line = try await agent.waitForLine(containing: "join failed attempt=1 ")
           #expect(
             line.contains(
               """
-              name 'me' is in use by a live member at \(other.seed.endpoint); give this node (127.0.0.1:\(port)) \
+              name 'me' is in use by a live member at \(other.seed.endpoint); give this node (\(ownAddress):\(port)) \
               another node-name
               """))
           try await agent.stop()
@@ -67,7 +67,7 @@ extension ProgramTests {
     func alone(_ driver: DriverUnderTest) async throws {
       let port = try FreePort.find()
       try await Program.with { program in
-        let flags = ["--retry-join", "127.0.0.1:\(port)", "--retry-interval", "1s", "--retry-max", "1"]
+        let flags = ["--retry-join", "\(ownAddress):\(port)", "--retry-interval", "1s", "--retry-max", "1"]
         try await driver.withAgent(of: program, port: port, flags) { agent in
           try await agent.waitForLine(containing: "alone attempt=1 ")
           try await agent.waitForLine(containing: "alone attempt=2 repeats=1 ")

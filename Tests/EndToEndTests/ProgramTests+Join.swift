@@ -13,15 +13,15 @@ extension ProgramTests {
       try await Program.with { program in
         try await program.withAgent { agent in
           try await agent.waitForLine(containing: "HTTP server started")
-          let result = try await program.ask("join", "127.0.0.1:\(seed.port)", "127.0.0.1:\(closed)")
+          let result = try await program.ask("join", "127.0.0.1:\(seed.port)", "\(ownAddress):\(closed)")
           #expect(result.status == .code(0))
           let lines = result.output.split(separator: "\n")
           #expect(lines.count == 2)
           #expect(lines.first?.hasPrefix("127.0.0.1:\(seed.port): joined stub-127.0.0.1:\(seed.port)") == true)
-          #expect(lines.last == "127.0.0.1:\(closed): join failed | seeds: 1 refused (127.0.0.1:\(closed))")
+          #expect(lines.last == "\(ownAddress):\(closed): join failed | seeds: 1 refused (\(ownAddress):\(closed))")
           try await agent.waitForLine(containing: "manual join entry=127.0.0.1:\(seed.port) result=\"joined")
 
-          let refused = try await program.ask("join", "--json", "127.0.0.1:\(closed)")
+          let refused = try await program.ask("join", "--json", "\(ownAddress):\(closed)")
           #expect(refused.status == .code(1))
           #expect(refused.output.contains(#""joined":[]"#))
           try await agent.stop()
@@ -65,12 +65,12 @@ extension ProgramTests {
     func afterGivingUp() async throws {
       let (closed, otherClosed) = (try FreePort.find(), try FreePort.find())
       try await Program.withAgent([
-        "--retry-join", "127.0.0.1:\(closed)", "--retry-max", "1", "--retry-exhausted", "standalone",
+        "--retry-join", "\(ownAddress):\(closed)", "--retry-max", "1", "--retry-exhausted", "standalone",
       ]) { program, agent in
         try await agent.waitForLine(containing: "running standalone until a reload or 'dkron join'")
         let exhausted = try await program.ask("join-status")
         #expect(exhausted.status == .code(2))
-        let result = try await program.ask("join", "127.0.0.1:\(otherClosed)")
+        let result = try await program.ask("join", "\(ownAddress):\(otherClosed)")
         #expect(result.status == .code(1))
         try await eventually("the configured entry is tried again", seen: { agent.errors }) {
           agent.errors.split(separator: "\n").count { $0.contains("gave up after 1 failed attempt") } == 2

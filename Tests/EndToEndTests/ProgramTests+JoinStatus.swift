@@ -6,17 +6,17 @@ import Testing
 extension ProgramTests {
   @Suite("Results of entries in join-status")
   struct JoinStatus {
-    @Test("Each entry has a line with its result: joined, refused, timed out, this node, lookup failed")
+    @Test("Each entry has a line with its result: joined, refused, timed out, this node, lookup failed", .needsSerf)
     func results() async throws {
       let serf = try SerfAgent("serf")
       let (port, closed) = (try FreePort.find(), try FreePort.find())
       let silent = try LoopbackListener(isFull: true)
       let lines = [
-        "\(serf.seed.endpoint): joined", "127.0.0.1:\(closed): refused", "127.0.0.1:\(silent.port): timed out",
-        "127.0.0.1:\(port): this node", "nobody.invalid: lookup failed: ",
+        "\(serf.seed.endpoint): joined", "\(ownAddress):\(closed): refused", "127.0.0.1:\(silent.port): timed out",
+        "\(ownAddress):\(port): this node", "nobody.invalid: lookup failed: ",
       ]
       let entries = lines.map { $0.components(separatedBy: ": ")[0] }
-      let flags = ["--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)"]
+      let flags = ["--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)"]
       try await serf.run { _ in
         try await Program.withAgent(flags + entries.flatMap { ["--retry-join", $0] }) { program, agent in
           try await eventually("a result of each entry", seen: { agent.errors }) {
@@ -36,15 +36,18 @@ extension ProgramTests {
     func httpPort(flags: [String]) async throws {
       let (httpPort, port) = (try FreePort.find(), try FreePort.find())
       let hint = "it answers HTTP; use the gossip port, usually 8946"
-      try await Program.withAgent(["--http-addr", "127.0.0.1:\(httpPort)"]) { _, server in
+      try await Program.withAgent(["--http-addr", "\(ownAddress):\(httpPort)"]) { _, server in
         try await server.waitForLine(containing: "HTTP server started")
         try await Program.withAgent(
-          ["--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--retry-join", "127.0.0.1:\(httpPort)"]
+          [
+            "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--retry-join",
+            "\(ownAddress):\(httpPort)",
+          ]
             + flags, variables: ["KEY": "AAECAwQFBgcICQoLDA0ODw=="]
         ) { program, agent in
-          try await agent.waitForLine(containing: "1 failed (127.0.0.1:\(httpPort)): \(hint)")
+          try await agent.waitForLine(containing: "1 failed (\(ownAddress):\(httpPort)): \(hint)")
           let status = try await program.ask("join-status")
-          #expect(status.output.contains("127.0.0.1:\(httpPort): failed: \(hint)\n"))
+          #expect(status.output.contains("\(ownAddress):\(httpPort): failed: \(hint)\n"))
           try await agent.stop()
         }
         try await server.stop()
@@ -54,15 +57,15 @@ extension ProgramTests {
     @Test("An agent that finds only itself, because its entry has no port, says which port it used")
     func entryWithoutPort() async throws {
       let port = try FreePort.find()
-      let hint = "127.0.0.1 names no port, so port \(port) of this node's own bind-addr was dialed"
+      let hint = "\(ownAddress) names no port, so port \(port) of this node's own bind-addr was dialed"
       try await Program.withAgent([
-        "--bind-addr", "127.0.0.1:\(port)", "--retry-join", "127.0.0.1",
+        "--bind-addr", "\(ownAddress):\(port)", "--retry-join", "\(ownAddress)",
       ]) { program, agent in
         let line = try await agent.waitForLine(containing: "alone attempt=1 ")
         #expect(line.contains(hint))
         let status = try await program.ask("join-status")
-        #expect(status.output.contains("\n  127.0.0.1: this node\n  hint: "))
-        #expect(status.output.contains("\(hint); if members listen at another port, add it, as in 127.0.0.1:8946"))
+        #expect(status.output.contains("\n  \(ownAddress): this node\n  hint: "))
+        #expect(status.output.contains("\(hint); if members listen at another port, add it, as in \(ownAddress):8946"))
         try await agent.stop()
       }
     }

@@ -6,7 +6,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("dkron keys")
+  @Suite("dkron keys", .needsSerf)
   struct Keys {
     private static func newKey(of program: Program) async throws -> String {
       let key = try await program.run("keygen").output.trimmingCharacters(in: .whitespacesAndNewlines)
@@ -24,7 +24,7 @@ extension ProgramTests {
         try await serf.run { process in
           let port = try FreePort.find()
           let flags = [
-            "--membership", "gossip", "--profile", "local", "--bind-addr", "127.0.0.1:\(port)", "--encrypt", key,
+            "--membership", "gossip", "--profile", "local", "--bind-addr", "\(ownAddress):\(port)", "--encrypt", key,
             "--retry-join", "\(serf.seed.endpoint)",
           ]
           try await program.withAgent(flags) { agent in
@@ -102,7 +102,8 @@ extension ProgramTests {
     @Test("Without encryption or gossip, the commands fail with a remedy, and send no key")
     func errors() async throws {
       let port = try FreePort.find()
-      try await Program.withAgent(["--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)"]) { program, agent in
+      try await Program.withAgent(["--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)"]) {
+        program, agent in
         try await agent.waitForLine(containing: "gossip started")
         // Without encryption, the request would reveal the new key.
         for arguments in [["list"], ["install", "Dw4NDAsKCQgHBgUEAwIBAA=="]] {

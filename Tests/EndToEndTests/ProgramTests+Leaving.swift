@@ -5,7 +5,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("Leaving the cluster")
+  @Suite("Leaving the cluster", .needsSerf)
   struct Leaving {
     /// Runs an agent until it has joined a Serf agent, then ends it with `end`. Returns what the agent logged after it
     /// began to stop.

@@ -11,14 +11,14 @@ extension ProgramTests {
     func maximum(_ limit: Int) async throws {
       let closed = try FreePort.find()
       try await Program.withAgent([
-        "--retry-join", "127.0.0.1:\(closed)", "--retry-interval", "1s", "--retry-max", "\(limit)",
+        "--retry-join", "\(ownAddress):\(closed)", "--retry-interval", "1s", "--retry-max", "\(limit)",
       ]) { _, agent in
         try await agent.expectExit(.code(1))
         let log = agent.errors
         #expect((1...20).count { log.contains("join failed attempt=\($0) ") } == limit)
         let attempts = limit == 1 ? "1 failed attempt" : "\(limit) failed attempts"
         #expect(log.contains("gave up after \(attempts)"))
-        #expect(log.contains("1 refused (127.0.0.1:\(closed))"))
+        #expect(log.contains("1 refused (\(ownAddress):\(closed))"))
         #expect(log.contains("next_attempt=none"))
       }
     }
@@ -27,13 +27,13 @@ extension ProgramTests {
     func noMaximum() async throws {
       let closed = try FreePort.find()
       try await Program.withAgent([
-        "--retry-join", "127.0.0.1:\(closed)", "--retry-interval", "1s", "--retry-max", "0",
+        "--retry-join", "\(ownAddress):\(closed)", "--retry-interval", "1s", "--retry-max", "0",
       ]) { program, agent in
         try await agent.waitForLine(containing: "join failed attempt=4 ")
         #expect(agent.status == nil)
         let status = try await program.ask("join-status")
         #expect(status.status == .code(1), "still trying")
-        #expect(status.output.contains("\n  127.0.0.1:\(closed): refused\n"))
+        #expect(status.output.contains("\n  \(ownAddress):\(closed): refused\n"))
         try await agent.stop()
       }
     }
@@ -42,7 +42,7 @@ extension ProgramTests {
     func deadline() async throws {
       let closed = try FreePort.find()
       try await Program.withAgent([
-        "--retry-join", "127.0.0.1:\(closed)", "--retry-deadline", "2s",
+        "--retry-join", "\(ownAddress):\(closed)", "--retry-deadline", "2s",
       ]) { _, agent in
         try await agent.expectExit(.code(1))
         #expect(agent.errors.contains("gave up after"))
@@ -58,7 +58,7 @@ extension ProgramTests {
     func exhausted(policy: String, message: String, phase: String) async throws {
       let closed = try FreePort.find()
       try await Program.withAgent([
-        "--retry-join", "127.0.0.1:\(closed)", "--retry-max", "1", "--retry-exhausted", policy,
+        "--retry-join", "\(ownAddress):\(closed)", "--retry-max", "1", "--retry-exhausted", policy,
       ]) { program, agent in
         try await agent.waitForLine(containing: message)
         let status = try await program.ask("join-status")

@@ -61,10 +61,10 @@ extension ProgramTests {
       try await Program.with { program in
         let result = try await program.run(
           "discover", FakeEC2.entry,
-          variables: ["AWS_EC2_METADATA_SERVICE_ENDPOINT": "http://127.0.0.1:\(closed)"])
+          variables: ["AWS_EC2_METADATA_SERVICE_ENDPOINT": "http://\(ownAddress):\(closed)"])
         #expect(result.status == .code(69))
         #expect(result.errors.contains("cannot determine the region"))
-        #expect(result.errors.contains("127.0.0.1:\(closed) refuses connections"))
+        #expect(result.errors.contains("\(ownAddress):\(closed) refuses connections"))
         #expect(result.errors.contains("add region=… to the entry"))
       }
     }
@@ -110,11 +110,11 @@ extension ProgramTests {
       try await withFakeHTTPServer(answering: { _ in FakeEC2.page() }) { cloud in
         try await Program.with { program in
           let live = "127.0.0.1:\(seed.port)"
-          let some = try await program.run("discover", "--probe", live, "127.0.0.1:\(closed)")
+          let some = try await program.run("discover", "--probe", live, "\(ownAddress):\(closed)")
           #expect(some.status == .code(0))
           #expect(some.output == "\(live)\n")
-          #expect(some.errors.contains("127.0.0.1:\(closed): refused"))
-          let none = try await program.run("discover", "--probe", "127.0.0.1:\(closed)")
+          #expect(some.errors.contains("\(ownAddress):\(closed): refused"))
+          let none = try await program.run("discover", "--probe", "\(ownAddress):\(closed)")
           #expect(none.status == .code(69))
           let configured = try await program.run(
             "discover", "--probe", "127.0.0.1", variables: ["DKRON_JOIN_PORT": "\(seed.port)"])
@@ -162,13 +162,13 @@ extension ProgramTests {
     func json() async throws {
       let closed = try FreePort.find()
       try await Program.withAgent([
-        "--retry-join", "127.0.0.1:\(closed)", "--log-format", "json", "--retry-max", "1",
+        "--retry-join", "\(ownAddress):\(closed)", "--log-format", "json", "--retry-max", "1",
       ]) { _, agent in
         try await agent.expectExit(.code(1))
         let line = try await agent.waitForLine(containing: #""attempt":1"#)
         #expect(line.contains(#""message":"join failed""#))
         #expect(line.contains(#""result":"failed""#))
-        #expect(line.contains(#""outcomes":[{"count":1,"outcome":"refused","seeds":["127.0.0.1:\#(closed)"]}]"#))
+        #expect(line.contains(#""outcomes":[{"count":1,"outcome":"refused","seeds":["\#(ownAddress):\#(closed)"]}]"#))
         for line in agent.errors.split(separator: "\n") { #expect(line.hasPrefix("{\"time\":")) }
       }
     }

@@ -5,7 +5,7 @@ import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("Metrics")
+  @Suite("Metrics", .needs("curl"))
   struct Metrics {
     /// Gets a page from the agent's HTTP server. `status` also contains the content type.
     private func fetch(
@@ -30,7 +30,7 @@ extension ProgramTests {
     func enabled() async throws {
       let port = try FreePort.find()
       try await Program.withAgent([
-        "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--profile", "local", "--enable-prometheus",
+        "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--profile", "local", "--enable-prometheus",
         "--retry-join", "nobody.invalid",
       ]) { _, agent in
         try await agent.waitForLine(containing: "join failed attempt=1 ")
@@ -63,7 +63,7 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without /proc, the metrics that do not need it remain", .enabled(if: getuid() == 0, "mounts need root"))
+    @Test("Without /proc, the metrics that do not need it remain", .needsNetworkNamespaces)
     func withoutProc() async throws {
       let wrapper = Program.isolated("--mount", script: "mount -t tmpfs none /proc")
       try await Program.with { program in
@@ -114,11 +114,11 @@ extension ProgramTests {
       }
     }
 
-    @Test("A failed member is a target only if the request asks for failed members")
+    @Test("A failed member is a target only if the request asks for failed members", .needsSerf)
     func failedTarget() async throws {
       let serfs = [try SerfAgent("a"), try SerfAgent("b")]
       let port = try FreePort.find()
-      let flags = ["--membership", "gossip", "--profile", "local", "--bind-addr", "127.0.0.1:\(port)"]
+      let flags = ["--membership", "gossip", "--profile", "local", "--bind-addr", "\(ownAddress):\(port)"]
       try await SerfAgent.run(serfs) { processes in
         try await Program.withAgent(flags + serfs.flatMap { ["--retry-join", "\($0.seed.endpoint)"] }) { _, agent in
           for name in ["a", "b"] { try await agent.waitForLine(containing: "member joined name=\(name)") }

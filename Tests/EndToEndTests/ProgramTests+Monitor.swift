@@ -51,13 +51,13 @@ extension ProgramTests {
       }
     }
 
-    @Test("members --watch first lists all members, and then each one that changes")
+    @Test("members --watch first lists all members, and then each one that changes", .needsSerf)
     func watch() async throws {
       let serf = try SerfAgent("serf")
       let port = try FreePort.find()
       try await serf.run { process in
         let flags = [
-          "--membership", "gossip", "--profile", "local", "--bind-addr", "127.0.0.1:\(port)", "--retry-join",
+          "--membership", "gossip", "--profile", "local", "--bind-addr", "\(ownAddress):\(port)", "--retry-join",
           "\(serf.seed.endpoint)",
         ]
         try await Program.withAgent(flags) { program, agent in

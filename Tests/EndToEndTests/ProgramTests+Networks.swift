@@ -5,13 +5,16 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("Networks with silent hosts, changing names and other problems", .needsNetworkNamespaces)
+  @Suite(
+    "Networks with silent hosts, changing names and other problems", .needsSerf,
+    .needs("curl", "dnsmasq", "openssl", "python3", "sysctl"), .needsNetworkNamespaces)
   struct Networks {
     /// Makes the program use the name server of `withNameServer`.
     private static let withDNS = Program.isolated("--mount", script: "mount --bind resolv.conf /etc/resolv.conf")
 
     @Test(
       "An agent finds one live seed among a thousand dead ones within seconds, even if the dead ones never answer",
+      .alone,
       arguments: DriverUnderTest.allCases, [false, true])
     func deadSeeds(_ driver: DriverUnderTest, areSilent: Bool) async throws {
       try await NetworkNamespaces.with("me", "seeds") { network in
@@ -90,6 +93,7 @@ extension ProgramTests {
 
     @Test(
       "If the name server does not answer queries for one address family, a lookup finds the addresses of the other",
+      .alone,
       arguments: [("AAAA", 28, "10.9.0.2"), ("A", 1, "fd09::2")])
     func unansweredQueries(_ type: String, _ code: Int, _ address: String) async throws {
       try await NetworkNamespaces.with("me") { network in

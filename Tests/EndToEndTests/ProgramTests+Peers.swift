@@ -4,7 +4,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("The peers file, which holds the members of the last run")
+  @Suite("The peers file, which holds the members of the last run", .needsSerf)
   struct Peers {
     private static let kills = LongTests.areEnabled ? 40 : 3
 
@@ -16,7 +16,7 @@ extension ProgramTests {
       let isUp = AwaitableValue(true)
       try await live.run { _ in
         try await withFakeHTTPServer(answering: { _ in
-          isUp.current ? FakeEC2.page("127.0.0.1") : .text(503, "not now")
+          isUp.current ? FakeEC2.page("\(live.address)") : .text(503, "not now")
         }) { cloud in
           try await Program.with { program in
             let ownPort = try FreePort.find()
@@ -39,12 +39,12 @@ extension ProgramTests {
             // The agent writes the file each time it joins.
             for _ in 0..<Self.kills {
               try await withAgent { agent in
-                try await agent.waitForLine(containing: "member joined name=live address=127.0.0.1:\(port)")
+                try await agent.waitForLine(containing: "member joined name=live address=\(ownAddress):\(port)")
                 agent.send(SIGKILL)
                 try await agent.expectExit(.signal(SIGKILL))
               }
               let document = try JSONSerialization.jsonObject(with: Data(contentsOf: URL(filePath: file)))
-              #expect((document as? [String: Any])?["peers"] as? [String] == ["127.0.0.1:\(port)"])
+              #expect((document as? [String: Any])?["peers"] as? [String] == ["\(ownAddress):\(port)"])
             }
 
             // With this limit, the system writes the first 64 bytes of a file and then returns an error.
@@ -54,7 +54,7 @@ extension ProgramTests {
               try await agent.stop()
             }
             let content = try String(contentsOfFile: file, encoding: .utf8)
-            #expect(content.contains("127.0.0.1:\(port)") && content.utf8.count > 64)
+            #expect(content.contains("\(ownAddress):\(port)") && content.utf8.count > 64)
 
             // An agent that is killed while it writes can leave an incomplete new file.
             try program.write(String(content.prefix(64)), to: "data/join/me.json.new")

@@ -1,9 +1,10 @@
 import Glibc
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("A separated node finds the cluster again")
+  @Suite("A separated node finds the cluster again", .needsSerf)
   struct Rejoining {
     private static let flags = ["--profile", "local", "--retry-interval", "1s"]
 
@@ -12,10 +13,10 @@ extension ProgramTests {
       arguments: DriverUnderTest.allCases)
     func newSeed(_ driver: DriverUnderTest) async throws {
       let port = try FreePort.find()
-      let old = try SerfAgent("old", at: .loopback(2), port: port)
-      let new = try SerfAgent("new", at: .loopback(3), port: port)
-      let address = AwaitableValue("127.0.0.2")
-      try await withFakeHTTPServer(answering: { _ in FakeEC2.page(address.current) }) { cloud in
+      let old = try SerfAgent("old", at: .own(2), port: port)
+      let new = try SerfAgent("new", at: .own(3), port: port)
+      let address = AwaitableValue(old.address)
+      try await withFakeHTTPServer(answering: { _ in FakeEC2.page("\(address.current)") }) { cloud in
         try await Program.with { program in
           try await SerfAgent.run([new, old]) { processes in
             // Without rejoin checks, the agent looks up its entries again only after it has lost all other members.
@@ -23,11 +24,11 @@ extension ProgramTests {
               Self.flags + ["--retry-join", FakeEC2.entry, "--join-port", "\(port)", "--rejoin-interval", "0s"]
             try await driver.withAgent(of: program, flags, variables: FakeEC2.variables(cloud)) { agent in
               let line = try await agent.waitForLine(containing: "joined attempt=1 ")
-              #expect(line.contains(" peers=old@127.0.0.2:\(port)"))
-              address.change { $0 = "127.0.0.3" }
+              #expect(line.contains(" peers=old@\(old.seed.endpoint)"))
+              address.change { $0 = new.address }
               processes[1].send(SIGKILL)
               try await agent.waitForLine(containing: "all other members lost | joining again")
-              try await agent.waitForLine(containing: " peers=new@127.0.0.3:\(port)")
+              try await agent.waitForLine(containing: " peers=new@\(new.seed.endpoint)")
               try await agent.stop()
             }
           }
@@ -39,14 +40,14 @@ extension ProgramTests {
       "Two clusters become one when the cloud reports the members of both", arguments: DriverUnderTest.allCases)
     func twoClusters(_ driver: DriverUnderTest) async throws {
       let port = try FreePort.find()
-      let left = try SerfAgent("left", at: .loopback(2), port: port)
-      let right = try SerfAgent("right", at: .loopback(3), port: port)
+      let left = try SerfAgent("left", at: .own(2), port: port)
+      let right = try SerfAgent("right", at: .own(3), port: port)
       let isConnected = AwaitableValue(false)
       // Each side looks for its own tag, so that the cloud can report different seeds.
       try await withFakeHTTPServer(answering: { request in
         let tag = request.text.contains("side-left") ? "side-left" : "side-right"
-        if isConnected.current { return FakeEC2.page("127.0.0.2", "127.0.0.3", tag: tag) }
-        return FakeEC2.page(tag == "side-left" ? "127.0.0.2" : "127.0.0.3", tag: tag)
+        if isConnected.current { return FakeEC2.page("\(left.address)", "\(right.address)", tag: tag) }
+        return FakeEC2.page(tag == "side-left" ? "\(left.address)" : "\(right.address)", tag: tag)
       }) { cloud in
         let variables = FakeEC2.variables(cloud)
         @Sendable func flags(_ side: String) -> [String] {

@@ -5,7 +5,7 @@ import LocalSystem
 import Testing
 
 extension ProgramTests {
-  @Suite("An agent that joins through a Serf agent")
+  @Suite("An agent that joins through a Serf agent", .needsSerf)
   struct Serf {
     @Test("If the Serf agent requires another password, the agent keeps running and names the option to set")
     func wrongPassword() async throws {
@@ -35,7 +35,7 @@ extension ProgramTests {
     func noSerfAgent() async throws {
       let closed = try FreePort.find()
       try await Program.withAgent([
-        "--membership", "serf", "--serf-rpc-addr", "127.0.0.1:\(closed)", "--retry-join", "192.0.2.1",
+        "--membership", "serf", "--serf-rpc-addr", "\(ownAddress):\(closed)", "--retry-join", "192.0.2.1",
         "--retry-interval", "1s", "--retry-max", "1",
       ]) { _, agent in
         let line = try await agent.waitForLine(containing: "cannot be reached: connection refused")

@@ -11,7 +11,7 @@ extension ProgramTests {
     func waiting(_ signal: Int32) async throws {
       let closed = try FreePort.find()
       // With `--retry-max`, the first wait is as long as the interval.
-      let flags = ["--retry-join", "127.0.0.1:\(closed)", "--retry-interval", "10m", "--retry-max", "5"]
+      let flags = ["--retry-join", "\(ownAddress):\(closed)", "--retry-interval", "10m", "--retry-max", "5"]
       try await Program.withAgent(flags) { _, agent in
         try await agent.waitForLine(containing: "join failed attempt=1 ")
         try await agent.stop(by: signal)

@@ -12,7 +12,7 @@ extension ProgramTests {
       try await Program.with { program in
         let socket = try NotifySocket(path: "\(program.folder)/notify")
         let variables = ["NOTIFY_SOCKET": socket.path, "WATCHDOG_USEC": "200000"]
-        let config = try program.write("retry-join: ['127.0.0.1:\(closed)']\n", to: "dkron.yml")
+        let config = try program.write("retry-join: ['\(ownAddress):\(closed)']\n", to: "dkron.yml")
         try await program.withAgent(["--config", config], variables: variables) { agent in
           try await socket.messages(until: "READY=1")
           // systemctl may call the agent as soon as it is ready.
@@ -36,7 +36,7 @@ extension ProgramTests {
       let seed = try LoopbackListener()
       try await Program.with { program in
         let socket = try NotifySocket(path: "\(program.folder)/notify")
-        let flags = ["--notify-ready", "joined", "--retry-join", "127.0.0.1:\(closed)"]
+        let flags = ["--notify-ready", "joined", "--retry-join", "\(ownAddress):\(closed)"]
         try await program.withAgent(flags, variables: ["NOTIFY_SOCKET": socket.path]) { agent in
           let messages = try await socket.messages(until: "STATUS=join failed ")
           #expect(!messages.contains("READY=1"))

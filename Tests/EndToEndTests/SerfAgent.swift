@@ -1,8 +1,9 @@
 import FoundationEssentials
 import JoinPrimitives
 import JoinTestKit
+import Testing
 
-/// A real `serf agent`, on loopback or on another host. The environment variable `SERF_BIN` can name another binary.
+/// A real `serf agent`, at `ownAddress` or on another host. The variable `SERF_BIN` can name another binary.
 struct SerfAgent: Sendable {
   /// A member as `serf members` shows it.
   struct Member: Decodable, Sendable {
@@ -11,6 +12,8 @@ struct SerfAgent: Sendable {
     let tags: [String: String]
     let status: String
   }
+
+  fileprivate static let binary = ProcessInfo.processInfo.environment["SERF_BIN"] ?? "serf"
 
   let name: String
   let address: IPAddress
@@ -36,9 +39,9 @@ struct SerfAgent: Sendable {
     self.key = key
     self.profile = profile
     self.options = options
-    self.address = address ?? host?.address ?? .loopbackV4
+    self.address = address ?? host?.address ?? ownAddress
     gossipPort = try port ?? (host == nil ? FreePort.find() : 7946)
-    rpcAddress = HostPort(.loopbackV4, port: try host == nil ? FreePort.find() : 7373)
+    rpcAddress = host == nil ? HostPort(ownAddress, port: try FreePort.find()) : HostPort(.loopbackV4, port: 7373)
   }
 
   /// The gossip address, as other members dial it.
@@ -54,7 +57,7 @@ struct SerfAgent: Sendable {
         "agent", "-node=\(name)", "-bind=\(seed.endpoint)", "-rpc-addr=\(rpcAddress)", "-profile=\(profile)",
         "-config-file=\(file)",
       ]
-      return try await withProcess(try Self.binary(), arguments + options, on: host) { process in
+      return try await withProcess(Self.binary, arguments + options, on: host) { process in
         try await process.waitForLine(containing: "Serf agent running")
         return try await body(process)
       }
@@ -74,7 +77,7 @@ struct SerfAgent: Sendable {
   /// Runs a command of Serf, such as `members`, that sends a request to the agent.
   func command(_ name: String, _ arguments: String...) async throws -> ProcessResult {
     let connection = ["-rpc-addr=\(rpcAddress)"] + (key.map { ["-rpc-auth=\($0)"] } ?? [])
-    return try await withProcess(try Self.binary(), [name] + connection + arguments, on: host) {
+    return try await withProcess(Self.binary, [name] + connection + arguments, on: host) {
       try await $0.result()
     }
   }
@@ -93,12 +96,9 @@ struct SerfAgent: Sendable {
       return member.status == status && (tags == nil || member.tags == tags)
     }
   }
+}
 
-  private static func binary() throws -> String {
-    let path = ProcessInfo.processInfo.environment["SERF_BIN"] ?? "/usr/bin/serf"
-    guard FileManager.default.isExecutableFile(atPath: path) else {
-      throw SetupError("cannot find \(path); install the package 'serf' or set SERF_BIN")
-    }
-    return path
-  }
+extension Trait where Self == ConditionTrait {
+  /// Skips the tests on a machine that cannot run a `SerfAgent`.
+  static var needsSerf: Self { .needs(SerfAgent.binary) }
 }

@@ -5,7 +5,7 @@ import JoinTestKit
 import SerfMembership
 import Testing
 
-@Suite("Membership through a real Serf agent")
+@Suite("Membership through a real Serf agent", .realTime, .ownAddresses, .needsSerf)
 struct SerfAgentTests {
   let logs = LogCapture()
 
@@ -58,7 +58,7 @@ struct SerfAgentTests {
         #expect(local.name == "a")
         #expect(local.endpoint == a.seed.endpoint)
 
-        let results = await join([Seed(.loopbackV4, port: closed), a.seed, b.seed], with: driver)
+        let results = await join([Seed(ownAddress, port: closed), a.seed, b.seed], with: driver)
         #expect(results == [closed: .refused, a.gossipPort: .thisNode, b.gossipPort: .joined(name: "b")])
         let members = try await driver.members()
         #expect(members.map(\.name) == ["a", "b"])
@@ -142,7 +142,7 @@ struct SerfAgentTests {
     }
   }
 
-  @Test("A live seed after thirty that never answer is joined before Serf gives up on the first of them")
+  @Test("A live seed after thirty that never answer is joined before Serf gives up on the first of them", .alone)
   func silentSeeds() async throws {
     let (a, b) = (try SerfAgent("a", profile: "lan"), try SerfAgent("b"))
     let silent = try LoopbackListener(isFull: true)

@@ -7,7 +7,7 @@ import Testing
 
 @Suite(
   "Triton lookups with keys from a real ssh-agent",
-  .enabled(if: SSHAgentProcess.isInstalled, "ssh-agent is not installed"))
+  .realTime, .needs("openssl", "ssh-agent"))
 struct TritonWithSSHAgentTests {
   private func lookUp(_ url: String, key: String, _ agent: SSHAgentProcess) async throws -> EntryReport {
     let environment = Environment(["SSH_AUTH_SOCK": agent.socket])
@@ -75,9 +75,6 @@ struct TritonWithSSHAgentTests {
 
 /// A real ssh-agent with its socket and key files in a temporary folder.
 private struct SSHAgentProcess: Sendable {
-  static let program = "/usr/bin/ssh-agent"
-  static let isInstalled = FileManager.default.isExecutableFile(atPath: program)
-
   let folder: String
   var socket: String { "\(folder)/agent.sock" }
 
@@ -109,7 +106,7 @@ private struct SSHAgentProcess: Sendable {
 private func withSSHAgent<Result: Sendable>(_ body: (SSHAgentProcess) async throws -> Result) async throws -> Result {
   try await withTemporaryFolder { folder in
     let agent = SSHAgentProcess(folder: folder)
-    return try await withProcess(SSHAgentProcess.program, ["-D", "-a", agent.socket]) { process in
+    return try await withProcess("ssh-agent", ["-D", "-a", agent.socket]) { process in
       try await process.waitForLine(containing: "SSH_AUTH_SOCK")
       return try await body(agent)
     }

@@ -6,7 +6,7 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-@Suite("Keys of a node that was off while the cluster changed its key")
+@Suite("Keys of a node that was off while the cluster changed its key", .realTime)
 struct ClusterKeysTests {
   struct Example: Sendable, CustomTestStringConvertible {
     let testDescription: String

@@ -1,12 +1,13 @@
 import GossipCore
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import GossipMembership
 
 /// Inputs that are posted before the node runs are read together.
-@Suite("Gossip loop")
+@Suite("Gossip loop", .realTime)
 struct GossipLoopTests {
   @Test("A second leave ends even if the first one has already stopped the node")
   func secondLeave() async throws {

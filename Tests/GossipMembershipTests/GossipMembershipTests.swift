@@ -4,7 +4,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("Gossip driver")
+@Suite("Gossip driver", .realTime)
 struct GossipMembershipTests {
   @Test("A running node lists itself with the bound port")
   func localMember() async throws {

@@ -8,7 +8,7 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-@Suite("Gossip over real sockets")
+@Suite("Gossip over real sockets", .realTime)
 struct GossipWireTests {
   private static let key = [UInt8](repeating: 7, count: 32)
 

@@ -8,7 +8,7 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-@Suite("Seeds with another protocol")
+@Suite("Seeds with another protocol", .realTime)
 struct OtherProtocolTests {
   static let answers: [(String, [UInt8])] = [
     ("HTTP", Array("HTTP/1.1 400 Bad Request\r\n".utf8)),

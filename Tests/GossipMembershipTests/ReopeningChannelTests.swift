@@ -8,7 +8,7 @@ import Testing
 
 @testable import GossipMembership
 
-@Suite("Reopening channel")
+@Suite("Reopening channel", .realTime)
 struct ReopeningChannelTests {
   @Test("A closed channel is opened again after growing pauses, and failures are logged once a minute")
   func reopens() async throws {

@@ -9,7 +9,7 @@ import Testing
 @testable import GossipMembership
 
 /// `ended` is the last input about a stream. Until then, the stream counts towards the limits.
-@Suite("Inputs of a stream")
+@Suite("Inputs of a stream", .realTime)
 struct StreamEndTests {
   private let logs = LogCapture()
   private let context: GossipContext

@@ -6,7 +6,7 @@ import Testing
 
 @testable import GossipMembership
 
-@Suite("Stream limits")
+@Suite("Stream limits", .realTime)
 struct StreamLimiterTests {
   private let limiter = StreamLimiter()
 

@@ -6,7 +6,7 @@ import Testing
 
 @testable import GossipMembership
 
-@Suite("Stream table")
+@Suite("Stream table", .realTime)
 struct StreamTableTests {
   private let id = StreamID(.outgoing, number: 1)
 

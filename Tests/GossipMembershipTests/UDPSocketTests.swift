@@ -6,7 +6,7 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-@Suite("UDP socket")
+@Suite("UDP socket", .realTime)
 struct UDPSocketTests {
   /// A socket that is bound to loopback cannot send to this address.
   private let unreachable = "10.255.255.1"

@@ -3,7 +3,7 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
-@Suite("Child processes")
+@Suite("Child processes", .realTime)
 struct ChildProcessTests {
   @Test("All output and the exit code are returned")
   func runsToItsEnd() async throws {

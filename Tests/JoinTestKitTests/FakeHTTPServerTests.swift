@@ -2,7 +2,7 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
-@Suite("Fake HTTP server")
+@Suite("Fake HTTP server", .realTime, .needs("curl"))
 struct FakeHTTPServerTests {
   /// Responses, each with the exit code of curl and its output.
   private static let responses: [(FakeResponse, Int32, String)] = [

@@ -4,7 +4,7 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
-@Suite("Running programs")
+@Suite("Running programs", .realTime)
 struct LocalCommandRunnerTests {
   private static let path = ["PATH": "/usr/bin:/bin"]
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import NameResolution
 
-@Suite("DNS queries")
+@Suite("DNS queries", .realTime)
 struct DNSStubResolverTests {
   /// Runs dnsmasq with some options on a free port of 127.0.0.1. It refuses queries for names that it does not know.
   private static func withDnsmasq<Result: Sendable>(
@@ -17,7 +17,7 @@ struct DNSStubResolverTests {
       "--listen-address=127.0.0.1", "--bind-interfaces", "--port=\(port)",
     ]
     return try await withChildProcess(
-      "dnsmasq", arguments: arguments + options, environment: ["PATH": "/usr/sbin:/usr/bin"]
+      "dnsmasq", arguments: arguments + options, environment: ["PATH": programFolders]
     ) { process in
       try await process.waitForLine(containing: "started")
       return try await body(HostPort(.loopbackV4, port: port))
@@ -35,7 +35,7 @@ struct DNSStubResolverTests {
 
   // MARK: - A real name server
 
-  @Test("A list of 200 SRV records is complete, although it is too long for UDP")
+  @Test("A list of 200 SRV records is complete, although it is too long for UDP", .needs("dnsmasq"))
   func longList() async throws {
     let options = (1...200).map { "--srv-host=_dkron._tcp.example,node\($0).example,\(8000 + $0)" }
     try await Self.withDnsmasq(options) { server in
@@ -48,7 +48,7 @@ struct DNSStubResolverTests {
     }
   }
 
-  @Test("If a name server cannot be reached or refuses the query, the next one is asked")
+  @Test("If a name server cannot be reached or refuses the query, the next one is asked", .needs("dnsmasq"))
   func nextServer() async throws {
     let closed = HostPort(.loopbackV4, port: try FreePort.find())
     try await Self.withDnsmasq { refusing in
@@ -63,7 +63,7 @@ struct DNSStubResolverTests {
     }
   }
 
-  @Test("A name that does not exist, or that has no record of the type, is not found")
+  @Test("A name that does not exist, or that has no record of the type, is not found", .needs("dnsmasq"))
   func notFound() async throws {
     try await Self.withDnsmasq(["--local=/example/", "--host-record=db.example,10.0.0.1"]) { server in
       for (name, type) in [("unknown.example", DNSQuestion.RecordType.srv), ("db.example", .aaaa)] {
@@ -74,7 +74,7 @@ struct DNSStubResolverTests {
     }
   }
 
-  @Test("A short name is looked up in the search domains")
+  @Test("A short name is looked up in the search domains", .needs("dnsmasq"))
   func searchDomains() async throws {
     let options = ["--local=/example/", "--srv-host=_dkron._tcp.b.example,node.b.example,8946"]
     try await Self.withDnsmasq(options) { server in

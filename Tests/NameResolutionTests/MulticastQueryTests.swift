@@ -7,7 +7,7 @@ import Testing
 
 @testable import NameResolution
 
-@Suite("Multicast DNS queries")
+@Suite("Multicast DNS queries", .realTime)
 struct MulticastQueryTests {
   /// Returns a response that contains the address fe80::1 of a host. The name of the host has one letter.
   private static func response(host: String) -> [UInt8] {

@@ -1,11 +1,12 @@
 import Glibc
 import JoinDiscovery
 import JoinPrimitives
+import JoinTestKit
 import NameResolution
 import Synchronization
 import Testing
 
-@Suite("The system resolver")
+@Suite("The system resolver", .realTime)
 struct SystemResolverTests {
   /// Blocks lookups until it is opened.
   private final class Gate: Sendable {

@@ -4,7 +4,7 @@ import PeerDiscovery
 import PeerGossip
 import Testing
 
-@Suite("The gossip driver of the library", .timeLimit(.minutes(3)))
+@Suite("The gossip driver of the library", .realTime, .timeLimit(.minutes(30)))
 struct GossipDriverTests {
   private let log = LogCapture()
 

@@ -56,7 +56,7 @@ private enum SleepingProvider: DiscoveryProvider {
   }
 }
 
-@Suite("Sources that never answer")
+@Suite("Sources that never answer", .realTime)
 struct SlowSourceTests {
   private let fixture = ServiceFixture()
 

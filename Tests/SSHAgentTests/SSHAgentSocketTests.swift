@@ -5,7 +5,7 @@ import NIOPosix
 import SSHAgent
 import Testing
 
-@Suite struct SSHAgentSocketTests {
+@Suite(.realTime) struct SSHAgentSocketTests {
   /// The request for the public keys of an agent.
   private let keysRequest: [UInt8] = [11]
 

@@ -4,7 +4,7 @@ import JoinTestKit
 import SeedDialing
 import Testing
 
-@Suite("Probes of seeds")
+@Suite("Probes of seeds", .realTime)
 struct SeedDialerTests {
   private func collect(_ dialer: SeedDialer, _ seeds: [Seed]) async -> [Seed: SeedOutcome.Result] {
     var results: [Seed: SeedOutcome.Result] = [:]

@@ -4,13 +4,15 @@ import JoinTestKit
 import SeedDialing
 import Testing
 
-@Suite("Joins through seeds")
+@Suite("Joins through seeds", .realTime)
 struct SeedJoinTests {
   private static let exchangeTimeout = Duration.seconds(10)
 
   private struct State {
     var running = 0
     var mostRunning = 0
+    /// The number of exchanges that do not wait for the clock. It stands still for them, however slow the machine is.
+    var working = 0
     var exchanges: [UInt16] = []
     var outcomes: [UInt16: SeedOutcome.Result] = [:]
 
@@ -32,11 +34,13 @@ struct SeedJoinTests {
         state.change { state in
           state.exchanges.append(port)
           state.running += 1
+          state.working += 1
           state.mostRunning = max(state.mostRunning, state.running)
         }
         defer { state.change { $0.running -= 1 } }
         // Let other exchanges begin meanwhile.
         for _ in 0..<100 { await Task.yield() }
+        state.change { $0.working -= 1 }
         if let result = exchange(port) { return result }
         try? await clock.sleep(for: Self.exchangeTimeout)
         return .timedOut
@@ -58,7 +62,7 @@ struct SeedJoinTests {
       let task = Task { await run(.list(seeds(ports)), exchange: exchange) }
       while state.current.outcomes.count < ports.count {
         try await ContinuousClock().sleep(for: .milliseconds(20))
-        clock.advance(by: .milliseconds(500))
+        if state.current.working == 0 { clock.advance(by: .milliseconds(500)) }
       }
       await task.value
       return state.current

@@ -7,7 +7,7 @@ import Testing
 
 @testable import SerfMembership
 
-@Suite("Joining through a Serf agent")
+@Suite("Joining through a Serf agent", .realTime)
 struct SerfJoinTests {
   let clock = ManualClock()
   let local = Member(name: "a", address: .loopbackV4, port: 7946)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import SerfMembership
 
-@Suite("Membership through a Serf agent")
+@Suite("Membership through a Serf agent", .realTime)
 struct SerfMembershipTests {
   let logs = LogCapture()
   let clock = ManualClock()

@@ -6,7 +6,7 @@ import Testing
 
 @testable import SerfMembership
 
-@Suite("Serf's RPC protocol")
+@Suite("Serf's RPC protocol", .realTime)
 struct SerfRPCTests {
   let clock = ManualClock()
   let local = Member(name: "a", address: .loopbackV4, port: 17946, tags: ["role": "x", "color": "red"])

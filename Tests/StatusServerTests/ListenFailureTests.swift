@@ -3,7 +3,7 @@ import Testing
 
 @testable import StatusServer
 
-@Suite("Errors if the status server cannot listen")
+@Suite("Errors if the status server cannot listen", .realTime)
 struct ListenFailureTests {
   private struct EmptySource: StatusSource {
     func members() async throws -> [MemberStatus] { [] }

@@ -5,7 +5,7 @@ import SeedDialing
 import StubMembership
 import Testing
 
-@Suite("Stub membership")
+@Suite("Stub membership", .realTime)
 struct StubMembershipTests {
   let logs = LogCapture()
   let a = HostPort(.loopbackV4, port: 1001)

@@ -7,8 +7,8 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-/// The table in `docs/gossip.md` lists the numbered items.
-@Suite("Conformance: a node with Serf agents")
+/// The table in `docs/gossip-conformance.md` lists the numbered items.
+@Suite("Conformance: a node with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipNodeConformanceTests {
   private static func isAck(_ packet: [UInt8], of sequence: UInt32) -> Bool {
     Packet(decoding: packet).messages.contains { message in
@@ -16,7 +16,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 18: a node and a Serf agent see each other as alive for ten minutes", .enabled(if: LongTests.areEnabled))
+  @Test("Item 18: a node and a Serf agent see each other as alive for ten minutes", .long)
   func staysAlive() async throws {
     let log = FileManager.default.temporaryDirectory.appending(path: "failures-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: log) }
@@ -114,12 +114,12 @@ struct GossipNodeConformanceTests {
   func indirectPing() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")
-    let unused = PeerAddress(.loopbackV4, port: try FreePort.find())
+    let unused = PeerAddress(ownAddress, port: try FreePort.find())
     try await serf.run { _ in
       try await node.run {
         try await node.join(serf)
         try await TestSocket.open { socket in
-          let targets = [("serf", PeerAddress(.loopbackV4, port: serf.gossipPort)), ("unknown", unused)]
+          let targets = [("serf", PeerAddress(serf.address, port: serf.gossipPort)), ("unknown", unused)]
           let start = ContinuousClock().now
           for (index, target) in targets.enumerated() {
             // The node's own pings have low numbers, which the answers must not contain.
@@ -159,14 +159,14 @@ struct GossipNodeConformanceTests {
 
   @Test(
     "Item 39: a node survives 100,000 random packets and 1000 random streams",
-    .enabled(if: LongTests.areEnabled))
+    .long)
   func hostile() async throws {
     let serf = try SerfAgent("serf")
     try await serf.run { _ in
       try await Program.with { program in
         let port = try FreePort.find()
         try await program.withAgent([
-          "--membership", "gossip", "--bind-addr", "127.0.0.1:\(port)", "--profile", "local", "--retry-join",
+          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)", "--profile", "local", "--retry-join",
           "\(serf.seed.endpoint)",
         ]) { agent in
           try await serf.waitFor("me", "alive")

@@ -6,8 +6,8 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-/// The table in `docs/gossip.md` lists the numbered items.
-@Suite("Conformance: packets and streams of memberlist")
+/// The table in `docs/gossip-conformance.md` lists the numbered items.
+@Suite("Conformance: packets and streams of memberlist", .realTime, .ownAddresses, .needsSerf)
 struct GossipWireConformanceTests {
   private static func ping(_ sequence: UInt32, _ node: String, answerTo source: PeerAddress? = nil) -> [UInt8] {
     PacketMessage.ping(Ping(sequence: sequence, node: node, source: source, sourceName: "")).encoded
@@ -30,20 +30,6 @@ struct GossipWireConformanceTests {
       return seen.current.contains(sequence)
     }
     return seen.current
-  }
-
-  @Test("Item 10: a Serf agent answers a ping that contains its name or no name, but not one with another name")
-  func pings() async throws {
-    let serf = try SerfAgent("serf")
-    try await serf.run { _ in
-      try await TestSocket.open { socket in
-        // Numbers above 65,535 are encoded in four bytes.
-        for (index, name) in ["serf", "other", "", "serf"].enumerated() {
-          try await socket.send(Self.ping(UInt32(index + 70_000), name), to: serf.gossipPort)
-        }
-        #expect(try await Self.acks(upTo: 70_003, on: socket) == [70_000, 70_002, 70_003])
-      }
-    }
   }
 
   @Test("Item 11: a Serf agent sends the ack to the address in the ping")

@@ -3,8 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-/// The table in `docs/gossip.md` lists the numbered items.
-@Suite("Conformance: nodes on separate hosts", .serialized, .needsNetworkNamespaces)
+/// The table in `docs/gossip-conformance.md` lists the numbered items.
+@Suite("Conformance: nodes on separate hosts", .realTime, .needsSerf, .needsNetworkNamespaces)
 struct HostConformanceTests {
   @Test("Item 6: the address of an agent that listens on all addresses is shown as IPv4")
   func mappedAddress() async throws {
@@ -90,7 +90,7 @@ struct HostConformanceTests {
 
   @Test(
     "Item 38: a cluster with both kinds of agents survives packet loss, and is complete again after a partition",
-    .enabled(if: LongTests.areEnabled))
+    .long)
   func partition() async throws {
     try await NetworkNamespaces.with("s1", "n1", "s2", "n2", "s3", "n3") { network in
       try await MixedCluster.run(on: network, profile: "lan") { cluster in

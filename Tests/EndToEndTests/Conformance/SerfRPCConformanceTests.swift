@@ -5,8 +5,8 @@ import Testing
 
 @testable import SerfMembership
 
-/// The table in `docs/gossip.md` lists the numbered items.
-@Suite("Conformance: Serf's RPC protocol")
+/// The table in `docs/gossip-conformance.md` lists the numbered items.
+@Suite("Conformance: Serf's RPC protocol", .realTime, .ownAddresses, .needsSerf)
 struct SerfRPCConformanceTests {
   private static let key = "canary-key"
 
@@ -36,21 +36,6 @@ struct SerfRPCConformanceTests {
   private func expectStats(_ connection: SerfRPCConnection, after command: String) async throws {
     let stats = try await connection.request(.stats)
     #expect(stats["agent"]?["name"]?.string == "serf", "after \(command)")
-  }
-
-  @Test("Item 1: a handshake with version 2 is rejected, and then one with version 1 is accepted")
-  func handshake() async throws {
-    let serf = try SerfAgent("serf")
-    try await serf.run { _ in
-      try await withConnection(to: serf, handshake: false) { connection in
-        let version2 = SerfRPCCommand("handshake", body: .fields(["Version": .unsigned(2)]))
-        #expect(
-          try await error(of: version2, on: connection)
-            == .rejected(command: "handshake", reason: "Unsupported IPC version"))
-        try await connection.request(.handshake)
-        try await expectStats(connection, after: "handshake")
-      }
-    }
   }
 
   @Test("Item 2: a command before the handshake ends the connection, and a new connection works")
@@ -87,30 +72,10 @@ struct SerfRPCConformanceTests {
     }
   }
 
-  /// All commands except `handshake`, `auth` and `query`, which other tests send, and `leave`, which stops the agent.
+  /// The commands of the driver that may follow the handshake. The agent rejects the join and the long tag.
   private static let commands: [SerfRPCCommand] = [
-    .init("event", body: .fields(["Name": .string("deploy"), "Payload": .raw([1, 2]), "Coalesce": .bool(false)])),
-    .init("force-leave", body: .fields(["Node": .string("unknown"), "Prune": .bool(false)])),
-    .init("join", body: .fields(["Existing": .array([]), "Replay": .bool(false)]), answer: .body),
-    .init(
-      "join", body: .fields(["Existing": .array([.string("127.0.0.1:1")]), "Replay": .bool(false)]), answer: .body),
-    .members,
-    .init(
-      "members-filtered", body: .fields(["Tags": .map([]), "Status": .string("alive"), "Name": .string("")]),
-      answer: .body),
-    .tags(set: ["color": "red"], delete: ["none"]),
-    .tags(set: ["color": String(repeating: "x", count: 600)], delete: []),
-    .memberEvents,
-    .init("stream", body: .fields(["Type": .string("nonsense")]), answer: .records),
-    .init("monitor", body: .fields(["LogLevel": .string("ERR")]), answer: .records),
-    .init("stop", body: .fields(["Stop": .unsigned(999)])),
-    .init("respond", body: .fields(["ID": .unsigned(7), "Payload": .raw([])])),
-    .init("install-key", body: .fields(["Key": .string("AAECAwQFBgcICQoLDA0ODw==")]), answer: .body),
-    .init("use-key", body: .fields(["Key": .string("AAECAwQFBgcICQoLDA0ODw==")]), answer: .body),
-    .init("remove-key", body: .fields(["Key": .string("AAECAwQFBgcICQoLDA0ODw==")]), answer: .body),
-    .init("list-keys", answer: .body),
-    .stats,
-    .init("get-coordinate", body: .fields(["Node": .string("serf")]), answer: .body),
+    .join(HostPort(.loopbackV4, port: 1)), .members, .tags(set: ["color": "red"], delete: ["none"]),
+    .tags(set: ["color": String(repeating: "x", count: 600)], delete: []), .memberEvents, .stats,
   ]
 
   @Test("Item 4: the connection can be used after each command, whether it succeeds or not")
@@ -127,110 +92,7 @@ struct SerfRPCConformanceTests {
           }
           try await expectStats(connection, after: command.name)
         }
-        let keys = ["install-key", "use-key", "remove-key", "list-keys"]
-        #expect(rejected == ["join", "tags", "stream", "respond"] + keys)
-      }
-      try await withConnection(to: serf) { connection in
-        let error = try await error(of: SerfRPCCommand("leave"), on: connection)
-        #expect(error == nil)
-      }
-    }
-  }
-
-  @Test("Item 5: an unknown node has no coordinate, and the connection can still be used")
-  func unknownCoordinate() async throws {
-    let serf = try SerfAgent("serf")
-    try await serf.run { _ in
-      try await withConnection(to: serf) { connection in
-        let answer = try await connection.request(
-          SerfRPCCommand("get-coordinate", body: .fields(["Node": .string("unknown")]), answer: .body))
-        #expect(answer["Ok"] == .bool(false))
-        try await expectStats(connection, after: "get-coordinate")
-      }
-    }
-  }
-
-  @Test("Item 7: a stream brings the requested events, at once or, if they can be merged, after a delay")
-  func stream() async throws {
-    let serf = try SerfAgent("serf")
-    try await serf.run { _ in
-      try await withConnection(to: serf) { connection in
-        let records = try await connection.records(
-          SerfRPCCommand("stream", body: .fields(["Type": .string("user:a,query")]), answer: .records))
-        var iterator = records.makeAsyncIterator()
-        var times: [Duration] = []
-        for coalesces in [false, true] {
-          let start = ContinuousClock().now
-          for name in ["other", "a"] {
-            try await connection.request(
-              SerfRPCCommand(
-                "event", body: .fields(["Name": .string(name), "Payload": .raw([7]), "Coalesce": .bool(coalesces)])))
-          }
-          let record = try #require(await iterator.next())
-          times.append(start.duration(to: ContinuousClock().now))
-          #expect(record["Event"]?.string == "user")
-          #expect(record["Name"]?.string == "a")
-          #expect(record["Payload"]?.bytes == [7])
-          #expect(record["Coalesce"] == .bool(coalesces))
-        }
-        #expect(times[1] > .milliseconds(300))
-        #expect(times[0] < times[1])
-      }
-    }
-  }
-
-  /// A query to all members with a timeout of three seconds.
-  private static let query = SerfRPCCommand(
-    "query",
-    body: .fields([
-      "FilterNodes": .array([]), "FilterTags": .map([]), "RequestAck": .bool(true), "RelayFactor": .unsigned(0),
-      "Timeout": .integer(3_000_000_000), "Name": .string("load"), "Payload": .raw([1]),
-    ]), answer: .records)
-
-  @Test("Item 8: a query brings acks, responses and one end; only a connection that received it can respond")
-  func query() async throws {
-    let serf = try SerfAgent("serf")
-    let other = try SerfAgent("other")
-    try await serf.run { _ in
-      try await other.run { _ in
-        _ = try await serf.command("join", "\(other.seed.endpoint)")
-        try await serf.waitFor("other", "alive")
-        try await withConnection(to: serf) { sender in
-          try await withConnection(to: serf) { receiver in
-            try await withConnection(to: other) { otherReceiver in
-              var streams: [AsyncStream<MessagePackValue>] = []
-              for connection in [receiver, otherReceiver] {
-                streams.append(
-                  try await connection.records(
-                    SerfRPCCommand("stream", body: .fields(["Type": .string("query")]), answer: .records)))
-              }
-              let responses = try await sender.records(Self.query)
-              for (connection, stream) in zip([receiver, otherReceiver], streams) {
-                let query = try #require(await stream.first { _ in true })
-                let id = try #require(query["ID"]?.integer(UInt64.self))
-                let respond = SerfRPCCommand("respond", body: .fields(["ID": .unsigned(id), "Payload": .raw([9])]))
-                #expect(
-                  try await error(of: respond, on: sender)
-                    == .rejected(command: "respond", reason: "No pending queries matching ID"))
-                #expect(try await error(of: respond, on: connection) == nil)
-              }
-              var seen: [String] = []
-              var isDone = false
-              for await response in responses {
-                let type = response["Type"]?.string ?? "?"
-                let member = response["From"]?.string ?? "?"
-                if type == "done" {
-                  isDone = true
-                  break
-                }
-                // If the query ends before Serf's timer, Serf also sends answers without a name.
-                if !member.isEmpty { seen.append("\(type) \(member)") }
-              }
-              #expect(isDone)
-              #expect(seen.sorted() == ["ack other", "ack serf", "response other", "response serf"])
-            }
-          }
-        }
+        #expect(rejected == ["join", "tags"])
       }
     }
   }

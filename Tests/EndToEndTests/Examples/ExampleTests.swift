@@ -8,18 +8,39 @@ import Testing
 private let examples = ProcessInfo.processInfo.environment["DKRON_EXAMPLES"]
 
 @Suite(
-  "The programs in Examples", .serialized, .needsNetworkNamespaces,
-  .enabled(if: examples != nil, "set DKRON_EXAMPLES to the folder of the built examples"))
+  "The programs in Examples", .realTime, .needsNetworkNamespaces, .needs("curl"),
+  .skipped(because: examples == nil ? "cannot find the built examples; run scripts/test --only examples" : nil))
 struct ExampleTests {
   private func path(_ program: String) throws -> String { "\(try #require(examples))/\(program)" }
 
   @Test("FindPeers prints the static seed outside AWS, and logs why the cloud query failed")
   func findPeers() async throws {
+    let entries = ["10.0.0.5:8946", "provider=aws tag_key=dkron tag_value=server"]
     try await NetworkNamespaces.with("me") { network in
-      let result = try await withProcess(path("FindPeers"), [], on: network["me"]) { try await $0.result() }
+      let result = try await withProcess(path("FindPeers"), entries, on: network["me"]) { try await $0.result() }
       #expect(result.status == .code(0))
       #expect(result.output.hasSuffix("10.0.0.5:8946\n"))
       #expect((result.output + result.errors).contains("lookup failed"))
+    }
+  }
+
+  @Test(
+    "A mistake ends a program with a message and code 1",
+    arguments: [
+      ("JoinCluster", ["provider=aws tag_kye=a tag_value=b"], [:], "tag_key"),
+      ("JoinCluster", ["10.0.0.5:99999"], [:], "99999"),
+      ("PeerList", [], ["PEERS": "provider=asw"], "aws"),
+      ("PeerList", [], ["GOSSIP_KEY": "short"], "base64"),
+      ("FindPeers", ["provider=aws tag_kye=a tag_value=b"], [:], "tag_key"),
+    ])
+  func mistake(_ mistake: (String, [String], [String: String], String)) async throws {
+    let (program, arguments, variables, remedy) = mistake
+    try await NetworkNamespaces.with("me") { network in
+      let result = try await withProcess(path(program), arguments, on: network["me"], environment: variables) {
+        try await $0.result()
+      }
+      #expect(result.status == .code(1))
+      #expect((result.output + result.errors).contains(remedy), "\(result)")
     }
   }
 

@@ -4,7 +4,7 @@ import LocalSystem
 import Testing
 
 /// Runs the release program in the file system that the Dockerfile creates.
-@Suite("The container image", .serialized, .needsDebianContainers)
+@Suite("The container image", .realTime, .long, .needsReleaseProgram, .needsNetworkNamespaces, .needsDebianContainers)
 struct ContainerImageTests {
   @Test(
     "Three containers find each other by name, are healthy, and stop without an error",
@@ -49,7 +49,7 @@ struct ContainerImageTests {
 
   @Test("The file system of the image without the program has at most 100 MB")
   func size() async throws {
-    let output = try await runTool("du", ["--summarize", "--block-size=1M", try DebianContainer.Root.image.path])
+    let output = try await runTool("du", ["--summarize", "--block-size=1M", DebianContainer.Root.image.path])
     let size = try #require(output.split(separator: "\t").first.flatMap { Int($0) }, "\(output)")
     #expect(size <= 100)
   }

@@ -12,7 +12,7 @@ struct DebianContainer: Sendable {
     /// A system with systemd.
     case machine
 
-    var path: String { get throws { try BuiltTool.path("debian/\(rawValue)") } }
+    var path: String { BuiltTool.path("debian/\(rawValue)") }
   }
 
   private static let path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -57,7 +57,7 @@ struct DebianContainer: Sendable {
   ) async throws -> Result {
     guard let host = hosts.first else { return try await body(started) }
     let variables = environment.map { "--setenv=\($0)=\($1)" }
-    let arguments = [try root.path, host.namespace, "--machine=\(host.name)"] + variables + options
+    let arguments = [root.path, host.namespace, "--machine=\(host.name)"] + variables + options
     return try await withProcess(
       "unshare", ["--mount", "sh", "-ec", startScript, "sh"] + arguments,
       environment: ["SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"]
@@ -92,11 +92,6 @@ struct DebianContainer: Sendable {
 }
 
 extension Trait where Self == ConditionTrait {
-  /// Skips the tests unless `scripts/test --all` runs them with the release program.
-  static var needsDebianContainers: Self {
-    .enabled(
-      if: LongTests.areEnabled && ProcessInfo.processInfo.environment["DKRON_BIN"] != nil
-        && NetworkNamespaces.obstacle == nil && (try? BuiltTool.path("debian/machine")) != nil,
-      "needs root, scripts/install all, and the release program of scripts/test --all")
-  }
+  /// Skips the tests unless `scripts/install all` has created the root file systems.
+  static var needsDebianContainers: Self { .needs("systemd-nspawn", "\(DebianContainer.Root.machine.path)/bin/sh") }
 }

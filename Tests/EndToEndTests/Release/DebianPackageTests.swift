@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("The Debian package", .serialized, .needsDebianContainers)
+@Suite("The Debian package", .realTime, .long, .needsReleaseProgram, .needsNetworkNamespaces, .needsDebianContainers)
 struct DebianPackageTests {
   @Test("The package installs the program and its user, does not start the agent, and can be removed completely")
   func installation() async throws {

@@ -3,7 +3,9 @@ import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("An agent that grows old", .needsNetworkNamespaces)
+  @Suite(
+    "An agent that grows old", .alone, .needsReleaseProgram, .needsSerf, .needs("curl", "openssl", "python3"),
+    .needsNetworkNamespaces)
   struct Ageing {
     /// The allocator keeps a varying amount of free memory.
     private static let memoryTolerance = 2 << 20

@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("EC2 lookups against a moto server that checks signatures")
+@Suite("EC2 lookups against a moto server that checks signatures", .realTime, .needs(Moto.python))
 struct EC2AgainstMotoTests {
   private static let query = "tag_key=dkron tag_value=server"
 
@@ -66,7 +66,7 @@ struct EC2AgainstMotoTests {
   }
 
   // This is a long test because moto counts reservations, not instances, for a page, and creates them slowly.
-  @Test("More than a thousand reservations take two pages", .enabled(if: LongTests.areEnabled))
+  @Test("More than a thousand reservations take two pages", .long)
   func pages() async throws {
     let servers = 1001
     try await withMoto(setupCalls: 3 + servers) { moto in

@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("ECS lookups against a moto server that checks signatures")
+@Suite("ECS lookups against a moto server that checks signatures", .realTime, .needs(Moto.python))
 struct ECSAgainstMotoTests {
   @Test("Tasks are found by cluster and family, and each mistake has its own error")
   func lookups() async throws {

@@ -6,7 +6,7 @@ import Testing
 
 @Suite(
   "Kubernetes manifests",
-  .enabled(if: LongTests.areEnabled && RealKubernetes.isInstalled, "needs scripts/test --all and scripts/install all"))
+  .realTime, .long, .needs(RealKubernetes.program, "etcd", "openssl"))
 struct KubernetesManifestTests {
   private struct StatefulSet: Decodable {
     struct Spec: Decodable { let template: Template }

@@ -8,6 +8,8 @@ import Testing
 /// A moto server, which simulates EC2, ECS, STS and IAM. After a number of setup calls, it checks signatures and
 /// permissions.
 struct Moto: Sendable {
+  static let python = BuiltTool.path("moto/bin/python")
+
   /// The region of all instances and tasks.
   static let region = "eu-west-1"
 
@@ -159,17 +161,11 @@ struct Moto: Sendable {
 }
 
 /// Runs a moto server for as long as `body` runs. It accepts any signature for the first `setupCalls` calls.
-///
-/// To use another program than the Python module, set the environment variable `MOTO_SERVER` to its path.
 func withMoto<Result: Sendable>(setupCalls: Int, _ body: (Moto) async throws -> Result) async throws -> Result {
-  let inherited = ProcessInfo.processInfo.environment
   let port = try FreePort.find()
-  let address = ["-H", "127.0.0.1", "-p", "\(port)"]
-  let (program, arguments) =
-    inherited["MOTO_SERVER"].map { ($0, address) } ?? ("python3", ["-m", "moto.server"] + address)
-  let environment = inherited.filter { ["PATH", "HOME", "PYTHONPATH"].contains($0.key) }
-    .merging(["INITIAL_NO_AUTH_ACTION_COUNT": "\(setupCalls)", "PYTHONUNBUFFERED": "1"]) { $1 }
-  return try await withProcess(program, arguments, environment: environment) { process in
+  let arguments = ["-m", "moto.server", "-H", "127.0.0.1", "-p", "\(port)"]
+  let environment = ["INITIAL_NO_AUTH_ACTION_COUNT": "\(setupCalls)", "PYTHONUNBUFFERED": "1"]
+  return try await withProcess(Moto.python, arguments, environment: environment) { process in
     try await process.waitForLine(containing: "Running on")
     return try await AsyncHTTPTransport.with(environment: [:]) { transport in
       try await body(Moto(url: "http://127.0.0.1:\(port)/", transport: transport))

@@ -5,7 +5,7 @@ import Testing
 extension ProgramTests {
   @Suite(
     "Multicast DNS with Avahi", .needsNetworkNamespaces,
-    .enabled(if: Program.isAvahiInstalled, "avahi-daemon is not installed"))
+    .needs("avahi-daemon"))
   struct MulticastDNS {
     @Test("A lookup finds all addresses of two machines, one of which is in two networks")
     func twoMachines() async throws {
@@ -38,9 +38,6 @@ extension ProgramTests {
 }
 
 extension Program {
-  private static let avahi = "/usr/sbin/avahi-daemon"
-  fileprivate static let isAvahiInstalled = FileManager.default.isExecutableFile(atPath: avahi)
-
   /// Announces the service `_dkron._tcp` with port 8946 on a host for as long as `body` runs.
   fileprivate func withAvahi<Result: Sendable>(
     on host: NetworkNamespaces.Host, _ body: () async throws -> Result
@@ -56,7 +53,7 @@ extension Program {
     // Avahi reads its services from a fixed folder, and writes its process ID into another one.
     let wrapper = Self.isolated(
       "--mount", script: "mount --bind services /etc/avahi/services; mount -t tmpfs none /run")
-    let command = [Self.avahi, "--no-drop-root", "--no-chroot", "-f", "\(host.name).conf"]
+    let command = ["avahi-daemon", "--no-drop-root", "--no-chroot", "-f", "\(host.name).conf"]
     return try await withProcess("env", ["-C", folder] + wrapper + command, on: host) { process in
       try await process.waitForLine(containing: "successfully established")
       return try await body()

@@ -2,7 +2,7 @@ import JoinTestKit
 import Testing
 
 extension ProgramTests {
-  @Suite("The status page")
+  @Suite("The status page", .needs("chromium"))
   struct StatusPage {
     @Test("The page shows the members, the entries and the attempts, and HTML in a tag as text")
     func content() async throws {
@@ -10,18 +10,19 @@ extension ProgramTests {
       let gossip = ["--membership", "gossip", "--profile", "local"]
       let other =
         gossip + [
-          "--bind-addr", "127.0.0.1:\(otherPort)", "--node-name", "other", "--tag", "note=<img src=x class=injected>",
+          "--bind-addr", "\(ownAddress):\(otherPort)", "--node-name", "other", "--tag",
+          "note=<img src=x class=injected>",
         ]
       try await Program.withAgent(other) { _, other in
         try await other.waitForLine(containing: "gossip started")
         try await Program.withAgent(
-          gossip + ["--bind-addr", "127.0.0.1:\(port)", "--retry-join", "127.0.0.1:\(otherPort)"]
+          gossip + ["--bind-addr", "\(ownAddress):\(port)", "--retry-join", "\(ownAddress):\(otherPort)"]
         ) { _, agent in
           try await agent.expectFirstAttempt(joins: "other")
           let page = try await load(from: agent)
           let parts = [
-            ">me has joined</h1>", "2 live members", ">other<", "127.0.0.1:\(otherPort)</small>",
-            "<dt>127.0.0.1:\(otherPort)</dt><dd class=\"\">joined</dd>", "<span class=\"good\">joined</span>",
+            ">me has joined</h1>", "2 live members", ">other<", "\(ownAddress):\(otherPort)</small>",
+            "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined</dd>", "<span class=\"good\">joined</span>",
             "note=&lt;img src=x class=injected&gt;",
           ]
           for part in parts { #expect(page.contains(part), "\(part) is missing in \(page)") }

@@ -6,6 +6,8 @@ import Testing
 
 /// A real Keystone, and the calls of its administrator.
 struct RealKeystone: Sendable {
+  static let python = BuiltTool.path("keystone/bin/python")
+
   static let password = "canary-admin"
 
   /// The URL without a version.
@@ -74,7 +76,7 @@ func withRealKeystone<Result: Sendable>(
 ) async throws -> Result {
   try await withTemporaryFolder { folder in
     let arguments = [BuiltTool.source("keystone/serve.py"), folder, RealKeystone.password]
-    return try await withProcess(try BuiltTool.path("keystone/bin/python"), arguments) { process in
+    return try await withProcess(RealKeystone.python, arguments) { process in
       // The first start is slow because Python compiles all modules.
       let line = try await process.waitForLine(containing: "listening on ", within: .seconds(180))
       let expired = try await process.waitForLine(containing: "expired ")

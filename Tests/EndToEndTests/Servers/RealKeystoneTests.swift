@@ -4,7 +4,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("OpenStack lookups with tokens of a real Keystone")
+@Suite("OpenStack lookups with tokens of a real Keystone", .realTime, .needs(RealKeystone.python))
 struct RealKeystoneTests {
   private static let servers = """
     {"servers":[{"id":"1","name":"a","status":"ACTIVE","metadata":{"dkron":"server"},

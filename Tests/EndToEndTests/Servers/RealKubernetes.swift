@@ -11,8 +11,7 @@ struct RealKubernetes: Sendable {
   static let administrator = "canary-administrator"
   /// The token of the user `reader`.
   static let reader = "canary-reader"
-  static let isInstalled = (try? program) != nil
-  fileprivate static var program: String { get throws { try BuiltTool.path("kubernetes/kube-apiserver") } }
+  static let program = BuiltTool.path("kubernetes/kube-apiserver")
 
   let port: UInt16
   let authority: TestAuthority
@@ -128,7 +127,7 @@ func withRealKubernetes<Result: Sendable>(
         "disable-admission-plugins": "ServiceAccount",
       ].map { "--\($0)=\($1)" }
       return try await withProcess(
-        try RealKubernetes.program, arguments, environment: ["HOME": authority.folder]
+        RealKubernetes.program, arguments, environment: ["HOME": authority.folder]
       ) { process in
         try await process.waitForLine(containing: "Serving securely on", within: .seconds(180))
         return try await AsyncHTTPTransport.with(environment: [:]) { transport in

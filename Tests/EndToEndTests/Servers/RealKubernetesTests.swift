@@ -6,7 +6,7 @@ import Testing
 
 @Suite(
   "Kubernetes lookups against a real API server",
-  .enabled(if: LongTests.areEnabled && RealKubernetes.isInstalled, "needs scripts/test --all and scripts/install all"))
+  .realTime, .long, .needs(RealKubernetes.program, "etcd", "openssl"))
 struct RealKubernetesTests {
   private static let reader = "{token: \(RealKubernetes.reader)}"
   private static let administrator = "{token: \(RealKubernetes.administrator)}"

@@ -2,7 +2,7 @@ import JoinDiscovery
 import JoinTestKit
 import Testing
 
-@Suite("AWS roles against a moto server that checks signatures")
+@Suite("AWS roles against a moto server that checks signatures", .realTime, .needs(Moto.python))
 struct RolesAgainstMotoTests {
   private static let query = "tag_key=dkron tag_value=server"
 

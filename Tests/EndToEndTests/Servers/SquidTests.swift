@@ -4,7 +4,7 @@ import JoinDiscovery
 import JoinTestKit
 import Testing
 
-@Suite("Requests through a real Squid proxy", .serialized, .enabled(if: Squid.isInstalled, "squid is not installed"))
+@Suite("Requests through a real Squid proxy", .realTime, .needs(Squid.program, Squid.authenticator, "openssl"))
 struct SquidTests {
   /// Gets a page through the proxy. `credentials` have the form `user:password@`.
   private static func fetch(
@@ -93,9 +93,8 @@ struct SquidTests {
 
 /// The installed Squid proxy.
 private enum Squid {
-  private static let program = "/usr/sbin/squid"
-  private static let authenticator = "/usr/lib/squid/basic_ncsa_auth"
-  static let isInstalled = [program, authenticator].allSatisfy(FileManager.default.isExecutableFile)
+  static let program = "/usr/sbin/squid"
+  static let authenticator = "/usr/lib/squid/basic_ncsa_auth"
 
   /// Runs a proxy for as long as `body` runs, and passes its port to `body`. The proxy requires the user name `user`
   /// and the password `p@ss`, resolves `cloud.example` to this machine, and denies requests to `denied.example`.

@@ -1,9 +1,12 @@
 import AddressTemplate
 import FoundationEssentials
+import JoinTestKit
 import LocalSystem
 import Testing
 
-@Suite("Address templates have the same result as in go-sockaddr, or both are an error")
+private let sockaddr = BuiltTool.path("sockaddr/sockaddr")
+
+@Suite("Address templates have the same result as in go-sockaddr, or both are an error", .realTime, .needs(sockaddr))
 struct TemplateConformanceTests {
   /// A template with the result of go-sockaddr, which is nil for an error.
   private struct Reference: Decodable {
@@ -22,7 +25,6 @@ struct TemplateConformanceTests {
 
   @Test("The results are the same on this machine")
   func thisMachine() async throws {
-    let sockaddr = try BuiltTool.path("sockaddr/sockaddr")
     let before = try await runTool(sockaddr, [Self.templates])
     let interfaces = NetworkInterface.all()
     let after = try await runTool(sockaddr, [Self.templates])
@@ -75,7 +77,7 @@ struct TemplateConformanceTests {
     let output = try await runTool(
       "unshare",
       [
-        "--net", "/bin/bash", "-ec", script, "bash", try BuiltTool.path("sockaddr/sockaddr"), Self.templates,
+        "--net", "/bin/bash", "-ec", script, "bash", sockaddr, Self.templates,
         try Program.binary(),
       ], within: .seconds(600))
     let parts = output.split(separator: "\n", maxSplits: 1)

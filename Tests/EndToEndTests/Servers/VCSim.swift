@@ -5,6 +5,8 @@ import JoinTestKit
 
 /// A simulated vCenter from the govmomi project. It records each call in a file before it answers.
 struct VCSim: Sendable {
+  static let program = BuiltTool.path("vcsim/vcsim")
+
   /// The content of the vCenter, in the JSON format that `Tests/Simulators/vcsim` reads.
   struct Inventory: Sendable, Encodable {
     var user = "dkron@vsphere.local"
@@ -87,7 +89,7 @@ func withVCSim<Result: Sendable>(
     try JSONEncoder().encode(inventory).write(to: URL(filePath: path))
     // The simulator leaves temporary files behind. In this folder, they are removed with the authority.
     let environment = ["TMPDIR": authority.folder]
-    return try await withProcess(try BuiltTool.path("vcsim/vcsim"), [path], environment: environment) { process in
+    return try await withProcess(VCSim.program, [path], environment: environment) { process in
       let line = try await process.waitForLine(containing: "listening on https://")
       let host = String(line.trimmingPrefix("listening on https://"))
       return try await body(VCSim(inventory: inventory, host: host, authority: authority))

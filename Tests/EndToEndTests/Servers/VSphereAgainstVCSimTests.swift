@@ -4,7 +4,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("vSphere lookups against the vCenter simulator of govmomi")
+@Suite("vSphere lookups against the vCenter simulator of govmomi", .realTime, .needs(VCSim.program, "openssl"))
 struct VSphereAgainstVCSimTests {
   private static let tag = "dkron-role/dkron-server"
   private static let inventory = VCSim.Inventory(

@@ -4,7 +4,7 @@ import Testing
 
 @testable import JoinDiscovery
 
-@Suite("Reading files that may hang")
+@Suite("Reading files that may hang", .realTime)
 struct InterruptibleFileSystemTests {
   private let timeoutError = FileError(path: "/fifo", reason: .timedOut)
 

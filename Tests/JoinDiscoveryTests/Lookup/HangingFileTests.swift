@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("Lookups that read a hanging file")
+@Suite("Lookups that read a hanging file", .realTime)
 struct HangingFileTests {
   private let clock = ManualClock()
   private let files = HangingFiles()
