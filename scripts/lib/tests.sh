@@ -1,0 +1,54 @@
+# shellcheck shell=bash
+# Selects and runs built tests. scripts/test sources this file, and defines `logs`, a temporary folder.
+# shellcheck disable=SC2154
+
+swift_test() { swift test --skip-build --disable-xctest "$@"; }
+
+# tests_in FOLDER...: prints a pattern for the tests in these folders of Tests/EndToEndTests. The ID of a test contains
+# the name of its file.
+tests_in() {
+  printf '/(%s):' "$(cd Tests/EndToEndTests && find "$@" -name '*.swift' -printf '%f\n' | tr + . | paste -sd '|')"
+}
+
+# read_events FILTER: applies a filter of jq to each event of the last run of `run_tests`.
+read_events() { jq -r ".payload | $1" "$logs/.events"; }
+
+# run_tests OPTION...: runs tests, and then each failed test alone. Fails if a test fails twice, or if none has run.
+run_tests() {
+  local status=0 summary id failures=() flaky=0
+  : >"$logs/.events"
+  swift_test "$@" --event-stream-output-path "$logs/.events" --event-stream-version 0 || status=$?
+  summary=$(read_events 'select(.kind == "runEnded").messages[0].text')
+  if [ -z "$summary" ] || [[ $summary == *" with 0 tests "* ]]; then
+    # The process crashed, or a test called exit(), possibly with status 0.
+    printf 'error: no test was selected, or the test process ended early\n'
+    return 1
+  fi
+  read_events 'select(.kind == "testSkipped" and (.testID | contains(".swift:"))).messages[0].text' |
+    sed -E 's/^Test .* skipped:? ?//' | sort | uniq -c | sed -E 's/^ *([0-9]+) /summary: \1 skipped: /'
+
+  mapfile -t failures < <(
+    read_events 'select(.kind == "issueRecorded" and .messages[0].symbol == "fail").testID' | sort -u)
+  if ((${#failures[@]} > 20)); then
+    printf 'error: %d tests failed, too many to run them again\n' ${#failures[@]}
+    return 1
+  fi
+  for id in "${failures[@]}"; do
+    printf '\nRunning again: %s\n' "$id"
+    # In the filter, a dot replaces each special character of the ID. The ID stays unique, because it contains the line
+    # of the test. An issue of a whole suite has no such ID, so no test runs, and the issue counts as a second failure.
+    if swift_test --no-parallel --filter "^${id//[^a-zA-Z0-9\/:]/.}\$" | tee "$logs/.again" &&
+      grep -q 'Test run with 1 test .*passed' "$logs/.again"; then
+      flaky=$((flaky + 1))
+      printf 'summary: flaky: %s\n' "$id"
+    else
+      printf 'error: failed twice: %s\n' "$id"
+    fi
+  done
+  if ((flaky > 0 && flaky == ${#failures[@]})); then
+    status=0
+    summary=${summary/failed after*/passed, $flaky of them flaky.}
+  fi
+  printf 'summary: %s\n' "$summary"
+  return "$status"
+}
