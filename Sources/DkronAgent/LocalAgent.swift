@@ -194,7 +194,7 @@ package struct LocalAgent: Sendable {
         "the agent at \(socket) did not answer within \(GoDuration.format(time)); restart it if its process hangs")
     case let error as IOError where error.errnoCode == EACCES || error.errnoCode == EPERM:
       CommandFailure(
-        .unavailable, "permission denied for \(socket); run the command as the user of this process, or as root")
+        .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")
     case _ where folder == Self.serviceDirectory:
       CommandFailure(.unavailable, "no agent answers at \(socket); start it with 'sudo systemctl start dkron'")
     default:
