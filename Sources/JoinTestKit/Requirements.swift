@@ -17,7 +17,7 @@ extension Trait where Self == ConditionTrait {
     .enabled(obstacle.map(Comment.init(rawValue:)), sourceLocation: sourceLocation) {
       guard let obstacle else { return true }
       if ["", "0", "false"].contains(ProcessInfo.processInfo.environment["CI"] ?? "") { return false }
-      throw ForbiddenSkip(description: "\(obstacle) (CI is set, so no test may be skipped)")
+      throw ForbiddenSkip(description: "\(obstacle) (a failure, because the variable CI is set)")
     }
   }
 

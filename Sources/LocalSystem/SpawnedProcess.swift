@@ -1,4 +1,3 @@
-internal import FoundationEssentials
 internal import Glibc
 
 /// How a process has ended.
@@ -48,7 +47,7 @@ package struct SpawnedProcess: Sendable {
     posix_spawn_file_actions_adddup2(&actions, output.write, STDOUT_FILENO)
     posix_spawn_file_actions_adddup2(&actions, errors.write, STDERR_FILENO)
     // Libraries may open descriptors without FD_CLOEXEC. A child would keep their connections open.
-    for descriptor in Self.openDescriptors { posix_spawn_file_actions_addclose(&actions, descriptor) }
+    posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1)
 
     var attributes = posix_spawnattr_t()
     posix_spawnattr_init(&attributes)
@@ -97,16 +96,6 @@ package struct SpawnedProcess: Sendable {
     _ = Glibc.kill(-id, SIGKILL)
     // The process may have left its group.
     _ = Glibc.kill(id, SIGKILL)
-  }
-
-  /// The open descriptors except standard input, output and error. Closing one that is gone by then is harmless.
-  private static var openDescriptors: [Int32] {
-    guard let names = try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd") else {
-      // Without /proc, try the numbers below 65,536. Higher ones are rare, because Linux assigns the lowest free
-      // number.
-      return (3..<min(getdtablesize(), 1 << 16)).filter { fcntl($0, F_GETFD) >= 0 }
-    }
-    return names.compactMap { Int32($0) }.filter { $0 > 2 }
   }
 
   /// Creates a pipe that children do not inherit.

@@ -40,6 +40,8 @@ struct SimulationTests {
       simulation.heal()
       #expect(await simulation.run(atMost: .seconds(60)) { $0.hasConverged })
     }
+    // The last joins can end after the members know each other.
+    #expect(await simulation.run(atMost: .seconds(60)) { $0.machines.dropFirst().allSatisfy { !$0.joins.isEmpty } })
     // All confirmations of a join can be lost, but almost every node has received one by now.
     let unconfirmed = simulation.machines.dropFirst().count { machine in
       !machine.joins.contains { if case .joined = $0 { true } else { false } }

@@ -4,10 +4,11 @@
 
 swift_test() { swift test --skip-build --disable-xctest "$@"; }
 
-# tests_in FOLDER...: prints a pattern for the tests in these folders of Tests/EndToEndTests. The ID of a test contains
-# the name of its file.
+# tests_in FOLDER...: prints a pattern for the suites in these folders of Tests/EndToEndTests. A file has the name of its
+# suite: ProgramTests+Ageing.swift contains ProgramTests/Ageing.
 tests_in() {
-  printf '/(%s):' "$(cd Tests/EndToEndTests && find "$@" -name '*.swift' -printf '%f\n' | tr + . | paste -sd '|')"
+  printf '^EndToEndTests\\.(%s)(/|$)' \
+    "$(cd Tests/EndToEndTests && find "$@" -name '*.swift' -exec basename -s .swift {} + | tr + / | paste -sd '|')"
 }
 
 # read_events FILTER: applies a filter of jq to each event of the last run of `run_tests`.

@@ -88,7 +88,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 26: a node still answers pings for a moment after a Serf agent has seen its leave")
+  @Test("Item 26: a node still answers pings for a moment after a Serf agent has seen its leave", .alone)
   func answersAfterLeave() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")

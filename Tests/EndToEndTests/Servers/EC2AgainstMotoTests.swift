@@ -3,7 +3,8 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("EC2 lookups against a moto server that checks signatures", .realTime, .needs(Moto.python))
+/// To list a thousand instances, moto needs much of the time that a request may take. So these tests run alone.
+@Suite("EC2 lookups against a moto server that checks signatures", .alone, .needs(Moto.python))
 struct EC2AgainstMotoTests {
   private static let query = "tag_key=dkron tag_value=server"
 

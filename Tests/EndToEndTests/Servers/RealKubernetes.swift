@@ -123,6 +123,8 @@ func withRealKubernetes<Result: Sendable>(
         "service-cluster-ip-range": "10.96.0.0/24", "service-account-issuer": "https://kubernetes.default.svc",
         "service-account-key-file": authority.path("ca.pem"),
         "service-account-signing-key-file": authority.path("ca.key"),
+        // Without this option, the server needs a default route. Nothing connects to the address.
+        "advertise-address": "192.0.2.1",
         // This plugin rejects pods until a controller has created a service account, and no controller runs here.
         "disable-admission-plugins": "ServiceAccount",
       ].map { "--\($0)=\($1)" }

@@ -109,7 +109,15 @@ private enum Squid {
         "squid.conf": configuration(port: port, folder: folder),
       ]
       for (name, text) in files { try Data(text.utf8).write(to: URL(filePath: "\(folder)/\(name)")) }
-      return try await withProcess(program, ["-N", "-d", "1", "-f", "\(folder)/squid.conf"]) { process in
+      // Each Squid needs its own name for its shared memory, which remains when it is killed.
+      let name = "dkron\(UUID().uuidString.prefix(8))"
+      defer {
+        let segments = (try? FileManager.default.contentsOfDirectory(atPath: "/dev/shm")) ?? []
+        for segment in segments where segment.hasPrefix(name) {
+          try? FileManager.default.removeItem(atPath: "/dev/shm/\(segment)")
+        }
+      }
+      return try await withProcess(program, ["-n", name, "-N", "-d", "1", "-f", "\(folder)/squid.conf"]) { process in
         try await process.waitForLine(containing: "Accepting HTTP Socket connections")
         // Squid writes this line a moment before it accepts connections.
         try await AsyncHTTPTransport.with(environment: [:]) { transport in
