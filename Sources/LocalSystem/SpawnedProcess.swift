@@ -1,3 +1,4 @@
+internal import FoundationEssentials
 internal import Glibc
 
 /// How a process has ended.
@@ -47,7 +48,10 @@ package struct SpawnedProcess: Sendable {
     posix_spawn_file_actions_adddup2(&actions, output.write, STDOUT_FILENO)
     posix_spawn_file_actions_adddup2(&actions, errors.write, STDERR_FILENO)
     // Libraries may open descriptors without FD_CLOEXEC. A child would keep their connections open.
-    posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1)
+    // Those that other threads open until the start get the lowest free numbers, which the range also covers.
+    for descriptor in 3...(Self.openDescriptors.max() ?? 2) + 256 {
+      posix_spawn_file_actions_addclose(&actions, descriptor)
+    }
 
     var attributes = posix_spawnattr_t()
     posix_spawnattr_init(&attributes)
@@ -96,6 +100,16 @@ package struct SpawnedProcess: Sendable {
     _ = Glibc.kill(-id, SIGKILL)
     // The process may have left its group.
     _ = Glibc.kill(id, SIGKILL)
+  }
+
+  /// The open descriptors except standard input, output and error.
+  private static var openDescriptors: [Int32] {
+    guard let names = try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd") else {
+      // Without /proc, try the numbers below 65,536. Higher ones are rare, because Linux assigns the lowest free
+      // number.
+      return (3..<min(getdtablesize(), 1 << 16)).filter { fcntl($0, F_GETFD) >= 0 }
+    }
+    return names.compactMap { Int32($0) }.filter { $0 > 2 }
   }
 
   /// Creates a pipe that children do not inherit.
