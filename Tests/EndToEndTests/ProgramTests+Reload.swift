@@ -85,7 +85,9 @@ extension ProgramTests {
           let variables = FakeEC2.variables(cloud)
           let flags = ["--join-port", "\(seed.port)", "--retry-join"]
           try await program.withAgent(flags + [FakeEC2.entry], variables: variables) { agent in
-            try await agent.waitForLine(containing: "joined attempt=1 ")
+            try await eventually("a peers file", seen: { agent.errors }) {
+              FileManager.default.fileExists(atPath: "\(program.folder)/data/join/me.json")
+            }
             try await agent.stop()
           }
           isUp.change { $0 = false }
