@@ -19,6 +19,10 @@ enum PeerList {
 
   private static func run(logger: Logger) async throws {
     let environment = Environment()
+    guard let port: UInt16 = UInt16(environment.get("HTTP_PORT") ?? "8080") else {
+      logger.error("cannot read HTTP_PORT: it is not a port; give a number up to 65535")
+      exit(1)
+    }
     // One string can contain several entries, separated by commas.
     let entries = [environment.get("PEERS") ?? ""]
     let discovery = Discovery(logger: logger)
@@ -37,10 +41,9 @@ enum PeerList {
       [.joined, .alone].contains(node.status.phase) || node.status.entries.isEmpty ? .ok : .serviceUnavailable
     }
 
-    let port = environment.get("HTTP_PORT", as: Int.self) ?? 8080
     // The application runs the node. After SIGTERM or SIGINT, it stops serving, and then the node leaves the cluster.
     let application = Application(
-      router: router, configuration: .init(address: .hostname("127.0.0.1", port: port)), services: [node],
+      router: router, configuration: .init(address: .hostname("127.0.0.1", port: Int(port))), services: [node],
       logger: logger)
     try await application.runService()
   }

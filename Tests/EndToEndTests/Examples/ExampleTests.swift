@@ -31,6 +31,7 @@ struct ExampleTests {
       ("JoinCluster", ["10.0.0.5:99999"], [:], "99999"),
       ("PeerList", [], ["PEERS": "provider=asw"], "aws"),
       ("PeerList", [], ["GOSSIP_KEY": "short"], "base64"),
+      ("PeerList", [], ["HTTP_PORT": "99999"], "HTTP_PORT"),
       ("FindPeers", ["provider=aws tag_kye=a tag_value=b"], [:], "tag_key"),
     ])
   func mistake(_ mistake: (String, [String], [String: String], String)) async throws {
