@@ -28,9 +28,11 @@ func withProcess<Result: Sendable>(
   environment: [String: String] = [:], _ body: (ChildProcess) async throws -> Result
 ) async throws -> Result {
   let command = (host.map { ["ip", "netns", "exec", $0.namespace] } ?? []) + [program] + arguments
+  var defaults = ["PATH": programFolders]
+  // A program with the address sanitizer needs the same options as the tests.
+  defaults["ASAN_OPTIONS"] = ProcessInfo.processInfo.environment["ASAN_OPTIONS"]
   return try await withChildProcess(
-    command[0], arguments: Array(command.dropFirst()),
-    environment: ["PATH": programFolders].merging(environment) { $1 }, body)
+    command[0], arguments: Array(command.dropFirst()), environment: defaults.merging(environment) { $1 }, body)
 }
 
 /// Runs a program to its end and returns its output. Throws `SetupError` if the program fails.

@@ -79,11 +79,9 @@ struct Program: Sendable {
     _ arguments: [String], under wrapper: [String] = [], on host: NetworkNamespaces.Host? = nil,
     variables: [String: String] = [:], _ body: (ChildProcess) async throws -> Result
   ) async throws -> Result {
-    // A program with the address sanitizer needs the same options as the tests.
-    let inherited = ProcessInfo.processInfo.environment.filter { $0.key == "ASAN_OPTIONS" }
-    return try await withProcess(
+    try await withProcess(
       "env", ["-C", folder] + wrapper + [try Self.binary()] + arguments, on: host,
-      environment: inherited.merging(["HOME": folder]) { $1 }.merging(variables) { $1 }, body)
+      environment: ["HOME": folder].merging(variables) { $1 }, body)
   }
 
   /// Returns a wrapper that creates namespaces, runs a shell script in them and then starts the program there.
