@@ -72,7 +72,8 @@ struct StreamEndTests {
 
   @Test("A compressed message counts with its full size, and is rejected if that exceeds the limit")
   func compressed() async throws {
-    let size = 4 << 20
+    // Megabytes would keep an event loop busy for seconds, and other tests share it.
+    let size = 256 << 10
     let message = StreamMessage.user([UInt8](repeating: 0, count: size)).encoded(isCompressed: true)
     #expect(message.count < size / 100)
     let sockets = try await bind()
