@@ -1,4 +1,5 @@
-// Makes the thread sanitizer understand Swift's Mutex. scripts/test links this file into builds with --sanitize=thread.
+// Tells the thread sanitizer about synchronization that it cannot see, because it happens in Swift's libraries.
+// scripts/test links this file into builds with --sanitize=thread.
 //
 // If a Mutex is free, inlined code locks it, and the sanitizer sees that. If another thread holds it, functions of the
 // standard library lock it. They are not instrumented, so the sanitizer would report data races that do not exist. The
@@ -46,3 +47,7 @@ SWIFT void unlock(SELF) {
   __tsan_release(handle);
   library_unlock(handle);
 }
+
+// NIO reuses a receive buffer when the last other thread has released it. Only the reference count orders the two
+// threads, and the Swift runtime changes it without the sanitizer.
+const char *__tsan_default_suppressions(void) { return "race:NIOPooledRecvBufferAllocator.swift\n"; }
