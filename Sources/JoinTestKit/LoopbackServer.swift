@@ -16,7 +16,7 @@ struct LoopbackServer<Inbound: Sendable>: Sendable {
       .bind(host: "127.0.0.1", port: 0) { channel in
         channel.eventLoop.makeCompletedFuture {
           try configure(channel)
-          return try Connection(wrappingChannelSynchronously: channel)
+          return try Connection.accepting(channel)
         }
       }
     port = UInt16(listener.channel.localAddress?.port ?? 0)
