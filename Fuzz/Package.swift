@@ -43,7 +43,8 @@ let package = Package(
     // Only labels and encryption, without the rest of GossipMembership.
     library("GossipEnvelope", ["GossipCore", "JoinCryptography", "JoinPrimitives"]),
     library("YAMLTree", ["CLibYAML"]),
-    library("JoinDiscovery", ["JoinPrimitives", .product(name: "Logging", package: "swift-log")]),
+    library("LocalSystem", ["JoinPrimitives"]),
+    library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", .product(name: "Logging", package: "swift-log")]),
     library("AddressTemplate", ["JoinPrimitives"]),
     // Only the XML parser, without the rest of CloudHTTP.
     library("CloudHTTP", ["CExpat"]),

@@ -1,6 +1,5 @@
 import FoundationEssentials
 import Glibc
-package import JoinDiscovery
 
 extension Environment {
   /// The variables of this process, and the host name of this machine.

@@ -1,5 +1,4 @@
 internal import Glibc
-package import JoinDiscovery
 internal import JoinPrimitives
 
 /// Runs programs on this machine. Each of them has a thread that waits for it.

@@ -1,5 +1,4 @@
 internal import Glibc
-package import JoinDiscovery
 internal import Synchronization
 
 /// The files of this machine.

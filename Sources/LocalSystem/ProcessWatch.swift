@@ -1,5 +1,4 @@
 internal import Glibc
-internal import JoinDiscovery
 internal import JoinPrimitives
 internal import Synchronization
 
@@ -136,11 +135,11 @@ struct ProcessWatch {
   private var stderrExcerpt: String {
     let limit = 200
     let mask = SecretMask(command.secrets + (command.masksArguments ? command.argumentSecrets : []))
-    let text = UntrustedText.withoutTokens(mask.apply(to: String(decoding: stderrTail, as: UTF8.self)))
+    let text = Secret.withoutTokens(mask.apply(to: String(decoding: stderrTail, as: UTF8.self)))
       .trimming(while: \.isWhitespace)
-    guard text.count > limit else { return UntrustedText.excerpt(text) }
+    guard text.count > limit else { return text.excerpt() }
     let tail = text.suffix(limit)
-    return UntrustedText.excerpt(tail.firstIndex(where: \.isNewline).map { tail[$0...] } ?? tail)
+    return (tail.firstIndex(where: \.isNewline).map { tail[$0...] } ?? tail).excerpt()
   }
 
   private static var now: Duration {

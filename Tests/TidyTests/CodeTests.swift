@@ -48,7 +48,7 @@ struct CodeTests {
     Ban(code: "String(format:", reason: "needs Foundation"),
     Ban(
       code: "@_exported", reason: "hides which module declares a name",
-      exceptions: ["Sources/PeerDiscovery/Exports.swift"]),
+      exceptions: ["Sources/JoinDiscovery/Exports.swift", "Sources/PeerDiscovery/Exports.swift"]),
     Ban(code: "nonisolated(unsafe)", reason: "disables the check for data races"),
     Ban(code: "Mutex<(@", reason: "each access would wrap the function again; put it into a struct"),
     Ban(code: "Mutex<@", reason: "each access would wrap the function again; put it into a struct"),

@@ -4,8 +4,6 @@ import JoinPrimitives
 struct EntryMask {
   /// The replacement for a value that may be a secret.
   static let ellipsis = "…"
-  /// Words in the names of options and variables that usually contain secrets.
-  private static let secretWords = ["secret", "pass", "pwd", "token", "key", "auth", "cred", "sign"]
 
   /// The provider's declaration; nil if the provider is unknown or given twice.
   let declaration: ProviderDeclaration?
@@ -20,9 +18,6 @@ struct EntryMask {
     likelyProviderKey = pair?.key ?? "provider"
     declaration = providers.count > 1 ? nil : pair.flatMap { registry.provider(named: $0.value)?.declaration }
   }
-
-  /// Returns whether the value of an option or variable with this name may be a secret.
-  static func isSecretName(_ name: String) -> Bool { secretWords.contains(where: name.lowercased().contains) }
 
   func redacted(_ pair: EntryPair) -> EntryPair {
     EntryPair(key: redactedKey(pair.key), value: redactedValue(pair.value, of: pair.key))
@@ -42,7 +37,7 @@ struct EntryMask {
     guard let option = likelyOption(for: key) else { return placeholder(for: key) }
     let isReference = (try? ValueReference(parsing: value))?.isLiteral == false
     if option.isSecret || isReference { return ValueReference.redacted(value) }
-    if UntrustedText.hasPrivateKey(value) { return Self.ellipsis }
+    if Secret.hasPrivateKey(value) { return Self.ellipsis }
     if option.isPath, !FileError.looksLikePath(value) { return Self.ellipsis }
     if option.isCredentialID, !option.accepts(value) { return Self.ellipsis }
     return Self.containsSecretPair(value)
@@ -52,14 +47,15 @@ struct EntryMask {
   /// Returns whether a value contains a pair or a flag whose name suggests a secret: a command with `--token`, or
   /// another pair of the entry because a quote is missing.
   private static func containsSecretPair(_ value: String) -> Bool {
-    value.split(separator: " ").contains { $0.hasPrefix("--") && isSecretName(String($0)) } || containsSecretKey(value)
+    value.split(separator: " ").contains { $0.hasPrefix("--") && Secret.isSecretName(String($0)) }
+      || containsSecretKey(value)
   }
 
   /// Returns whether a value contains a pair whose key suggests a secret.
   static func containsSecretKey(_ value: String) -> Bool {
     value.split(separator: "=", omittingEmptySubsequences: false).dropLast().contains { textBeforeEquals in
       let reversedKey = textBeforeEquals.reversed().prefix { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }
-      return isSecretName(String(reversedKey.reversed()))
+      return Secret.isSecretName(String(reversedKey.reversed()))
     }
   }
 
@@ -75,7 +71,7 @@ struct EntryMask {
     if let option = declaration?.option(for: key) { return option }
     guard let nearest = declaration?.nearestKey(to: key) else { return nil }
     let (misspelled, correct) = (key.lowercased(), nearest.lowercased())
-    let hasExtraSecretWord = Self.secretWords.contains { misspelled.contains($0) && !correct.contains($0) }
+    let hasExtraSecretWord = Secret.typicalWords.contains { misspelled.contains($0) && !correct.contains($0) }
     return hasExtraSecretWord || editDistance(misspelled, correct) > 2
       ? nil : declaration?.option(for: nearest)
   }

@@ -191,7 +191,7 @@ struct QueryValidation {
   /// Returns the mistake in a value as the end of a sentence, for example `is not a number`, or nil if it is valid.
   private func mistake(in value: String, of option: OptionSpec) -> String? {
     if value.isEmpty { return nil }
-    if !option.isSecret, !option.isPath, UntrustedText.hasPrivateKey(value) { return "contains a private key" }
+    if !option.isSecret, !option.isPath, Secret.hasPrivateKey(value) { return "contains a private key" }
     return option.accepts(value) ? nil : "is not \(option.expectation)"
   }
 

@@ -60,7 +60,7 @@ package enum ValueReference: Sendable, Hashable {
   /// Returns whether a string looks like the name of a variable. If not, it may be the secret itself.
   private static func isVariableName(_ name: String) -> Bool {
     name.wholeMatch(of: /[A-Z0-9_]+|[a-z0-9]+(_[a-z0-9]+)+/) != nil
-      && !name.split(separator: "_").contains { UntrustedText.looksLikeToken($0) }
+      && !name.split(separator: "_").contains { Secret.looksLikeToken($0) }
   }
 
   /// Returns the value. Removes one newline from the end of a variable or file.

@@ -220,7 +220,7 @@ struct SubjectTokenProgram: Sendable {
     }
     if let token = response.token(at: now) { return token }
     let message = [response.code, response.message].compactMap(\.self).joined(separator: ": ").prefix(4096)
-    let reason = UntrustedText.excerpt(UntrustedText.withoutTokens(String(message)))
+    let reason = UntrustedText.excerpt(Secret.withoutTokens(String(message)))
     throw GCE.subjectTokenError(
       "\(command.program) returned no valid token\(reason.isEmpty ? "" : ": \(reason)")",
       remedy: "run the program by hand to see its output")

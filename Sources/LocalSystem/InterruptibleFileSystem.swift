@@ -25,7 +25,7 @@ package final class InterruptibleFileSystem: FileSystem {
   }
 
   /// The first file that is being read or has timed out.
-  var firstPendingPath: String? { pendingPaths.withLock { $0.first } }
+  package var firstPendingPath: String? { pendingPaths.withLock { $0.first } }
 
   package func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     let timeout = pendingPaths.withLock { pendingPaths in

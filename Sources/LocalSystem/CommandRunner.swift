@@ -40,7 +40,7 @@ package struct Command: Sendable {
 
 extension Command {
   /// Whether an argument suggests that the command contains a secret, for example `--token`.
-  package var hasSecretArgument: Bool { arguments.contains(where: EntryMask.isSecretName) }
+  package var hasSecretArgument: Bool { arguments.contains(where: Secret.isSecretName) }
 
   /// The parts of the arguments that may be secrets. Names of options, ordinary words and paths are left out.
   package var argumentSecrets: [Secret] {
@@ -67,9 +67,9 @@ extension Command {
     // Without a name, a word with a digit may be a secret.
     guard let name else { return value.wholeMatch(of: /[a-z\/][a-z.\/_-]*/) != nil }
     // An option with a single letter, such as `-p`, may mean a password.
-    let maySuggestSecret = name.count == 2 || EntryMask.isSecretName(name)
+    let maySuggestSecret = name.count == 2 || Secret.isSecretName(name)
     return !maySuggestSecret && value.wholeMatch(of: /[a-z0-9\/][a-z0-9.\/_-]*/) != nil
-      && !UntrustedText.looksLikeToken(value)
+      && !Secret.looksLikeToken(value)
   }
 }
 

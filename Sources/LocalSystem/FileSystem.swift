@@ -2,7 +2,7 @@ import JoinPrimitives
 
 /// Reads files, for example for providers and `@file:` references.
 ///
-/// A `DiscoverySession` reads files on threads that may block, and stops waiting at the deadline of the lookup.
+/// A lookup reads files on threads that may block, and stops waiting at its deadline.
 package protocol FileSystem: Sendable {
   /// Reads a whole file. Throws if it has more than `limit` bytes. Blocks the calling thread until the file is read.
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8]
@@ -92,7 +92,7 @@ extension FileError {
   ]
 
   /// Returns whether a string looks like the path of a file, and not like a secret, which may also contain slashes.
-  static func looksLikePath(_ text: String) -> Bool {
+  package static func looksLikePath(_ text: String) -> Bool {
     if looksLikeContent(text) || text.contains("://") { return false }
     if hasExtension(text) { return true }
     let hasFolder = startsWithFolder(text) || text.wholeMatch(of: /[a-z0-9._-]+(\/[a-z0-9._-]+)+/) != nil
@@ -120,7 +120,7 @@ extension FileError {
 
   /// Returns whether the text contains a word that looks random, which is common in keys and tokens but rare in paths.
   private static func hasRandomWord(_ text: some StringProtocol) -> Bool {
-    text.split { "/-_.".contains($0) }.contains { $0.utf8.count >= 12 && UntrustedText.hasMixedCaseAndDigits($0) }
+    text.split { "/-_.".contains($0) }.contains { $0.utf8.count >= 12 && Secret.hasMixedCaseAndDigits($0) }
   }
 
   private static func hasExtension(_ text: some StringProtocol) -> Bool {
