@@ -12,10 +12,10 @@ enum AddressFilter {
   /// in go-sockaddr. The result can then contain duplicates.
   static func filter(
     _ addresses: [InterfaceAddress], by criterion: String, _ argument: String, isIncluding: Bool = true
-  ) throws(AddressTemplateError) -> [InterfaceAddress] {
+  ) throws(TemplateError) -> [InterfaceAddress] {
     let values = argument.split(separator: "|", omittingEmptySubsequences: false).map(String.init)
     guard values.count * addresses.count <= AddressTemplate.maximumResultLength else {
-      throw AddressTemplateError(
+      throw TemplateError(
         "the filter has too many '|' for this many addresses")
     }
     var predicates: [Predicate] = []
@@ -34,23 +34,23 @@ enum AddressFilter {
     case "network":
       for value in values {
         guard let network = SubnetAddress(value) else {
-          throw AddressTemplateError("invalid network '\(value)'; use a value such as '10.0.0.0/8'")
+          throw TemplateError("invalid network '\(value)'; use a value such as '10.0.0.0/8'")
         }
         predicates.append { network.contains($0.address) }
       }
     case "rfc", "rfcs":
       for value in values {
         guard let networks = UInt(digits: value).flatMap({ ReservedNetworks.all[$0] }) else {
-          throw AddressTemplateError("'\(value)' is not an RFC that reserves networks; use a number such as '1918'")
+          throw TemplateError("'\(value)' is not an RFC that reserves networks; use a number such as '1918'")
         }
         predicates.append { candidate in networks.contains { $0.contains(candidate.address) } }
       }
     case "size":
       guard let size = UInt(digits: argument) else {
-        throw AddressTemplateError("invalid prefix length '\(argument)'; use a number such as '24'")
+        throw TemplateError("invalid prefix length '\(argument)'; use a number such as '24'")
       }
       if let address = addresses.first(where: { size > $0.address.bitWidth })?.address {
-        throw AddressTemplateError(
+        throw TemplateError(
           "\(address.typeName) addresses cannot have the prefix length \(size); filter by 'type' first",
           // If this machine had only IPv6 addresses, the same length might be valid.
           dependsOnAddresses: size <= SubnetAddress.maximumBitWidth)
@@ -60,7 +60,7 @@ enum AddressFilter {
       for type in values.map({ $0.lowercased() }) {
         // go-sockaddr also knows the type of Unix domain sockets, which no interface address has.
         guard ["ip", "ipv4", "ipv6", "unix"].contains(type) else {
-          throw AddressTemplateError("unknown address type '\(type)'; use 'IP', 'IPv4' or 'IPv6'")
+          throw TemplateError("unknown address type '\(type)'; use 'IP', 'IPv4' or 'IPv6'")
         }
         predicates.append { type == "ip" || type == $0.address.typeName.lowercased() }
       }
@@ -70,17 +70,17 @@ enum AddressFilter {
         return Array(repeating: address, count: matchCount)
       }
     default:
-      let suggestion = AddressTemplateError.suggestion(for: criterion, among: criteria)
-      throw AddressTemplateError("cannot filter by '\(criterion)'\(suggestion)")
+      let suggestion = TemplateError.suggestion(for: criterion, among: criteria)
+      throw TemplateError("cannot filter by '\(criterion)'\(suggestion)")
     }
     return predicates.flatMap { predicate in addresses.filter { predicate($0) == isIncluding } }
   }
 
-  private static func regularExpression(_ pattern: String) throws(AddressTemplateError) -> RegularExpression {
+  private static func regularExpression(_ pattern: String) throws(TemplateError) -> RegularExpression {
     do {
       return try RegularExpression(pattern)
     } catch {
-      throw AddressTemplateError("invalid or unsupported regular expression '\(pattern)'")
+      throw TemplateError("invalid or unsupported regular expression '\(pattern)'")
     }
   }
 }
@@ -108,14 +108,14 @@ extension AddressFilter {
   ///
   /// It matches if the interface has all interface flags in the list, or if the address has one of the address flags in
   /// the list.
-  private static func flagPredicate(_ argument: String) throws(AddressTemplateError) -> Predicate {
+  private static func flagPredicate(_ argument: String) throws(TemplateError) -> Predicate {
     var requiredFlags: NetworkInterface.Flags?
     var addressPredicates: [@Sendable (SubnetAddress) -> Bool] = []
     for name in argument.lowercased().split(separator: "|", omittingEmptySubsequences: false).map(String.init) {
       guard interfaceFlags[name] != nil || addressFlags[name] != nil else {
         let names = Array(interfaceFlags.keys) + addressFlags.keys
-        throw AddressTemplateError(
-          "unknown flag '\(name)'\(AddressTemplateError.suggestion(for: name, among: names))")
+        throw TemplateError(
+          "unknown flag '\(name)'\(TemplateError.suggestion(for: name, among: names))")
       }
       if let flag = interfaceFlags[name] { requiredFlags = (requiredFlags ?? []).union(flag) }
       if let predicate = addressFlags[name] { addressPredicates.append(predicate) }

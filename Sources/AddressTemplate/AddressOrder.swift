@@ -14,14 +14,14 @@ struct AddressOrder {
   var isDescending = false
 
   /// Parses a list such as `default,-type,+size`. A minus reverses the order.
-  static func parse(_ list: String) throws(AddressTemplateError) -> [AddressOrder] {
+  static func parse(_ list: String) throws(TemplateError) -> [AddressOrder] {
     var orders: [AddressOrder] = []
     for part in list.split(separator: ",", omittingEmptySubsequences: false) {
       let word = part.lowercased().trimming(while: \.isWhitespace)
       let name = String(word.hasPrefix("+") || word.hasPrefix("-") ? word.dropFirst() : word)
       guard let key = Key(rawValue: name) else {
-        let suggestion = AddressTemplateError.suggestion(for: name, among: Key.allCases.map(\.rawValue))
-        throw AddressTemplateError("unknown sort key '\(name)'\(suggestion)")
+        let suggestion = TemplateError.suggestion(for: name, among: Key.allCases.map(\.rawValue))
+        throw TemplateError("unknown sort key '\(name)'\(suggestion)")
       }
       orders.append(AddressOrder(key: key, isDescending: word.hasPrefix("-")))
     }

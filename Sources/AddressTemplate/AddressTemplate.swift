@@ -17,11 +17,11 @@ package enum AddressTemplate {
   static let maximumCommands = 20_000
 
   /// Returns `text` with each `{{ … }}` replaced by its result, which is empty if no address matches.
-  package static func evaluate(
+  package static func render(
     _ text: String, interfaces: [NetworkInterface]
-  ) throws(AddressTemplateError) -> String {
+  ) throws(TemplateError) -> String {
     guard text.unicodeScalars.count <= maximumLength else {
-      throw AddressTemplateError("the template is longer than \(maximumLength) characters", at: maximumLength)
+      throw TemplateError("the template is longer than \(maximumLength) characters", at: maximumLength)
     }
     return try TemplateEvaluator.evaluate(try TemplateParser.parse(text), LocalAddresses(interfaces))
   }
@@ -32,8 +32,8 @@ package enum AddressTemplate {
   /// without `{{ … }}` is returned unchanged.
   package static func evaluateEndpoint(
     _ text: String, interfaces: [NetworkInterface]
-  ) throws(AddressTemplateError) -> String? {
-    let result = try evaluate(text, interfaces: interfaces)
+  ) throws(TemplateError) -> String? {
+    let result = try render(text, interfaces: interfaces)
     guard let lastTemplateEnd = text.ranges(of: "}}").last?.upperBound else { return result }
     let suffix = text[lastTemplateEnd...]
     let hasPort = suffix.hasPrefix(":") && suffix.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
@@ -50,7 +50,7 @@ package enum AddressTemplate {
   /// current addresses, for example because an interface is not up yet.
   package static func evaluateEndpointIfPossible(
     _ text: String, interfaces: [NetworkInterface]
-  ) throws(AddressTemplateError) -> String? {
+  ) throws(TemplateError) -> String? {
     do {
       return try evaluateEndpoint(text, interfaces: interfaces)
     } catch  where error.dependsOnAddresses {
@@ -60,7 +60,7 @@ package enum AddressTemplate {
 }
 
 /// An error in a template.
-package struct AddressTemplateError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct TemplateError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause, and a remedy after a semicolon if there is one.
   package let message: String
   /// The position in the template, counted in Unicode scalars from 0.
@@ -76,8 +76,8 @@ package struct AddressTemplateError: Error, Sendable, Equatable, CustomStringCon
   }
 
   /// Returns the same error with another position.
-  func at(_ offset: Int) -> AddressTemplateError {
-    AddressTemplateError(message, at: offset, dependsOnAddresses: dependsOnAddresses)
+  func at(_ offset: Int) -> TemplateError {
+    TemplateError(message, at: offset, dependsOnAddresses: dependsOnAddresses)
   }
 
   /// The position, counted from 1, and the message.

@@ -76,7 +76,7 @@ extension GoFormat {
   /// If a value does not fit its directive, the result says so, as in Go: `%!d(string=eth0)`.
   static func sprintf(
     _ formatString: String, _ values: ArraySlice<TemplateValue>
-  ) throws(AddressTemplateError) -> String {
+  ) throws(TemplateError) -> String {
     var result = ""
     var rest = Array(formatString.unicodeScalars)[...]
     var values = values
@@ -112,13 +112,13 @@ extension GoFormat {
   }
 
   /// Removes the digits at the start of `text`, and returns their value. Without digits, it is 0.
-  private static func readNumber(from text: inout ArraySlice<Unicode.Scalar>) throws(AddressTemplateError) -> Int {
+  private static func readNumber(from text: inout ArraySlice<Unicode.Scalar>) throws(TemplateError) -> Int {
     let limit = 1000
     var number = 0
     while let digit = text.first, ("0"..."9").contains(digit) {
       number = number * 10 + Int(digit.value - Unicode.Scalar("0").value)
       guard number <= limit else {
-        throw AddressTemplateError("the width or precision in the format is greater than \(limit)")
+        throw TemplateError("the width or precision in the format is greater than \(limit)")
       }
       text.removeFirst()
     }
@@ -127,9 +127,9 @@ extension GoFormat {
 
   private static func format(
     _ value: TemplateValue, by directive: Directive
-  ) throws(AddressTemplateError) -> String {
+  ) throws(TemplateError) -> String {
     guard "vsqtdboxX".unicodeScalars.contains(directive.verb) else {
-      throw AddressTemplateError(
+      throw TemplateError(
         "'printf' does not support '%\(directive.verb)'; use %v, %s, %q, %t, %d, %b, %o or %x")
     }
     guard case (let sign, var text)? = formatWithoutPadding(value, by: directive) else {
@@ -137,7 +137,7 @@ extension GoFormat {
     }
     if let precision = directive.precision {
       guard case .string = value, directive.verb == "s" || directive.verb == "v" else {
-        throw AddressTemplateError("'printf' supports a precision only for strings, as in '%.3s'")
+        throw TemplateError("'printf' supports a precision only for strings, as in '%.3s'")
       }
       text = String(text.unicodeScalars.prefix(precision))
     }
@@ -189,14 +189,14 @@ extension GoFormat {
   /// Returns what Go prints for a value that does not fit its verb. Throws if `GoFormat` cannot print the same.
   private static func describeMismatch(
     of value: TemplateValue, _ directive: Directive
-  ) throws(AddressTemplateError) -> String {
+  ) throws(TemplateError) -> String {
     switch (directive.verb, value) {
     case ("v", _), ("q", .string):
       // These values fit, so the flag `#` is the reason.
-      throw AddressTemplateError("'printf' does not support '%#\(directive.verb)'; use '%\(directive.verb)'")
+      throw TemplateError("'printf' does not support '%#\(directive.verb)'; use '%\(directive.verb)'")
     case ("b", .float), ("x", .float), ("X", .float):
-      throw AddressTemplateError("'printf' does not support '%\(directive.verb)' for floating-point numbers; use '%v'")
-    case ("q", .int): throw AddressTemplateError("'printf' supports '%q' only for strings; use '%d' for numbers")
+      throw TemplateError("'printf' does not support '%\(directive.verb)' for floating-point numbers; use '%v'")
+    case ("q", .int): throw TemplateError("'printf' supports '%q' only for strings; use '%d' for numbers")
     default: break
     }
     var plain = directive
@@ -207,10 +207,10 @@ extension GoFormat {
 
   /// Returns the name of a value's type, which Go prints if the value does not fit its verb or has no directive. Throws
   /// if it is not a basic type.
-  private static func basicType(of value: TemplateValue) throws(AddressTemplateError) -> String {
+  private static func basicType(of value: TemplateValue) throws(TemplateError) -> String {
     switch value {
     case .string, .int, .boolean, .float: return value.typeName
-    default: throw AddressTemplateError("'printf' cannot format a value of type \(value.typeName) this way; use '%v'")
+    default: throw TemplateError("'printf' cannot format a value of type \(value.typeName) this way; use '%v'")
     }
   }
 }

@@ -28,13 +28,13 @@ struct InterfaceAddress: CustomStringConvertible {
   ]
 
   /// Returns an attribute such as `netmask`.
-  func attribute(_ name: String) throws(AddressTemplateError) -> String {
+  func attribute(_ name: String) throws(TemplateError) -> String {
     guard let read = Self.attributes[name] else {
-      let suggestion = AddressTemplateError.suggestion(for: name, among: Self.attributes.keys)
-      throw AddressTemplateError("unknown attribute '\(name)'\(suggestion)")
+      let suggestion = TemplateError.suggestion(for: name, among: Self.attributes.keys)
+      throw TemplateError("unknown attribute '\(name)'\(suggestion)")
     }
     guard let value = read(self) else {
-      throw AddressTemplateError("\(address.typeName) addresses have no attribute '\(name)'", dependsOnAddresses: true)
+      throw TemplateError("\(address.typeName) addresses have no attribute '\(name)'", dependsOnAddresses: true)
     }
     return value
   }

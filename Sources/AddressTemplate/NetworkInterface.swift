@@ -59,7 +59,7 @@ package struct NetworkInterface: Sendable, Equatable {
   /// The MAC address; empty if the interface has none.
   package var hardwareAddress: [UInt8]
   /// The addresses that programs can bind to, in the kernel's order.
-  package var addresses: [Address]
+  package var assignedAddresses: [Address]
   /// The address families whose default route uses this interface.
   package var defaultRouteFamilies: Set<IPAddress.Family>
   /// Whether this interface has the IPv4 default route with a gateway. The default route of a tunnel may have none.
@@ -77,7 +77,7 @@ package struct NetworkInterface: Sendable, Equatable {
     self.isBridge = isBridge
     self.mtu = mtu
     self.hardwareAddress = hardwareAddress
-    self.addresses = addresses
+    assignedAddresses = addresses
     self.defaultRouteFamilies = defaultRouteFamilies
     self.hasIPv4DefaultGateway = hasIPv4DefaultGateway ?? defaultRouteFamilies.contains(.v4)
   }
@@ -118,7 +118,7 @@ extension NetworkInterface {
       if let ip = IPAddress(socketAddress) {
         if addressFlags.isUnusable(ip) { return }
         let mask = entry.ifa_netmask.flatMap { IPAddress($0) }
-        interfaces[position].addresses.append(
+        interfaces[position].assignedAddresses.append(
           Address(
             ip, prefixLength: mask?.bytes.reduce(0) { $0 + $1.nonzeroBitCount },
             isTemporary: addressFlags.isTemporary(ip)

@@ -111,7 +111,7 @@ extension SubnetAddress {
   /// Returns the result of an operation of the template function `math`: `address`, `network` or `mask`.
   ///
   /// A result after the last address wraps around to the first one. For `network`, this happens within the subnet.
-  func calculate(_ operation: String, _ operand: String) throws(AddressTemplateError) -> SubnetAddress {
+  func calculate(_ operation: String, _ operand: String) throws(TemplateError) -> SubnetAddress {
     switch operation.lowercased() {
     case "address": return with(value &+ UInt128(truncatingIfNeeded: try signedNumber(operand)))
     case "network":
@@ -125,10 +125,10 @@ extension SubnetAddress {
       return with(broadcast.value - (UInt128(number.magnitude - 1) & hostMask))
     case "mask":
       guard let length = UInt(digits: operand) else {
-        throw AddressTemplateError("invalid prefix length '\(operand)'; use a number such as '24'")
+        throw TemplateError("invalid prefix length '\(operand)'; use a number such as '24'")
       }
       guard length <= bitWidth else {
-        throw AddressTemplateError(
+        throw TemplateError(
           "\(typeName) addresses cannot have the prefix length \(length)",
           // With an IPv6 address, the length may be valid.
           dependsOnAddresses: length <= Self.maximumBitWidth)
@@ -137,17 +137,17 @@ extension SubnetAddress {
       let masked = with(value, prefixLength: Int(length)).network
       return masked.with(masked.value, prefixLength: min(prefixLength, Int(length)))
     default:
-      throw AddressTemplateError("unknown operation '\(operation)'; use 'address', 'network' or 'mask'")
+      throw TemplateError("unknown operation '\(operation)'; use 'address', 'network' or 'mask'")
     }
   }
 
-  private func signedNumber(_ text: String) throws(AddressTemplateError) -> Int {
+  private func signedNumber(_ text: String) throws(TemplateError) -> Int {
     guard text.hasPrefix("+") || text.hasPrefix("-") else {
-      throw AddressTemplateError("'\(text)' must begin with '+' or '-'")
+      throw TemplateError("'\(text)' must begin with '+' or '-'")
     }
-    guard let value = Int(text), value > Int.min else { throw AddressTemplateError("invalid number '\(text)'") }
+    guard let value = Int(text), value > Int.min else { throw TemplateError("invalid number '\(text)'") }
     guard family == .v6 || (-(1 << 32)..<1 << 32).contains(value) else {
-      throw AddressTemplateError("'\(text)' is out of range for IPv4", dependsOnAddresses: true)
+      throw TemplateError("'\(text)' is out of range for IPv4", dependsOnAddresses: true)
     }
     return value
   }

@@ -13,7 +13,7 @@ struct TemplateEvaluator {
   /// Returns the output of a template. At its start, the dot is the list of all addresses.
   static func evaluate(
     _ nodes: [TemplateNode], _ localAddresses: LocalAddresses
-  ) throws(AddressTemplateError) -> String {
+  ) throws(TemplateError) -> String {
     let dot = TemplateValue.addresses(localAddresses.all)
     var evaluator = TemplateEvaluator(localAddresses: localAddresses, dot: dot, variables: [("$", dot)])
     _ = try evaluator.evaluate(nodes)
@@ -26,7 +26,7 @@ struct TemplateEvaluator {
     self.variables = variables
   }
 
-  private mutating func evaluate(_ nodes: [TemplateNode]) throws(AddressTemplateError) -> Flow {
+  private mutating func evaluate(_ nodes: [TemplateNode]) throws(TemplateError) -> Flow {
     for node in nodes {
       switch node {
       case .text(let text): output += text
@@ -57,15 +57,15 @@ struct TemplateEvaluator {
   /// Evaluates a `range` over the elements of a value.
   private mutating func evaluateRange(
     _ block: TemplateBlock, over value: TemplateValue
-  ) throws(AddressTemplateError) -> Flow {
+  ) throws(TemplateError) -> Flow {
     let pipeline = block.pipeline
     guard let elements = value.elements else {
-      throw AddressTemplateError("'range' cannot iterate over a value of type \(value.typeName)", at: pipeline.offset)
+      throw TemplateError("'range' cannot iterate over a value of type \(value.typeName)", at: pipeline.offset)
     }
     let variableCount = variables.count
     // With two names, the loop sets the last two variables. With `range $, $ = …`, `$` may be the only one.
     guard variableCount >= pipeline.variables.count else {
-      throw AddressTemplateError("'range' needs two different variables; declare them with ':='", at: pipeline.offset)
+      throw TemplateError("'range' needs two different variables; declare them with ':='", at: pipeline.offset)
     }
     if elements.isEmpty { return try evaluate(block.elseNodes) }
     for (index, element) in elements.enumerated() {
@@ -82,9 +82,9 @@ struct TemplateEvaluator {
   }
 
   /// Throws if a value has too many elements or bytes.
-  private func checkCount(_ count: Int, at offset: Int) throws(AddressTemplateError) {
+  private func checkCount(_ count: Int, at offset: Int) throws(TemplateError) {
     guard count <= AddressTemplate.maximumResultLength else {
-      throw AddressTemplateError(
+      throw TemplateError(
         "the result has more than \(AddressTemplate.maximumResultLength) bytes or elements", at: offset)
     }
   }
@@ -93,7 +93,7 @@ struct TemplateEvaluator {
 // MARK: - Pipelines
 
 extension TemplateEvaluator {
-  private mutating func evaluate(_ pipeline: TemplatePipeline) throws(AddressTemplateError) -> TemplateValue {
+  private mutating func evaluate(_ pipeline: TemplatePipeline) throws(TemplateError) -> TemplateValue {
     var previous: TemplateValue?
     for command in pipeline.commands { previous = try evaluate(command, after: previous) }
     let result = previous ?? .nil
@@ -103,7 +103,7 @@ extension TemplateEvaluator {
       } else if let index = variables.lastIndex(where: { $0.name == name }) {
         variables[index].value = result
       } else {
-        throw AddressTemplateError("unknown variable '\(name)'; declare it with ':='", at: pipeline.offset)
+        throw TemplateError("unknown variable '\(name)'; declare it with ':='", at: pipeline.offset)
       }
     }
     return result
@@ -112,11 +112,11 @@ extension TemplateEvaluator {
   /// Evaluates a command. `previous` is the result of the command before it, and becomes the last argument.
   private mutating func evaluate(
     _ command: [TemplateOperand], after previous: TemplateValue?
-  ) throws(AddressTemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     let first = command[0]
     commandCount += 1
     guard commandCount <= AddressTemplate.maximumCommands else {
-      throw AddressTemplateError(
+      throw TemplateError(
         "the template needs more than \(AddressTemplate.maximumCommands) steps", at: first.offset)
     }
     var arguments = command.dropFirst()
@@ -126,15 +126,15 @@ extension TemplateEvaluator {
       return try call(function, arguments, at: first.offset)
     }
     guard arguments.isEmpty else {
-      throw AddressTemplateError("only a function can have arguments", at: first.offset)
+      throw TemplateError("only a function can have arguments", at: first.offset)
     }
     if case .value(.nil) = first.term {
-      throw AddressTemplateError("'nil' can only be the argument of a function", at: first.offset)
+      throw TemplateError("'nil' can only be the argument of a function", at: first.offset)
     }
     return try evaluate(first)
   }
 
-  private mutating func evaluate(_ operand: TemplateOperand) throws(AddressTemplateError) -> TemplateValue {
+  private mutating func evaluate(_ operand: TemplateOperand) throws(TemplateError) -> TemplateValue {
     var value: TemplateValue
     switch operand.term {
     case .dot: value = dot
@@ -142,12 +142,12 @@ extension TemplateEvaluator {
     case .number(let number):
       // Only a number with a decimal point or an exponent has a `float`.
       guard let typed = number.float.map(TemplateValue.float) ?? number.int.map(TemplateValue.int) else {
-        throw AddressTemplateError("the number is too large", at: operand.offset)
+        throw TemplateError("the number is too large", at: operand.offset)
       }
       value = typed
     case .variable(let name):
       guard let variable = variables.last(where: { $0.name == name }) else {
-        throw AddressTemplateError("unknown variable '\(name)'", at: operand.offset)
+        throw TemplateError("unknown variable '\(name)'", at: operand.offset)
       }
       value = variable.value
     case .function(let function): value = try call(function, [], at: operand.offset)
@@ -155,7 +155,7 @@ extension TemplateEvaluator {
     }
     for field in operand.fields {
       guard let member = value.member(field) else {
-        throw AddressTemplateError("a value of type \(value.typeName) has no field '.\(field)'", at: operand.offset)
+        throw TemplateError("a value of type \(value.typeName) has no field '.\(field)'", at: operand.offset)
       }
       value = member
     }
@@ -165,13 +165,13 @@ extension TemplateEvaluator {
   /// Calls the only method that has an argument: `.Attr "name"`.
   private mutating func callAttr(
     of receiver: TemplateOperand, _ arguments: ArraySlice<TemplateOperand>
-  ) throws(AddressTemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     var receiver = receiver
     receiver.fields.removeLast()
     guard case .address(let address) = try evaluate(receiver), arguments.count == 1,
       case .value(.string(let name))? = arguments.first?.term
     else {
-      throw AddressTemplateError(
+      throw TemplateError(
         "'.Attr' needs an address before it and the name of an attribute in quotes after it", at: receiver.offset)
     }
     do {
@@ -187,12 +187,12 @@ extension TemplateEvaluator {
 extension TemplateEvaluator {
   private mutating func call(
     _ function: TemplateFunction, _ operands: ArraySlice<TemplateOperand>, at offset: Int
-  ) throws(AddressTemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     let parameters = function.parameters
     guard operands.count == parameters.count || function.isVariadic && operands.count > parameters.count else {
       let minimum = function.isVariadic ? "at least " : ""
       let noun = parameters.count == 1 ? "argument" : "arguments"
-      throw AddressTemplateError(
+      throw TemplateError(
         "'\(function.rawValue)' takes \(minimum)\(parameters.count) \(noun), not \(operands.count)", at: offset)
     }
     var arguments: [TemplateValue] = []
@@ -216,21 +216,21 @@ extension TemplateEvaluator {
   /// Evaluates an argument, and checks its type.
   private mutating func argument(
     _ operand: TemplateOperand, for parameter: TemplateFunction.Parameter, of function: TemplateFunction
-  ) throws(AddressTemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     // As in Go, a literal number takes the type of the parameter.
     guard case .number(let number) = operand.term, parameter == .int || parameter == .uint else {
       return try check(try evaluate(operand), for: parameter, of: function, at: operand.offset)
     }
     guard let value = parameter == .int ? number.int : number.uint.map({ Int(clamping: $0) }) else {
       let expected = parameter == .int ? "an integer" : "an integer without a sign"
-      throw AddressTemplateError("'\(function.rawValue)' needs \(expected)", at: operand.offset)
+      throw TemplateError("'\(function.rawValue)' needs \(expected)", at: operand.offset)
     }
     return .int(value)
   }
 
   private func check(
     _ value: TemplateValue, for parameter: TemplateFunction.Parameter, of function: TemplateFunction, at offset: Int
-  ) throws(AddressTemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     let expected: String
     switch (parameter, value) {
     case (.any, _), (.string, .string), (.int, .int), (.addresses, .addresses): return value
@@ -241,7 +241,7 @@ extension TemplateEvaluator {
     case (.uint, _): expected = "a literal number"
     case (.addresses, _): expected = "a list of addresses"
     }
-    throw AddressTemplateError(
+    throw TemplateError(
       "'\(function.rawValue)' needs \(expected), not a value of type \(value.typeName)", at: offset)
   }
 }

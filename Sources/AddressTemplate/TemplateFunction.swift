@@ -51,12 +51,12 @@ enum TemplateFunction: String, CaseIterable {
   /// Calls the function. The evaluator has already checked the number and the types of the arguments.
   func call(
     _ arguments: [TemplateValue], with localAddresses: LocalAddresses
-  ) throws(AddressTemplateError) -> TemplateValue {
+  ) throws(TemplateError) -> TemplateValue {
     switch self {
     case .getAllInterfaces: return .addresses(localAddresses.all)
     case .getDefaultInterfaces:
       guard localAddresses.defaultInterfaceName != nil else {
-        throw AddressTemplateError("no interface has an IPv4 default route with a gateway", dependsOnAddresses: true)
+        throw TemplateError("no interface has an IPv4 default route with a gateway", dependsOnAddresses: true)
       }
       return .addresses(localAddresses.all.filter(localAddresses.isOnDefaultInterface))
     case .getPrivateInterfaces: return .addresses(localAddresses.reachable(isPrivate: true))
@@ -84,7 +84,7 @@ enum TemplateFunction: String, CaseIterable {
     case .offset:
       let (offset, list) = (arguments[0].integer, arguments[1].list)
       guard offset.magnitude <= list.count else {
-        throw AddressTemplateError(
+        throw TemplateError(
           "the offset \(offset) is out of range for \(list.count) addresses", dependsOnAddresses: true)
       }
       return .addresses(Array(offset < 0 ? list.suffix(-offset) : list.dropFirst(offset)))
@@ -99,7 +99,7 @@ enum TemplateFunction: String, CaseIterable {
       switch arguments[1] {
       case .address(let address): return .string(try address.attribute(name))
       case .addresses(let list): return .string(try list.first?.attribute(name) ?? "")
-      default: throw AddressTemplateError("a value of type \(arguments[1].typeName) has no attributes")
+      default: throw TemplateError("a value of type \(arguments[1].typeName) has no attributes")
       }
     case .join:
       let name = arguments[0].text.lowercased()
@@ -112,7 +112,7 @@ enum TemplateFunction: String, CaseIterable {
     case .not: return .boolean(!arguments[0].isTrue)
     case .len:
       guard let count = arguments[0].count else {
-        throw AddressTemplateError("a value of type \(arguments[0].typeName) has no length")
+        throw TemplateError("a value of type \(arguments[0].typeName) has no length")
       }
       return .int(count)
     case .index:
@@ -142,14 +142,14 @@ enum TemplateFunction: String, CaseIterable {
   /// Returns the addresses without those that have the same address or name as the one before them.
   private static func unique(
     _ addresses: [InterfaceAddress], by selector: String
-  ) throws(AddressTemplateError) -> [InterfaceAddress] {
+  ) throws(TemplateError) -> [InterfaceAddress] {
     // The attribute `string` is the address with its prefix length.
     let attributes = ["address": "string", "name": "name"]
     var result: [InterfaceAddress] = []
     for address in addresses {
       // This check is in the loop, because go-sockaddr accepts any selector for an empty list.
       guard let attribute = attributes[selector.lowercased()] else {
-        throw AddressTemplateError("'unique' cannot compare addresses by '\(selector)'; use 'address' or 'name'")
+        throw TemplateError("'unique' cannot compare addresses by '\(selector)'; use 'address' or 'name'")
       }
       if try result.last?.attribute(attribute) != address.attribute(attribute) { result.append(address) }
     }
@@ -165,7 +165,7 @@ struct LocalAddresses {
 
   init(_ interfaces: [NetworkInterface]) {
     all = interfaces.flatMap { interface in
-      interface.addresses.map { InterfaceAddress(address: SubnetAddress($0), interface: interface) }
+      interface.assignedAddresses.map { InterfaceAddress(address: SubnetAddress($0), interface: interface) }
     }
     defaultInterfaceName = interfaces.first(where: \.hasIPv4DefaultGateway)?.name
   }

@@ -63,11 +63,11 @@ struct TemplateParser {
   private var rangeDepth = 0
   private var depth = 0
 
-  static func parse(_ text: String) throws(AddressTemplateError) -> [TemplateNode] {
+  static func parse(_ text: String) throws(TemplateError) -> [TemplateNode] {
     var parser = TemplateParser(scanner: TemplateScanner(text))
     let (nodes, terminator) = try parser.parseNodes()
     if let terminator {
-      throw AddressTemplateError("'\(terminator.word)' without 'if', 'with' or 'range'", at: terminator.offset)
+      throw TemplateError("'\(terminator.word)' without 'if', 'with' or 'range'", at: terminator.offset)
     }
     return nodes
   }
@@ -75,7 +75,7 @@ struct TemplateParser {
   private init(scanner: TemplateScanner) { self.scanner = scanner }
 
   /// Parses nodes up to the end of the template, or up to the keyword `else` or `end`, which it returns.
-  private mutating func parseNodes() throws(AddressTemplateError) -> ([TemplateNode], (word: String, offset: Int)?) {
+  private mutating func parseNodes() throws(TemplateError) -> ([TemplateNode], (word: String, offset: Int)?) {
     var nodes: [TemplateNode] = []
     while true {
       let text = try scanner.readText()
@@ -90,11 +90,11 @@ struct TemplateParser {
       case "with": nodes.append(.block(try parseBlock(.with, at: start.offset)))
       case "range": nodes.append(.block(try parseBlock(.range, at: start.offset)))
       case "break", "continue":
-        guard rangeDepth > 0 else { throw AddressTemplateError("'\(word)' outside of 'range'", at: start.offset) }
+        guard rangeDepth > 0 else { throw TemplateError("'\(word)' outside of 'range'", at: start.offset) }
         nodes.append(word == "break" ? .breakRange : .continueRange)
         try expectActionEnd()
       case "define", "block", "template":
-        throw AddressTemplateError("'\(word)' is not supported in address templates", at: start.offset)
+        throw TemplateError("'\(word)' is not supported in address templates", at: start.offset)
       default:
         scanner = start
         nodes.append(.action(try parsePipeline()))
@@ -104,7 +104,7 @@ struct TemplateParser {
   }
 
   /// Skips the end of an action, `}}`. Throws if there is something else.
-  private mutating func expectActionEnd() throws(AddressTemplateError) {
+  private mutating func expectActionEnd() throws(TemplateError) {
     scanner.skipSpaces()
     guard scanner.skipActionEnd() else { throw scanner.unexpectedCharacterError }
   }
@@ -112,7 +112,7 @@ struct TemplateParser {
   /// Parses a block after its keyword.
   private mutating func parseBlock(
     _ keyword: TemplateBlock.Keyword, at offset: Int
-  ) throws(AddressTemplateError) -> TemplateBlock {
+  ) throws(TemplateError) -> TemplateBlock {
     let outerVariables = variables
     try increaseDepth()
     defer {
@@ -137,18 +137,18 @@ struct TemplateParser {
       try expectActionEnd()
       (block.elseNodes, terminator) = try parseNodes()
       if let terminator, terminator.word == "else" {
-        throw AddressTemplateError("unexpected second 'else'", at: terminator.offset)
+        throw TemplateError("unexpected second 'else'", at: terminator.offset)
       }
     }
-    guard terminator != nil else { throw AddressTemplateError("'\(keyword)' without '{{ end }}'", at: offset) }
+    guard terminator != nil else { throw TemplateError("'\(keyword)' without '{{ end }}'", at: offset) }
     try expectActionEnd()
     return block
   }
 
-  private mutating func increaseDepth() throws(AddressTemplateError) {
+  private mutating func increaseDepth() throws(TemplateError) {
     depth += 1
     guard depth <= AddressTemplate.maximumDepth else {
-      throw AddressTemplateError(
+      throw TemplateError(
         "the template has more than \(AddressTemplate.maximumDepth) nested blocks and parentheses", at: scanner.offset)
     }
   }
@@ -158,7 +158,7 @@ struct TemplateParser {
 
 extension TemplateParser {
   /// Parses a pipeline up to the end of the action or to a closing parenthesis.
-  private mutating func parsePipeline(isRange: Bool = false) throws(AddressTemplateError) -> TemplatePipeline {
+  private mutating func parsePipeline(isRange: Bool = false) throws(TemplateError) -> TemplatePipeline {
     scanner.skipSpaces()
     var pipeline = TemplatePipeline(offset: scanner.offset)
     try parseVariables(of: &pipeline, isRange: isRange)
@@ -168,19 +168,19 @@ extension TemplateParser {
       let command = try parseCommand()
       // As in Go, the parser accepts variables and fields after '|'. The evaluator refuses them.
       if !pipeline.commands.isEmpty, command[0].isConstantOrBareDot {
-        throw AddressTemplateError("a value cannot follow '|', only a function can", at: offset)
+        throw TemplateError("a value cannot follow '|', only a function can", at: offset)
       }
       pipeline.commands.append(command)
       scanner.skipSpaces()
     }
-    guard !pipeline.commands.isEmpty else { throw AddressTemplateError("missing value", at: scanner.offset) }
+    guard !pipeline.commands.isEmpty else { throw TemplateError("missing value", at: scanner.offset) }
     return pipeline
   }
 
   /// Parses `$name :=` or `$name =`, and in a range also `$index, $element :=`.
   private mutating func parseVariables(
     of pipeline: inout TemplatePipeline, isRange: Bool
-  ) throws(AddressTemplateError) {
+  ) throws(TemplateError) {
     let start = scanner
     while scanner.next == "$" {
       pipeline.variables.append(try scanner.readVariable())
@@ -198,7 +198,7 @@ extension TemplateParser {
         let message =
           hasComma
           ? "too many variables: 'range' can set two, and other actions one" : "missing ':=' after the variables"
-        throw AddressTemplateError(message, at: scanner.offset)
+        throw TemplateError(message, at: scanner.offset)
       }
       scanner.skipSpaces()
       guard scanner.next == "$" else { throw scanner.unexpectedCharacterError }
@@ -207,7 +207,7 @@ extension TemplateParser {
   }
 
   /// Parses a function or value with its arguments, and skips the '|' after them. As in Go, an action may end with '|'.
-  private mutating func parseCommand() throws(AddressTemplateError) -> [TemplateOperand] {
+  private mutating func parseCommand() throws(TemplateError) -> [TemplateOperand] {
     var operands: [TemplateOperand] = []
     repeat {
       if let operand = try parseOperand() { operands.append(operand) }
@@ -219,7 +219,7 @@ extension TemplateParser {
   }
 
   /// Parses a value or function with its fields. Returns nil if none begins here.
-  private mutating func parseOperand() throws(AddressTemplateError) -> TemplateOperand? {
+  private mutating func parseOperand() throws(TemplateError) -> TemplateOperand? {
     let offset = scanner.offset
     var operand: TemplateOperand
     if !scanner.isAtNumber, scanner.skip(".") {
@@ -238,7 +238,7 @@ extension TemplateParser {
   }
 
   /// Parses a value or function without fields. Returns nil if none begins here.
-  private mutating func parseTerm() throws(AddressTemplateError) -> TemplateOperand.Term? {
+  private mutating func parseTerm() throws(TemplateError) -> TemplateOperand.Term? {
     if scanner.isAtNumber { return .number(try scanner.readNumber()) }
     let offset = scanner.offset
     switch scanner.next {
@@ -247,19 +247,19 @@ extension TemplateParser {
     case "'":
       let characters = try scanner.readString().unicodeScalars
       guard let character = characters.first, characters.count == 1 else {
-        throw AddressTemplateError(
+        throw TemplateError(
           "single quotes can only contain one character; use double quotes for a string", at: offset)
       }
       return .number(TemplateNumber(character))
     case "$":
       let name = try scanner.readVariable()
-      guard variables.contains(name) else { throw AddressTemplateError("unknown variable '\(name)'", at: offset) }
+      guard variables.contains(name) else { throw TemplateError("unknown variable '\(name)'", at: offset) }
       return .variable(name)
     case "(":
       try increaseDepth()
       _ = scanner.skip("(")
       let pipeline = try parsePipeline()
-      guard scanner.skip(")") else { throw AddressTemplateError("the parenthesis is not closed", at: offset) }
+      guard scanner.skip(")") else { throw TemplateError("the parenthesis is not closed", at: offset) }
       depth -= 1
       return .pipeline(pipeline)
     default:
@@ -273,9 +273,9 @@ extension TemplateParser {
     }
   }
 
-  private func function(named name: String, at offset: Int) throws(AddressTemplateError) -> TemplateFunction {
+  private func function(named name: String, at offset: Int) throws(TemplateError) -> TemplateFunction {
     if let function = TemplateFunction(rawValue: name) { return function }
-    let suggestion = AddressTemplateError.suggestion(for: name, among: TemplateFunction.allCases.map(\.rawValue))
-    throw AddressTemplateError("unknown function '\(name)'\(suggestion)", at: offset)
+    let suggestion = TemplateError.suggestion(for: name, among: TemplateFunction.allCases.map(\.rawValue))
+    throw TemplateError("unknown function '\(name)'\(suggestion)", at: offset)
   }
 }

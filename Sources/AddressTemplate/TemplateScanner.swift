@@ -21,9 +21,9 @@ struct TemplateScanner {
   }
 
   /// The error for the next character if it is not allowed here, or for the missing end of the action.
-  var unexpectedCharacterError: AddressTemplateError {
-    guard let next else { return AddressTemplateError("'{{' is not closed", at: actionStart) }
-    return AddressTemplateError("unexpected '\(isAt("}}") ? "}}" : String(next))'", at: offset)
+  var unexpectedCharacterError: TemplateError {
+    guard let next else { return TemplateError("'{{' is not closed", at: actionStart) }
+    return TemplateError("unexpected '\(isAt("}}") ? "}}" : String(next))'", at: offset)
   }
 }
 
@@ -31,7 +31,7 @@ struct TemplateScanner {
 
 extension TemplateScanner {
   /// Reads the text before the next action, without comments.
-  mutating func readText() throws(AddressTemplateError) -> String {
+  mutating func readText() throws(TemplateError) -> String {
     var result = ""
     while true {
       let start = offset
@@ -47,10 +47,10 @@ extension TemplateScanner {
       result += String(content)
       guard isInAction, skip("/*") else { return result }
       while !skip("*/") {
-        guard next != nil else { throw AddressTemplateError("the comment is not closed", at: actionStart) }
+        guard next != nil else { throw TemplateError("the comment is not closed", at: actionStart) }
         offset += 1
       }
-      guard skipActionEnd() else { throw AddressTemplateError("'}}' must follow the comment", at: offset) }
+      guard skipActionEnd() else { throw TemplateError("'}}' must follow the comment", at: offset) }
     }
   }
 
@@ -83,7 +83,7 @@ extension TemplateScanner {
 extension TemplateScanner {
   /// Reads letters, digits and underscores, and returns an empty string if there are none. Throws if the character
   /// after them cannot follow a name.
-  mutating func readName() throws(AddressTemplateError) -> String {
+  mutating func readName() throws(TemplateError) -> String {
     let start = offset
     while let next, next.isNameCharacter { offset += 1 }
     if let next, !next.isTemplateSpace, !".,|:()".unicodeScalars.contains(next), !isAt("}}") {
@@ -93,7 +93,7 @@ extension TemplateScanner {
   }
 
   /// Reads `$name`.
-  mutating func readVariable() throws(AddressTemplateError) -> String {
+  mutating func readVariable() throws(TemplateError) -> String {
     offset += 1
     return "$" + (try readName())
   }
@@ -106,7 +106,7 @@ extension TemplateScanner {
       || next == "." && text.dropFirst(offset + 1).first.map(digits.contains) ?? false
   }
 
-  mutating func readNumber() throws(AddressTemplateError) -> TemplateNumber {
+  mutating func readNumber() throws(TemplateError) -> TemplateNumber {
     let start = offset
     offset += 1
     while let next {
@@ -118,21 +118,21 @@ extension TemplateScanner {
       offset += 1
     }
     let word = String(text[start..<offset])
-    guard let number = TemplateNumber(word) else { throw AddressTemplateError("invalid number '\(word)'", at: start) }
+    guard let number = TemplateNumber(word) else { throw TemplateError("invalid number '\(word)'", at: start) }
     return number
   }
 
   /// Reads a string in backquotes, in which a backslash is an ordinary character.
-  mutating func readRawString() throws(AddressTemplateError) -> String {
+  mutating func readRawString() throws(TemplateError) -> String {
     let start = offset
     offset += 1
     while let next, next != "`" { offset += 1 }
-    guard skip("`") else { throw AddressTemplateError("the string has no closing quote", at: start) }
+    guard skip("`") else { throw TemplateError("the string has no closing quote", at: start) }
     return String(text[start + 1..<offset - 1].filter { $0 != "\r" })
   }
 
   /// Reads a string in single or double quotes. The caller checks that single quotes contain only one character.
-  mutating func readString() throws(AddressTemplateError) -> String {
+  mutating func readString() throws(TemplateError) -> String {
     let start = offset
     let quote = text[start]
     var bytes: [UInt8] = []
@@ -141,14 +141,14 @@ extension TemplateScanner {
       offset += 1
       bytes += character == "\\" ? try readEscape(quote: quote) : Array(String(character).utf8)
     }
-    guard next == quote else { throw AddressTemplateError("the string has no closing quote", at: start) }
+    guard next == quote else { throw TemplateError("the string has no closing quote", at: start) }
     offset += 1
     return String(decoding: bytes, as: UTF8.self)
   }
 
   /// Reads an escape sequence after its backslash, and returns the bytes that it represents.
-  private mutating func readEscape(quote: Unicode.Scalar) throws(AddressTemplateError) -> [UInt8] {
-    let invalid = AddressTemplateError("invalid escape sequence", at: offset - 1)
+  private mutating func readEscape(quote: Unicode.Scalar) throws(TemplateError) -> [UInt8] {
+    let invalid = TemplateError("invalid escape sequence", at: offset - 1)
     guard let letter = next else { throw invalid }
     if let character = letter == quote ? quote : GoFormat.escapes[letter] {
       offset += 1

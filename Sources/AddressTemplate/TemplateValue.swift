@@ -147,7 +147,7 @@ extension TemplateValue {
     }
   }
 
-  func isEqual(to other: TemplateValue) throws(AddressTemplateError) -> Bool {
+  func isEqual(to other: TemplateValue) throws(TemplateError) -> Bool {
     switch (self, other) {
     case (.nil, _), (_, .nil): return isNil && other.isNil
     case (.boolean(let left), .boolean(let right)): return left == right
@@ -161,7 +161,7 @@ extension TemplateValue {
     }
   }
 
-  func isLess(than other: TemplateValue) throws(AddressTemplateError) -> Bool {
+  func isLess(than other: TemplateValue) throws(TemplateError) -> Bool {
     switch (self, other) {
     case (.float(let left), .float(let right)): return left < right
     case (.string(let left), .string(let right)): return left.utf8.lexicographicallyPrecedes(right.utf8)
@@ -171,40 +171,40 @@ extension TemplateValue {
     }
   }
 
-  private func incomparable(to other: TemplateValue) -> AddressTemplateError {
-    AddressTemplateError("values of type \(typeName) and \(other.typeName) cannot be compared")
+  private func incomparable(to other: TemplateValue) -> TemplateError {
+    TemplateError("values of type \(typeName) and \(other.typeName) cannot be compared")
   }
 
   /// Returns the element of a list, or the byte of a string, at an index.
-  func element(at index: TemplateValue) throws(AddressTemplateError) -> TemplateValue {
+  func element(at index: TemplateValue) throws(TemplateError) -> TemplateValue {
     var elements = elements
     if case .string(let text) = self { elements = Self.bytes(Array(text.utf8), text: "").elements }
-    guard let elements, !isNil else { throw AddressTemplateError("a value of type \(typeName) has no elements") }
+    guard let elements, !isNil else { throw TemplateError("a value of type \(typeName) has no elements") }
     return elements[try index.position(below: elements.count)]
   }
 
   /// Returns the part of a list or string between two positions. By default, these are its start and its end.
-  func slice(_ bounds: ArraySlice<TemplateValue>) throws(AddressTemplateError) -> TemplateValue {
-    guard let count else { throw AddressTemplateError("a value of type \(typeName) has no elements") }
-    guard bounds.count <= 2 else { throw AddressTemplateError("'slice' takes at most two positions") }
+  func slice(_ bounds: ArraySlice<TemplateValue>) throws(TemplateError) -> TemplateValue {
+    guard let count else { throw TemplateError("a value of type \(typeName) has no elements") }
+    guard bounds.count <= 2 else { throw TemplateError("'slice' takes at most two positions") }
     let start = try bounds.first?.position(below: count + 1) ?? 0
     let end = bounds.count == 2 ? try bounds[bounds.endIndex - 1].position(below: count + 1) : count
-    guard start <= end else { throw AddressTemplateError("'slice' starts at \(start), after its end at \(end)") }
+    guard start <= end else { throw TemplateError("'slice' starts at \(start), after its end at \(end)") }
     switch self {
     case .addresses(let addresses): return .addresses(Array(addresses[start..<end]))
     case .string(let text): return .string(String(decoding: Array(text.utf8)[start..<end], as: UTF8.self))
-    default: throw AddressTemplateError("a value of type \(typeName) cannot be sliced")
+    default: throw TemplateError("a value of type \(typeName) cannot be sliced")
     }
   }
 
   /// Returns the value as an index. Throws if it is not an integer from 0 up to, but not including, `limit`.
-  private func position(below limit: Int) throws(AddressTemplateError) -> Int {
+  private func position(below limit: Int) throws(TemplateError) -> Int {
     guard let integer else {
-      throw AddressTemplateError("an index must be an integer, not a value of type \(typeName)")
+      throw TemplateError("an index must be an integer, not a value of type \(typeName)")
     }
     guard (0..<Int128(limit)).contains(integer) else {
       // If this machine had other addresses, the list or string might be long enough.
-      throw AddressTemplateError("the index \(integer) is out of range", dependsOnAddresses: integer >= 0)
+      throw TemplateError("the index \(integer) is out of range", dependsOnAddresses: integer >= 0)
     }
     return Int(integer)
   }

@@ -13,7 +13,7 @@ enum MachineNames {
       String(decoding: (try? files.read(path, limit: 1 << 20)) ?? [], as: UTF8.self)
     }
     return names(
-      hostName: Environment.process.hostName, addresses: NetworkInterface.all().flatMap(\.addresses).map(\.ip),
+      hostName: Environment.process.hostName, addresses: NetworkInterface.all().flatMap(\.assignedAddresses).map(\.ip),
       hostsFile: text("/etc/hosts"), resolverFile: text("/etc/resolv.conf"))
   }
 

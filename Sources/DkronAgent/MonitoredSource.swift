@@ -4,12 +4,12 @@ internal import RetryJoin
 
 extension AddressMonitor {
   /// Returns a source that reports its seeds only after the address of this node has been checked with them.
-  func observing(_ source: some SeedSource) -> any SeedSource {
+  func observing(_ source: some LoopSource) -> any LoopSource {
     MonitoredSource(source: source, monitor: self)
   }
 }
 
-private struct MonitoredSource<Source: SeedSource>: SeedSource {
+private struct MonitoredSource<Source: LoopSource>: LoopSource {
   let source: Source
   let monitor: AddressMonitor
 

@@ -154,7 +154,7 @@ final class NodeService: Service {
   }
 
   /// Creates the sources for these entries. Their common session is new, so all credentials are read again.
-  func sources(of entries: [JoinEntry], _ monitor: AddressMonitor?) -> [any SeedSource] {
+  func sources(of entries: [JoinEntry], _ monitor: AddressMonitor?) -> [any LoopSource] {
     let session = DiscoverySession.local(
       registry: environment.registry, environment: environment.variables, transport: transport, logger: logger)
     return entries.map { entry in

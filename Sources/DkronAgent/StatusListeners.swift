@@ -201,7 +201,7 @@ extension StatusListeners {
       case .name(let name): return (.tcp(host: name, port: port), false)
       case nil:
         // `::` also receives IPv4. The C library cannot parse it on a machine whose only IPv6 address is `::1`.
-        let hasV6 = interfaces.contains { $0.addresses.contains { $0.ip.family == .v6 && !$0.ip.isLoopback } }
+        let hasV6 = interfaces.contains { $0.assignedAddresses.contains { $0.ip.family == .v6 && !$0.ip.isLoopback } }
         return (.tcp(host: hasV6 ? "::" : "0.0.0.0", port: port), false)
       }
     } catch {

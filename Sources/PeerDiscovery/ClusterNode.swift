@@ -44,7 +44,7 @@ public final class ClusterNode: Service {
     configuration: Configuration = Configuration()
   ) async throws(EntryError) {
     let sources = try await discovery.validEntries(entries).map { EntrySource($0, session: discovery.session) }
-    let interfaces = await BlockingExecutor.run { NetworkInterface.all().flatMap(\.addresses).map(\.ip) }
+    let interfaces = await BlockingExecutor.run { NetworkInterface.all().flatMap(\.assignedAddresses).map(\.ip) }
     let jitterSeed = UInt64.random(in: .min ... .max)
     self.driver = driver
     leaveTimeout = configuration.leaveTimeout

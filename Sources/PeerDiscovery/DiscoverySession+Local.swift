@@ -33,7 +33,7 @@ package enum LocalTemplates {
   /// Returns the mistake in a template; nil if it is valid, even if it matches no address yet.
   @Sendable package static func mistake(in template: String) -> String? {
     do {
-      _ = try AddressTemplate.evaluate(template, interfaces: NetworkInterface.all())
+      _ = try AddressTemplate.render(template, interfaces: NetworkInterface.all())
       return nil
     } catch {
       return error.dependsOnAddresses ? nil : "\(error)"
@@ -48,7 +48,7 @@ package enum LocalTemplates {
     } catch {
       throw DiscoveryError(.unreachable, in: "template", "\(error)", remedy: "check the limits of this process")
     }
-    do throws(AddressTemplateError) {
+    do throws(TemplateError) {
       let hosts = try AddressTemplate.evaluateEndpoint(template, interfaces: interfaces)
       if let hosts { return hosts }
     } catch {

@@ -4,7 +4,7 @@ import JoinPrimitives
 
 /// The join that `dkron join` requests: one lookup of its entries, independent of the retry loop.
 package struct ManualJoin: Sendable {
-  private let sources: [any SeedSource]
+  private let sources: [any LoopSource]
   private let driver: any MembershipDriver
   private let seed: UInt64
   private let dialLimit: Int
@@ -17,7 +17,7 @@ package struct ManualJoin: Sendable {
   ///   - seed: the start value of the random order in which seeds are dialed.
   ///   - dialLimit: the most seeds that are dialed at the same time.
   package init(
-    _ sources: [any SeedSource], driver: any MembershipDriver, seed: UInt64, dialLimit: Int,
+    _ sources: [any LoopSource], driver: any MembershipDriver, seed: UInt64, dialLimit: Int,
     clock: any Clock<Duration> = ContinuousClock(), localNode: @escaping @Sendable () async -> LocalNode
   ) {
     self.sources = sources
@@ -48,7 +48,7 @@ package struct ManualJoin: Sendable {
 }
 
 private actor RunningJoin<C: Clock> where C.Duration == Duration {
-  private let sources: [any SeedSource]
+  private let sources: [any LoopSource]
   private let clock: C
   private let start: C.Instant
   private var queue: SeedQueue
@@ -57,7 +57,7 @@ private actor RunningJoin<C: Clock> where C.Duration == Duration {
   private let seeds: AsyncStream<[Seed]>
   private let input: AsyncStream<[Seed]>.Continuation
 
-  init(_ sources: [any SeedSource], _ queue: SeedQueue, seed: UInt64, clock: C) {
+  init(_ sources: [any LoopSource], _ queue: SeedQueue, seed: UInt64, clock: C) {
     self.sources = sources
     self.clock = clock
     start = clock.now

@@ -9,7 +9,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
   private let clock: C
   /// Only the loop changes the machine. The status is read from other threads.
   private let machine: Mutex<RetryJoinStateMachine<C.Instant>>
-  private var sources: [any SeedSource]
+  private var sources: [any LoopSource]
   private let peersFile: PeersFileStore?
   private var log: AttemptLog
 
@@ -123,7 +123,7 @@ extension RetryJoinLoop {
     timer = nil
   }
 
-  private func lookUp(_ source: any SeedSource, at index: Int) {
+  private func lookUp(_ source: any LoopSource, at index: Int) {
     start {
       let report = await source.lookUp { page in
         await self.report(.page(index, page.seeds))

@@ -11,7 +11,7 @@ import Synchronization
 package final class RetryJoinService: Service {
   /// A request that the loop handles.
   enum Request: Sendable {
-    case reload([any SeedSource], RetryJoinConfiguration?)
+    case reload([any LoopSource], RetryJoinConfiguration?)
     case manualJoin
   }
 
@@ -20,7 +20,7 @@ package final class RetryJoinService: Service {
     let read: @Sendable () -> RetryJoinStatus
   }
 
-  let sources: [any SeedSource]
+  let sources: [any LoopSource]
   let driver: any MembershipDriver
   let logger: Logger
   let localNode: @Sendable () async -> LocalNode
@@ -53,7 +53,7 @@ package final class RetryJoinService: Service {
   ///   - onResult: is called when `status` contains the result of another attempt.
   ///   - onFailure: receives the error that `run()` will throw, even if a file that hangs delays this.
   package init(
-    sources: [any SeedSource], driver: any MembershipDriver, configuration: RetryJoinConfiguration, seed: UInt64,
+    sources: [any LoopSource], driver: any MembershipDriver, configuration: RetryJoinConfiguration, seed: UInt64,
     clock: any Clock<Duration> = ContinuousClock(), logger: Logger,
     localNode: (@Sendable () async -> LocalNode)? = nil, peersFile: PeersFile? = nil,
     observe: @escaping @Sendable (MembershipEvent) -> Void = { _ in }, onResult: @escaping @Sendable () -> Void = {},
@@ -80,7 +80,7 @@ package final class RetryJoinService: Service {
 
   /// Replaces the entries, and the configuration if one is given. The membership stays, and so does a hold for
   /// throttling.
-  package func reload(_ sources: [any SeedSource], configuration: RetryJoinConfiguration? = nil) {
+  package func reload(_ sources: [any LoopSource], configuration: RetryJoinConfiguration? = nil) {
     requestInput.yield(.reload(sources, configuration))
   }
 

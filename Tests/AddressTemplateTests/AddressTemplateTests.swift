@@ -51,7 +51,7 @@ struct AddressTemplateTests {
       (#"{{ if and (gt (len .) 3) (eq "a" `a`) }}{{ printf "%03d|%q" 7 "x" }}{{ end }}"#, #"007|"x""#),
     ])
   func results(template: String, result: String) throws {
-    #expect(try AddressTemplate.evaluate(template, interfaces: interfaces) == result)
+    #expect(try AddressTemplate.render(template, interfaces: interfaces) == result)
   }
 
   @Test(
@@ -68,8 +68,8 @@ struct AddressTemplateTests {
       ("{{ range . }}", 3, "'range' without '{{ end }}'"),
     ])
   func errors(template: String, offset: Int, message: String) {
-    let error = #expect(throws: AddressTemplateError.self) {
-      try AddressTemplate.evaluate(template, interfaces: interfaces)
+    let error = #expect(throws: TemplateError.self) {
+      try AddressTemplate.render(template, interfaces: interfaces)
     }
     #expect(error?.offset == offset)
     #expect(error?.message == message)
@@ -79,7 +79,7 @@ struct AddressTemplateTests {
   @Test("The excerpt for an error shows the line and marks the position")
   func excerpt() {
     let template = "{{ . }}\n{{ wrong }}\n"
-    let error = #expect(throws: AddressTemplateError.self) { try AddressTemplate.evaluate(template, interfaces: []) }
+    let error = #expect(throws: TemplateError.self) { try AddressTemplate.render(template, interfaces: []) }
     #expect(error?.excerpt(of: template) == "{{ wrong }}\n   ^")
   }
 
@@ -87,7 +87,7 @@ struct AddressTemplateTests {
     "An error says whether a valid template failed only because of the current addresses",
     arguments: ["{{ GetDefaultInterfaces }}", "{{ . | offset 1 }}", "{{ index . 0 }}"])
   func validTemplate(template: String) {
-    let error = #expect(throws: AddressTemplateError.self) { try AddressTemplate.evaluate(template, interfaces: []) }
+    let error = #expect(throws: TemplateError.self) { try AddressTemplate.render(template, interfaces: []) }
     #expect(error?.dependsOnAddresses == true)
   }
 
@@ -125,13 +125,13 @@ struct AddressTemplateTests {
       #"{{ printf "%99999d" 1 }}"#,
     ])
   func limits(template: String) {
-    #expect(throws: AddressTemplateError.self) { try AddressTemplate.evaluate(template, interfaces: interfaces) }
+    #expect(throws: TemplateError.self) { try AddressTemplate.render(template, interfaces: interfaces) }
   }
 
   @Test("This machine has a loopback interface")
   func loopback() throws {
     let loopback = try #require(NetworkInterface.all().first { $0.flags.contains(.loopback) })
-    #expect(loopback.addresses.contains(.init(.loopbackV4, prefixLength: 8)))
+    #expect(loopback.assignedAddresses.contains(.init(.loopbackV4, prefixLength: 8)))
     #expect(loopback.mtu > 0)
     #expect(loopback.hardwareAddress.isEmpty)
   }
@@ -139,8 +139,8 @@ struct AddressTemplateTests {
   /// Go's own evaluator crashes with this template.
   @Test("A `range` cannot assign two values to one variable")
   func sameVariable() {
-    #expect(throws: AddressTemplateError.self) {
-      try AddressTemplate.evaluate("{{ range $, $ = GetAllInterfaces }}{{ end }}", interfaces: [])
+    #expect(throws: TemplateError.self) {
+      try AddressTemplate.render("{{ range $, $ = GetAllInterfaces }}{{ end }}", interfaces: [])
     }
   }
 }

@@ -85,7 +85,7 @@ struct NodeAddressesTests {
     return texts.reduce(into: [loopback]) { interfaces, text in
       let words = text.split(separator: " ")
       let addresses = words.dropFirst().compactMap { IPAddress($0) }.map { NetworkInterface.Address($0) }
-      if words[0] == "lo" { return interfaces[0].addresses += addresses }
+      if words[0] == "lo" { return interfaces[0].assignedAddresses += addresses }
       interfaces.append(
         NetworkInterface(
           name: String(words[0]), addresses: addresses,

@@ -5,7 +5,7 @@ import JoinTestKit
 @testable import RetryJoin
 
 /// An entry with scripted answers. It counts its lookups.
-final class ScriptedSource: SeedSource {
+final class ScriptedSource: LoopSource {
   enum Answer: Sendable {
     case seeds([Seed])
     case fails(DiscoveryError)

@@ -17,7 +17,7 @@ struct ServiceFixture {
   }
 
   func service(
-    _ sources: [any SeedSource], _ driver: ScriptedMembership,
+    _ sources: [any LoopSource], _ driver: ScriptedMembership,
     _ configuration: RetryJoinConfiguration = RetryJoinConfiguration(), peersFile: PeersFile? = nil
   ) -> RetryJoinService {
     RetryJoinService(

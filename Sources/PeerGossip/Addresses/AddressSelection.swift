@@ -41,7 +41,7 @@ struct AddressSelection {
     // The addresses that the kernel uses for the Internet, here for a root name server. This sends nothing.
     let preferred = ["198.41.0.4", "2001:503:ba3e::2:30"].compactMap { IPAddress($0) }.compactMap(source)
     let candidates = interfaces.filter { $0.flags.contains(.up) }.flatMap { interface in
-      interface.addresses.filter { families.contains($0.ip.family) && Self.isUsable($0.ip) }.map { address in
+      interface.assignedAddresses.filter { families.contains($0.ip.family) && Self.isUsable($0.ip) }.map { address in
         let isSecondChoice = address.isTemporary || !preferred.contains(address.ip)
         return (address: address.ip, rank: (rank(interface), Self.rank(address.ip), isSecondChoice ? 1 : 0))
       }
@@ -55,12 +55,12 @@ struct AddressSelection {
   private func loopback(in families: Set<IPAddress.Family>) -> IPAddress? {
     guard !seeds.hasUnresolvedEntries, remoteSeeds.isEmpty else { return nil }
     if seeds.addresses.isEmpty, interfaceAddress(in: [.v4, .v6]) != nil { return nil }
-    let addresses = interfaces.flatMap(\.addresses).map(\.ip).filter(\.isLoopback)
+    let addresses = interfaces.flatMap(\.assignedAddresses).map(\.ip).filter(\.isLoopback)
     return addresses.first { families.contains($0.family) }
   }
 
   private func isOnThisMachine(_ address: IPAddress) -> Bool {
-    address.isOnMachine(with: interfaces.flatMap(\.addresses).map(\.ip))
+    address.isOnMachine(with: interfaces.flatMap(\.assignedAddresses).map(\.ip))
   }
 
   private static func isUsable(_ address: IPAddress) -> Bool {

@@ -17,7 +17,7 @@ package struct AddressSettings: Sendable, Equatable {
   func resolved(
     by resolver: any NameResolver, on interfaces: [NetworkInterface]
   ) async throws(NodeAddressError) -> AddressSettings {
-    let localAddresses = interfaces.flatMap(\.addresses).map(\.ip)
+    let localAddresses = interfaces.flatMap(\.assignedAddresses).map(\.ip)
     let isLocal = { (address: IPAddress) in address.isOnMachine(with: localAddresses) }
     var settings = self
     settings.bind = try await Self.resolve("bind-addr", bind, by: resolver, on: interfaces) { $0.filter(isLocal) }

@@ -27,7 +27,7 @@ package struct NodeAddresses: Sendable {
     source: @escaping (IPAddress) -> IPAddress? = SourceAddress.find
   ) throws(NodeAddressError) {
     self.settings = settings
-    interfaceAddresses = interfaces.flatMap(\.addresses).map(\.ip)
+    interfaceAddresses = interfaces.flatMap(\.assignedAddresses).map(\.ip)
     let bind = try EvaluatedSetting("bind-addr", settings.bind, interfaces: interfaces)
     let advertise = try EvaluatedSetting("advertise-addr", settings.advertise, interfaces: interfaces)
     emptyTemplates = [bind, advertise].filter(\.isEmptyTemplate).map(\.name)

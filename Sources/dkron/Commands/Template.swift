@@ -10,7 +10,7 @@ struct Template: ParsableCommand {
   @Argument(help: "The template, in single quotes.") var template: String
 
   func run() throws {
-    do throws(AddressTemplateError) {
+    do throws(TemplateError) {
       let text = try AddressTemplate.evaluateEndpoint(template, interfaces: NetworkInterface.all())
       if text == nil { StandardError.write("warning: the template matches no address of this machine\n") }
       StandardOutput.write("\(text ?? "")\n")

@@ -31,7 +31,7 @@ struct TemplateConformanceTests {
     // If an interface changed in the meantime, the results cannot be compared.
     guard after == before else { return }
     for reference in try Self.references(before) {
-      let text = try? AddressTemplate.evaluate(reference.template, interfaces: interfaces)
+      let text = try? AddressTemplate.render(reference.template, interfaces: interfaces)
       #expect(text == reference.text, "\(reference.template)")
     }
   }

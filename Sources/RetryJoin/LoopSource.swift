@@ -48,7 +48,7 @@ package struct LoopEntry: Sendable, Hashable {
 }
 
 /// An entry that can be looked up repeatedly.
-package protocol SeedSource: Sendable {
+package protocol LoopSource: Sendable {
   /// The identity, kind and label of the entry.
   var entry: LoopEntry { get }
 
@@ -60,7 +60,7 @@ package protocol SeedSource: Sendable {
 }
 
 /// An entry of the configuration, looked up through a discovery session.
-package struct EntrySource: SeedSource {
+package struct EntrySource: LoopSource {
   private let configured: JoinEntry
   private let session: DiscoverySession
   /// The identity, kind and label of the entry.
