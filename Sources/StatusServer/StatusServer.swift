@@ -99,7 +99,7 @@ package struct StatusServer: Sendable {
     addClusterPages(to: router.group().add(middleware: access))
     if servesMetrics {
       router.get("metrics") { [source] _, _ in
-        let text = PrometheusText.format(await source.metrics())
+        let text = PrometheusText.format(FormerNames.added(to: await source.metrics()))
         return Response(
           status: .ok, headers: [.contentType: PrometheusText.contentType],
           body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
@@ -136,7 +136,7 @@ package struct StatusServer: Sendable {
 
   private func addClusterPages(to router: RouterGroup<StatusContext>) {
     router.get("/") { _, _ in StatusPage.response }
-    router.get("v1/join") { [source] _, _ in try Self.json(await source.joinStatus()) }
+    router.get("v1/join") { [source] _, _ in try Self.json(FormerNames.added(to: await source.joinStatus())) }
     router.get("v1/members") { [source] _, _ in
       let members = try await Self.members(of: source)
       var response = try Self.json(members)

@@ -3,6 +3,7 @@ internal import FoundationEssentials
 internal import JoinPrimitives
 package import Logging
 internal import RetryJoin
+internal import StatusServer
 
 /// The format of log lines: the setting `log-format`, and whether systemd's journal receives them.
 package struct LogStyle: Sendable {
@@ -71,6 +72,7 @@ struct LogLine {
       fields[key] = nil
       fields.merge(details.fields) { old, _ in old }
     }
+    FormerNames.add(to: &fields, ofEvent: message)
     let members =
       header.map { "\($0.jsonString):\($1.jsonString)" }
       + Self.sorted(fields).map { key, value in
