@@ -17,12 +17,14 @@ struct SearchTests {
     #expect(try machine.load().file == Self.places[index])
   }
 
-  @Test("An unused file causes a warning only if it is in the folder of the used one")
-  func shadowed() throws {
-    var machine = TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": ""])
+  @Test(
+    "An unused file causes a warning only if it is in the folder of the used one",
+    arguments: ["config/dkron.json", "config/dkron.yaml"])
+  func shadowed(by used: String) throws {
+    var machine = TestMachine(files: [used: "{}", "config/dkron.yml": ""])
     #expect(
       try machine.load().warnings == [
-        "ignored config/dkron.yml, because config/dkron.json was found first; remove one of the two"
+        "ignored config/dkron.yml, because \(used) was found first; remove one of the two"
       ])
     machine.files["/etc/dkron/dkron.yml"] = "retry-max: 1"
     #expect(try machine.load().warnings.isEmpty)

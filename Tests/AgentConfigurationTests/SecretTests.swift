@@ -51,13 +51,23 @@ struct SecretTests {
           ? "" : "DKRON_ENCRYPT: \(message); create a key with 'dkron keygen', and use it for all members"))
   }
 
-  @Test("An empty string for encrypt is an error in each source, because gossip would not be encrypted")
+  @Test("An empty string for encrypt is an error in a file or flag, because gossip would not be encrypted")
   func emptyKey() {
-    let machines = [
-      TestMachine.file("encrypt: ''\n"), TestMachine(environment: ["DKRON_ENCRYPT": ""]),
-      TestMachine(flags: [FlagValue("encrypt", [""])]),
-    ]
+    let machines = [TestMachine.file("encrypt: ''\n"), TestMachine(flags: [FlagValue("encrypt", [""])])]
     for machine in machines { #expect(machine.errorText.contains("the value is empty")) }
+  }
+
+  @Test("An empty DKRON_ENCRYPT is not set, with a warning unless the file has a key", arguments: ["", " ", #""""#])
+  func emptyVariable(value: String) throws {
+    var machine = TestMachine(environment: ["DKRON_ENCRYPT": value])
+    #expect(try machine.load()[Settings.encrypt] == nil)
+    #expect(
+      try machine.load().warnings == [
+        "DKRON_ENCRYPT is empty, so gossip is not encrypted; set a key, or remove the variable"
+      ])
+    machine.files["config/dkron.yml"] = "encrypt: Dw4NDAsKCQgHBgUEAwIBAA=="
+    #expect(try machine.load()[Settings.encrypt]?.reveal() == "Dw4NDAsKCQgHBgUEAwIBAA==")
+    #expect(try machine.load().warnings == [])
   }
 
   /// Valid and invalid configurations that contain the canary as a secret.

@@ -47,7 +47,7 @@ package struct ConfigurationLoader: Sendable {
       throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
     }
     configuration.isForDkronServer = (try? given[SchedulerSettings.server]?.boolean()) ?? false
-    configuration.warnings = context.warnings + Self.warnings(about: configuration, given: given)
+    configuration.warnings = context.warnings + warnings(about: configuration, given: given)
     let exposed = context.exposedFlags + context.exposedOptions
     if !exposed.isEmpty { configuration.warnings.append(AgentConfiguration.warning(aboutExposedSecrets: exposed)) }
     return configuration
@@ -105,7 +105,7 @@ package struct ConfigurationLoader: Sendable {
   }
 
   /// Returns warnings about settings that have no effect in this program, or because of other settings.
-  private static func warnings(about configuration: AgentConfiguration, given: [String: ConfigNode]) -> [String] {
+  private func warnings(about configuration: AgentConfiguration, given: [String: ConfigNode]) -> [String] {
     var warnings: [String] = []
     if given.keys.contains(where: SchedulerSettings.all.contains) {
       warnings.append(
@@ -115,8 +115,12 @@ package struct ConfigurationLoader: Sendable {
     if !configuration[Settings.retryJoin].isEmpty, let join = given[Settings.joinOnce.key] {
       warnings.append("\(join.origin): join has no effect, because retry-join is set")
     }
-    // These are not errors, because nodes with different memberships may share a file.
     let membership = configuration[Settings.membership]
+    let encrypt: AnySetting = Settings.encrypt.untyped
+    if given[encrypt.key] == nil, context.environment.variables[encrypt.variable] != nil, membership == .gossip {
+      warnings.append("\(encrypt.variable) is empty, so gossip is not encrypted; set a key, or remove the variable")
+    }
+    // These are not errors, because nodes with different memberships may share a file.
     let unused = Settings.all.filter { !$0.memberships.contains(membership) }.compactMap { setting in
       given[setting.key].flatMap { $0.isNull ? nil : "\(setting.key) (\($0.origin))" }
     }

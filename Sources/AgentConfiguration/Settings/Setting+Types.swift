@@ -87,8 +87,8 @@ extension Setting where Value == Secret? {
   /// Declares a secret or a reference to one.
   ///
   /// With `keepsReference`, the value is the reference itself, so that each use reads the secret again.
-  /// `effectIfMissing` says what happens without the secret. If it is given, an empty string is an error, and a key
-  /// without a value is a warning.
+  /// `effectIfMissing` says what happens without the secret. If it is given, an empty string in a file or flag is an
+  /// error, and a key without a value is a warning.
   static func secret(
     _ key: String, _ summary: String, keepsReference: Bool = false, effectIfMissing: String? = nil,
     check: @escaping @Sendable (String) throws(ValueError) -> Void = { _ in }
