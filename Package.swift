@@ -45,6 +45,11 @@ let package = Package(
     .executable(name: "dkron", targets: ["dkron"]),
     .library(name: "PeerDiscovery", targets: ["PeerDiscovery"]),
     .library(name: "PeerGossip", targets: ["PeerGossip"]),
+    // The products of the first release. New programs use PeerDiscovery.
+    .library(
+      name: "JoinDiscovery",
+      targets: ["AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "NameResolution"]),
+    .library(name: "RetryJoin", targets: ["RetryJoin", "JoinMembership"]),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -216,7 +221,7 @@ let package = Package(
         "AddressTemplate", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
         "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "RetryJoin",
         logging,
-      ], fixtures: true),
+      ]),
     tests(
       "EndToEnd",
       [

@@ -5,7 +5,8 @@ internal import JoinPrimitives
 /// The language is Go's text/template with the functions of HashiCorp's go-sockaddr
 /// (https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template). A template has the same result as with go-sockaddr,
 /// or an error if it uses an unsupported feature (see docs/address-templates.md).
-package enum AddressTemplate {
+@_documentation(visibility: internal)
+public enum AddressTemplate {
   /// The maximum length of a template in characters.
   static let maximumLength = 10_000
   /// The maximum depth of nested blocks and parentheses.

@@ -7,7 +7,8 @@ package import JoinPrimitives
 #endif
 
 /// A network interface of this machine.
-package struct NetworkInterface: Sendable, Equatable {
+@_documentation(visibility: internal)
+public struct NetworkInterface: Sendable, Equatable {
   /// An address with its subnet, for example 10.0.0.5/24.
   package struct Address: Sendable, Hashable {
     /// The IP address.
@@ -47,7 +48,7 @@ package struct NetworkInterface: Sendable, Equatable {
   }
 
   /// The name, for example `eth0`.
-  package let name: String
+  public let name: String
   /// The number by which the kernel identifies the interface.
   package let index: Int
   /// The kernel's flags.
@@ -95,7 +96,7 @@ package struct InterfaceListError: Error, Sendable, CustomStringConvertible {
 
 extension NetworkInterface {
   /// Returns all interfaces in the kernel's order, or an empty list if the kernel does not report them.
-  package static func all() -> [NetworkInterface] { (try? list()) ?? [] }
+  public static func all() -> [NetworkInterface] { (try? list()) ?? [] }
 
   /// Returns all interfaces in the kernel's order. Use this if a missing address would cause a change or a report.
   package static func list() throws(InterfaceListError) -> [NetworkInterface] {

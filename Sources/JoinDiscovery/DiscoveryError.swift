@@ -1,6 +1,8 @@
 /// An error from a lookup: what failed, why, and how the operator can correct it.
 public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The kind of failure. It decides when a node that joins a cluster looks up the entry again.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Code: Sendable, Hashable {
     /// An option, a variable, a file or a setting in the cloud is wrong. Another attempt cannot succeed until it is
     /// corrected.

@@ -3,6 +3,8 @@ public import JoinPrimitives
 /// A node of the cluster.
 public struct Member: Sendable, Hashable {
   /// The state of a member.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Status: String, Sendable, CaseIterable {
     /// The member answers.
     case alive

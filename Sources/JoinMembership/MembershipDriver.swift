@@ -55,6 +55,16 @@ public protocol MembershipDriver: Sendable {
   /// - Throws: ``MembershipError`` if there is no such member, if it has neither failed nor left, or if the layer
   ///   cannot do this, which is the default.
   func forceLeave(_ name: String, prune: Bool) async throws
+
+  // Drivers for the first release implement these two. See Deprecated.swift.
+
+  @_documentation(visibility: internal)
+  @available(*, deprecated, message: "a driver needs no name")
+  static var name: String { get }
+
+  @_documentation(visibility: internal) @_disfavoredOverload
+  @available(*, deprecated, message: "use the join(_:) that takes an AsyncStream<[Seed]>")
+  func join(_ seeds: [Seed]) -> AsyncStream<SeedOutcome>
 }
 
 extension MembershipDriver {
@@ -69,6 +79,8 @@ extension MembershipDriver {
 }
 
 /// An event of a membership layer.
+///
+/// The cases are final: no release adds one, so a `switch` needs no `default`.
 public enum MembershipEvent: Sendable, Equatable {
   /// Members that have joined, left or changed, in their new state. Empty if members were only removed from the list,
   /// or if only ``MembershipDriver/isAccepted`` has become true.

@@ -3,6 +3,8 @@ public import JoinPrimitives
 /// A seed with the result of dialing it.
 public struct SeedOutcome: Sendable, Hashable {
   /// The result of dialing a seed.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Result: Sendable, Hashable {
     /// A member of the seed's cluster has accepted this node. The name is that of the member at the seed's address; nil
     /// if the driver does not know it.

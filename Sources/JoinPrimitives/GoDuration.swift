@@ -1,5 +1,6 @@
 /// Durations in the syntax of Go's `time.ParseDuration`: `300ms`, `30s`, `1m30s`, `2h`.
-package enum GoDuration {
+@_documentation(visibility: internal)
+public enum GoDuration {
   /// The length of each unit in nanoseconds. Unicode has two characters for `µ`, and Go accepts both.
   private static let unitLengths: [String: Int128] = [
     "ns": 1, "us": 1000, "µs": 1000, "μs": 1000, "ms": 1_000_000, "s": 1_000_000_000, "m": 60_000_000_000,
@@ -12,7 +13,7 @@ package enum GoDuration {
   /// Parses a duration. Only `0` needs no unit.
   ///
   /// Returns nil if it is invalid, longer than 285 years, or contains a number of more than 19 characters.
-  package static func parse(_ text: String) -> Duration? {
+  public static func parse(_ text: String) -> Duration? {
     let isNegative = text.hasPrefix("-")
     var rest = isNegative || text.hasPrefix("+") ? text.dropFirst() : text[...]
     if rest == "0" { return .zero }
@@ -47,7 +48,7 @@ package enum GoDuration {
   }
 
   /// Returns the duration without units that are zero: `1h`, `1m30s`, `1.5s`. Fractions of a millisecond are dropped.
-  package static func format(_ duration: Duration) -> String {
+  public static func format(_ duration: Duration) -> String {
     let (wholeSeconds, attoseconds) = duration.components
     let milliseconds = Int(wholeSeconds) * 1000 + Int(attoseconds / 1_000_000_000_000_000)
     if milliseconds < 0 { return "-\(format(.zero - duration))" }
@@ -67,9 +68,10 @@ package enum GoDuration {
 }
 
 /// Booleans in the syntax of Go's `strconv.ParseBool`.
-package enum GoBool {
+@_documentation(visibility: internal)
+public enum GoBool {
   /// Parses a Boolean; nil if it is invalid.
-  package static func parse(_ text: String) -> Bool? {
+  public static func parse(_ text: String) -> Bool? {
     switch text {
     case "1", "t", "T", "TRUE", "true", "True": true
     case "0", "f", "F", "FALSE", "false", "False": false

@@ -1,6 +1,8 @@
 /// A host with an optional port: `10.0.0.5`, `db.example:8946`, `[2001:db8::1]:8946`.
 public struct HostPort: Hashable, Sendable {
   /// An IP address or a host name.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Host: Hashable, Sendable {
     /// An IP address.
     case address(IPAddress)
@@ -105,6 +107,8 @@ extension HostPort: CustomStringConvertible {
 }
 
 /// The reason why a host is invalid.
+///
+/// The cases are final: no release adds one, so a `switch` needs no `default`.
 public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The host is missing.
   case empty

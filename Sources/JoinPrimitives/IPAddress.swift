@@ -3,6 +3,8 @@
 /// An IPv4-mapped IPv6 address (`::ffff:10.0.0.1`) is stored as the IPv4 address, so that both compare equal.
 public struct IPAddress: Hashable, Sendable {
   /// The address family.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Family: Sendable, Hashable {
     /// IPv4, with 4 bytes.
     case v4
@@ -70,11 +72,14 @@ public struct IPAddress: Hashable, Sendable {
   package var bitWidth: Int { family == .v4 ? 32 : 128 }
 
   /// `127.0.0.1`.
-  package static let loopbackV4 = IPAddress(0x7F00_0001, family: .v4)
+  @_documentation(visibility: internal)
+  public static let loopbackV4 = IPAddress(0x7F00_0001, family: .v4)
   /// `0.0.0.0`. A socket that is bound to it listens on all interfaces.
-  package static let anyV4 = IPAddress(0, family: .v4)
+  @_documentation(visibility: internal)
+  public static let anyV4 = IPAddress(0, family: .v4)
   /// `::`. A socket that is bound to it listens on all interfaces.
-  package static let anyV6 = IPAddress(0, family: .v6)
+  @_documentation(visibility: internal)
+  public static let anyV6 = IPAddress(0, family: .v6)
 }
 
 // MARK: - Networks
@@ -158,6 +163,8 @@ extension IPAddress: Comparable {
 }
 
 /// The kind of address to use of each machine that a provider finds (option `addr_type`).
+///
+/// The cases are final: no release adds one, so a `switch` needs no `default`.
 public enum AddressType: String, Sendable, CaseIterable {
   /// The first private IPv4 address.
   case privateV4 = "private_v4"

@@ -17,7 +17,8 @@ public struct Secret: Sendable, Hashable {
   public var isEmpty: Bool { value.isEmpty }
 
   /// The text that is printed instead of a secret.
-  package static let placeholder = "<secret>"
+  @_documentation(visibility: internal)
+  public static let placeholder = "<secret>"
 }
 
 extension Secret: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {

@@ -1,9 +1,10 @@
-package import JoinDiscovery
+public import JoinDiscovery
 
 /// The cloud providers that this package includes.
-package enum BuiltinProviders {
+@_documentation(visibility: internal)
+public enum BuiltinProviders {
   /// All providers. Add a new one here.
-  package static let registry = ProviderRegistry([
+  public static let registry = ProviderRegistry([
     Aliyun.self,
     AWS.self,
     Azure.self,

@@ -1,26 +1,28 @@
 package import JoinPrimitives
 
 /// Runs programs without a shell, for example those that print credentials.
-package protocol CommandRunner: Sendable {
+@_documentation(visibility: internal)
+public protocol CommandRunner: Sendable {
   /// Runs a program until it ends, and returns its standard output. Throws if the program cannot start or fails.
   /// Cancelling the task kills the program.
   func run(_ command: Command) async throws(CommandError) -> [UInt8]
 }
 
 /// A program with its arguments and environment. Both may contain secrets, so `description` omits them.
-package struct Command: Sendable {
+@_documentation(visibility: internal)
+public struct Command: Sendable {
   /// A path, or a name to look up in the `PATH` of `environment`.
-  package var program: String
+  public var program: String
   /// The arguments after the program's name.
-  package var arguments: [String]
+  public var arguments: [String]
   /// All environment variables of the program.
-  package var environment: [String: String]
+  public var environment: [String: String]
   /// The secrets in the environment. They are masked in error messages, like those in the arguments.
   package var secrets: [Secret]
   /// How long the program may run.
   package var timeout: Duration
   /// The maximum size of its standard output, in bytes.
-  package var outputLimit: Int
+  public var outputLimit: Int
   /// Whether the parts of the arguments that may be secrets are masked in error messages.
   package var masksArguments = true
 
@@ -75,15 +77,16 @@ extension Command {
 
 extension Command: CustomStringConvertible, CustomReflectable {
   /// The program.
-  package var description: String { program }
+  public var description: String { program }
   /// A mirror that contains only the program.
-  package var customMirror: Mirror { Mirror(self, children: ["program": program]) }
+  public var customMirror: Mirror { Mirror(self, children: ["program": program]) }
 }
 
 /// The error thrown if a program cannot be run or fails.
-package struct CommandError: Error, Sendable, Equatable, CustomStringConvertible {
+@_documentation(visibility: internal)
+public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  package enum Reason: Sendable, Equatable {
+  public enum Reason: Sendable, Equatable {
     /// The program does not exist.
     case notFound
     /// The user may not run the program.
@@ -103,9 +106,9 @@ package struct CommandError: Error, Sendable, Equatable, CustomStringConvertible
   }
 
   /// The `program` of the command.
-  package let program: String
+  public let program: String
   /// The cause of the error.
-  package let reason: Reason
+  public let reason: Reason
   /// The last part of the program's standard error on one line, without secrets.
   package let stderrTail: String
 
@@ -117,7 +120,7 @@ package struct CommandError: Error, Sendable, Equatable, CustomStringConvertible
   }
 
   /// The program, the cause and `stderrTail`.
-  package var description: String {
+  public var description: String {
     let message =
       switch reason {
       case .notFound:

@@ -1,28 +1,29 @@
 /// The environment variables and the host name that providers see. Tests can replace them.
-package struct Environment: Sendable, ExpressibleByDictionaryLiteral {
+@_documentation(visibility: internal)
+public struct Environment: Sendable, ExpressibleByDictionaryLiteral {
   /// All variables.
-  package let variables: [String: String]
+  public let variables: [String: String]
   /// The host name of this machine; empty if it is unknown.
   package let hostName: String
 
   /// Creates an environment.
-  package init(_ variables: [String: String], hostName: String = "") {
+  public init(_ variables: [String: String], hostName: String = "") {
     self.variables = variables
     self.hostName = hostName
   }
 
   /// Creates an environment without a host name.
-  package init(dictionaryLiteral elements: (String, String)...) {
+  public init(dictionaryLiteral elements: (String, String)...) {
     self.init(Dictionary(elements) { _, last in last })
   }
 
   /// The value of a variable; nil if it is unset or empty.
-  package subscript(name: String) -> String? {
+  public subscript(name: String) -> String? {
     variables[name].flatMap { $0.isEmpty ? nil : $0 }
   }
 
   /// Returns the value of the first of these variables that is set and not empty.
-  package func first(of names: [String]) -> String? {
+  public func first(of names: [String]) -> String? {
     names.lazy.compactMap { self[$0] }.first
   }
 

@@ -3,7 +3,8 @@ import JoinPrimitives
 /// Reads files, for example for providers and `@file:` references.
 ///
 /// A lookup reads files on threads that may block, and stops waiting at its deadline.
-package protocol FileSystem: Sendable {
+@_documentation(visibility: internal)
+public protocol FileSystem: Sendable {
   /// Reads a whole file. Throws if it has more than `limit` bytes. Blocks the calling thread until the file is read.
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8]
 }
@@ -30,9 +31,10 @@ extension FileSystem {
 }
 
 /// The error thrown if a file cannot be read.
-package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
+@_documentation(visibility: internal)
+public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  package enum Reason: Sendable, Equatable {
+  public enum Reason: Sendable, Equatable {
     /// The file does not exist.
     case notFound
     /// The user may not read the file.
@@ -46,16 +48,16 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The path of the file.
-  package let path: String
+  public let path: String
   /// The cause of the error.
-  package let reason: Reason
+  public let reason: Reason
 
   /// The remedy for a file that timed out.
   package static let timeoutRemedy =
     "check its disk or file server; if it is a FIFO, check that a program writes to it"
 
   /// Creates an error.
-  package init(path: String, reason: Reason) {
+  public init(path: String, reason: Reason) {
     self.path = path
     self.reason = reason
   }
@@ -72,7 +74,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked.
-  package var description: String {
+  public var description: String {
     let path = Self.looksLikeContent(path) ? Secret.placeholder : path
     return switch reason {
     case .notFound: "\(path) does not exist"

@@ -2,12 +2,13 @@ internal import Glibc
 internal import JoinPrimitives
 
 /// Runs programs on this machine. Each of them has a thread that waits for it.
-package struct LocalCommandRunner: CommandRunner {
+@_documentation(visibility: internal)
+public struct LocalCommandRunner: CommandRunner {
   /// Creates a runner.
-  package init() {}
+  public init() {}
 
   /// Runs a program until it ends; see `CommandRunner`.
-  package func run(_ command: Command) async throws(CommandError) -> [UInt8] {
+  public func run(_ command: Command) async throws(CommandError) -> [UInt8] {
     let cancellation: WakeupPipe
     do {
       cancellation = try WakeupPipe()

@@ -2,16 +2,17 @@ internal import Glibc
 internal import Synchronization
 
 /// The files of this machine.
-package struct LocalFileSystem: FileSystem {
+@_documentation(visibility: internal)
+public struct LocalFileSystem: FileSystem {
   /// The content of pipes that a shell creates for `<(command)`. A pipe can be read only once, but `@file:` references
   /// are read at each attempt.
   private static let shellPipes = Mutex<[String: [UInt8]]>([:])
 
   /// Creates the file system.
-  package init() {}
+  public init() {}
 
   /// Reads a regular file, a pipe or a file below /proc.
-  package func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
+  public func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     guard path.hasPrefix("/dev/fd/") else { return try Self.content(of: path, limit: limit) }
     if let content = Self.shellPipes.withLock({ $0[path] }), content.count <= limit { return content }
     let content = try Self.content(of: path, limit: limit)

@@ -1,5 +1,5 @@
-package import JoinDiscovery
-package import JoinPrimitives
+public import JoinDiscovery
+public import JoinPrimitives
 internal import Synchronization
 
 #if canImport(Glibc)
@@ -13,7 +13,8 @@ internal import Synchronization
 /// `getaddrinfo` blocks and cannot be cancelled. A lookup that exceeds its deadline continues in the background, and
 /// later callers with the same query wait for it. Lookups for IPv4, for IPv6 and for both families have separate
 /// threads, since some name servers never answer queries for one of the families.
-package final class SystemResolver: NameResolver {
+@_documentation(visibility: internal)
+public final class SystemResolver: NameResolver {
   /// The addresses of a name, or the reason why they are unknown.
   package typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
@@ -38,6 +39,8 @@ package final class SystemResolver: NameResolver {
 
   /// The maximum number of lookups that run or wait for a thread.
   private static let maximumLookupCount = 4096
+  /// The maximum number of threads for each kind of lookup.
+  static let threadCount: Int = 8
 
   private let clock: any Clock<Duration>
   private let lookup: Lookup
@@ -46,7 +49,7 @@ package final class SystemResolver: NameResolver {
 
   /// Creates a resolver that uses `getaddrinfo`.
   package convenience init() {
-    self.init(clock: ContinuousClock(), threads: 8, lookup: Self.getAddresses)
+    self.init(clock: ContinuousClock(), threads: Self.threadCount, lookup: Self.getAddresses)
   }
 
   /// Creates a resolver with another lookup function. Each of the three kinds of lookup has up to `threads` threads.
@@ -60,7 +63,7 @@ package final class SystemResolver: NameResolver {
   }
 
   /// Returns the addresses of a name without duplicates, alternating between IPv4 and IPv6.
-  package func addresses(
+  public func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
     let answer = await withTaskGroup(of: Answer.self) { group in
@@ -136,7 +139,7 @@ package final class SystemResolver: NameResolver {
   }
 
   /// Calls `getaddrinfo`.
-  @Sendable private static func getAddresses(of name: String, family: IPAddress.Family?) -> Answer {
+  @Sendable static func getAddresses(of name: String, family: IPAddress.Family?) -> Answer {
     var hints = addrinfo()
     hints.ai_family =
       switch family {

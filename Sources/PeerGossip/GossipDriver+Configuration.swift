@@ -51,6 +51,8 @@ extension GossipDriver {
   }
 
   /// The intervals and timeouts for a kind of network. Use the same profile on all members.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Profile: Sendable {
     /// One data center. A node probes another member every second.
     case lan

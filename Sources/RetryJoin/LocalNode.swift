@@ -1,17 +1,18 @@
 package import JoinMembership
-package import JoinPrimitives
+public import JoinPrimitives
 
 /// The facts about this node that decide which seeds are dialed.
-package struct LocalNode: Sendable, Equatable {
+@_documentation(visibility: internal)
+public struct LocalNode: Sendable, Equatable {
   /// The port of seeds that name none. While it is unknown, it is nil, and such seeds wait.
-  package var joinPort: UInt16?
+  public var joinPort: UInt16?
   /// The default port of members. Nil unless this node uses another port, and `joinPort` is assumed to be the same.
   package var usualPort: UInt16?
   /// The addresses of this node.
-  package var addresses: LocalAddresses
+  public var addresses: LocalAddresses
 
   /// Creates a description.
-  package init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
+  public init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
     self.joinPort = joinPort
     self.usualPort = usualPort
     self.addresses = addresses
@@ -28,23 +29,24 @@ package struct LocalNode: Sendable, Equatable {
 ///
 /// Other addresses can lead to this node, too, for example that of a load balancer. The membership driver detects this
 /// after it has dialed them.
-package struct LocalAddresses: Sendable, Equatable {
+@_documentation(visibility: internal)
+public struct LocalAddresses: Sendable, Equatable {
   /// The address and port that this node listens on; nil while it does not.
-  package var bound: HostPort?
+  public var bound: HostPort?
   /// The address and port that this node advertises to other members.
-  package var advertised: HostPort?
+  public var advertised: HostPort?
   /// The addresses of the machine's interfaces.
-  package var interfaces: [IPAddress]
+  public var interfaces: [IPAddress]
 
   /// Creates a list of addresses.
-  package init(bound: HostPort? = nil, advertised: HostPort? = nil, interfaces: [IPAddress] = []) {
+  public init(bound: HostPort? = nil, advertised: HostPort? = nil, interfaces: [IPAddress] = []) {
     self.bound = bound
     self.advertised = advertised
     self.interfaces = interfaces
   }
 
   /// Whether this address and port lead to this node.
-  package func contains(_ address: IPAddress, port: UInt16) -> Bool {
+  public func contains(_ address: IPAddress, port: UInt16) -> Bool {
     for local in [bound, advertised] {
       guard let local, case .address(let localAddress) = local.host, local.port == port else { continue }
       if localAddress.matches(address) { return true }

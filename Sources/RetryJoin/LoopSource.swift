@@ -1,5 +1,5 @@
 import JoinCryptography
-package import JoinDiscovery
+public import JoinDiscovery
 package import JoinPrimitives
 
 /// An entry as the retry loop knows it.
@@ -60,21 +60,22 @@ package protocol LoopSource: Sendable {
 }
 
 /// An entry of the configuration, looked up through a discovery session.
-package struct EntrySource: LoopSource {
+@_documentation(visibility: internal)
+public struct EntrySource: LoopSource {
   private let configured: JoinEntry
   private let session: DiscoverySession
   /// The identity, kind and label of the entry.
   package let entry: LoopEntry
 
   /// Creates a source.
-  package init(_ entry: JoinEntry, session: DiscoverySession) {
+  public init(_ entry: JoinEntry, session: DiscoverySession) {
     configured = entry
     self.session = session
     self.entry = LoopEntry(entry, registry: session.registry, environment: session.environment)
   }
 
   /// Looks up the entry within the time that the entry allows.
-  package func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
+  public func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
     await session.lookUp(configured, report: report)
   }
 }

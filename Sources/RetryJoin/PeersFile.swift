@@ -7,7 +7,8 @@ import JoinPrimitives
 /// A file with the addresses of the live members. They are dialed if an entry cannot be looked up.
 ///
 /// A fingerprint ties the file to one configuration on one machine. A file with another fingerprint is not used.
-package struct PeersFile: Sendable {
+@_documentation(visibility: internal)
+public struct PeersFile: Sendable {
   /// The digests of a configuration and a machine.
   package struct Fingerprint: Sendable {
     /// The digest in a file of the current version.
@@ -55,7 +56,7 @@ package struct PeersFile: Sendable {
   private static let peerLimit = 128
 
   /// The path of the file.
-  package let path: String
+  public let path: String
   private let folder: String
   private let files: any FileSystem
   private let fingerprint: @Sendable () -> Fingerprint

@@ -1,7 +1,8 @@
 /// The intervals and limits of the retry loop.
-package struct RetryJoinConfiguration: Sendable, Equatable {
+@_documentation(visibility: internal)
+public struct RetryJoinConfiguration: Sendable, Equatable {
   /// The action when `maxAttempts` or `deadline` is reached before the first join.
-  package enum ExhaustedPolicy: String, Sendable, CaseIterable {
+  public enum ExhaustedPolicy: String, Sendable, CaseIterable {
     /// The service ends with `RetryJoinExhausted`.
     case exit
     /// The loop goes on, at ten times the interval.
@@ -12,24 +13,24 @@ package struct RetryJoinConfiguration: Sendable, Equatable {
 
   /// The longest usual wait between two attempts, and the longest time that an attempt waits for slow entries. At least
   /// 100 ms.
-  package var interval: Duration {
+  public var interval: Duration {
     didSet { interval = max(interval, Self.shortestInterval) }
   }
   /// The number of attempts that may fail before the first join; 0 for no limit.
-  package var maxAttempts: Int
+  public var maxAttempts: Int
   /// The time within which the first join must succeed; zero for no limit.
-  package var deadline: Duration
+  public var deadline: Duration
   /// The interval of rejoin checks, in which about eight nodes of a cluster take part; zero for none.
-  package var rejoinInterval: Duration
+  public var rejoinInterval: Duration
   /// The action when `maxAttempts` or `deadline` is reached.
-  package var onExhausted: ExhaustedPolicy
+  public var onExhausted: ExhaustedPolicy
   /// Whether there is only one attempt, and its failure is only a warning, as for the option `join`.
-  package var isOneShot = false
+  public var isOneShot = false
 
   private static let shortestInterval = Duration.milliseconds(100)
 
   /// Creates a configuration.
-  package init(
+  public init(
     interval: Duration = .seconds(30), maxAttempts: Int = 0, deadline: Duration = .zero,
     onExhausted: ExhaustedPolicy = .exit, rejoinInterval: Duration = .seconds(900)
   ) {
@@ -41,7 +42,7 @@ package struct RetryJoinConfiguration: Sendable, Equatable {
   }
 
   /// Returns the configuration of a single attempt.
-  package static func oneShot(timeout: Duration = .seconds(30)) -> RetryJoinConfiguration {
+  public static func oneShot(timeout: Duration = .seconds(30)) -> RetryJoinConfiguration {
     var configuration = RetryJoinConfiguration(interval: timeout, maxAttempts: 1, onExhausted: .standalone)
     configuration.isOneShot = true
     return configuration

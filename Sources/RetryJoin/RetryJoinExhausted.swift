@@ -20,7 +20,8 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
   public let seeds: String
 
   /// Whether there was only one attempt, as for `join`.
-  package let isOneShot: Bool
+  @_documentation(visibility: internal)
+  public let isOneShot: Bool
 
   /// The remedy.
   public var remedy: String {

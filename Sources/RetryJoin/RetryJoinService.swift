@@ -1,14 +1,15 @@
 import JoinDiscovery
 package import JoinMembership
 package import Logging
-import ServiceLifecycle
+public import ServiceLifecycle
 import Synchronization
 
 /// Finds other members and joins them, and does so again when this node loses its cluster.
 ///
 /// `run()` is called once. It returns when it is cancelled or shut down gracefully. It throws `RetryJoinExhausted` if a
 /// limit is reached and the policy is `exit`.
-package final class RetryJoinService: Service {
+@_documentation(visibility: internal)
+public final class RetryJoinService: Service {
   /// A request that the loop handles.
   enum Request: Sendable {
     case reload([any LoopSource], RetryJoinConfiguration?)
@@ -74,7 +75,7 @@ package final class RetryJoinService: Service {
   }
 
   /// The current state of the loop.
-  package var status: RetryJoinStatus {
+  public var status: RetryJoinStatus {
     currentStatus.withLock { $0 }?.read() ?? firstStatus(on: clock)
   }
 
@@ -90,7 +91,7 @@ package final class RetryJoinService: Service {
   }
 
   /// Serves until it is stopped.
-  package func run() async throws {
+  public func run() async throws {
     try await run(on: clock)
   }
 

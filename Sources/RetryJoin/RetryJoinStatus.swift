@@ -4,6 +4,8 @@ import JoinMembership
 /// The progress of a node's attempts to join a cluster, at one point in time.
 public struct RetryJoinStatus: Sendable, Equatable {
   /// A phase of joining.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Phase: String, Sendable, CaseIterable {
     /// The node has not started, or it has no entries.
     case idle
@@ -28,7 +30,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     /// What the entry names.
     package let kind: LoopEntry.Kind
     /// Whether a lookup runs.
-    package let isRunning: Bool
+    @_documentation(visibility: internal)
+    public let isRunning: Bool
     /// The number of seeds that the last successful lookup has found; nil before the first.
     public let found: Int?
     /// The error of the last lookup, with the remedy.
@@ -59,7 +62,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
   /// The number of the current or last attempt, from 1; 0 before the first.
   public let attempt: Int
   /// Whether the limit of attempts or time was reached. It stays true while the loop goes on slowly.
-  package let hasGivenUp: Bool
+  @_documentation(visibility: internal)
+  public let hasGivenUp: Bool
   /// The entries, in the order of the list.
   public let entries: [Entry]
   /// The time until the next attempt; nil if none is planned.

@@ -10,19 +10,11 @@ import Testing
 @testable import GossipMembership
 @testable import RetryJoin
 
-/// Earlier releases have written the folders in `Fixtures`: the node `stored` started with the first key in `encrypt`,
-/// and then its cluster changed to the second key. All keys and IDs are made up.
 @Suite("The data-dir of earlier releases, and the identity of entries")
 struct StoredDataTests {
-  private static let firstKey = Data("made-up first key, not a secret.".utf8).base64EncodedString()
-  private static let secondKey = Data("made-up second key, not a secret".utf8).base64EncodedString()
-  private static let entry =
-    "provider=digitalocean region=ams3 tag_name=dkron api_token=made-up endpoint=http://127.0.0.1:1/"
-
-  private func withCopy(of name: String, _ body: (String) throws -> Void) throws {
+  private func withCopy(of release: Release, _ body: (String) throws -> Void) throws {
     let folder = URL.temporaryDirectory.appending(path: "stored-\(UUID())")
-    try FileManager.default.copyItem(
-      at: try #require(Bundle.module.url(forResource: "Fixtures/\(name)", withExtension: nil)), to: folder)
+    try FileManager.default.copyItem(atPath: release.path("data-dir"), toPath: folder.path())
     defer { try? FileManager.default.removeItem(at: folder) }
     try body(folder.path())
   }
@@ -30,14 +22,14 @@ struct StoredDataTests {
   private func fingerprint(_ entry: String, _ environment: Environment = [:]) throws -> PeersFile.Fingerprint {
     PeersFile.Fingerprint(
       entries: [try JoinEntry.parse(entry)], registry: BuiltinProviders.registry, environment: environment,
-      scope: ["", Self.firstKey, "0123456789abcdef0123456789abcdef\n"])
+      scope: ["", Release.firstKey, Release.machineID])
   }
 
-  @Test("The rotated key stays, and the retired one in encrypt is not tried", arguments: ["data-1", "data-2"])
-  func keys(name: String) throws {
-    try withCopy(of: name) { folder in
+  @Test("The rotated key stays, and the retired one in encrypt is not tried", arguments: try Release.all())
+  func keys(release: Release) throws {
+    try withCopy(of: release) { folder in
       let file = KeyRingFile(folder: folder)
-      let (first, second) = (try GossipKey(Secret(Self.firstKey)), try GossipKey(Secret(Self.secondKey)))
+      let (first, second) = (try GossipKey(Secret(Release.firstKey)), try GossipKey(Secret(Release.secondKey)))
       let seed = PeerAddress(.loopbackV4, port: 8946)
       for _ in 1...2 {
         let keys = try ClusterKeys(label: .none, configured: first, file: file, logger: LogCapture().logger)
@@ -51,9 +43,9 @@ struct StoredDataTests {
     }
   }
 
-  @Test("The saved peers open with the same entry, but not with another one", arguments: ["data-1", "data-2"])
-  func peers(name: String) throws {
-    try withCopy(of: name) { folder in
+  @Test("The saved peers open with the same entry, but not with another one", arguments: try Release.all())
+  func peers(release: Release) throws {
+    try withCopy(of: release) { folder in
       func load(_ entry: String) throws -> PeersFile.Content {
         let fingerprint = try fingerprint(entry)
         return PeersFile(
@@ -61,7 +53,7 @@ struct StoredDataTests {
           wallClock: ManualWallClock(Date(timeIntervalSince1970: 1_798_240_000))
         ).load()
       }
-      let (same, other) = (try load(Self.entry), try load("10.0.0.5"))
+      let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
       #expect(same == .peers([Seed(.loopbackV4, port: 8947)]))
       #expect(other == .discarded(reason: "the file belongs to another configuration or machine"))
     }

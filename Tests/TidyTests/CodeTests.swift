@@ -21,7 +21,7 @@ struct CodeTests {
     agent + ["Sources/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/PeerGossip/Addresses"]
   /// Code that shows how other programs use the library.
   private static let examples = [
-    "Sources/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift",
+    "Sources/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift", "Tests/Releases",
   ]
   private static let sourcesAndTests = ["Sources", "Tests"]
 

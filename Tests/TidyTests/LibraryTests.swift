@@ -10,11 +10,14 @@ struct LibraryTests {
     "HTTPResponse", "NameResolver", "Node", "Request", "Response", "RetryPolicy", "Service", "Version",
   ]
 
-  private static let publicTypes = Repository.swiftFiles(in: "Sources").flatMap { $0.lines(with: "public ") }
-    .compactMap { line in
-      line.code.firstMatch(of: /^public (?:final )?(?:struct|class|enum|actor|protocol|typealias) (\w+)/)
-        .map { (name: String($0.1), line: line) }
-    }
+  /// The public types, without those that only programs for the first release use.
+  private static let publicTypes = Repository.swiftFiles(in: "Sources").flatMap { file in
+    zip(file.lines, file.lines.dropFirst()).filter { !$0.0.text.hasPrefix("@_documentation(visibility: internal)") }
+      .map(\.1).filter { $0.text.hasPrefix("public ") }
+  }.compactMap { line in
+    line.code.firstMatch(of: /^public (?:final )?(struct|class|enum|actor|protocol|typealias) (\w+)/)
+      .map { (kind: String($0.1), name: String($0.2), line: line) }
+  }
 
   /// Returns the text without the indentation of its lines.
   private static func unindented(_ text: some StringProtocol) -> String {
@@ -27,6 +30,25 @@ struct LibraryTests {
     let missing = Self.publicTypes.filter { type in !pages.contains { $0.text.contains("- ``\(type.name)``") } }
     #expect(Self.publicTypes.contains { $0.name == "Discovery" })
     expectNone(missing.map(\.line), "make it `package`, or list it on the landing page")
+  }
+
+  @Test("PeerDiscovery exports the public types of the modules below it, and no name of the first release")
+  func exports() throws {
+    let exported = try Repository.file("Sources/PeerDiscovery/Exports.swift").lines(with: "@_exported").map(\.text)
+    let expected = Self.publicTypes.filter { !$0.line.file.hasPrefix("Sources/Peer") }.map {
+      "@_exported public import \($0.kind) \($0.line.file.split(separator: "/")[1]).\($0.name)"
+    }
+    #expect(Set(exported).symmetricDifference(expected) == [])
+  }
+
+  @Test("The comment of each public enumeration says that its cases are final")
+  func finalCases() {
+    let hidden = #/(?ms)^@_documentation\(visibility: internal\)\npublic.*?^}/#
+    let enumeration = #/(?m)^(.*)\n *public enum (\w+).*\n(?: *\/\/.*\n)* *case /#
+    let files = Repository.swiftFiles(in: "Sources").filter { !$0.lines(with: "public enum ").isEmpty }
+    let matches = files.flatMap { $0.text.replacing(hidden, with: "").matches(of: enumeration) }
+    #expect(matches.contains { $0.2 == "MembershipEvent" })
+    #expect(matches.filter { !$0.1.contains("The cases are final") }.map(\.2) == [], "use a struct with static members")
   }
 
   @Test("The documentation of the library lists the page of each provider")

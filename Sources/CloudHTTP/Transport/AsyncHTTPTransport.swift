@@ -1,5 +1,5 @@
 import AsyncHTTPClient
-package import JoinDiscovery
+public import JoinDiscovery
 import JoinPrimitives
 import NIOCore
 import NIOHTTP1
@@ -9,7 +9,8 @@ import Synchronization
 ///
 /// `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` select the proxy. `SSL_CERT_FILE` and `SSL_CERT_DIR` select the root
 /// certificates. Redirects are returned as responses.
-package final class AsyncHTTPTransport: HTTPTransport {
+@_documentation(visibility: internal)
+public final class AsyncHTTPTransport: HTTPTransport {
   /// The maximum number of hosts in `addresses`.
   private static let addressLimit = 256
 
@@ -35,12 +36,12 @@ package final class AsyncHTTPTransport: HTTPTransport {
   }
 
   /// Closes all connections. Current and later requests fail.
-  package func shutdown() async {
+  public func shutdown() async {
     await clients.shutdown()
   }
 
   /// Sends a request; see `HTTPTransport`.
-  package func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
+  public func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }

@@ -23,7 +23,8 @@ public struct CloudRequest: HTTPMessage, Sendable {
   /// The TLS settings.
   public var tls: TLSOptions
   /// The proxy to use; nil means the one in environment variables such as `HTTPS_PROXY`.
-  package var proxy: ProxyOverride?
+  @_documentation(visibility: internal)
+  public var proxy: ProxyOverride?
 
   /// Creates a request.
   ///
@@ -76,14 +77,15 @@ extension TLSOptions: CustomReflectable {
 }
 
 /// A proxy that replaces the one in environment variables such as `HTTPS_PROXY`.
-package struct ProxyOverride: Sendable, Hashable {
+@_documentation(visibility: internal)
+public struct ProxyOverride: Sendable, Hashable {
   /// The proxy's URL, which may contain a user name and password.
-  package let url: Secret
+  public let url: Secret
   /// The setting that contains the URL, for error messages, for example `proxy-url in config.yml`.
-  package let source: String
+  public let source: String
 
   /// Creates an override.
-  package init(url: Secret, source: String) {
+  public init(url: Secret, source: String) {
     self.url = url
     self.source = source
   }

@@ -1,4 +1,4 @@
-package import FoundationEssentials
+public import FoundationEssentials
 package import JoinPrimitives
 public import Logging
 internal import Synchronization
@@ -6,25 +6,33 @@ internal import Synchronization
 /// The context of one lookup, which a provider passes to ``CloudClient``.
 public struct DiscoveryContext: Sendable {
   /// Sends HTTP requests.
-  package var http: any HTTPTransport
+  @_documentation(visibility: internal)
+  public var http: any HTTPTransport
   /// Resolves host names.
-  package var resolver: any NameResolver
+  @_documentation(visibility: internal)
+  public var resolver: any NameResolver
   /// Sends DNS queries.
   package var dns: any DNSClient
   /// Reads files.
-  package var files: any FileSystem
+  @_documentation(visibility: internal)
+  public var files: any FileSystem
   /// Runs programs.
-  package var commands: any CommandRunner
+  @_documentation(visibility: internal)
+  public var commands: any CommandRunner
   /// The environment variables and the host name.
-  package var environment: Environment
+  @_documentation(visibility: internal)
+  public var environment: Environment
   /// The clock for the dates in signatures and for the expiry of tokens.
-  package var wallClock: any WallClock
+  @_documentation(visibility: internal)
+  public var wallClock: any WallClock
   /// The clock for delays and deadlines.
-  package var clock: any Clock<Duration>
+  @_documentation(visibility: internal)
+  public var clock: any Clock<Duration>
   /// Keeps values between the lookups of a session.
-  package var cache: SessionCache
+  @_documentation(visibility: internal)
+  public var cache: SessionCache
   /// The logger of the lookup. Use the debug level, and put messages for the operator into ``SeedPage/warnings``.
-  public package(set) var logger: Logger
+  public var logger: Logger
   /// How long the lookup may take. After this time, its task is cancelled.
   public package(set) var timeLimit = DiscoverySession.hostTimeout
   /// The secrets that the lookup has used so far.
@@ -55,34 +63,37 @@ extension DiscoveryContext: CustomReflectable {
 }
 
 /// A clock that returns the current date and time.
-package protocol WallClock: Sendable {
+@_documentation(visibility: internal)
+public protocol WallClock: Sendable {
   /// The current date and time.
   var now: Date { get }
 }
 
 /// The wall clock of this machine.
-package struct SystemWallClock: WallClock {
+@_documentation(visibility: internal)
+public struct SystemWallClock: WallClock {
   /// Creates the clock.
-  package init() {}
+  public init() {}
   /// The current date and time.
-  package var now: Date { Date() }
+  public var now: Date { Date() }
 }
 
 /// Values that providers keep between the lookups of a session, such as tokens. A reload of the configuration starts a
 /// new session.
-package final class SessionCache: Sendable {
+@_documentation(visibility: internal)
+public final class SessionCache: Sendable {
   /// The number of values at which the cache starts empty again. Keys can come from files that change.
   package static let limit = 4096
 
   private let values = Mutex<[String: any Sendable]>([:])
 
   /// Creates an empty cache.
-  package init() {}
+  public init() {}
 
   /// Returns the value for `key`. The first call creates it with `makeValue`.
   ///
   /// A key must not contain a secret, but may contain its digest.
-  package func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
+  public func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
     values.withLock { values in
       if let value = values[key] as? Value { return value }
       if values.count >= Self.limit { values = [:] }

@@ -1,21 +1,23 @@
 /// Sends HTTP requests, without retries and without following redirects.
-package protocol HTTPTransport: Sendable {
+@_documentation(visibility: internal)
+public protocol HTTPTransport: Sendable {
   /// Sends a request, and returns when the headers of the response have arrived. The caller then reads the body.
   /// Cancelling the task ends the request at any time.
   func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse
 }
 
 /// The status and headers of an HTTP response, and its body, which the caller reads.
-package struct HTTPResponse: HTTPMessage, Sendable {
+@_documentation(visibility: internal)
+public struct HTTPResponse: HTTPMessage, Sendable {
   /// The status code.
-  package let status: Int
+  public let status: Int
   /// All headers, in order.
-  package let headers: [(name: String, value: String)]
+  public let headers: [(name: String, value: String)]
   /// The decompressed body.
-  package let body: HTTPBody
+  public let body: HTTPBody
 
   /// Creates a response.
-  package init(status: Int, headers: [(name: String, value: String)] = [], body: HTTPBody) {
+  public init(status: Int, headers: [(name: String, value: String)] = [], body: HTTPBody) {
     self.status = status
     self.headers = headers
     self.body = body
@@ -23,18 +25,19 @@ package struct HTTPResponse: HTTPMessage, Sendable {
 }
 
 /// A response body, which can be read once. Reading throws `HTTPTransportError` or `CancellationError`.
-package struct HTTPBody: AsyncSequence, Sendable {
+@_documentation(visibility: internal)
+public struct HTTPBody: AsyncSequence, Sendable {
   /// Reads the body in chunks.
-  package struct AsyncIterator: AsyncIteratorProtocol {
+  public struct AsyncIterator: AsyncIteratorProtocol {
     fileprivate let readChunk: () async throws -> [UInt8]?
     /// Returns the next chunk, or nil at the end.
-    package mutating func next() async throws -> [UInt8]? { try await readChunk() }
+    public mutating func next() async throws -> [UInt8]? { try await readChunk() }
   }
 
   private let makeReader: @Sendable () -> (() async throws -> [UInt8]?)
 
   /// Creates a body from bytes.
-  package init(_ bytes: [UInt8]) {
+  public init(_ bytes: [UInt8]) {
     makeReader = {
       var unread: [UInt8]? = bytes.isEmpty ? nil : bytes
       return {
@@ -52,10 +55,10 @@ package struct HTTPBody: AsyncSequence, Sendable {
   }
 
   /// Starts reading.
-  package func makeAsyncIterator() -> AsyncIterator { AsyncIterator(readChunk: makeReader()) }
+  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(readChunk: makeReader()) }
 
   /// Reads the whole body. Throws if it has more than `limit` bytes.
-  package func collect(limit: Int) async throws -> [UInt8] {
+  public func collect(limit: Int) async throws -> [UInt8] {
     var bytes: [UInt8] = []
     for try await chunk in self {
       bytes += chunk
@@ -66,9 +69,10 @@ package struct HTTPBody: AsyncSequence, Sendable {
 }
 
 /// The error thrown if an HTTP request gets no complete response.
-package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConvertible {
+@_documentation(visibility: internal)
+public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The kind of error.
-  package enum Code: Sendable, Hashable {
+  public enum Code: Sendable, Hashable {
     /// The URL is not an absolute http or https URL.
     case badURL
     /// The proxy setting, a certificate file or a private key is invalid.
@@ -96,16 +100,16 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
   }
 
   /// The kind of error.
-  package let code: Code
+  public let code: Code
   /// The failure and its cause, without secrets and query strings.
-  package let message: String
+  public let message: String
 
   /// Creates an error.
-  package init(_ code: Code, _ message: String) {
+  public init(_ code: Code, _ message: String) {
     self.code = code
     self.message = message
   }
 
   /// The message.
-  package var description: String { message }
+  public var description: String { message }
 }

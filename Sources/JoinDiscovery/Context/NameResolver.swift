@@ -1,18 +1,25 @@
-package import JoinPrimitives
+public import JoinPrimitives
 
 /// Resolves host names.
-package protocol NameResolver: Sendable {
+@_documentation(visibility: internal)
+public protocol NameResolver: Sendable {
   /// Returns the addresses of a name without duplicates. If `family` is nil, IPv4 and IPv6 addresses alternate. Throws
   /// if no address is found before the deadline.
   func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress]
+
+  // Resolvers for the first release implement this one. See the folder Deprecated.
+
+  @available(*, deprecated, message: "use addresses(of:family:timeout:)")
+  func addresses(of name: String, deadline: Duration) async throws(NameResolutionError) -> [IPAddress]
 }
 
 /// The error thrown if a host name cannot be resolved.
-package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConvertible {
+@_documentation(visibility: internal)
+public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  package enum Reason: Error, Equatable {
+  public enum Reason: Error, Equatable {
     /// The name does not exist or has no address.
     case notFound
     /// The name servers did not answer before the deadline.
@@ -26,18 +33,18 @@ package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConv
   }
 
   /// The host name.
-  package let name: String
+  public let name: String
   /// The cause of the error.
-  package let reason: Reason
+  public let reason: Reason
 
   /// Creates an error.
-  package init(name: String, reason: Reason) {
+  public init(name: String, reason: Reason) {
     self.name = name
     self.reason = reason
   }
 
   /// The name and the cause.
-  package var description: String {
+  public var description: String {
     switch reason {
     case .notFound: "\(name) has no address"
     case .timedOut: "\(name): the name servers did not answer in time"

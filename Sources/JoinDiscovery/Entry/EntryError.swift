@@ -1,6 +1,8 @@
 /// A mistake in an entry, with its position, a correction and a remedy, all without secrets.
 public struct EntryError: Error, Sendable, Hashable {
   /// The kind of mistake.
+  ///
+  /// The cases are final: no release adds one, so a `switch` needs no `default`.
   public enum Code: Sendable, Hashable {
     /// The text is not a valid host, cloud query or list of entries.
     case malformed
@@ -56,7 +58,8 @@ public struct EntryError: Error, Sendable, Hashable {
 
 extension EntryError: CustomStringConvertible {
   /// Lines that show the mistake: the excerpt, a caret under the mistake, and the corrected entry.
-  package var details: [String] {
+  @_documentation(visibility: internal)
+  public var details: [String] {
     let caret = column.map { String(repeating: " ", count: $0 - 1) + "^" }
     return [excerpt, caret, corrected.map { "corrected: \($0)" }].compactMap(\.self)
   }

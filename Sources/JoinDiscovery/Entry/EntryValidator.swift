@@ -1,5 +1,6 @@
 /// Checks entries against the declarations of the providers, and resolves cloud queries. It does not use the network.
-package struct EntryValidator: Sendable {
+@_documentation(visibility: internal)
+public struct EntryValidator: Sendable {
   let registry: ProviderRegistry
   let environment: Environment
   let files: any FileSystem
@@ -7,7 +8,7 @@ package struct EntryValidator: Sendable {
 
   /// Creates a validator. `checkTemplate` returns the mistake in an address template, as `mistake` or
   /// `mistake; remedy`, or nil if the template is valid.
-  package init(
+  public init(
     registry: ProviderRegistry, environment: Environment, files: any FileSystem,
     checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
   ) {
@@ -19,7 +20,7 @@ package struct EntryValidator: Sendable {
 
   /// Returns all mistakes in an entry, including `@env:` and `@file:` references that cannot be read. A host
   /// is always valid, even if its name cannot be resolved yet.
-  package func problems(in entry: JoinEntry) -> [EntryError] {
+  public func problems(in entry: JoinEntry) -> [EntryError] {
     switch entry.kind {
     case .host: return []
     case .query(let name, _): return QueryValidation(of: entry, provider: name, by: self).problems
@@ -44,7 +45,7 @@ package struct EntryValidator: Sendable {
   ///
   /// Throws an error with the code `configuration` if the entry is invalid. If the only problem is a reference that
   /// cannot be read, the error has another code, because a later attempt may succeed.
-  package func resolve(_ entry: JoinEntry) throws(DiscoveryError) -> ResolvedQuery {
+  public func resolve(_ entry: JoinEntry) throws(DiscoveryError) -> ResolvedQuery {
     guard case .query(let name, _) = entry.kind else {
       throw DiscoveryError(
         .configuration, in: "entry", "\(entry.redacted(using: registry)) is not a cloud query",
@@ -57,6 +58,7 @@ package struct EntryValidator: Sendable {
   /// `ProviderDeclaration.timeout`. Returns nil if the value is missing or invalid. Reads no other references.
   package func value<Value>(of option: ProviderOption<Value>, in entry: JoinEntry) -> Value? {
     guard case .query(let name, let pairs) = entry.kind, let declaration = registry.provider(named: name)?.declaration,
+      declaration.commonKeys.contains(option.spec.key),
       let pair = pairs.first(where: { declaration.canonicalKey(for: $0.key) == option.spec.key }),
       let value = try? ValueReference(parsing: pair.value).resolve(environment: environment, files: files)
     else { return nil }

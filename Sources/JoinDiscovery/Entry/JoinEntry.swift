@@ -1,13 +1,14 @@
-package import JoinPrimitives
+public import JoinPrimitives
 
 /// An entry of `retry-join`: a host, a cloud query or an address template.
 ///
 /// The grammar is the same in flags, environment variables and files. A query consists of `key=value` pairs, separated
 /// by white space. Keys and values may be in double quotes, with the escapes of a Go string literal, or in single
 /// quotes, without escapes.
-package struct JoinEntry: Sendable, Hashable {
+@_documentation(visibility: internal)
+public struct JoinEntry: Sendable, Hashable {
   /// The kind of an entry.
-  package enum Kind: Sendable, Hashable {
+  public enum Kind: Sendable, Hashable {
     /// An address or a host name.
     case host(HostPort)
     /// A cloud query: the provider's name, and all pairs in order, including `provider=NAME`.
@@ -17,33 +18,33 @@ package struct JoinEntry: Sendable, Hashable {
   }
 
   /// The maximum size of an entry, in bytes.
-  package static let sizeLimit = 16384
+  public static let sizeLimit = 16384
 
   /// The kind of the entry.
-  package let kind: Kind
+  public let kind: Kind
 
   init(_ kind: Kind) {
     self.kind = kind
   }
 
   /// Creates an entry for a host.
-  package init(_ host: HostPort) {
+  public init(_ host: HostPort) {
     kind = .host(host)
   }
 
   /// The pairs of a query in order; empty for other entries.
-  package var pairs: [EntryPair] {
+  public var pairs: [EntryPair] {
     if case .query(_, let pairs) = kind { pairs } else { [] }
   }
 
   /// The value of a key; nil if the entry does not contain the key. A reference such as `@env:NAME` is not resolved.
-  package subscript(key: String) -> String? {
+  public subscript(key: String) -> String? {
     pairs.first { $0.key == key }?.value
   }
 
   /// The entry in its canonical form, **including its secrets**. Parsing it returns the same entry. Never print it:
   /// print `redacted(using:)` instead.
-  package var revealedText: String {
+  public var revealedText: String {
     switch kind {
     case .host(let host): host.description
     case .query(_, let pairs): pairs.map(\.queryText).joined(separator: " ")
@@ -53,7 +54,7 @@ package struct JoinEntry: Sendable, Hashable {
 
   /// Returns the entry in its canonical form, with an ellipsis or placeholder instead of each value that may be a
   /// secret.
-  package func redacted(using registry: ProviderRegistry) -> String {
+  public func redacted(using registry: ProviderRegistry) -> String {
     switch kind {
     case .host(let host): host.description
     case .query(_, let pairs):
@@ -65,27 +66,28 @@ package struct JoinEntry: Sendable, Hashable {
 
 extension JoinEntry: CustomStringConvertible, CustomReflectable {
   /// The entry. For a query, it contains the keys and the provider's name, but no other value.
-  package var description: String { redacted(using: ProviderRegistry([])) }
+  public var description: String { redacted(using: ProviderRegistry([])) }
   /// A mirror without the values.
-  package var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
+  public var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
 }
 
 extension JoinEntry.Kind: CustomStringConvertible, CustomReflectable {
   /// The description of the entry.
-  package var description: String { JoinEntry(self).description }
+  public var description: String { JoinEntry(self).description }
   /// A mirror without the values.
-  package var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
+  public var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
 }
 
 /// A `key=value` pair of a cloud query. Its description does not contain the value, which may be a secret.
-package struct EntryPair: Sendable, Hashable {
+@_documentation(visibility: internal)
+public struct EntryPair: Sendable, Hashable {
   /// The key as the entry spells it, which may be an alias.
-  package let key: String
+  public let key: String
   /// The value, which may be empty or a reference such as `@env:NAME`.
-  package let value: String
+  public let value: String
 
   /// Creates a pair.
-  package init(key: String, value: String) {
+  public init(key: String, value: String) {
     self.key = key
     self.value = value
   }
@@ -97,9 +99,9 @@ package struct EntryPair: Sendable, Hashable {
 extension EntryPair: CustomStringConvertible, CustomReflectable {
   /// The key, with an ellipsis instead of the value. A key that is long or has unusual characters is hidden, too: it
   /// may be the rest of an unquoted secret.
-  package var description: String {
+  public var description: String {
     "\(EntryMask(ProviderRegistry([]), pairs: []).redactedKey(key))=\(EntryMask.ellipsis)"
   }
   /// A mirror without children.
-  package var customMirror: Mirror { Mirror(self, children: []) }
+  public var customMirror: Mirror { Mirror(self, children: []) }
 }

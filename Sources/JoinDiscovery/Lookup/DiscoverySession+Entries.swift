@@ -78,10 +78,9 @@ extension DiscoverySession {
     _ query: ResolvedQuery, in context: DiscoveryContext, report: @escaping Lookup.PageHandler,
     setResolving: (Bool) -> Void
   ) async throws(DiscoveryError) {
-    let port = query.options[ProviderDeclaration.port]
-    let subnets = query.options[ProviderDeclaration.subnets]
-    let addressType =
-      query.provider.declaration.choosesAddress ? nil : query.options[ProviderDeclaration.addressType]
+    let port = query.options[common: ProviderDeclaration.port]
+    let subnets = query.options[common: ProviderDeclaration.subnets]
+    let addressType = query.options[common: ProviderDeclaration.addressType]
     /// Returns a page with the seeds that have a suitable address, and with the port of the entry.
     @Sendable func applyOptions(to page: SeedPage) -> SeedPage {
       var page = page

@@ -5,18 +5,19 @@ import Logging
 ///
 /// A session caches the tokens of its providers. Create one for each agent, and a new one after each reload of the
 /// configuration.
-package struct DiscoverySession: Sendable {
+@_documentation(visibility: internal)
+public struct DiscoverySession: Sendable {
   /// How long the lookup of a host or template may take.
   package static let hostTimeout = Duration.seconds(60)
 
   /// The providers for cloud queries.
-  package let registry: ProviderRegistry
+  public let registry: ProviderRegistry
   let context: DiscoveryContext
   let files: DetachedFileSystem
   let expandTemplate: @Sendable (String) throws -> String
 
   /// Creates a session. `expandTemplate` turns an address template into hosts, separated by spaces or commas.
-  package init(
+  public init(
     registry: ProviderRegistry, context: DiscoveryContext,
     expandTemplate: @escaping @Sendable (String) throws -> String = { _ in throw Self.templatesNotSupported }
   ) {
@@ -27,7 +28,7 @@ package struct DiscoverySession: Sendable {
   }
 
   /// The error for a template in a session without `expandTemplate`.
-  package static let templatesNotSupported = DiscoveryError(
+  @usableFromInline package static let templatesNotSupported = DiscoveryError(
     .configuration, in: "template", "this program does not support address templates",
     remedy: "give an IP address or a host name")
 

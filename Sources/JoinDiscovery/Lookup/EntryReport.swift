@@ -1,23 +1,24 @@
 /// The result of looking up one entry. If the lookup failed, `found` still counts the seeds of earlier pages.
-package struct EntryReport: Sendable, Equatable {
+@_documentation(visibility: internal)
+public struct EntryReport: Sendable, Equatable {
   /// The entry without secrets.
-  package let entry: String
+  public let entry: String
   /// The number of seeds that were found, without duplicates.
-  package let found: Int
+  public let found: Int
   /// The number of rows, for example machines or pods, in the responses; nil if the entry is a host or a template.
   package let rowCount: Int?
   /// What one row contains, in the singular, for example `machine`.
   package let rowNoun: String
   /// The reasons why rows were skipped, each with the number of rows, the most frequent first.
-  package let skipped: [(reason: String, count: Int)]
+  public let skipped: [(reason: String, count: Int)]
   /// The source of the results, for example `region eu-west-1, credentials from the environment`.
-  package let origin: String?
+  public let origin: String?
   /// Warnings for the operator.
-  package let warnings: [String]
+  public let warnings: [String]
   /// Why the lookup failed; nil if it succeeded.
-  package let error: DiscoveryError?
+  public let error: DiscoveryError?
   /// How long the lookup took.
-  package let elapsed: Duration
+  public let elapsed: Duration
 
   /// Creates a report.
   package init(
@@ -39,7 +40,7 @@ package struct EntryReport: Sendable, Equatable {
   }
 
   /// Compares all properties.
-  package static func == (left: EntryReport, right: EntryReport) -> Bool {
+  public static func == (left: EntryReport, right: EntryReport) -> Bool {
     left.entry == right.entry && left.found == right.found && left.rowCount == right.rowCount
       && left.rowNoun == right.rowNoun
       && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
@@ -47,7 +48,7 @@ package struct EntryReport: Sendable, Equatable {
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
-  package var summary: String {
+  public var summary: String {
     guard let error else { return found == 0 ? emptySummary : foundSummary }
     let failure = "failed: \(error.message); \(error.remedy)"
     return found == 0 ? failure : "\(found) found, then \(failure)"
@@ -75,5 +76,5 @@ package struct EntryReport: Sendable, Equatable {
 
 extension EntryReport: CustomStringConvertible {
   /// The entry and its result.
-  package var description: String { "\(entry): \(summary)" }
+  public var description: String { "\(entry): \(summary)" }
 }

@@ -5,7 +5,9 @@
 ///
 /// Only the entry itself can break a rule. A variable that would break one is not used, because it may belong to
 /// another program.
-public enum OptionRule: Sendable {
+///
+/// The cases are final: no release adds one, so a `switch` needs no `default`.
+public enum OptionRule: Sendable, Equatable {
   /// All of the options must be given, or none.
   case together([String])
   /// The option cannot be used together with any of the others.

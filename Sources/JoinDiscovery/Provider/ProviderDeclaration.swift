@@ -18,12 +18,13 @@ public struct ProviderDeclaration: Sendable {
   public let defaultTimeout: Duration
   /// The singular noun for one row of the results, for example `machine` or `pod`.
   public let rowNoun: String
-  /// Whether the provider itself chooses an address of each machine, and so has its own option `addr_type`.
-  let choosesAddress: Bool
+  /// The keys of the options that the lookup applies, and not the provider.
+  let commonKeys: Set<String>
 
   /// Creates a declaration.
   ///
   /// Every provider also has the options `addr_type`, `subnet`, `port`, `max` and `timeout`. The lookup applies them.
+  /// If the provider declares one of the first four keys itself, it also applies that option itself.
   ///
   /// - Parameters:
   ///   - name: The name in `provider=NAME`.
@@ -43,11 +44,12 @@ public struct ProviderDeclaration: Sendable {
     self.summary = summary
     var timeout = Self.timeout.spec
     timeout.defaultValue = GoDuration.format(defaultTimeout)
-    choosesAddress = options.contains { $0.key == Self.addressType.spec.key }
-    self.options =
-      options + (choosesAddress ? [] : [Self.addressType.spec])
-      + [Self.subnets.spec, Self.port.spec, Self.maximum.spec, timeout]
-    self.rules = rules
+    let ownKeys: Set<String> = Set(options.flatMap(\.keys))
+    let common: [OptionSpec] = [Self.addressType.spec, Self.subnets.spec, Self.port.spec, Self.maximum.spec]
+      .filter { ownKeys.isDisjoint(with: $0.keys) }
+    commonKeys = Set((common + [timeout]).map(\.key))
+    self.options = options + common + [timeout]
+    self.rules = rules.flatMap(\.expanded)
     self.example = example
     self.defaultTimeout = defaultTimeout
     self.rowNoun = rowNoun
@@ -77,16 +79,19 @@ public struct ProviderDeclaration: Sendable {
   package static let maximum = ProviderOption.positiveInteger(
     "max", "The number of addresses after which the lookup ends. Default: all.")
   /// The option for the deadline of a lookup.
-  package static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
+  @_documentation(visibility: internal)
+  public static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
 
   /// Returns the option with this key or alias. A key such as `tag.role` belongs to the option `tag.`.
-  package func option(for key: String) -> OptionSpec? {
+  @_documentation(visibility: internal)
+  public func option(for key: String) -> OptionSpec? {
     options.first { !$0.isPrefix && $0.keys.contains(key) } ?? options.first { $0.prefix(of: key) != nil }
   }
 
   /// Returns the main key of an option for this key or alias, for example `addr_type` for the alias `address_type`.
   /// Returns nil if no option has the key.
-  package func canonicalKey(for key: String) -> String? {
+  @_documentation(visibility: internal)
+  public func canonicalKey(for key: String) -> String? {
     guard let option = option(for: key) else { return nil }
     guard let prefix = option.prefix(of: key) else { return option.key }
     return option.key + key.dropFirst(prefix.count)

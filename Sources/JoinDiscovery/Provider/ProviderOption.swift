@@ -11,9 +11,10 @@ public import JoinPrimitives
 /// Each static function takes the key in entries, and one sentence that describes the option.
 public struct ProviderOption<Value: Sendable>: Sendable {
   /// The description of the option, for the ``ProviderDeclaration``.
-  public package(set) var spec: OptionSpec
+  public var spec: OptionSpec
   /// Returns the parsed value, or nil if it is invalid.
-  package let parse: @Sendable (String) -> Value?
+  @_documentation(visibility: internal)
+  public let parse: @Sendable (String) -> Value?
 
   /// Creates an option of any type.
   ///
@@ -57,32 +58,41 @@ public struct ProviderOption<Value: Sendable>: Sendable {
 /// The description of an option, without the type of its value.
 public struct OptionSpec: Sendable {
   /// The key. If it ends in a dot, such as `tag.`, it is a prefix, and the option has any number of keys.
-  public package(set) var key: String
+  public var key: String
   /// Other names for the key.
-  package var aliases: [String] = []
+  @_documentation(visibility: internal)
+  public var aliases: [String] = []
   /// One sentence for help and docs.
-  public package(set) var summary: String
+  public var summary: String
   /// The word for the value in the help, for example `TEXT` or `URL`.
-  package var placeholder: String
+  @_documentation(visibility: internal)
+  public var placeholder: String
   /// The default value, written as in an entry.
   package var defaultValue: String?
   /// A description of valid values for error messages, for example `true or false`.
-  package var expectation: String
+  @_documentation(visibility: internal)
+  public var expectation: String
   /// All valid values; empty if there is no fixed list.
-  package var choices: [String] = []
+  @_documentation(visibility: internal)
+  public var choices: [String] = []
   /// The environment variables to read if the entry does not contain the option. The first one that is set is used.
-  package var environment: [String] = []
+  @_documentation(visibility: internal)
+  public var environment: [String] = []
   /// Whether the option always needs a value, from the entry or an environment variable. `OptionRule` describes options
   /// that are required under a condition.
-  package var isRequired = false
+  @_documentation(visibility: internal)
+  public var isRequired = false
   /// Whether an empty value is valid. It then counts as given, and takes precedence over environment variables.
-  package var allowsEmpty = false
+  @_documentation(visibility: internal)
+  public var allowsEmpty = false
   /// Whether the value is a list, separated by commas.
-  package var isList = false
+  @_documentation(visibility: internal)
+  public var isList = false
   /// Whether the value is the path of a file.
   package var isPath = false
   /// Whether the value is a secret, which is never printed.
-  package var isSecret = false
+  @_documentation(visibility: internal)
+  public var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
   package var isCredentialID = false
   /// Returns whether a value is valid.
@@ -108,7 +118,8 @@ public struct OptionSpec: Sendable {
   }
 
   /// Whether `key` is a prefix.
-  package var isPrefix: Bool { key.hasSuffix(".") }
+  @_documentation(visibility: internal)
+  public var isPrefix: Bool { key.hasSuffix(".") }
 
   /// The key and its aliases.
   var keys: [String] { [key] + aliases }

@@ -1,27 +1,28 @@
 import JoinPrimitives
 
 /// The providers that a program supports.
-package struct ProviderRegistry: Sendable {
+@_documentation(visibility: internal)
+public struct ProviderRegistry: Sendable {
   /// The providers in the order of their registration.
-  package let providers: [any DiscoveryProvider.Type]
+  public let providers: [any DiscoveryProvider.Type]
 
   /// Creates a registry. Two providers with the same name are a programming error.
-  package init(_ providers: [any DiscoveryProvider.Type]) {
+  public init(_ providers: [any DiscoveryProvider.Type]) {
     self.providers = providers
     precondition(Set(names).count == names.count, "two providers have the same name: \(names)")
   }
 
   /// The names of the providers.
-  package var names: [String] { providers.map { $0.declaration.name } }
+  public var names: [String] { providers.map { $0.declaration.name } }
 
   /// Returns the provider with this name.
-  package func provider(named name: String) -> (any DiscoveryProvider.Type)? {
+  public func provider(named name: String) -> (any DiscoveryProvider.Type)? {
     providers.first { $0.declaration.name == name }
   }
 
   /// Returns the name of the provider that an unknown name, such as `ec2` or `google`, most likely means: the only one
   /// whose title or summary contains it as a proper name, or else one with a similar name.
-  package func nearestName(to name: String) -> String? {
+  public func nearestName(to name: String) -> String? {
     let matches = providers.map { $0.declaration }.filter { $0.properNames.contains(name.lowercased()) }
     return matches.count == 1 ? matches.first?.name : nearestSpelling(of: name, among: names)
   }

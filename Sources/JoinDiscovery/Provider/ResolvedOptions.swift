@@ -1,11 +1,12 @@
 import JoinPrimitives
 
 /// The provider of a cloud query, and the values of its options.
-package struct ResolvedQuery: Sendable {
+@_documentation(visibility: internal)
+public struct ResolvedQuery: Sendable {
   /// The provider.
-  package let provider: any DiscoveryProvider.Type
+  public let provider: any DiscoveryProvider.Type
   /// The values of its options.
-  package let options: ResolvedOptions
+  public let options: ResolvedOptions
 }
 
 /// The values of a provider's options for one entry.
@@ -29,6 +30,11 @@ public struct ResolvedOptions: Sendable {
   public subscript<Value>(option: ProviderOption<Value>) -> Value? {
     guard let text = read(option)?.text ?? option.spec.defaultValue, !text.isEmpty else { return nil }
     return option.parse(text)
+  }
+
+  /// The value of an option that every provider has; nil if the provider uses its key for an option of its own.
+  package subscript<Value>(common option: ProviderOption<Value>) -> Value? {
+    declaration.commonKeys.contains(option.spec.key) ? self[option] : nil
   }
 
   /// Returns the value of an option that is required or has a default. An empty value means the default.
@@ -107,7 +113,9 @@ struct OptionValue {
 }
 
 /// The source of an option's value. Its description does not contain the value.
-public enum ValueOrigin: Sendable, Equatable {
+///
+/// The cases are final: no release adds one, so a `switch` needs no `default`.
+public enum ValueOrigin: Sendable, Hashable {
   /// The entry itself.
   case entry
   /// An environment variable that the entry refers to with `@env:NAME`.

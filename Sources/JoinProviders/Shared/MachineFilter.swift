@@ -38,7 +38,7 @@ public struct MachineFilter: Sendable {
       if let key = options[tagKey] { tags.insert((key, values), at: 0) }
     }
     self.tags = tags
-    subnets = options[ProviderDeclaration.subnets] ?? []
+    subnets = options[common: ProviderDeclaration.subnets] ?? []
     // A subnet alone is enough to choose an address.
     let isDefault = options.origin(of: addressType) == .defaultValue
     self.addressType = isDefault && !subnets.isEmpty ? nil : try? options.require(addressType)

@@ -3,6 +3,8 @@ public import JoinDiscovery
 public import JoinPrimitives
 
 /// The result for one row of a response, for example for one machine.
+///
+/// The cases are final: no release adds one, so a `switch` needs no `default`.
 public enum RowResult: Sendable, Equatable {
   /// The row matches.
   case seed(Seed)

@@ -44,7 +44,7 @@ import Testing
     let declaration = try declaration(of: name)
     // `DiscoverySession` applies the options that every provider has.
     var unread = Set(declaration.options.map(\.key)).subtracting(["max", "port", "subnet", "timeout"])
-    if !declaration.choosesAddress { unread.remove("addr_type") }
+    if declaration.commonKeys.contains("addr_type") { unread.remove("addr_type") }
     for testCase in ConformanceCase.all where testCase.provider == name {
       unread.subtract(try await ConformanceLookup(FakeService(testCase)).optionsRead)
     }

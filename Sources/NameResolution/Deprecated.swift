@@ -1,0 +1,16 @@
+// swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
+// Deprecated declarations of the first release. Their messages name the replacements, which have the documentation.
+
+package import JoinDiscovery
+
+extension SystemResolver {
+  @available(*, deprecated, message: "use Discovery from PeerDiscovery, which resolves names")
+  @_disfavoredOverload
+  public convenience init(clock: any Clock<Duration> = ContinuousClock()) {
+    self.init(clock: clock, threads: Self.threadCount, lookup: Self.getAddresses)
+  }
+}
+
+extension SystemResolver: DNSClientSource {
+  package var dnsClient: any DNSClient { DNSStubResolver(files: DetachedFileSystem.local) }
+}
