@@ -13,6 +13,8 @@ struct Program: Sendable {
 
   /// The working folder of the program, which is also its home folder.
   let folder: String
+  /// The path of another program than the one under test, for example of a release.
+  var otherBinary: String?
 
   /// Runs `body` with a new folder.
   static func with<Result: Sendable>(_ body: (Program) async throws -> Result) async throws -> Result {
@@ -80,7 +82,7 @@ struct Program: Sendable {
     variables: [String: String] = [:], _ body: (ChildProcess) async throws -> Result
   ) async throws -> Result {
     try await withProcess(
-      "env", ["-C", folder] + wrapper + [try Self.binary()] + arguments, on: host,
+      "env", ["-C", folder] + wrapper + [try otherBinary ?? Self.binary()] + arguments, on: host,
       environment: ["HOME": folder].merging(variables) { $1 }, body)
   }
 

@@ -26,6 +26,11 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
+require_commit() {
+  git cat-file -e "$1^{commit}" 2>/dev/null ||
+    die "cannot find the commit $1; use a clone with the whole history, or run 'git fetch --unshallow'"
+}
+
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
 swift_build() { swift build --explicit-target-dependency-import-check error "$@"; }
 

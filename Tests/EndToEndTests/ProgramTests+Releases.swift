@@ -1,0 +1,76 @@
+import Foundation
+import JoinTestKit
+import Testing
+
+extension ProgramTests {
+  @Suite("What the releases have offered and stored", .needs("curl"))
+  struct Releases {
+    private static func lines(of path: String) throws -> Set<String> {
+      Set(try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map(String.init))
+    }
+
+    @Test("The program has each command, flag, key, variable, option, route, field, metric and exit code of a release")
+    func surface() async throws {
+      let releases = try Release.all()
+      try #require(!releases.isEmpty)
+      let accepted = try Self.lines(of: "\(Release.folder)/accepted-differences.txt")
+      try await Program.with { program in
+        let survey = try SurfaceSurvey(program)
+        try await survey.run()
+        for release in releases {
+          let path = release.path("surface.txt")
+          if ProcessInfo.processInfo.environment["DKRON_RECORD"] == "1", !FileManager.default.fileExists(atPath: path) {
+            try Data(survey.surface.lines.sorted().map { "\($0)\n" }.joined().utf8).write(to: URL(filePath: path))
+          }
+          let promised = try Self.lines(of: path)
+          for line in promised.subtracting(survey.surface.lines) {
+            guard let flag = line.wholeMatch(of: /command: dkron agent: (-.*)/)?.1 else { continue }
+            try await survey.recordUnlisted(flag: String(flag))
+          }
+          let missing = promised.subtracting(survey.surface.lines).subtracting(accepted).sorted()
+          #expect(missing == [], "\(release) has offered these; offer them again")
+        }
+        let outdated = accepted.intersection(survey.surface.lines).sorted()
+        #expect(outdated == [], "the program offers these; remove them from accepted-differences.txt")
+      }
+    }
+
+    @Test(
+      "With the data-dir of a release, an agent joins through the stored peer, and keeps the peer and both keys",
+      .needsNetworkNamespaces, arguments: try Release.all(),
+      [[Release.secondKey], [Release.secondKey, Release.firstKey]])
+    func dataFolder(release: Release, keysOfCluster: [String]) async throws {
+      func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
+      try await NetworkNamespaces.with("stored") { network in
+        try await Program.with { program in
+          let (host, data) = (network["stored"], "\(program.folder)/data")
+          try FileManager.default.copyItem(atPath: release.path("data-dir"), toPath: data)
+          // A peers file counts for 72 hours, and only on the machine that has written it.
+          let now = #""written":\#(Int(Date().timeIntervalSince1970))"#
+          try program.write(
+            text("\(data)/join/stored.json").replacing(/"written":\d+/, with: now), to: "data/join/stored.json")
+          try program.write(Release.machineID, to: "machine-id")
+          let machine = Program.isolated("--mount", script: "mount -t tmpfs none /etc; cp machine-id /etc")
+
+          try program.write("\(keysOfCluster)", to: "peer/keyring.json")
+          let peer = [
+            "--data-dir", "peer", "--node-name", "peer", "--membership", "gossip", "--bind-addr", "127.0.0.1:8947",
+            "--encrypt", Release.secondKey,
+          ]
+          try await program.withAgent(peer, on: host) { peer in
+            try await peer.waitForLine(containing: "gossip started")
+            let flags = ["--bind-addr", "127.0.0.1", "--encrypt", Release.firstKey, "--retry-join", Release.entry]
+            try await GossipAgent.run(of: program, on: host, flags, under: machine) { agent in
+              try await agent.waitFor("peer", "alive")
+              try await agent.process.waitForLine(containing: "joined attempt=")
+              try await agent.process.stop()
+            }
+          }
+          let keys = try JSONDecoder().decode([String].self, from: Data(try text("\(data)/keyring.json").utf8))
+          #expect(keys == [Release.secondKey, Release.firstKey])
+          #expect(try text("\(data)/join/stored.json").contains(#""peers":["127.0.0.1:8947"]"#))
+        }
+      }
+    }
+  }
+}
