@@ -1,5 +1,6 @@
 /// The version of this program, equal to that of the newest release in CHANGELOG.md.
-package enum Version {
+@_documentation(visibility: internal)
+public enum Version {
   /// The semantic version, without a leading `v`.
-  package static let current = "0.1.0"
+  public static let current = "0.1.0"
 }

@@ -1,6 +1,8 @@
 internal import FoundationEssentials
 
 /// A release, as its folder in `Tests/Releases` describes it.
+///
+/// The node `stored` has written its `data-dir`, after it had joined a member at 127.0.0.1:8947.
 package struct Release: Sendable, CustomStringConvertible {
   /// The folder with all releases.
   package static let folder: String = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

@@ -26,13 +26,24 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
-require_commit() {
-  git cat-file -e "$1^{commit}" 2>/dev/null ||
-    die "cannot find the commit $1; use a clone with the whole history, or run 'git fetch --unshallow'"
-}
-
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
 swift_build() { swift build --explicit-target-dependency-import-check error "$@"; }
+
+# compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
+compiler_options() {
+  jq -r --arg name "$1" '
+    .swiftCommands[] | select(.moduleName == $name) | "-I", .importPath,
+    (.otherArguments | . as $all | range(length) | select($all[.] | IN("-Xcc", "-target")) | $all[., . + 1])
+  ' "${2:-.}/.build/debug/description.json"
+}
+
+# build_release COMMIT: builds the program of a release, and so its libraries, in .build-releases/COMMIT.
+build_release() {
+  local folder="$root/.build-releases/$1"
+  git cat-file -e "$1^{commit}" 2>/dev/null ||
+    die "cannot find the commit $1; use a clone with the whole history, or run 'git fetch --unshallow'"
+  mkdir -p "$folder" && git archive "$1" | tar -x -C "$folder" && swift build --package-path "$folder" --product dkron
+}
 
 # build_tool PACKAGE NAME: builds a program of the package Benchmarks or Fuzz, and prints its path.
 build_tool() {

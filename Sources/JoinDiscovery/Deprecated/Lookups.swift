@@ -111,6 +111,14 @@ extension JoinEntry {
   }
 }
 
+extension EntryList {
+  @available(*, deprecated, message: "pass the whole value to Discovery from PeerDiscovery")
+  public static func parse(flag value: String) -> [String] { (try? parse(value)) ?? [value] }
+
+  @available(*, deprecated, message: "pass the whole value to Discovery from PeerDiscovery")
+  public static func parse(variable value: String) throws(EntryError) -> [String] { try parse(value) }
+}
+
 extension ResolvedQuery {
   @available(*, deprecated, message: "use timeLimit of the DiscoveryContext")
   public var deadline: Duration { options[ProviderDeclaration.timeout] ?? provider.declaration.defaultTimeout }

@@ -50,7 +50,7 @@ enum Catalog: DiscoveryProvider {
       let request = HTTPRequest(url: "http://api:\(options[port] ?? 0)", deadline: .seconds(2), bodyLimit: 100)
       print(ServerText.excerpt(try await context.http.send(request).body.collect(limit: request.bodyLimit)))
       let name = try options[host] ?? ServerText.excerpt(context.files.read(options.require(file), limit: 100))
-      let command = Command(program: "/bin/echo", arguments: [name], deadline: .seconds(60))
+      let command = Command(program: "/bin/echo", arguments: ["-n", name], deadline: .seconds(60))
       print(ServerText.excerpt(try await context.commands.run(command)), context.environment["ZONE"] ?? "")
       print(options.family(tags), options.origin(of: port).isEntry, context.cache.value("key") { 1 })
       var page = SeedPage(seeds: try await context.resolver.addresses(of: name, deadline: .seconds(1)).map { Seed($0) })
