@@ -4,7 +4,7 @@
 /// Detects a type that implements neither the current nor the deprecated form of a protocol's method. The default of
 /// each form calls the other one, which would never end.
 package enum DefaultImplementation {
-  /// The type whose default of the current form is calling the deprecated form. It must not be called again then.
+  /// The type whose default of the current form is calling the deprecated form.
   @TaskLocal package static var caller: ObjectIdentifier?
 }
 

@@ -28,10 +28,12 @@ package enum FormerNames {
   /// Returns the metrics together with their former names and label values.
   static func added(to families: [MetricFamily]) -> [MetricFamily] {
     families.flatMap { family -> [MetricFamily] in
-      let samples: [MetricFamily.Sample] = labelValues.filter { $0.metric == family.name }.flatMap { row in
-        families.filter { $0.name == row.current }.flatMap(\.samples).map { (row.former, $0.value) }
+      var (help, samples): (String, [MetricFamily.Sample]) = (family.help, family.samples)
+      for row in labelValues where row.metric == family.name {
+        help += " \(row.former.map(\.value).joined()) is deprecated: use \(row.current)."
+        samples += families.filter { $0.name == row.current }.flatMap(\.samples).map { (row.former, $0.value) }
       }
-      return [MetricFamily(family.name, family.help, family.samples + samples)]
+      return [MetricFamily(family.name, help, samples)]
         + metrics.filter { $0.current == family.name }.map {
           MetricFamily($0.former, "Deprecated: use \(family.name).", family.samples)
         }

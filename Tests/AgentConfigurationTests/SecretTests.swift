@@ -63,7 +63,8 @@ struct SecretTests {
     #expect(try machine.load()[Settings.encrypt] == nil)
     #expect(
       try machine.load().warnings == [
-        "DKRON_ENCRYPT is empty, so gossip is not encrypted; set a key, or remove the variable"
+        "DKRON_ENCRYPT is empty, so gossip is not encrypted unless data-dir has stored keys; set a key, or remove the "
+          + "variable"
       ])
     machine.files["config/dkron.yml"] = "encrypt: Dw4NDAsKCQgHBgUEAwIBAA=="
     #expect(try machine.load()[Settings.encrypt]?.reveal() == "Dw4NDAsKCQgHBgUEAwIBAA==")

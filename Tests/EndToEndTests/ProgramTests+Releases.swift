@@ -19,7 +19,7 @@ extension ProgramTests {
         try await survey.run()
         for release in releases {
           let path = release.path("surface.txt")
-          if ProcessInfo.processInfo.environment["DKRON_RECORD"] == "1", !FileManager.default.fileExists(atPath: path) {
+          if Surface.isForSnapshot, !FileManager.default.fileExists(atPath: path) {
             try Data(survey.surface.lines.sorted().map { "\($0)\n" }.joined().utf8).write(to: URL(filePath: path))
           }
           let promised = try Self.lines(of: path)

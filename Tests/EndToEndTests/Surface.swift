@@ -6,6 +6,9 @@ final class Surface: Sendable {
   /// The JSON fields whose values are words that scripts compare.
   private static let wordFields: Set = ["phase", "status", "statusText", "membership", "probe", "outcome", "level"]
 
+  /// Whether this run writes the snapshot of a new release.
+  static let isForSnapshot = ProcessInfo.processInfo.environment["DKRON_RECORD"] == "1"
+
   private let recorded = Mutex<Set<String>>([])
 
   var lines: Set<String> { recorded.withLock(\.self) }
@@ -33,14 +36,13 @@ final class Surface: Sendable {
     }
   }
 
-  /// Adds the fields of a JSON log. Leaves out later attempts and rejoin checks, which depend on timing.
+  /// Adds the fields of a JSON log. A snapshot omits later attempts and rejoin checks, which depend on timing.
   func add(log text: String) {
     for line in text.split(separator: "\n") {
       guard case .object(let fields)? = try? JSONDecoder().decode(Shape.self, from: Data(line.utf8)) else { continue }
-      if let attempt = fields["attempt"] {
-        guard case .number(1) = attempt, case .string(let result)? = fields["result"],
-          ["failed", "joined"].contains(result)
-        else { continue }
+      if let attempt = fields["attempt"], case .string(let result)? = fields["result"] {
+        let isFirst = if case .number(1) = attempt { ["failed", "joined"].contains(result) } else { false }
+        guard isFirst || !Self.isForSnapshot else { continue }
         add("log", ".result=\(result)")
       }
       add(json: line, to: "log", words: ["outcome"])

@@ -24,7 +24,7 @@ extension SurfaceSurvey {
     ]
   }
 
-  /// Records two agents: `a` cannot join, and then `b` joins it and leaves.
+  /// Records two agents: `a` cannot join, and then `b` joins it, reloads and leaves.
   func recordCluster() async throws {
     let port = try FreePort.find()
     let (seed, closed) = ("\(ownAddress):\(port)", "\(ownAddress):1")
@@ -33,13 +33,15 @@ extension SurfaceSurvey {
     try await withAgent("a", try flags(of: "a", host: 1, port: port) + common + failing) { a in
       try await a.process.waitForLine(containing: #""result":"failed""#)
       try await recordNotJoined(a)
-      try await withAgent("b", try flags(of: "b", host: 2) + common) { b in
+      try await withAgent("b", try flags(of: "b", host: 2) + common + ["--log-level", "debug"]) { b in
         try await b.process.waitForLine(containing: #""result":"joined""#)
         try await eventually("b has measured the distance to a", within: Program.convergence) {
           try await record("members --json", ["--data-dir", "b"] + config).contains("roundTripMs")
         }
         try await recordRoutes(of: b, seed: seed)
         try await recordCommands(for: b, seed: seed, closed: closed)
+        b.process.send(SIGHUP)
+        try await b.process.waitForLine(containing: "configuration reloaded")
         b.process.send(SIGTERM)
         record(try await b.process.waitForExit(), of: "agent", when: "SIGTERM")
         surface.add(log: b.process.errors)

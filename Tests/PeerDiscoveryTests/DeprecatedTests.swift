@@ -37,6 +37,23 @@ private enum IncompleteProvider: DiscoveryProvider {
     name: "incomplete", title: "Incomplete", summary: "Lacks a method.", options: [], example: "provider=incomplete")
 }
 
+/// A provider with the method of the first release, which passes on the seeds of another entry of its own.
+@available(*, deprecated)
+private enum ReferringProvider: DiscoveryProvider {
+  static let declaration = ProviderDeclaration(
+    name: "referring", title: "Referring", summary: "Follows a referral.", options: [last.spec],
+    example: "provider=referring")
+  static let last = ProviderOption.flag("last", "Whether this entry has the seed.")
+
+  static func discover(
+    _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws -> Void
+  ) async throws(DiscoveryError) {
+    let entry = options[last] == true ? "10.0.0.5" : "provider=referring last=true"
+    let seeds = await Discovery(providers: [self], logger: context.logger).lookUp([entry]).flatMap(\.seeds)
+    try? await report(SeedPage(seeds: seeds))
+  }
+}
+
 @Suite("Drivers and providers of the first release", .realTime, .timeLimit(.minutes(30)))
 struct DeprecatedTests {
   private static func seed(port: UInt16) -> Seed { Seed(ownAddress, port: port) }
@@ -67,5 +84,12 @@ struct DeprecatedTests {
     let discovery = Discovery(providers: [IncompleteProvider.self], logger: LogCapture().logger)
     let error = await discovery.lookUp(["provider=incomplete"]).first?.error
     #expect(error?.code == .configuration && error?.remedy == "implement its method discover(_:in:report:)")
+  }
+
+  @available(*, deprecated)
+  @Test("A lookup inside a lookup of the same provider is no missing method")
+  func nestedLookup() async throws {
+    let discovery = Discovery(providers: [ReferringProvider.self], logger: LogCapture().logger)
+    #expect(try await discovery.seeds(of: "provider=referring").map { "\($0.endpoint)" } == ["10.0.0.5"])
   }
 }

@@ -8,14 +8,16 @@ let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hum
 let lifecycle: Target.Dependency = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 
+/// The programs may use deprecated names.
+let quiet: [SwiftSetting] = [.unsafeFlags(["-suppress-warnings"])]
+
 /// The name of the target ends with the release, because the programs share their build folder with the examples.
 func program(_ name: String, of release: String, _ products: [String], _ others: [Target.Dependency] = []) -> Target {
   .executableTarget(
     name: "\(name)_\(release)",
     dependencies: products.map { .product(name: $0, package: "dkron") } + others + [logging],
     path: "\(release)/programs/\(name)",
-    // Only the first release has deprecated names.
-    swiftSettings: release == "3f4969f" ? [.unsafeFlags(["-suppress-warnings"])] : [.treatAllWarnings(as: .error)])
+    swiftSettings: quiet)
 }
 
 let package = Package(
@@ -27,6 +29,7 @@ let package = Package(
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
   targets: [
+    program("Aliases", of: "3f4969f", ["JoinDiscovery", "RetryJoin"]),
     program("Lookup", of: "3f4969f", ["JoinDiscovery"]),
     program("OwnContext", of: "3f4969f", ["JoinDiscovery"]),
     program("OwnDriver", of: "3f4969f", ["JoinDiscovery", "RetryJoin"]),
@@ -37,5 +40,9 @@ let package = Package(
     program("BesideHummingbird", of: "5d91a85", ["PeerDiscovery"], [hummingbird]),
     program("FindPeers", of: "5d91a85", ["PeerDiscovery"]),
     program("JoinCluster", of: "5d91a85", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
+    .target(
+      name: "Guides_5d91a85",
+      dependencies: ["PeerDiscovery", "PeerGossip"].map { .product(name: $0, package: "dkron") } + [logging],
+      path: "5d91a85/programs/Guides", swiftSettings: quiet),
   ]
 )

@@ -118,7 +118,9 @@ package struct ConfigurationLoader: Sendable {
     let membership = configuration[Settings.membership]
     let encrypt: AnySetting = Settings.encrypt.untyped
     if given[encrypt.key] == nil, context.environment.variables[encrypt.variable] != nil, membership == .gossip {
-      warnings.append("\(encrypt.variable) is empty, so gossip is not encrypted; set a key, or remove the variable")
+      warnings.append(
+        "\(encrypt.variable) is empty, so gossip is not encrypted unless data-dir has stored keys; set a key, or "
+          + "remove the variable")
     }
     // These are not errors, because nodes with different memberships may share a file.
     let unused = Settings.all.filter { !$0.memberships.contains(membership) }.compactMap { setting in

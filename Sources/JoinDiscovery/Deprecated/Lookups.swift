@@ -47,9 +47,6 @@ extension NameResolver {
   public func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
-    guard DefaultImplementation.caller != ObjectIdentifier(Self.self) else {
-      throw NameResolutionError(name: name, reason: .failed("\(Self.self) must implement addresses(of:deadline:)"))
-    }
     let result: Result<[IPAddress], NameResolutionError> =
       await DefaultImplementation.$caller.withValue(ObjectIdentifier(Self.self)) {
         do throws(NameResolutionError) {
@@ -65,7 +62,10 @@ extension NameResolver {
 
   @available(*, deprecated, message: "report the name in SeedPage.hosts, and the lookup resolves it")
   public func addresses(of name: String, deadline: Duration) async throws(NameResolutionError) -> [IPAddress] {
-    try await addresses(of: name, family: nil, timeout: deadline)
+    guard DefaultImplementation.caller != ObjectIdentifier(Self.self) else {
+      throw NameResolutionError(name: name, reason: .failed("\(Self.self) must implement addresses(of:deadline:)"))
+    }
+    return try await addresses(of: name, family: nil, timeout: deadline)
   }
 }
 

@@ -16,11 +16,6 @@ extension DiscoveryProvider {
   public static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    guard DefaultImplementation.caller != ObjectIdentifier(self) else {
-      throw error(
-        .configuration, "the provider \(self) cannot look anything up",
-        remedy: "implement its method discover(_:in:report:)")
-    }
     let result: Result<Void, DiscoveryError> = await DefaultImplementation.$caller.withValue(ObjectIdentifier(self)) {
       do throws(DiscoveryError) {
         return .success(
@@ -37,6 +32,11 @@ extension DiscoveryProvider {
   public static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws -> Void
   ) async throws(DiscoveryError) {
+    guard DefaultImplementation.caller != ObjectIdentifier(self) else {
+      throw error(
+        .configuration, "the provider \(self) cannot look anything up",
+        remedy: "implement its method discover(_:in:report:)")
+    }
     try await discover(options, in: context) { (page: SeedPage) async throws(DiscoveryError) -> Void in
       do {
         try await report(page)

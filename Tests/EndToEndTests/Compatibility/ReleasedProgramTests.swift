@@ -13,6 +13,7 @@ private let programs = ProcessInfo.processInfo.environment["DKRON_EXAMPLES"]
 struct ReleasedProgramTests {
   /// The name of a program, its arguments, and the end of what it has printed with the libraries of its release.
   static let runs: [(String, [String], String)] = [
+    ("Aliases_3f4969f", [], "2.0 seconds 4.0 seconds 6 test\nb d\n[true, true, false]\n[\"A\": \"b\"] [10.0.0.5]\n"),
     ("Lookup_3f4969f", ["10.0.0.5:1", "[fd00::5]:2"], "10.0.0.5:1\n[fd00::5]:2\n"),
     ("OwnDriver_3f4969f", ["10.0.0.5:1"], "list joined [\"10.0.0.5:1\"]\n"),
     ("OwnSource_3f4969f", ["."], "[\"port 1\"] true\n[\"port 2\"] 1\n"),
