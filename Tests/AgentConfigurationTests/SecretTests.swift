@@ -57,9 +57,14 @@ struct SecretTests {
     for machine in machines { #expect(machine.errorText.contains("the value is empty")) }
   }
 
-  @Test("An empty DKRON_ENCRYPT is not set, with a warning unless the file has a key", arguments: ["", " ", #""""#])
-  func emptyVariable(value: String) throws {
-    var machine = TestMachine(environment: ["DKRON_ENCRYPT": value])
+  @Test("A DKRON_ENCRYPT with only white space or quotes is an error", arguments: [" ", "\n", #""""#])
+  func blankVariable(value: String) {
+    #expect(TestMachine(environment: ["DKRON_ENCRYPT": value]).errorText.hasPrefix("DKRON_ENCRYPT: "))
+  }
+
+  @Test("An empty DKRON_ENCRYPT is not set, with a warning unless the file has a key")
+  func emptyVariable() throws {
+    var machine = TestMachine(environment: ["DKRON_ENCRYPT": ""])
     #expect(try machine.load()[Settings.encrypt] == nil)
     #expect(
       try machine.load().warnings == [

@@ -49,7 +49,7 @@ extension ConfigNode {
       return setting.isRepeatable || strings.count == 1 ? strings : [text]
     }
     let given = strings.filter { text in
-      (setting.emptyValue == .invalid && origin.isFlag) || text.contains { $0 != "," && !$0.isWhitespace }
+      setting.emptyValue == .invalid || text.contains { $0 != "," && !$0.isWhitespace }
     }
     guard let last = given.last else { return nil }
     self.init(

@@ -12,12 +12,10 @@ enum VariableSource {
     // In descending order, `DKRON_TAG` comes last and overrides `DKRON_TAGS`, as in Dkron.
     for (name, text) in context.environment.variables.sorted(by: { $0.key > $1.key }) where name.hasPrefix(prefix) {
       let key = String(name.dropFirst(prefix.count))
-      if ServiceLink.isServiceLink(name, value: text) { continue }
+      if text.isEmpty || ServiceLink.isServiceLink(name, value: text) { continue }
       // Unlike a key in a file, a variable needs its underscores: `DKRON_RETRYJOIN` is unknown.
       if let setting = Settings.named(key), setting.names.contains(key.lowercased().replacing("_", with: "-")) {
         nodes[setting.key] = ConfigNode([text], of: setting, at: .variable(name)) ?? nodes[setting.key]
-      } else if text.isEmpty {
-        continue
       } else if let hint = hint(for: key) {
         context.warnings.append("unknown variable \(UntrustedText.excerpt(name, limit: 60)); \(hint)")
       } else {

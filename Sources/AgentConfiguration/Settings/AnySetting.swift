@@ -43,7 +43,7 @@ enum EmptyValue: Sendable {
   case unset
   /// In a file, the feature is off. Otherwise, the setting is not given.
   case off
-  /// In a file or flag, the value is invalid. An empty variable is not set, as in Dkron.
+  /// The value is invalid. Only a variable without any character is not set, as in Dkron.
   case invalid
 }
 
