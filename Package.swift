@@ -26,8 +26,24 @@ let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 
-func library(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [Resource] = []) -> Target {
-  .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: strict)
+/// The places of the targets. docs/architecture.md describes them.
+enum Folder: String {
+  case agent = "Sources/Agent"
+  case join = "Sources/Join"
+  case discovery = "Sources/Discovery"
+  case gossip = "Sources/Gossip"
+  case host = "Sources/Host"
+  case support = "Sources/Support"
+  case testSupport = "Tests/Support"
+
+  func library(_ name: String, _ dependencies: [Target.Dependency] = [], resources: [Resource] = []) -> Target {
+    .target(
+      name: name, dependencies: dependencies, path: "\(rawValue)/\(name)", resources: resources, swiftSettings: strict)
+  }
+
+  func systemLibrary(_ name: String, pkgConfig: String, apt: String) -> Target {
+    .systemLibrary(name: name, path: "\(rawValue)/\(name)", pkgConfig: pkgConfig, providers: [.apt([apt])])
+  }
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], fixtures: Bool = false) -> Target {
@@ -63,73 +79,19 @@ let package = Package(
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
   ],
   targets: [
-    .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-    .systemLibrary(name: "CExpat", pkgConfig: "expat", providers: [.apt(["libexpat1-dev"])]),
-    .systemLibrary(name: "CLibYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
-
-    library("JoinPrimitives"),
-    library("YAMLTree", ["CLibYAML"]),
-    library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
-    library("LocalSystem", ["JoinPrimitives"]),
-    library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
-    library("NameResolution", ["JoinDiscovery", "JoinPrimitives", nioCore, nioPosix]),
-    library("AddressTemplate", ["JoinPrimitives"]),
-    library("CloudSigning", ["JoinCryptography", "JoinPrimitives"]),
-    library(
-      "CloudHTTP",
-      [
-        "CExpat", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
-        asyncHTTPClient, logging, nioCore, nioHTTP1, nioHTTPCompression, nioPosix, nioSSL,
-      ]
-    ),
-    library("SSHAgent", ["JoinCryptography", nioCore, nioPosix]),
-    library(
-      "JoinProviders",
-      [
-        "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "SSHAgent", "YAMLTree",
-        logging,
-      ]
-    ),
-    library("JoinMembership", ["JoinPrimitives"]),
-    library("MessagePack"),
-    library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
-    library("SeedDialing", ["JoinMembership", "JoinPrimitives", nioCore, nioPosix]),
-    library("StubMembership", ["JoinMembership", "JoinPrimitives", "SeedDialing", logging]),
-    library(
-      "SerfMembership",
-      ["JoinMembership", "JoinPrimitives", "MessagePack", "SeedDialing", logging, nioCore, nioPosix]
-    ),
-    library(
-      "GossipMembership",
-      [
-        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "SeedDialing", logging, nioCore, nioPosix,
-      ]
-    ),
-    library(
-      "RetryJoin", ["JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
-    library(
-      "PeerDiscovery",
-      [
-        "AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
-        "LocalSystem", "NameResolution", "RetryJoin", lifecycle, logging,
-      ]
-    ),
-    library(
-      "PeerGossip",
-      [
-        "AddressTemplate", "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", "NameResolution", "SeedDialing", logging,
-      ]
-    ),
-    library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "YAMLTree"]),
-    library(
-      "StatusServer",
-      [
-        "JoinCryptography", "JoinMembership", "JoinPrimitives", hummingbird, hummingbirdCore, lifecycle, logging,
-        nioCore, nioHTTPTypes,
+    .executableTarget(
+      name: "dkron",
+      dependencies: [
+        "AddressTemplate", "AgentConfiguration", "CloudHTTP", "DkronAgent", "JoinCryptography", "JoinDiscovery",
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "PeerDiscovery", "PeerGossip", "StatusServer",
+        argumentParser, logging,
       ],
-      resources: [.embedInCode("Page/index.html")]),
-    library(
+      path: "\(Folder.agent.rawValue)/dkron",
+      swiftSettings: strict,
+      // As a shared library, Dispatch finds the function in OpenWithoutProc.swift only if the program exports it.
+      linkerSettings: [.unsafeFlags(["-Xlinker", "--export-dynamic-symbol=open"])]
+    ),
+    Folder.agent.library(
       "DkronAgent",
       [
         "AddressTemplate", "AgentConfiguration", "CloudHTTP", "GossipCore", "GossipMembership", "JoinCryptography",
@@ -138,25 +100,85 @@ let package = Package(
         asyncHTTPClient, logging, lifecycle, nioCore, nioHTTP1, unixSignals,
       ]
     ),
-    .executableTarget(
-      name: "dkron",
-      dependencies: [
-        "AddressTemplate", "AgentConfiguration", "CloudHTTP", "DkronAgent", "JoinCryptography", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "PeerDiscovery", "PeerGossip", "StatusServer",
-        argumentParser, logging,
+    Folder.agent.library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "YAMLTree"]),
+    Folder.agent.library(
+      "StatusServer",
+      [
+        "JoinCryptography", "JoinMembership", "JoinPrimitives", hummingbird, hummingbirdCore, lifecycle, logging,
+        nioCore, nioHTTPTypes,
       ],
-      swiftSettings: strict,
-      // As a shared library, Dispatch finds the function in OpenWithoutProc.swift only if the program exports it.
-      linkerSettings: [.unsafeFlags(["-Xlinker", "--export-dynamic-symbol=open"])]
+      resources: [.embedInCode("Page/index.html")]),
+
+    Folder.join.library(
+      "PeerDiscovery",
+      [
+        "AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
+        "LocalSystem", "NameResolution", "RetryJoin", lifecycle, logging,
+      ]
+    ),
+    Folder.join.library(
+      "RetryJoin", ["JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
+    Folder.join.library("JoinMembership", ["JoinPrimitives"]),
+    Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", nioCore, nioPosix]),
+    Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "SeedDialing", logging]),
+    Folder.join.library(
+      "SerfMembership",
+      ["JoinMembership", "JoinPrimitives", "MessagePack", "SeedDialing", logging, nioCore, nioPosix]
     ),
 
-    library(
+    Folder.discovery.library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
+    Folder.discovery.library(
+      "JoinProviders",
+      [
+        "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "SSHAgent", "YAMLTree",
+        logging,
+      ]
+    ),
+    Folder.discovery.library(
+      "CloudHTTP",
+      [
+        "CExpat", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
+        asyncHTTPClient, logging, nioCore, nioHTTP1, nioHTTPCompression, nioPosix, nioSSL,
+      ]
+    ),
+    Folder.discovery.library("CloudSigning", ["JoinCryptography", "JoinPrimitives"]),
+    Folder.discovery.library("SSHAgent", ["JoinCryptography", nioCore, nioPosix]),
+
+    Folder.gossip.library(
+      "PeerGossip",
+      [
+        "AddressTemplate", "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
+        "LocalSystem", "NameResolution", "SeedDialing", logging,
+      ]
+    ),
+    Folder.gossip.library(
+      "GossipMembership",
+      [
+        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "SeedDialing", logging, nioCore, nioPosix,
+      ]
+    ),
+    Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
+    Folder.gossip.library("MessagePack"),
+
+    Folder.host.library("LocalSystem", ["JoinPrimitives"]),
+    Folder.host.library("NameResolution", ["JoinDiscovery", "JoinPrimitives", nioCore, nioPosix]),
+    Folder.host.library("AddressTemplate", ["JoinPrimitives"]),
+
+    Folder.support.library("JoinPrimitives"),
+    Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
+    Folder.support.library("YAMLTree", ["CLibYAML"]),
+    Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
+    Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
+    Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+
+    Folder.testSupport.library(
       "JoinTestKit",
       [
         "CloudHTTP", "COpenSSL", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
         "LocalSystem", heap, logging, nioCore, nioPosix, nioHTTP1,
       ]
     ),
+
     tests(
       "JoinTestKit",
       ["JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", logging, nioCore, nioPosix]),

@@ -31,7 +31,7 @@ jobs:
         with:
           persist-credentials: false
       - name: Compare the tag with the version of the program
-        run: grep -F "current = \"${GITHUB_REF_NAME#v}\"" Sources/JoinPrimitives/Version.swift
+        run: grep -F "current = \"${GITHUB_REF_NAME#v}\"" Sources/Support/JoinPrimitives/Version.swift
       - name: Build the packages
         # The repository belongs to another user than root, so git would refuse to read it.
         run: |

@@ -16,7 +16,7 @@ struct MonitoringFilesTests {
 
   @Test("The agent has all metrics that the file names", arguments: files)
   func metricNames(_ file: String) throws {
-    let folder = Self.root.appending(path: "Sources/DkronAgent/Metrics")
+    let folder = Self.root.appending(path: "Sources/Agent/DkronAgent/Metrics")
     let sources = try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
       .map { try String(contentsOf: $0, encoding: .utf8) }.joined()
     let names = Set(try text(file).matches(of: /\b(?:dkron|process)_[a-z_]+/).map { String($0.output) })

@@ -16,12 +16,12 @@ struct CodeTests {
     var testDescription: String { code }
   }
 
-  private static let agent = ["Sources/DkronAgent", "Sources/dkron"]
+  private static let agent = ["Sources/Agent/DkronAgent", "Sources/Agent/dkron"]
   private static let clocks =
-    agent + ["Sources/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/PeerGossip/Addresses"]
+    agent + ["Sources/Discovery/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/Gossip/PeerGossip/Addresses"]
   /// Code that shows how other programs use the library.
   private static let examples = [
-    "Sources/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift", "Tests/Releases",
+    "Sources/Join/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift", "Tests/Releases",
   ]
   private static let sourcesAndTests = ["Sources", "Tests"]
 
@@ -44,11 +44,12 @@ struct CodeTests {
     Ban(code: "ContinuousClock.now", reason: "use the clock of the context", exceptions: clocks),
     Ban(code: "ContinuousClock().now", reason: "use the clock of the context", exceptions: clocks),
     Ban(code: "Date()", reason: "use the clock of the context", exceptions: clocks),
-    Ban(code: " print(", reason: "only commands write to standard output", exceptions: ["Sources/dkron"] + examples),
+    Ban(
+      code: " print(", reason: "only commands write to standard output", exceptions: ["Sources/Agent/dkron"] + examples),
     Ban(code: "String(format:", reason: "needs Foundation"),
     Ban(
       code: "@_exported", reason: "hides which module declares a name",
-      exceptions: ["Sources/JoinDiscovery/Exports.swift", "Sources/PeerDiscovery/Exports.swift"]),
+      exceptions: ["Sources/Discovery/JoinDiscovery/Exports.swift", "Sources/Join/PeerDiscovery/Exports.swift"]),
     Ban(code: "nonisolated(unsafe)", reason: "disables the check for data races"),
     Ban(code: "Mutex<(@", reason: "each access would wrap the function again; put it into a struct"),
     Ban(code: "Mutex<@", reason: "each access would wrap the function again; put it into a struct"),

@@ -10,6 +10,11 @@ struct LibraryTests {
     "HTTPResponse", "NameResolver", "Node", "Request", "Response", "RetryPolicy", "Service", "Version",
   ]
 
+  private static let landingPages = [
+    "Sources/Join/PeerDiscovery/PeerDiscovery.docc/PeerDiscovery.md",
+    "Sources/Gossip/PeerGossip/PeerGossip.docc/PeerGossip.md",
+  ]
+
   /// The public types, without those that only programs for the first release use.
   private static let publicTypes = Repository.swiftFiles(in: "Sources").flatMap { file in
     zip(file.lines, file.lines.dropFirst()).filter { !$0.0.text.hasPrefix("@_documentation(visibility: internal)") }
@@ -26,7 +31,7 @@ struct LibraryTests {
 
   @Test("Each public type is on the landing page of its library")
   func curatedTypes() throws {
-    let pages = try ["PeerDiscovery", "PeerGossip"].map { try Repository.file("Sources/\($0)/\($0).docc/\($0).md") }
+    let pages = try Self.landingPages.map(Repository.file)
     let missing = Self.publicTypes.filter { type in !pages.contains { $0.text.contains("- ``\(type.name)``") } }
     #expect(Self.publicTypes.contains { $0.name == "Discovery" })
     expectNone(missing.map(\.line), "make it `package`, or list it on the landing page")
@@ -34,9 +39,9 @@ struct LibraryTests {
 
   @Test("PeerDiscovery exports the public types of the modules below it, and no name of the first release")
   func exports() throws {
-    let exported = try Repository.file("Sources/PeerDiscovery/Exports.swift").lines(with: "@_exported").map(\.text)
-    let expected = Self.publicTypes.filter { !$0.line.file.hasPrefix("Sources/Peer") }.map {
-      "@_exported public import \($0.kind) \($0.line.file.split(separator: "/")[1]).\($0.name)"
+    let exported = try Repository.file("Sources/Join/PeerDiscovery/Exports.swift").lines(with: "@_exported").map(\.text)
+    let expected = Self.publicTypes.filter { !$0.line.file.contains(/\/Peer(Discovery|Gossip)\//) }.map {
+      "@_exported public import \($0.kind) \($0.line.file.split(separator: "/")[2]).\($0.name)"
     }
     #expect(Set(exported).symmetricDifference(expected) == [])
   }
@@ -53,7 +58,7 @@ struct LibraryTests {
 
   @Test("The documentation of the library lists the page of each provider")
   func providerPages() throws {
-    let list = try Repository.file("Sources/PeerDiscovery/PeerDiscovery.docc/BuiltInProviders.md").text
+    let list = try Repository.file("Sources/Join/PeerDiscovery/PeerDiscovery.docc/BuiltInProviders.md").text
     let names = Repository.files.compactMap { $0.path.wholeMatch(of: /docs\/providers\/notes\/(\w+)\.md/)?.1 }
     #expect(Set(list.matches(of: /<doc:(\w+)>/).map(\.1)) == Set(names))
   }

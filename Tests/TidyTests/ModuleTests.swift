@@ -5,20 +5,20 @@ import Testing
 struct ModuleTests {
   /// Path prefixes of files whose results must depend only on their arguments, and not on clocks, files or threads.
   private static let purePaths = [
-    "Sources/JoinPrimitives/", "Sources/GossipCore/", "Sources/RetryJoin/RetryJoinStateMachine",
+    "Sources/Support/JoinPrimitives/", "Sources/Gossip/GossipCore/", "Sources/Join/RetryJoin/RetryJoinStateMachine",
   ]
   private static let systemModules: Set<String> = [
     "Dispatch", "FoundationEssentials", "Glibc", "Logging", "Musl", "Synchronization",
   ]
   private static let exceptions: [String: Set<String>] = [
     // The logarithm.
-    "Sources/GossipCore/Membership/Suspicion.swift": ["Glibc"],
-    "Sources/GossipCore/Node/GossipTiming.swift": ["Glibc"],
+    "Sources/Gossip/GossipCore/Membership/Suspicion.swift": ["Glibc"],
+    "Sources/Gossip/GossipCore/Node/GossipTiming.swift": ["Glibc"],
     // Converts the address structures of the C library.
-    "Sources/JoinPrimitives/IPAddress+Socket.swift": ["Glibc", "Musl"],
+    "Sources/Support/JoinPrimitives/IPAddress+Socket.swift": ["Glibc", "Musl"],
     // Threads for blocking calls.
-    "Sources/JoinPrimitives/BlockingExecutor.swift": ["Dispatch", "Synchronization"],
-    "Sources/JoinPrimitives/DetachedThread.swift": ["Glibc", "Musl"],
+    "Sources/Support/JoinPrimitives/BlockingExecutor.swift": ["Dispatch", "Synchronization"],
+    "Sources/Support/JoinPrimitives/DetachedThread.swift": ["Glibc", "Musl"],
   ]
 
   @Test("The state machines import nothing that reaches clocks, files or threads", arguments: purePaths)

@@ -5,7 +5,7 @@ import Testing
 struct VersionTests {
   @Test("The version in the code is the latest release in the change log")
   func sameVersion() throws {
-    let source = try Repository.file("Sources/JoinPrimitives/Version.swift")
+    let source = try Repository.file("Sources/Support/JoinPrimitives/Version.swift")
     let line = try #require(source.lines(with: "static let current = ").first)
     let version = try #require(line.text.split(separator: "\"").dropFirst().first)
     let log = try Repository.file("CHANGELOG.md")

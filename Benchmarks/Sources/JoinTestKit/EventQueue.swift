@@ -1,1 +1,1 @@
-../../../Sources/JoinTestKit/EventQueue.swift
+../../../Tests/Support/JoinTestKit/EventQueue.swift

@@ -1,1 +1,1 @@
-../../../Sources/JoinProviders/AWS/DescribeInstancesReader.swift
+../../../Sources/Discovery/JoinProviders/AWS/DescribeInstancesReader.swift

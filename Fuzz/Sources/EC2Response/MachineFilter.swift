@@ -1,1 +1,1 @@
-../../../Sources/JoinProviders/Shared/MachineFilter.swift
+../../../Sources/Discovery/JoinProviders/Shared/MachineFilter.swift

@@ -1,1 +1,1 @@
-../../../Sources/JoinProviders/Shared/ProviderOption+Cloud.swift
+../../../Sources/Discovery/JoinProviders/Shared/ProviderOption+Cloud.swift

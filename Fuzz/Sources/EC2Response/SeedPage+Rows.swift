@@ -1,1 +1,1 @@
-../../../Sources/JoinProviders/Shared/SeedPage+Rows.swift
+../../../Sources/Discovery/JoinProviders/Shared/SeedPage+Rows.swift

@@ -1,1 +1,1 @@
-../../../Sources/GossipMembership/Encryption/ClusterLabel.swift
+../../../Sources/Gossip/GossipMembership/Encryption/ClusterLabel.swift

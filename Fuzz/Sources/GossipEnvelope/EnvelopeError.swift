@@ -1,1 +1,1 @@
-../../../Sources/GossipMembership/Encryption/EnvelopeError.swift
+../../../Sources/Gossip/GossipMembership/Encryption/EnvelopeError.swift

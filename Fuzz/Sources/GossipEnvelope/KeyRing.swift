@@ -1,1 +1,1 @@
-../../../Sources/GossipMembership/Encryption/KeyRing.swift
+../../../Sources/Gossip/GossipMembership/Encryption/KeyRing.swift

@@ -1,1 +1,1 @@
-../../../Sources/GossipMembership/Encryption/PacketEnvelope.swift
+../../../Sources/Gossip/GossipMembership/Encryption/PacketEnvelope.swift

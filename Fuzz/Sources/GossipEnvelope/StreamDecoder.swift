@@ -1,1 +1,1 @@
-../../../Sources/GossipMembership/Streams/StreamDecoder.swift
+../../../Sources/Gossip/GossipMembership/Streams/StreamDecoder.swift

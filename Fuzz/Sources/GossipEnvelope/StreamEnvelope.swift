@@ -1,1 +1,1 @@
-../../../Sources/GossipMembership/Encryption/StreamEnvelope.swift
+../../../Sources/Gossip/GossipMembership/Encryption/StreamEnvelope.swift

@@ -1,1 +1,1 @@
-../../../Sources/JoinTestKit/Hex.swift
+../../../Tests/Support/JoinTestKit/Hex.swift
