@@ -82,9 +82,9 @@ let package = Package(
     .executableTarget(
       name: "dkron",
       dependencies: [
-        "AddressTemplate", "AgentConfiguration", "CloudHTTP", "DkronAgent", "JoinCryptography", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "PeerDiscovery", "PeerGossip", "StatusServer",
-        argumentParser, logging,
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CloudHTTP", "DkronAgent", "JoinCryptography",
+        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress",
+        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging,
       ],
       path: "\(Folder.agent.rawValue)/dkron",
       swiftSettings: strict,
@@ -94,18 +94,24 @@ let package = Package(
     Folder.agent.library(
       "DkronAgent",
       [
-        "AddressTemplate", "AgentConfiguration", "CloudHTTP", "GossipCore", "GossipMembership", "JoinCryptography",
-        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NameResolution",
-        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership", "StatusServer", "StubMembership",
-        asyncHTTPClient, logging, lifecycle, nioCore, nioHTTP1, unixSignals,
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CloudHTTP", "GossipCore", "GossipMembership",
+        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem",
+        "NameResolution", "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
+        "StatusServer", "StubMembership", lifecycle, logging, unixSignals,
       ]
     ),
+    Folder.agent.library(
+      "AgentAPI",
+      [
+        "AgentConfiguration", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", asyncHTTPClient,
+        logging, nioCore, nioHTTP1,
+      ]),
     Folder.agent.library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "YAMLTree"]),
     Folder.agent.library(
       "StatusServer",
       [
-        "JoinCryptography", "JoinMembership", "JoinPrimitives", hummingbird, hummingbirdCore, lifecycle, logging,
-        nioCore, nioHTTPTypes,
+        "AgentAPI", "JoinMembership", "JoinPrimitives", hummingbird, hummingbirdCore, lifecycle, logging, nioCore,
+        nioHTTPTypes,
       ],
       resources: [.embedInCode("Page/index.html")]),
 
@@ -123,15 +129,15 @@ let package = Package(
     Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "SeedDialing", logging]),
     Folder.join.library(
       "SerfMembership",
-      ["JoinMembership", "JoinPrimitives", "MessagePack", "SeedDialing", logging, nioCore, nioPosix]
+      ["JoinMembership", "JoinPrimitives", "LocalSystem", "MessagePack", "SeedDialing", logging, nioCore]
     ),
 
     Folder.discovery.library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
     Folder.discovery.library(
       "JoinProviders",
       [
-        "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "SSHAgent", "YAMLTree",
-        logging,
+        "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "SSHAgent",
+        "YAMLTree", logging,
       ]
     ),
     Folder.discovery.library(
@@ -147,22 +153,29 @@ let package = Package(
     Folder.gossip.library(
       "PeerGossip",
       [
-        "AddressTemplate", "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", "NameResolution", "SeedDialing", logging,
+        "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
+        "NameResolution", "NodeAddress", "SeedDialing", logging,
       ]
     ),
     Folder.gossip.library(
       "GossipMembership",
       [
-        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "SeedDialing", logging, nioCore, nioPosix,
+        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem", "SeedDialing", logging,
+        nioCore, nioPosix,
       ]
     ),
     Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
     Folder.gossip.library("MessagePack"),
 
+    Folder.host.library(
+      "NodeAddress",
+      [
+        "AddressTemplate", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
+        logging,
+      ]),
     Folder.host.library("LocalSystem", ["JoinPrimitives"]),
-    Folder.host.library("NameResolution", ["JoinDiscovery", "JoinPrimitives", nioCore, nioPosix]),
-    Folder.host.library("AddressTemplate", ["JoinPrimitives"]),
+    Folder.host.library("NameResolution", ["JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
+    Folder.host.library("AddressTemplate", ["JoinPrimitives", "LocalSystem"]),
 
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
@@ -181,7 +194,7 @@ let package = Package(
 
     tests(
       "JoinTestKit",
-      ["JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", logging, nioCore, nioPosix]),
+      ["JoinTestKit", "LocalSystem", nioCore, nioPosix]),
     tests("JoinPrimitives", ["JoinPrimitives"]),
     tests("YAMLTree", ["YAMLTree"]),
     tests("JoinCryptography", ["JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
@@ -189,7 +202,8 @@ let package = Package(
     tests("LocalSystem", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
     tests(
       "NameResolution", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "NameResolution", nioCore, nioPosix]),
-    tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives"]),
+    tests("NodeAddress", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NodeAddress"]),
+    tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives", "LocalSystem"]),
     tests("CloudSigning", ["CloudSigning", "JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
     tests(
       "CloudHTTP", ["CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", asyncHTTPClient]),
@@ -202,7 +216,7 @@ let package = Package(
       ],
       fixtures: true
     ),
-    tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", nioCore, nioPosix]),
+    tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
     tests("StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership"]),
     tests("MessagePack", ["JoinTestKit", "MessagePack"]),
     tests("GossipCore", ["GossipCore", "JoinMembership", "JoinPrimitives", "JoinTestKit", "MessagePack", hashTree]),
@@ -217,7 +231,7 @@ let package = Package(
       "GossipMembership",
       [
         "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "JoinTestKit",
-        "SeedDialing", logging, nioCore, nioPosix,
+        logging, nioCore, nioPosix,
       ]
     ),
     tests(
@@ -230,26 +244,31 @@ let package = Package(
     tests("PeerDiscovery", ["JoinTestKit", "PeerDiscovery", lifecycle, logging]),
     tests(
       "PeerGossip",
-      ["AddressTemplate", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "PeerDiscovery", "PeerGossip", logging]),
+      ["JoinPrimitives", "JoinTestKit", "PeerDiscovery", "PeerGossip"]),
     tests(
       "AgentConfiguration", ["AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "YAMLTree"],
       fixtures: true),
     tests(
-      "Dkron", ["AgentConfiguration", "JoinDiscovery", "JoinProviders", "JoinTestKit", "dkron", argumentParser]),
-    tests("StatusServer", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "StatusServer"]),
+      "Dkron",
+      [
+        "AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "JoinTestKit", "dkron",
+        argumentParser,
+      ]),
+    tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),
+    tests("StatusServer", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", "StatusServer"]),
     tests(
       "DkronAgent",
       [
-        "AddressTemplate", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "RetryJoin",
-        logging,
+        "AgentAPI", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "NodeAddress", "RetryJoin",
+        "StatusServer", logging,
       ]),
     tests(
       "EndToEnd",
       [
-        "AddressTemplate", "CloudHTTP", "GossipCore", "GossipMembership", "JoinCryptography", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "MessagePack",
-        "SerfMembership", "StatusServer", "dkron", logging,
+        "AddressTemplate", "AgentAPI", "CloudHTTP", "GossipCore", "GossipMembership", "JoinCryptography",
+        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem",
+        "MessagePack", "SerfMembership", "dkron", logging,
       ]
     ),
     tests("Tidy", []),

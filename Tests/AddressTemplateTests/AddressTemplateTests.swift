@@ -1,5 +1,6 @@
 import AddressTemplate
 import JoinPrimitives
+import LocalSystem
 import Testing
 
 /// Creates an interface. Each address is a string with its prefix length.

@@ -1,3 +1,4 @@
+import AgentAPI
 import GossipCore
 import GossipMembership
 import JoinPrimitives

@@ -1,9 +1,9 @@
-import AddressTemplate
+import AgentAPI
 import AgentConfiguration
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
-import PeerGossip
+import NodeAddress
 import RetryJoin
 import Testing
 

@@ -12,15 +12,6 @@ struct SetupError: Error, CustomStringConvertible {
   init(_ description: String) { self.description = description }
 }
 
-/// Creates a folder for as long as `body` runs. Its path is short because the path of a socket has at most 107 bytes.
-func withTemporaryFolder<Result: Sendable>(_ body: (String) async throws -> Result) async throws -> Result {
-  let name = "dkron-\(UUID().uuidString.prefix(8))"
-  let folder = FileManager.default.temporaryDirectory.appending(path: name).path
-  try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-  defer { try? FileManager.default.removeItem(atPath: folder) }
-  return try await body(folder)
-}
-
 /// Runs a program for as long as `body` runs, on another host if one is given. The program sees only the variables in
 /// `environment` and the usual `PATH`.
 func withProcess<Result: Sendable>(

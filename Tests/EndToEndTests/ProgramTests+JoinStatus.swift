@@ -1,3 +1,4 @@
+import AgentAPI
 import Foundation
 import JoinPrimitives
 import JoinTestKit

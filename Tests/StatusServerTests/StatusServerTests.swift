@@ -1,3 +1,4 @@
+import AgentAPI
 import FoundationEssentials
 import JoinMembership
 import JoinPrimitives

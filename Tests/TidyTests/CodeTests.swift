@@ -16,9 +16,9 @@ struct CodeTests {
     var testDescription: String { code }
   }
 
-  private static let agent = ["Sources/Agent/DkronAgent", "Sources/Agent/dkron"]
+  private static let agent = ["Sources/Agent/AgentAPI", "Sources/Agent/DkronAgent", "Sources/Agent/dkron"]
   private static let clocks =
-    agent + ["Sources/Discovery/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/Gossip/PeerGossip/Addresses"]
+    agent + ["Sources/Discovery/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/Host/NodeAddress"]
   /// Code that shows how other programs use the library.
   private static let examples = [
     "Sources/Join/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift", "Tests/Releases",
@@ -49,7 +49,10 @@ struct CodeTests {
     Ban(code: "String(format:", reason: "needs Foundation"),
     Ban(
       code: "@_exported", reason: "hides which module declares a name",
-      exceptions: ["Sources/Discovery/JoinDiscovery/Exports.swift", "Sources/Join/PeerDiscovery/Exports.swift"]),
+      exceptions: [
+        "Sources/Discovery/JoinDiscovery/Exports.swift", "Sources/Join/PeerDiscovery/Exports.swift",
+        "Sources/Discovery/JoinProviders/Exports.swift", "Sources/Host/AddressTemplate/Exports.swift",
+      ]),
     Ban(code: "nonisolated(unsafe)", reason: "disables the check for data races"),
     Ban(code: "Mutex<(@", reason: "each access would wrap the function again; put it into a struct"),
     Ban(code: "Mutex<@", reason: "each access would wrap the function again; put it into a struct"),

@@ -16,9 +16,6 @@ struct ModuleTests {
     "Sources/Gossip/GossipCore/Node/GossipTiming.swift": ["Glibc"],
     // Converts the address structures of the C library.
     "Sources/Support/JoinPrimitives/IPAddress+Socket.swift": ["Glibc", "Musl"],
-    // Threads for blocking calls.
-    "Sources/Support/JoinPrimitives/BlockingExecutor.swift": ["Dispatch", "Synchronization"],
-    "Sources/Support/JoinPrimitives/DetachedThread.swift": ["Glibc", "Musl"],
   ]
 
   @Test("The state machines import nothing that reaches clocks, files or threads", arguments: purePaths)

@@ -1,8 +1,9 @@
+package import AgentAPI
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 package import Logging
-internal import PeerGossip
+internal import NodeAddress
 internal import ServiceLifecycle
 internal import UnixSignals
 
@@ -19,7 +20,7 @@ package enum Agent {
     _ configuration: AgentConfiguration, environment: CommandEnvironment, logger: Logger, threshold: LogThreshold,
     feed: LogFeed, reloadSignals: ReloadSignals,
     load: @escaping @Sendable () async throws(CommandFailure) -> AgentConfiguration
-  ) async throws {
+  ) async throws(CommandFailure) {
     CommandEnvironment.raiseFileLimit()
     try NodeAddresses.checkLoopback(configuration)
     logStart(configuration, logger)
@@ -63,6 +64,8 @@ package enum Agent {
       // `systemctl status` shows it while systemd waits for the next start.
       await systemd?.send("STATUS=\(UntrustedText.excerpt(failure.message, limit: SystemdService.statusLimit))")
       throw failure
+    } catch {
+      throw CommandFailure(unexpected: error)
     }
     logger.info("agent stopped")
   }

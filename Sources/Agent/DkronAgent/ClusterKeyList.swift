@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import GossipCore
 internal import GossipMembership
 internal import JoinPrimitives

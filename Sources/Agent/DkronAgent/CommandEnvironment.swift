@@ -1,3 +1,4 @@
+package import AgentAPI
 package import AgentConfiguration
 internal import Glibc
 package import JoinDiscovery

@@ -1,5 +1,7 @@
+package import AgentAPI
 internal import Glibc
 internal import JoinPrimitives
+internal import LocalSystem
 package import Logging
 internal import Synchronization
 

@@ -1,4 +1,3 @@
-internal import AddressTemplate
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem

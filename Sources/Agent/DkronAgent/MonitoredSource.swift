@@ -1,5 +1,5 @@
 internal import JoinDiscovery
-internal import PeerGossip
+internal import NodeAddress
 internal import RetryJoin
 
 extension AddressMonitor {

@@ -1,8 +1,9 @@
 internal import AddressTemplate
+package import AgentAPI
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
-package import PeerGossip
+internal import NodeAddress
 
 extension AddressSettings {
   init(_ configuration: AgentConfiguration) {

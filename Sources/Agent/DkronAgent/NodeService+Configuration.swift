@@ -5,7 +5,8 @@ internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import PeerGossip
+internal import NodeAddress
+package import PeerGossip
 internal import RetryJoin
 internal import SeedDialing
 internal import SerfMembership
@@ -66,7 +67,7 @@ extension RetryJoinConfiguration {
 
 extension TimingProfile {
   /// The intervals and timeouts of this profile.
-  var gossip: GossipDriver.Profile {
+  package var gossip: GossipDriver.Profile {
     switch self {
     case .lan: .lan
     case .wan: .wan

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import GossipCore
 internal import GossipMembership

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import Glibc
 internal import GossipCore
@@ -5,7 +6,7 @@ internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import Logging
-internal import PeerGossip
+internal import NodeAddress
 internal import RetryJoin
 internal import SeedDialing
 internal import StatusServer

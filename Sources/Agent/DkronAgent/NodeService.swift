@@ -1,4 +1,4 @@
-internal import AddressTemplate
+internal import AgentAPI
 internal import AgentConfiguration
 internal import CloudHTTP
 internal import Glibc
@@ -9,8 +9,8 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import NameResolution
+internal import NodeAddress
 internal import PeerDiscovery
-internal import PeerGossip
 internal import RetryJoin
 internal import ServiceLifecycle
 internal import Synchronization

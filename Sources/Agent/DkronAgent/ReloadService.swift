@@ -1,6 +1,7 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import Logging
-internal import PeerGossip
+internal import NodeAddress
 internal import ServiceLifecycle
 internal import Synchronization
 internal import UnixSignals

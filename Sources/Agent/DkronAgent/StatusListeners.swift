@@ -1,4 +1,5 @@
 internal import AddressTemplate
+internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives

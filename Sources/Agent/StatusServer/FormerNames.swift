@@ -1,3 +1,5 @@
+internal import AgentAPI
+
 /// The names that earlier releases had for metrics and fields. The agent offers them beside the current ones.
 ///
 /// A renamed label value has no row, because a sum over its metric would count it twice.

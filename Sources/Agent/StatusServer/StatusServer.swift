@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import FoundationEssentials
 internal import Hummingbird
 internal import HummingbirdCore

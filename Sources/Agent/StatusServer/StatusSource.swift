@@ -1,3 +1,5 @@
+package import AgentAPI
+
 /// The functions of the agent that the status server needs.
 package protocol StatusSource: Sendable {
   /// Returns all members, including failed ones. Throws `MembershipError` if the membership layer is unavailable.

@@ -79,3 +79,19 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   /// The provider, message and remedy on one line.
   public var description: String { "\(provider): \(message); \(remedy)" }
 }
+
+extension DiscoveryError {
+  /// Creates the error of a lookup that could not resolve a name. `source` is the provider, or `dns` for a host.
+  package init(_ error: NameResolutionError, in source: String) {
+    let (code, remedy): (Code, String) =
+      switch error.reason {
+      case .notFound: (.unreachable, "check the spelling, or wait until the name is published")
+      case .timedOut: (.timedOut, "check that the name servers can be reached")
+      case .cancelled: (.cancelled, "no action needed")
+      case .busy: (.unreachable, "check that the name servers can be reached")
+      case .failed: (.unreachable, "check the name servers of this machine")
+      }
+    self.init(code, in: source, error.description, remedy: remedy)
+    isMissingName = error.reason == .notFound
+  }
+}

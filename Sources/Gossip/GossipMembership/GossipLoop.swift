@@ -2,6 +2,7 @@ internal import GossipCore
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 
 /// The objects that the channel handlers share with the task that runs the node.

@@ -1,6 +1,7 @@
 internal import GossipCore
 internal import JoinMembership
 package import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import NIOCore
 internal import SeedDialing

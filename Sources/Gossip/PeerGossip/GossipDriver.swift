@@ -1,9 +1,10 @@
-import AddressTemplate
 import GossipMembership
 public import JoinMembership
 public import JoinPrimitives
+import LocalSystem
 public import Logging
 import NameResolution
+import NodeAddress
 import SeedDialing
 
 /// A membership driver that makes this process a gossip node.

@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// Filters addresses for the template functions `include` and `exclude`.
 enum AddressFilter {

@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// Templates that find addresses of this machine, such as `{{ GetPrivateIP }}`.
 ///

@@ -2,6 +2,7 @@
 // Deprecated declarations of the first release. Their messages name the replacements, which have the documentation.
 
 public import JoinPrimitives
+internal import LocalSystem
 
 extension AddressTemplate {
   /// Replaces each `{{ GetPrivateIP }}` by `privateAddress(of:)`. An IPv6 address before a port gets brackets.
@@ -53,21 +54,4 @@ public enum AddressTemplateError: Error, Sendable, Equatable, CustomStringConver
     case .noAddress: "no network interface has an address but loopback yet; wait for the network or name an address"
     }
   }
-}
-
-extension NetworkInterface {
-  @available(*, deprecated, message: "pass the template as an entry to Discovery from PeerDiscovery")
-  @_disfavoredOverload
-  public init(name: String, addresses: [IPAddress], isUp: Bool = true) {
-    self.init(name: name, flags: isUp ? [.up] : [], addresses: addresses.map { Address($0) })
-  }
-
-  @available(*, deprecated, message: "pass the template as an entry to Discovery from PeerDiscovery")
-  public var addresses: [IPAddress] {
-    get { assignedAddresses.map(\.ip) }
-    set { assignedAddresses = newValue.map { Address($0) } }
-  }
-
-  @available(*, deprecated, message: "pass the template as an entry to Discovery from PeerDiscovery")
-  public var isUp: Bool { flags.contains(.up) }
 }

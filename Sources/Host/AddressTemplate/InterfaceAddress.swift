@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// An address of this machine with its interface: go-sockaddr's `IfAddr`.
 struct InterfaceAddress: CustomStringConvertible {

@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// An IP address with its subnet, as numbers for calculations.
 struct SubnetAddress: Equatable {

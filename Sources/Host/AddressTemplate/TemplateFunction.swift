@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// The functions that a template can call.
 enum TemplateFunction: String, CaseIterable {

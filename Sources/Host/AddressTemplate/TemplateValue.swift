@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// A value in a template, with the types that Go distinguishes.
 enum TemplateValue {

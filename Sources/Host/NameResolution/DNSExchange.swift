@@ -1,5 +1,5 @@
-internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 internal import NIOCore
 internal import NIOPosix
 

@@ -1,5 +1,5 @@
-internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// A DNS message (RFC 1035, section 4): a query or a response.
 struct DNSMessage: Equatable {

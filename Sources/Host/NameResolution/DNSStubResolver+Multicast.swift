@@ -1,4 +1,4 @@
-package import JoinDiscovery
+package import LocalSystem
 internal import NIOCore
 internal import NIOPosix
 

@@ -1,5 +1,5 @@
-package import JoinDiscovery
 package import JoinPrimitives
+package import LocalSystem
 internal import NIOCore
 
 /// Sends queries to the name servers of this machine over UDP, and over TCP if a response is too long.

@@ -1,7 +1,7 @@
 // swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
 // Deprecated declarations of the first release. Their messages name the replacements, which have the documentation.
 
-package import JoinDiscovery
+package import LocalSystem
 
 extension SystemResolver {
   @available(*, deprecated, message: "use Discovery from PeerDiscovery, which resolves names")

@@ -1,5 +1,5 @@
-internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// The name servers and search domains of this machine, as in `/etc/resolv.conf`.
 ///

@@ -1,5 +1,5 @@
-public import JoinDiscovery
 public import JoinPrimitives
+public import LocalSystem
 internal import Synchronization
 
 #if canImport(Glibc)

@@ -1,4 +1,3 @@
-import AddressTemplate
 public import JoinDiscovery
 public import JoinMembership
 import JoinPrimitives

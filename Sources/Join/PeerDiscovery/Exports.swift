@@ -17,11 +17,13 @@
 @_exported public import struct JoinDiscovery.EntryError
 @_exported public import struct JoinDiscovery.ErrorResponse
 @_exported public import protocol JoinDiscovery.HTTPMessage
+@_exported public import struct JoinDiscovery.MachineFilter
 @_exported public import enum JoinDiscovery.OptionRule
 @_exported public import struct JoinDiscovery.OptionSpec
 @_exported public import struct JoinDiscovery.ProviderDeclaration
 @_exported public import struct JoinDiscovery.ProviderOption
 @_exported public import struct JoinDiscovery.ResolvedOptions
+@_exported public import enum JoinDiscovery.RowResult
 @_exported public import struct JoinDiscovery.SeedPage
 @_exported public import struct JoinDiscovery.TLSOptions
 @_exported public import enum JoinDiscovery.UntrustedText
@@ -37,7 +39,5 @@
 @_exported public import struct JoinPrimitives.IPAddress
 @_exported public import struct JoinPrimitives.Secret
 @_exported public import struct JoinPrimitives.Seed
-@_exported public import struct JoinProviders.MachineFilter
-@_exported public import enum JoinProviders.RowResult
 @_exported public import struct RetryJoin.RetryJoinExhausted
 @_exported public import struct RetryJoin.RetryJoinStatus

@@ -1,5 +1,6 @@
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import MessagePack
 
 /// An authenticated connection to the agent. All functions throw `MembershipError` or `CancellationError`.

@@ -1,6 +1,7 @@
 internal import FoundationEssentials
 internal import Glibc
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// A socket that receives the messages of a service for systemd.
 package final class NotifySocket: Sendable {

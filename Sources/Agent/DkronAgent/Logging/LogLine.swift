@@ -1,3 +1,4 @@
+internal import AgentAPI
 package import AgentConfiguration
 internal import FoundationEssentials
 internal import JoinPrimitives
@@ -141,5 +142,17 @@ extension Logger.Level {
     case .warning: "warn"
     case .critical: "fatal"
     }
+  }
+}
+
+extension CommandFailure {
+  /// Returns the lines for standard error. In JSON, each problem is an object like a log line.
+  package func formatted(as style: LogStyle) -> String {
+    problems.map { problem in
+      switch style.format {
+      case .text: style.withPriority("dkron: \(problem)\n", of: .critical)
+      case .json: LogLine(level: .critical, message: problem, fields: [:]).formatted(as: style)
+      }
+    }.joined()
   }
 }

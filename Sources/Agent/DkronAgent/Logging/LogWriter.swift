@@ -1,5 +1,6 @@
 internal import Glibc
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import Synchronization
 

@@ -2,6 +2,7 @@ internal import AgentConfiguration
 internal import GossipMembership
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import RetryJoin
 internal import StatusServer
 internal import Synchronization

@@ -1,9 +1,9 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import ServiceLifecycle
-internal import StatusServer
 internal import Synchronization
 
 /// Tells systemd when the agent is ready and when it stops, the result of each attempt to join, and that it responds.

@@ -1,3 +1,4 @@
+import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
@@ -48,9 +49,8 @@ struct AgentCommand: AsyncParsableCommand {
         loaded, environment: environment, logger: logger, threshold: threshold, feed: feed,
         reloadSignals: reloadSignals, load: load)
     } catch {
-      let cause = error as? CommandFailure ?? CommandFailure(unexpected: error)
-      log.write(cause.formatted(as: style))
-      failure = CommandFailure(cause.code, "")
+      log.write(error.formatted(as: style))
+      failure = CommandFailure(error.code, "")
     }
     // The time is limited, because possibly no program reads the log.
     await log.flush(within: .seconds(1))

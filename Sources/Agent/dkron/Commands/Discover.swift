@@ -1,3 +1,4 @@
+import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import CloudHTTP
@@ -5,8 +6,8 @@ import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
 import Logging
+import NodeAddress
 import PeerDiscovery
-import PeerGossip
 
 struct Discover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

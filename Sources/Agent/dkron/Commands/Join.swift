@@ -1,9 +1,9 @@
+import AgentAPI
 import ArgumentParser
 import DkronAgent
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
-import StatusServer
 
 struct Join: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,7 +1,7 @@
+import AgentAPI
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
-import StatusServer
 
 struct JoinStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,10 +1,10 @@
+import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
-import StatusServer
 
 struct Keys: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,3 +1,4 @@
+import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent

@@ -1,3 +1,4 @@
+import AgentAPI
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery

@@ -1,6 +1,8 @@
 import AddressTemplate
+import AgentAPI
 import ArgumentParser
 import DkronAgent
+import LocalSystem
 
 struct Template: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,8 +1,9 @@
+import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
-import PeerGossip
+import NodeAddress
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

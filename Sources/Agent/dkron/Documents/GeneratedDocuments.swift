@@ -1,4 +1,4 @@
-import DkronAgent
+import AgentAPI
 import FoundationEssentials
 import JoinDiscovery
 

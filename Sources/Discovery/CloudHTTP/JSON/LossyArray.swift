@@ -1,3 +1,5 @@
+public import JoinDiscovery
+
 /// A decoded array without the elements that could not be decoded.
 ///
 /// Use it for the machines in a response, so that one machine with unexpected data does not hide the others.
@@ -43,6 +45,24 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
       case .failure(let error):
         firstMistake = firstMistake ?? CloudJSON.mistake(for: error, depth: list.codingPath.count + 1)
       }
+    }
+  }
+}
+
+extension SeedPage {
+  /// Creates a page from the rows of a response.
+  ///
+  /// - Parameters:
+  ///   - rows: The rows. Those that could not be decoded count as skipped.
+  ///   - origin: The source of the results for the log, for example `region eu-west-1`.
+  ///   - result: Returns the seed of a row, or the reason why the row is skipped.
+  public init<Row>(_ rows: LossyArray<Row>, origin: String? = nil, result: (Row) -> RowResult) {
+    self.init(rowCount: rows.countIncludingInvalid, origin: origin)
+    for row in rows.elements { add(result(row)) }
+    let invalidRows = rows.countIncludingInvalid - rows.elements.count
+    if invalidRows > 0 { skip("with invalid data", count: invalidRows) }
+    if rows.elements.isEmpty, let mistake = rows.firstMistake {
+      warnings.append("cannot decode any row of a page: \(UntrustedText.excerpt(mistake)); check the endpoint")
     }
   }
 }

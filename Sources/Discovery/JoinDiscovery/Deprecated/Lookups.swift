@@ -1,7 +1,7 @@
 // swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
 // Deprecated declarations of the first release. Their messages name the replacements, which have the documentation.
 
-public import JoinPrimitives
+import JoinPrimitives
 public import Logging
 
 @_documentation(visibility: internal)
@@ -20,11 +20,6 @@ extension DiscoveryContext {
   }
 }
 
-/// A resolver that also knows a client for other records. The deprecated context has no parameter for one.
-package protocol DNSClientSource {
-  var dnsClient: any DNSClient { get }
-}
-
 /// The client of a context with a resolver of the user's own. It does not ask name servers behind that resolver's back.
 private struct MissingDNSClient: DNSClient {
   private static let reason: NameResolutionError.Reason = .failed("only a context with SystemResolver can ask for it")
@@ -39,33 +34,6 @@ private struct MissingDNSClient: DNSClient {
     _ questions: [DNSQuestion], for duration: Duration, receive: ([[DNSRecord]]) async -> [DNSQuestion]?
   ) async throws(NameResolutionError) {
     throw NameResolutionError(name: questions.first.map { "\($0.name)" } ?? "", reason: Self.reason)
-  }
-}
-
-extension NameResolver {
-  @available(*, deprecated, message: "use Discovery from PeerDiscovery, which resolves names")
-  public func addresses(
-    of name: String, family: IPAddress.Family?, timeout: Duration
-  ) async throws(NameResolutionError) -> [IPAddress] {
-    let result: Result<[IPAddress], NameResolutionError> =
-      await DefaultImplementation.$caller.withValue(ObjectIdentifier(Self.self)) {
-        do throws(NameResolutionError) {
-          return .success(try await addresses(of: name, deadline: timeout))
-        } catch {
-          return .failure(error)
-        }
-      }
-    let matches: [IPAddress] = try result.get().filter { family == nil || $0.family == family }
-    if matches.isEmpty { throw NameResolutionError(name: name, reason: .notFound) }
-    return matches
-  }
-
-  @available(*, deprecated, message: "report the name in SeedPage.hosts, and the lookup resolves it")
-  public func addresses(of name: String, deadline: Duration) async throws(NameResolutionError) -> [IPAddress] {
-    guard DefaultImplementation.caller != ObjectIdentifier(Self.self) else {
-      throw NameResolutionError(name: name, reason: .failed("\(Self.self) must implement addresses(of:deadline:)"))
-    }
-    return try await addresses(of: name, family: nil, timeout: deadline)
   }
 }
 

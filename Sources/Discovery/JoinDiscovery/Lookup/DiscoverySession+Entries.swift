@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 import Synchronization
 
 extension DiscoverySession {

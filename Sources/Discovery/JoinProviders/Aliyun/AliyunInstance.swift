@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinPrimitives
+import LocalSystem
 
 /// A page of the response to DescribeInstances.
 struct AliyunPage: Decodable, Sendable {

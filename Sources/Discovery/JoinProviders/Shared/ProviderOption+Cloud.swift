@@ -1,14 +1,7 @@
-public import JoinDiscovery
-public import JoinPrimitives
+import JoinDiscovery
+import JoinPrimitives
 
 extension ProviderOption where Value == AddressType {
-  /// The option `addr_type`, which chooses one address of each machine. Its default is `private_v4`.
-  ///
-  /// Pass it to ``MachineFilter``.
-  public static var addressType: Self {
-    choice("addr_type", "Which address of each machine to use.", default: .privateV4).alias("address_type")
-  }
-
   /// Returns the option for providers that prefer another address than a private IPv4 address. `description` is this
   /// address in the help, for example `the primary address`. `name` is its name in entries, if it has one.
   static func addressType(default description: String, name: String? = nil) -> Self {
@@ -22,42 +15,6 @@ extension ProviderOption where Value == AddressType {
       option.spec.accepts = { $0 == name || parse($0) != nil }
     }
     return option
-  }
-}
-
-extension AddressType {
-  /// The address family; nil if both are possible.
-  var family: IPAddress.Family? {
-    switch self {
-    case .privateV4, .publicV4: .v4
-    case .privateV6, .publicV6: .v6
-    case .hostname: nil
-    }
-  }
-
-  /// Whether these addresses are reachable from the internet.
-  var isPublic: Bool { self == .publicV4 || self == .publicV6 }
-
-  /// The reason to report for a machine that has no address of this type.
-  var skipReason: String {
-    switch self {
-    case .privateV4: "without a private IPv4 address"
-    case .publicV4: "without a public IPv4 address"
-    case .privateV6: "without a private IPv6 address"
-    case .publicV6: "without a public IPv6 address"
-    case .hostname: "without a host name"
-    }
-  }
-}
-
-extension IPAddress {
-  /// Returns the valid addresses among some strings.
-  ///
-  /// An address may have a prefix length, as in `10.0.0.1/24`. Some APIs return 0.0.0.0 for a machine without an
-  /// address, so it is left out.
-  public static func all(in texts: [String?]?) -> [IPAddress] {
-    (texts ?? []).compactMap(\.self).compactMap { IPAddress($0) ?? IPAddress($0.prefix { $0 != "/" }) }
-      .filter { !$0.isUnassignable }
   }
 }
 

@@ -2,6 +2,7 @@ internal import FoundationEssentials
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// The file that keeps the key ring across restarts. Only its owner can read it.
 ///

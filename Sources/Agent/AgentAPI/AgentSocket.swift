@@ -1,0 +1,83 @@
+internal import FoundationEssentials
+internal import Glibc
+
+/// The agent's socket in its data folder, through which commands reach the agent.
+package struct AgentSocket: Sendable {
+  /// The maximum length of the path in bytes. Linux allows 108, with a final NUL.
+  static let pathLimit = 107
+
+  package let path: String
+
+  /// Creates the folder if necessary, and removes the socket of an earlier agent.
+  package init(folder: String) throws(AgentSocketError) {
+    path = LocalAgent.socketPath(in: folder)
+    guard path.utf8.count <= Self.pathLimit else { throw .tooLong(bytes: path.utf8.count) }
+    try Self.createFolder(folder)
+    unlink(path)
+  }
+
+  /// Creates a folder that only its owner can open, unless it exists. Throws if this user cannot write to it.
+  static func createFolder(_ folder: String) throws(AgentSocketError) {
+    do {
+      try FileManager.default.createDirectory(
+        atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+    } catch {
+      throw findError(for: folder)
+    }
+    guard access(folder, W_OK | X_OK) == 0 else { throw findError(for: folder) }
+  }
+
+  /// Allows only the owner to connect.
+  package func restrictAccess() {
+    chmod(path, 0o600)
+  }
+
+  package func remove() {
+    unlink(path)
+  }
+
+  /// Returns the reason why a folder cannot be created or used. Foundation's errors differ from version to version, so
+  /// this checks each folder of the path.
+  private static func findError(for folder: String) -> AgentSocketError {
+    var path = folder.hasPrefix("/") ? "" : "."
+    var status = stat()
+    for name in folder.split(separator: "/") {
+      let parent = path.isEmpty ? "/" : path
+      path += "/\(name)"
+      if stat(path, &status) == 0 {
+        if status.st_mode & S_IFMT != S_IFDIR { return .notAFolder(path) }
+        if access(path, X_OK) != 0 { return .permissionDenied(path) }
+      } else {
+        return findWriteError(for: parent) ?? .notCreated(path)
+      }
+    }
+    return findWriteError(for: folder) ?? .notCreated(folder)
+  }
+
+  /// Returns the reason why this user cannot write to an existing folder, or nil if that is possible.
+  private static func findWriteError(for folder: String) -> AgentSocketError? {
+    if access(folder, W_OK) == 0 { return nil }
+    return errno == EROFS ? .readOnly(folder) : .permissionDenied(folder)
+  }
+}
+
+/// The reason why the data folder cannot contain the agent's socket.
+package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
+  case tooLong(bytes: Int)
+  case notAFolder(String)
+  case readOnly(String)
+  case permissionDenied(String)
+  case notCreated(String)
+
+  /// The reason and the remedy.
+  package var description: String {
+    switch self {
+    case .tooLong(let bytes):
+      "the path of the socket has \(bytes) bytes, but the limit is \(AgentSocket.pathLimit); use a shorter path"
+    case .notAFolder(let path): "'\(path)' is not a folder; use another path"
+    case .readOnly(let path): "'\(path)' is on a read-only file system; mount a writable volume, or use another folder"
+    case .permissionDenied(let path): "permission denied for '\(path)'; change its permissions, or use another folder"
+    case .notCreated(let path): "cannot create the folder '\(path)'; create it yourself, or use another one"
+    }
+  }
+}

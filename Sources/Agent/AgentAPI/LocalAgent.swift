@@ -1,0 +1,215 @@
+internal import AsyncHTTPClient
+internal import FoundationEssentials
+internal import Glibc
+internal import JoinDiscovery
+internal import JoinPrimitives
+internal import NIOCore
+internal import NIOHTTP1
+
+/// The agent on this machine, which commands reach through the socket in its data folder.
+package struct LocalAgent: Sendable {
+  /// A response of the agent.
+  package struct Response: Sendable {
+    private struct ErrorDocument: Decodable {
+      struct Content: Decodable {
+        let message: String
+      }
+
+      let error: Content
+    }
+
+    /// The HTTP status code.
+    package let status: Int
+    /// The body, which is usually JSON.
+    package let body: [UInt8]
+
+    fileprivate init(_ response: HTTPClientResponse) async throws {
+      status = Int(response.status.code)
+      body = Array(try await response.body.collect(upTo: 64 << 20).readableBytesView)
+    }
+
+    fileprivate init(status: Int, body: [UInt8]) {
+      self.status = status
+      self.body = body
+    }
+
+    /// The agent's error message in one line, or the beginning of the body if it has another format.
+    package var errorMessage: String {
+      if body.isEmpty { return "the agent answered with status \(status)" }
+      let document = try? JSONDecoder().decode(ErrorDocument.self, from: Data(body))
+      return document.map { UntrustedText.excerpt($0.error.message, limit: 500) }
+        ?? UntrustedText.excerpt(body, limit: 500)
+    }
+  }
+
+  private let folder: String
+  private let socket: String
+  private let timeout: Duration
+
+  /// The data folder of the systemd service.
+  package static let serviceDirectory = "/var/lib/dkron"
+
+  /// The name of the socket file inside the data folder.
+  package static let socketName = "dkron.sock"
+
+  /// Creates a client for the agent with this data folder. `timeout` limits each request.
+  package init(dataDirectory: String, timeout: Duration = .seconds(10)) {
+    self.timeout = timeout
+    folder = dataDirectory
+    socket = Self.socketPath(in: dataDirectory)
+  }
+
+  /// Returns the path of the socket in a data folder.
+  package static func socketPath(in dataDirectory: String) -> String {
+    dataDirectory.hasSuffix("/") ? dataDirectory + socketName : "\(dataDirectory)/\(socketName)"
+  }
+
+  /// Returns whether an agent answers at the socket in the data folder.
+  package func isRunning() async -> Bool {
+    (try? await send(.GET, "/health", to: socket)) != nil
+  }
+
+  /// Sends a GET request. This also works if the agent cannot write to its data folder.
+  package func get(_ path: String) async throws(CommandFailure) -> Response {
+    do {
+      return try await send(.GET, path, to: socket)
+    } catch {
+      guard let (other, owner) = await findAbstractSocket() else { throw failure(for: error, after: timeout) }
+      // Any user can listen at this name while the agent does not run.
+      guard owner == 0 || owner == geteuid() else {
+        throw CommandFailure(
+          .unavailable, "the agent at \(socket) seems to run as user \(owner); run the command as that user")
+      }
+      do {
+        return try await send(.GET, path, to: other)
+      } catch {
+        throw failure(for: error, after: timeout)
+      }
+    }
+  }
+
+  /// Sends a POST request. `limit` is the time that the agent needs for it, in addition to the timeout.
+  package func post(
+    _ path: String, body: [UInt8] = [], within limit: Duration = .zero
+  ) async throws(CommandFailure) -> Response {
+    do {
+      return try await send(.POST, path, body: body, to: socket, within: limit)
+    } catch {
+      throw await commandFailure(for: error, after: timeout + limit)
+    }
+  }
+
+  /// Requests a text that the agent sends line by line until it stops, and passes the lines to `receive`.
+  package func stream(
+    _ path: String, to receive: @escaping @Sendable (String) -> Void
+  ) async throws(CommandFailure) {
+    let response: Response
+    do {
+      // This request has a time limit, so that the command ends if the agent hangs.
+      _ = try await send(.GET, "/health", to: socket)
+      response = try await send(.GET, path, to: socket, deadline: .distantFuture) { head in
+        guard head.status == .ok else { return try await Response(head) }
+        var rest = ByteBuffer()
+        for try await part in head.body {
+          rest.writeImmutableBuffer(part)
+          guard let end = rest.readableBytesView.lastIndex(of: UInt8(ascii: "\n")) else { continue }
+          receive(rest.readString(length: end - rest.readerIndex + 1) ?? "")
+          rest.discardReadBytes()
+        }
+        return Response(status: 200, body: [])
+      }
+    } catch {
+      throw await commandFailure(for: error, after: timeout)
+    }
+    if response.status != 200 {
+      throw CommandFailure(response.status == 503 ? .unavailable : .configuration, response.errorMessage)
+    }
+  }
+
+  /// Waits until no agent uses the data folder, but at most for five seconds, since another one may start at once.
+  /// Returns whether the agent has ended.
+  @discardableResult
+  package func waitForEnd() async -> Bool {
+    let clock = ContinuousClock()
+    let deadline = clock.now + .seconds(5)
+    while await BlockingExecutor.run({ [folder] in DataFolderLock.isHeld(in: folder) }) {
+      if clock.now >= deadline { return false }
+      try? await clock.sleep(for: .milliseconds(20))
+    }
+    return true
+  }
+
+  /// Finds the agent's abstract socket. Returns its path, which begins with a NUL, and the user of the program that
+  /// listens there. Returns nil if there is none.
+  private func findAbstractSocket() async -> (path: String, owner: uid_t)? {
+    await BlockingExecutor.run { [folder] in
+      let socket = AbstractSocket(folder: folder)
+      return socket.owner.map { ("\0\(socket.name)", $0) }
+    }
+  }
+
+  private func send(
+    _ method: HTTPMethod, _ path: String, body: [UInt8] = [], to socket: String, within limit: Duration = .zero
+  ) async throws -> Response {
+    try await send(
+      method, path, body: body, to: socket, deadline: .now() + TimeAmount(timeout + limit), read: Response.init)
+  }
+
+  private func send(
+    _ method: HTTPMethod, _ path: String, body: [UInt8] = [], to socket: String, deadline: NIODeadline,
+    read: (HTTPClientResponse) async throws -> Response
+  ) async throws -> Response {
+    if socket.utf8.count > AgentSocket.pathLimit { throw AgentSocketError.tooLong(bytes: socket.utf8.count) }
+    var configuration = HTTPClient.Configuration()
+    configuration.connectionPool.retryConnectionEstablishment = false
+    let client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
+    let result: Result<Response, any Error>
+    do {
+      var request = HTTPClientRequest(url: "http+unix://\(PercentEncoding.encode(socket))\(path)")
+      request.method = method
+      if !body.isEmpty { request.body = .bytes(body) }
+      result = .success(try await read(try await client.execute(request, deadline: deadline)))
+    } catch {
+      result = .failure(error)
+    }
+    try? await client.shutdown()
+    return try result.get()
+  }
+
+  /// Returns the failure for a request that the abstract socket does not serve.
+  private func commandFailure(for error: any Error, after time: Duration) async -> CommandFailure {
+    if await findAbstractSocket() == nil { return failure(for: error, after: time) }
+    return CommandFailure(
+      .unavailable,
+      "the agent cannot create its socket in data-dir, which this command needs; give it a writable data-dir")
+  }
+
+  /// Returns the failure for a request without a response. `time` was its limit.
+  private func failure(for error: any Error, after time: Duration) -> CommandFailure {
+    switch error {
+    case let error as AgentSocketError: CommandFailure(.configuration, "data-dir '\(folder)': \(error)")
+    case _ where isTimeout(error):
+      CommandFailure(
+        .unavailable,
+        "the agent at \(socket) did not answer within \(GoDuration.format(time)); restart it if its process hangs")
+    case let error as IOError where error.errnoCode == EACCES || error.errnoCode == EPERM:
+      CommandFailure(
+        .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")
+    case _ where folder == Self.serviceDirectory:
+      CommandFailure(.unavailable, "no agent answers at \(socket); start it with 'sudo systemctl start dkron'")
+    default:
+      CommandFailure(
+        .unavailable,
+        "no agent answers at \(socket); start one with 'dkron agent', or set the same --data-dir as for the agent")
+    }
+  }
+
+  private func isTimeout(_ error: any Error) -> Bool {
+    switch error {
+    case let error as HTTPClientError: [.deadlineExceeded, .readTimeout, .connectTimeout].contains(error)
+    // The queue of the socket is full, because the agent does not accept connections.
+    case let error as IOError: error.errnoCode == EAGAIN
+    default: false
+    }
+  }
+}

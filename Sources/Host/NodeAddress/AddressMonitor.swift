@@ -1,0 +1,183 @@
+package import GossipMembership
+package import JoinDiscovery
+internal import JoinMembership
+package import JoinPrimitives
+package import Logging
+internal import Synchronization
+
+/// Keeps this node at an address that other members can reach.
+///
+/// Until a member has accepted this node, each new seed can change the address before the seed is dialed. After that,
+/// the address changes only if this machine loses it, or if a template in the settings matches for the first time.
+package final class AddressMonitor: Sendable {
+  private struct State {
+    var addresses: NodeAddresses
+    var seeds: KnownSeeds
+    var fault: String?
+    /// Whether a warning that other members may not reach this node was logged.
+    var hasWarned = false
+    /// The lookups that wait for the next check. A lookup continues when its stream finishes.
+    var waitingLookups: [AsyncStream<Never>.Continuation] = []
+  }
+
+  /// The time between two checks, unless a new seed causes one earlier.
+  private static let interval = Duration.seconds(3)
+  /// An address that is missing for a shorter time is not lost. Some network services remove it when they renew it.
+  private static let shortestLoss = Duration.seconds(2)
+
+  private let settings: AddressSettings
+  private let resolver: any NameResolver
+  private let node: GossipMembership?
+  private let logger: Logger
+  private let state: Mutex<State>
+  private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+  /// Creates a monitor. Without a gossip node, the addresses never change.
+  package init(
+    _ addresses: NodeAddresses, settings: AddressSettings, seeds: KnownSeeds, resolver: any NameResolver,
+    node: GossipMembership?, logger: Logger
+  ) {
+    self.settings = settings
+    self.resolver = resolver
+    self.node = node
+    self.logger = logger
+    state = Mutex(State(addresses: addresses, seeds: seeds))
+  }
+
+  /// The addresses in use.
+  package var addresses: NodeAddresses { state.withLock { $0.addresses } }
+
+  /// The reason why other members cannot reach this node; nil if no problem is known.
+  package var fault: String? { state.withLock { $0.fault } }
+
+  /// Replaces the known seeds after a reload of the configuration.
+  package func replaceSeeds(with seeds: KnownSeeds) {
+    state.withLock { $0.seeds = seeds }
+    wakeups.continuation.yield()
+  }
+
+  /// Adds the seeds that an entry has found. Before this node knows a member, waits until its address has been checked.
+  package func add(_ seeds: [Seed], from entry: String) async {
+    let addresses = addresses
+    if let error = seeds.lazy.compactMap({ addresses.loopbackError(for: $0.endpoint, from: entry) }).first {
+      warnOnce(error)
+    }
+    guard let node else { return }
+    let isFirstJoin = node.members().count <= 1
+    let (check, continuation) = AsyncStream.makeStream(of: Never.self)
+    state.withLock { state in
+      state.seeds.add(seeds.map(\.address))
+      if isFirstJoin { state.waitingLookups.append(continuation) }
+    }
+    guard isFirstJoin else { return }
+    if case .terminated = wakeups.continuation.yield() { finish(takeWaitingLookups()) }
+    for await _ in check {}
+  }
+
+  /// Checks the address until the task is cancelled. Returns at once if there is no gossip node.
+  package func run() async {
+    guard let node else { return }
+    await withDiscardingTaskGroup { group in
+      group.addTask { [wakeups] in
+        while (try? await ContinuousClock().sleep(for: Self.interval)) != nil { wakeups.continuation.yield() }
+        wakeups.continuation.finish()
+      }
+      var missingSince: ContinuousClock.Instant?
+      for await _ in wakeups.stream {
+        let waitingLookups = takeWaitingLookups()
+        defer { finish(waitingLookups) }
+        let address = addresses.localAddress
+        // A failure to list the interfaces tells nothing about the address.
+        guard let isMissing = try? await BlockingExecutor.run({ try address.map(NetworkInterface.hasAddress) == false })
+        else { continue }
+        let now = ContinuousClock.now
+        missingSince = isMissing ? missingSince ?? now : nil
+        await check(node, isLost: missingSince.map { now - $0 >= Self.shortestLoss } ?? false)
+      }
+      wakeups.continuation.finish()
+      finish(takeWaitingLookups())
+    }
+  }
+
+  private func takeWaitingLookups() -> [AsyncStream<Never>.Continuation] {
+    state.withLock { state in
+      defer { state.waitingLookups = [] }
+      return state.waitingLookups
+    }
+  }
+
+  private func finish(_ lookups: [AsyncStream<Never>.Continuation]) {
+    for lookup in lookups { lookup.finish() }
+  }
+
+  private func check(_ node: GossipMembership, isLost: Bool) async {
+    var (current, seeds) = state.withLock { ($0.addresses, $0.seeds) }
+    // A template without a match may match later, for example after a VPN has started.
+    guard isLost || !node.isAccepted || !current.emptyTemplates.isEmpty else { return report(nil) }
+    let lost = isLost ? current.localAddress.map { "this machine has lost the address \($0)" } : nil
+    if isLost { seeds.add(node.members().filter { $0.name != node.localMember?.name }.map(\.address)) }
+    guard let interfaces = try? await BlockingExecutor.run({ try NetworkInterface.list() }) else { return }
+    do {
+      // Host names are resolved again only after a loss, because DNS can return their addresses in another order.
+      let settings = isLost ? try await settings.resolved(by: resolver, on: interfaces) : current.settings
+      let new = try NodeAddresses(settings, interfaces: interfaces, seeds: seeds)
+      warnAboutNAT(new, seeds: seeds)
+      let isNeeded = isLost || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
+      guard isNeeded, !new.hasSameEndpoints(as: current) else {
+        return report(lost.map { "\($0); waiting until it has the address again" })
+      }
+      // While a DHCP lease is missing, the only other address may be that of a Docker bridge.
+      let selection = AddressSelection(interfaces: interfaces, seeds: seeds)
+      if let lost, let address = new.localAddress, !selection.reachesMembers(from: address) {
+        return report("\(lost); waiting for an address that reaches other members")
+      }
+      try await changeAddress(of: node, from: current, to: new)
+      report(nil)
+    } catch {
+      report("\(lost ?? "cannot change the address"): \(error)")
+    }
+  }
+
+  private func changeAddress(
+    of node: GossipMembership, from old: NodeAddresses, to new: NodeAddresses
+  ) async throws {
+    try await node.changeAddress(
+      bind: new.bound == old.bound ? nil : new.boundAddress, advertise: new.advertisedAddress, port: new.advertisedPort)
+    state.withLock { $0.addresses = new }
+    // If advertise-addr is set, only the bound address changes.
+    let change = new.advertised == old.advertised ? (old.bound, new.bound) : (old.advertised, new.advertised)
+    logger.info("address changed", metadata: ["from": "\(change.0)", "to": "\(change.1)"])
+  }
+
+  /// Stores the problem for `/ready` and `dkron join-status`, and logs it if it is new.
+  private func report(_ fault: String?) {
+    let previous = state.withLock { state in
+      defer { state.fault = fault }
+      return state.fault
+    }
+    guard let fault, fault != previous else { return }
+    logger.warning("\(fault)")
+  }
+
+  private func warnAboutNAT(_ addresses: NodeAddresses, seeds: KnownSeeds) {
+    let address = addresses.advertisedAddress
+    guard addresses.isAutomatic, address.isPrivate,
+      let seed = seeds.addresses.first(where: { seed in
+        !seed.isPrivate && !seed.isLoopback && !seed.isLinkLocal && SourceAddress.find(for: seed) == address
+      })
+    else { return }
+    warnOnce(
+      """
+      this node advertises the private address \(address), but the seed \(seed) is public; if the seed cannot reach \
+      this address, set advertise-addr to the public address of this machine
+      """)
+  }
+
+  private func warnOnce(_ message: String) {
+    let isFirst = state.withLock { state in
+      defer { state.hasWarned = true }
+      return !state.hasWarned
+    }
+    if isFirst { logger.warning("\(message)") }
+  }
+}

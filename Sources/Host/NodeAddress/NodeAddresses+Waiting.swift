@@ -1,0 +1,66 @@
+package import JoinDiscovery
+internal import JoinPrimitives
+package import Logging
+
+extension NodeAddresses {
+  /// The time to wait for an address, for example while the machine boots.
+  private static let timeout = Duration.seconds(60)
+  /// The time to wait for a better address, for example if this machine has only loopback.
+  private static let shortTimeout = Duration.seconds(5)
+
+  /// Waits until this machine has addresses that match the settings. Calls `interfaces` once a second. Throws
+  /// `NodeAddressError` if a setting is invalid, or after a timeout.
+  package static func wait(
+    for settings: AddressSettings, seeds: KnownSeeds, resolver: any NameResolver, clock: any Clock<Duration>,
+    logger: Logger, interfaces: @Sendable () async -> [NetworkInterface]
+  ) async throws -> NodeAddresses {
+    var waited = Duration.zero
+    while true {
+      let start = ContinuousClock.now
+      let interfaces = await interfaces()
+      do throws(NodeAddressError) {
+        let settings = try await settings.resolved(by: resolver, on: interfaces)
+        let addresses = try NodeAddresses(settings, interfaces: interfaces, seeds: seeds)
+        let mayBecomeBetter = addresses.mayBeTentative || addresses.isLoopbackForFirstNode(seeds)
+        if !mayBecomeBetter || waited >= shortTimeout {
+          if addresses.isLoopbackForFirstNode(seeds) {
+            logger.warning(
+              "\(NodeAddressError.noAddress); until it has one, only nodes on this machine can join this node")
+          }
+          for setting in addresses.emptyTemplates {
+            logger.warning(
+              "the template in \(setting) matches no address of this machine; until it does, another address is used")
+          }
+          return addresses
+        }
+      } catch {
+        switch error {
+        case .invalid: throw error
+        case .noV4Address where waited >= shortTimeout: throw error
+        case .noAddress where waited >= timeout, .unresolved where waited >= timeout: throw error
+        case .noAddress where waited == .zero, .unresolved where waited == .zero:
+          logger.warning("\(error); waiting up to \(GoDuration.format(timeout))")
+        case .noV4Address where waited == .zero: logger.warning("\(error)")
+        case .noAddress, .noV4Address, .unresolved: break
+        }
+      }
+      // Resolving a host name may take several seconds.
+      waited += start.duration(to: .now)
+      try await clock.sleep(for: .seconds(1))
+      waited += .seconds(1)
+    }
+  }
+
+  /// Returns whether a node without seeds uses loopback because this machine has no other address. The network may
+  /// still be starting.
+  private func isLoopbackForFirstNode(_ seeds: KnownSeeds) -> Bool {
+    isAutomatic && seeds.addresses.isEmpty && advertisedAddress.isLoopback
+  }
+
+  /// Whether the address to bind may be a new IPv6 address, which the kernel first checks for duplicates. During this
+  /// check, `interfaceAddresses` does not contain the address, and it cannot be bound.
+  private var mayBeTentative: Bool {
+    boundAddress.family == .v6 && !boundAddress.isUnspecified && !boundAddress.isLoopback
+      && !interfaceAddresses.contains(boundAddress)
+  }
+}

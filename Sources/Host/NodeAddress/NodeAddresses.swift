@@ -1,0 +1,155 @@
+package import AddressTemplate
+package import JoinPrimitives
+internal import LocalSystem
+
+/// The address at which this node listens for gossip, and the address that other members use.
+package struct NodeAddresses: Sendable {
+  /// The port for addresses without one, as in Dkron.
+  package static let defaultPort: UInt16 = 8946
+
+  /// The address to bind; `0.0.0.0` or `::` for all addresses of this machine.
+  package let boundAddress: IPAddress
+  package let boundPort: UInt16
+  /// The address that this node tells other members.
+  package let advertisedAddress: IPAddress
+  package let advertisedPort: UInt16
+  /// Whether no setting names the advertised address, and this program has chosen it.
+  let isAutomatic: Bool
+  /// The addresses of this machine.
+  package let interfaceAddresses: [IPAddress]
+  /// The settings, with addresses instead of host names.
+  let settings: AddressSettings
+  /// The names of the settings whose template matches no address of this machine. Only their port is used.
+  let emptyTemplates: [String]
+
+  /// Evaluates the settings, and chooses the addresses that they do not name.
+  package init(
+    _ settings: AddressSettings, interfaces: [NetworkInterface], seeds: KnownSeeds,
+    source: @escaping (IPAddress) -> IPAddress? = SourceAddress.find
+  ) throws(NodeAddressError) {
+    self.settings = settings
+    interfaceAddresses = interfaces.flatMap(\.assignedAddresses).map(\.ip)
+    let bind = try EvaluatedSetting("bind-addr", settings.bind, interfaces: interfaces)
+    let advertise = try EvaluatedSetting("advertise-addr", settings.advertise, interfaces: interfaces)
+    emptyTemplates = [bind, advertise].filter(\.isEmptyTemplate).map(\.name)
+
+    let port = bind.port ?? Self.defaultPort
+    let selection = AddressSelection(interfaces: interfaces, seeds: seeds, source: source)
+    if bind.isAllAddresses {
+      boundAddress = interfaceAddresses.contains { $0.family == .v6 } ? .anyV6 : .anyV4
+    } else if let address = bind.address {
+      boundAddress = address
+    } else if let address = advertise.address, interfaceAddresses.contains(address) {
+      boundAddress = address
+    } else {
+      boundAddress = try selection.required(in: [.v4, .v6])
+    }
+    boundPort = port
+    isAutomatic = advertise.address == nil && bind.address?.isUnspecified ?? true
+    if let address = advertise.address {
+      advertisedAddress = address
+    } else if boundAddress.isUnspecified {
+      // A socket on `0.0.0.0` receives only IPv4, and one on `[::]` also IPv6.
+      advertisedAddress = try selection.required(in: boundAddress == .anyV4 ? [.v4] : [.v4, .v6])
+    } else {
+      advertisedAddress = boundAddress
+    }
+    advertisedPort = advertise.port ?? port
+  }
+
+  /// The bound address with its port.
+  package var bound: HostPort { HostPort(boundAddress, port: boundPort) }
+  /// The advertised address with its port.
+  package var advertised: HostPort { HostPort(advertisedAddress, port: advertisedPort) }
+
+  /// Returns whether the bound and the advertised address are the same, with their ports.
+  func hasSameEndpoints(as other: NodeAddresses) -> Bool { bound == other.bound && advertised == other.advertised }
+
+  /// The address of this machine that the node needs: the bound one or, with `0.0.0.0` or `[::]`, the advertised one.
+  /// Nil if this machine does not have this address, for example behind a NAT.
+  var localAddress: IPAddress? {
+    [boundAddress, advertisedAddress].first(where: interfaceAddresses.contains)
+  }
+
+  /// Returns an error if a setting makes this node advertise a loopback address, and the seed is on another machine.
+  /// `source` is the place or the entry that the seed comes from.
+  package func loopbackError(for seed: HostPort, from source: String) -> String? {
+    guard !isAutomatic, advertisedAddress.isLoopback, case .address(let other) = seed.host,
+      !other.isOnMachine(with: interfaceAddresses)
+    else { return nil }
+    return "cannot join \(seed) (\(source)): this node advertises \(advertised), which only this machine can reach; "
+      + "set bind-addr or advertise-addr to an address that other members can reach"
+  }
+}
+
+extension AddressSelection {
+  /// Returns the best address of these families, or throws if there is none.
+  fileprivate func required(in families: Set<IPAddress.Family>) throws(NodeAddressError) -> IPAddress {
+    if let address = address(in: families) { return address }
+    throw address(in: [.v6]) == nil ? .noAddress : .noV4Address
+  }
+}
+
+/// The value of `bind-addr` or `advertise-addr`.
+private struct EvaluatedSetting {
+  let name: String
+  var address: IPAddress?
+  var port: UInt16?
+  /// Whether the value is only a port, such as `:8946`. In Go programs, this means all addresses of the machine.
+  var isAllAddresses = false
+  /// Whether the value is a template that matches no address of this machine.
+  var isEmptyTemplate = false
+
+  init(_ name: String, _ value: String?, interfaces: [NetworkInterface]) throws(NodeAddressError) {
+    self.name = name
+    guard let value else { return }
+    do {
+      guard let endpoint = try AddressTemplate.evaluateEndpointIfPossible(value, interfaces: interfaces) else {
+        isEmptyTemplate = true
+        port = AddressTemplate.port(in: value)
+        return
+      }
+      let listenAddress = try ListenAddress(parsing: endpoint)
+      port = listenAddress.port
+      switch listenAddress.host {
+      case .address(let address): self.address = address
+      case .name("localhost"): address = .loopbackV4
+      case .name(let host): throw NodeAddressError.unresolved("\(name): \(host) is not resolved")
+      case nil: isAllAddresses = true
+      }
+    } catch let error as NodeAddressError {
+      throw error
+    } catch {
+      throw .invalid("\(name) '\(value)': \(error)")
+    }
+  }
+}
+
+/// The reason why this node has no address.
+package enum NodeAddressError: Error, Equatable, CustomStringConvertible {
+  /// No interface has a usable address yet.
+  case noAddress
+  /// `bind-addr` is `0.0.0.0`, but this machine has only IPv6 addresses.
+  case noV4Address
+  /// A host name has no usable address yet.
+  case unresolved(String)
+  /// A setting is invalid.
+  case invalid(String)
+
+  package var description: String {
+    switch self {
+    case .noAddress: "this machine has no usable network address"
+    case .noV4Address:
+      "bind-addr 0.0.0.0 listens only on IPv4, but this machine has no IPv4 address; write '[::]' to listen on IPv6"
+    case .unresolved(let reason), .invalid(let reason): reason
+    }
+  }
+
+  /// Whether a later start may succeed with the same settings.
+  package var isTemporary: Bool {
+    switch self {
+    case .noAddress, .unresolved: true
+    case .noV4Address, .invalid: false
+    }
+  }
+}
