@@ -66,19 +66,12 @@ public final class SystemResolver: NameResolver {
   public func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
-    let answer = await withTaskGroup(of: Answer.self) { group in
-      group.addTask { await self.answer(to: Query(name: name, family: family)) }
-      group.addTask { [clock] in
-        do { try await clock.sleep(for: timeout) } catch { return .failure(.cancelled) }
-        return .failure(.timedOut)
-      }
-      defer { group.cancelAll() }
-      return await group.next() ?? .failure(.cancelled)
-    }
     do {
-      return Self.interleaved(try answer.get())
+      let query: Query = Query(name: name, family: family)
+      let answer: Answer? = try await withTimeLimit(timeout, clock: clock) { await self.answer(to: query) }
+      return Self.interleaved(try (answer ?? .failure(.timedOut)).get())
     } catch {
-      throw NameResolutionError(name: name, reason: error)
+      throw NameResolutionError(name: name, reason: error as? NameResolutionError.Reason ?? .cancelled)
     }
   }
 

@@ -37,12 +37,7 @@ package struct ManualJoin: Sendable {
   private func run<C: Clock<Duration>>(within limit: Duration, on clock: C) async -> [EntryOutcome] {
     let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
     let join = RunningJoin(sources, queue, seed: seed, clock: clock)
-    await withTaskGroup(of: Void.self) { group in
-      group.addTask { await join.run(driver) }
-      group.addTask { try? await clock.sleep(for: limit) }
-      await group.next()
-      group.cancelAll()
-    }
+    _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver) }
     return await join.outcomes
   }
 }

@@ -62,40 +62,22 @@ public struct DiscoverySession: Sendable {
     return entryReport
   }
 
-  private enum Outcome: Sendable {
-    case finished(DiscoveryError?)
-    case timedOut
-    case cancelled
-  }
-
   /// Runs a lookup until it finishes or its deadline passes.
   private func runUntilDeadline(
     _ lookup: Lookup, timeLimit: Duration, collector: ResultCollector,
     report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> DiscoveryError? {
-    let clock = context.clock
-    let outcome = await withTaskGroup(of: Outcome.self) { group in
-      group.addTask { .finished(await run(lookup, timeLimit: timeLimit, collector: collector, report: report)) }
-      group.addTask {
-        do {
-          try await clock.sleep(for: timeLimit)
-          return .timedOut
-        } catch {
-          return .cancelled
-        }
-      }
-      let first = await group.next() ?? .cancelled
-      if case .timedOut = first {
+    do {
+      let result: DiscoveryError?? = try await withTimeLimit(timeLimit, clock: context.clock) {
+        await run(lookup, timeLimit: timeLimit, collector: collector, report: report)
+      } onTimeout: {
         collector.stop(lookup.timeoutError(after: timeLimit, pages: collector.results.pages))
       }
-      group.cancelAll()
-      return first
-    }
-    switch outcome {
-    case .finished(let error): return Task.isCancelled && error != nil ? lookup.cancellationError : error
-    // `collector` already contains the error.
-    case .timedOut: return nil
-    case .cancelled: return lookup.cancellationError
+      // After a timeout, `collector` contains the error.
+      guard case let error?? = result else { return nil }
+      return Task.isCancelled ? lookup.cancellationError : error
+    } catch {
+      return lookup.cancellationError
     }
   }
 
