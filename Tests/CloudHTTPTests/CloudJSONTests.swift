@@ -1,6 +1,7 @@
 import CloudHTTP
 import Foundation
 import JoinDiscovery
+import JoinPrimitives
 import Testing
 
 @Suite("JSON responses")

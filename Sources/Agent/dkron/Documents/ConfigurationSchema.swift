@@ -1,5 +1,6 @@
 import AgentConfiguration
 import JoinDiscovery
+import JoinPrimitives
 
 /// The JSON schema `config/dkron.schema.json`, with which editors check and complete the configuration file.
 ///
@@ -40,7 +41,7 @@ struct ConfigurationSchema {
       "additionalProperties": false,
       "definitions": .object(Self.definitions(for: providers)),
     ]
-    text = schema.text() + "\n"
+    text = schema.text(indentedBy: 0) + "\n"
   }
 
   private static func schema(for setting: AnySetting) -> JSONValue {
@@ -71,16 +72,17 @@ struct ConfigurationSchema {
       fields += [("if", ["type": ["array", "null"]]), ("then", ["items": entry]), ("else", entry)]
     }
     if let text = setting.defaultText {
-      fields.append(("default", Int(text).map(JSONValue.number) ?? Bool(text).map(JSONValue.boolean) ?? .string(text)))
+      fields.append(("default", Int(text) != nil || Bool(text) != nil ? .literal(text) : .string(text)))
     }
     return .object(fields)
   }
 
   /// Returns the schema for a whole number, which may also be a string.
   private static func number(in range: ClosedRange<Int>) -> JSONValue {
-    let maximum: [Field] = range.upperBound == .max ? [] : [("maximum", .number(range.upperBound))]
+    let maximum: [Field] = range.upperBound == .max ? [] : [("maximum", .literal("\(range.upperBound)"))]
     return .object(
-      [("type", ["integer", "string"]), ("pattern", "^[0-9]+$"), ("minimum", .number(range.lowerBound))] + maximum)
+      [("type", ["integer", "string"]), ("pattern", "^[0-9]+$"), ("minimum", .literal("\(range.lowerBound)"))] + maximum
+    )
   }
 
   /// Returns a regular expression for these words in any letter case.

@@ -1,4 +1,3 @@
-import CloudHTTP
 import JoinPrimitives
 
 /// A host in a `HostList` that has not been checked.

@@ -58,7 +58,7 @@ struct Keystone: Sendable {
     } catch let errorV3 {
       // Version 3 also returns 404 for an expired token or an unknown application credential. That error has the code
       // `denied`. After any other 404, version 2 may exist.
-      guard errorV3.response?.status == 404, errorV3.code != .denied, try tokenRequest.bodyV2() != nil else {
+      guard errorV3.response?.status == 404, errorV3.code != .denied, tokenRequest.bodyV2() != nil else {
         throw errorV3
       }
       do {
@@ -94,14 +94,14 @@ struct Keystone: Sendable {
   private func tokenV3(
     for tokenRequest: KeystoneTokenRequest, at url: String
   ) async throws(DiscoveryError) -> KeystoneToken {
-    let request = try request("POST", "\(url)/auth/tokens", body: try tokenRequest.bodyV3())
+    let request = try request("POST", "\(url)/auth/tokens", body: tokenRequest.bodyV3())
     let (response, token) = try await send(request, for: TokenResponseV3.self)
     guard let token, !token.isEmpty else { throw Self.missingToken }
     return KeystoneToken(token, response)
   }
 
   private func tokenV2(at url: String) async throws(DiscoveryError) -> KeystoneToken {
-    guard let body = try tokenRequest.bodyV2() else {
+    guard let body = tokenRequest.bodyV2() else {
       throw OpenStack.error(
         .configuration, "version 2 of Keystone supports neither user IDs nor application credentials",
         remedy: "use username= and password=, or an auth_url that ends in /v3")

@@ -9,11 +9,11 @@ indirect enum KeystoneReference: Sendable, Hashable {
   /// The name of a user or project is unique in its domain. For the name of a domain, `domain` is nil.
   case name(String, domain: KeystoneReference?)
 
-  fileprivate var json: [String: JSONValue] {
+  fileprivate var fields: [(key: String, value: JSONValue)] {
     switch self {
-    case .id(let id): ["id": .string(id)]
-    case .name(let name, let domain?): ["name": .string(name), "domain": .object(domain.json)]
-    case .name(let name, nil): ["name": .string(name)]
+    case .id(let id): [("id", .string(id))]
+    case .name(let name, let domain?): [("name", .string(name)), ("domain", .object(domain.fields))]
+    case .name(let name, nil): [("name", .string(name))]
     }
   }
 }
@@ -43,52 +43,41 @@ struct KeystoneTokenRequest: Sendable, Hashable {
   var project: KeystoneReference?
 
   /// Returns the body for version 3 of the API.
-  func bodyV3() throws(DiscoveryError) -> [UInt8] {
+  func bodyV3() -> [UInt8] {
     let secret = JSONValue.string(credentials.secret.reveal())
-    let (method, fields): (String, [String: JSONValue]) =
+    let (method, fields): (String, JSONValue) =
       switch credentials {
-      case .password(_, let user): ("password", ["user": .object(user.json.merging(["password": secret]) { $1 })])
+      case .password(_, let user): ("password", ["user": .object(user.fields + [("password", secret)])])
       case .token: ("token", ["id": secret])
       case .applicationCredential(let id, _): ("application_credential", ["id": .string(id), "secret": secret])
       case .namedApplicationCredential(let name, let user, _):
-        ("application_credential", ["name": .string(name), "secret": secret, "user": .object(user.json)])
+        ("application_credential", ["name": .string(name), "secret": secret, "user": .object(user.fields)])
       }
-    var auth = ["identity": JSONValue.object(["methods": .array([.string(method)]), method: .object(fields)])]
-    if let project { auth["scope"] = .object(["project": .object(project.json)]) }
-    return try CloudJSON.encode(["auth": auth], provider: OpenStack.declaration.name)
+    var auth: [(key: String, value: JSONValue)] = [("identity", ["methods": [.string(method)], method: fields])]
+    if let project { auth.append(("scope", ["project": .object(project.fields)])) }
+    return Self.body(auth)
   }
 
   /// Returns the body for version 2 of the API; nil if that version does not support the credentials.
-  func bodyV2() throws(DiscoveryError) -> [UInt8]? {
+  func bodyV2() -> [UInt8]? {
     let secret = JSONValue.string(credentials.secret.reveal())
-    var auth: [String: JSONValue]
+    var auth: [(key: String, value: JSONValue)]
     switch credentials {
     case .password(_, user: .name(let name, _)):
-      auth = ["passwordCredentials": .object(["username": .string(name), "password": secret])]
-    case .token: auth = ["token": .object(["id": secret])]
+      auth = [("passwordCredentials", ["username": .string(name), "password": secret])]
+    case .token: auth = [("token", ["id": secret])]
     case .password, .applicationCredential, .namedApplicationCredential: return nil
     }
     switch project {
-    case .id(let id): auth["tenantId"] = .string(id)
-    case .name(let name, _): auth["tenantName"] = .string(name)
+    case .id(let id): auth.append(("tenantId", .string(id)))
+    case .name(let name, _): auth.append(("tenantName", .string(name)))
     case nil: break
     }
-    return try CloudJSON.encode(["auth": auth], provider: OpenStack.declaration.name)
+    return Self.body(auth)
   }
-}
 
-private enum JSONValue: Encodable {
-  case string(String)
-  case array([JSONValue])
-  case object([String: JSONValue])
-
-  func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
-    switch self {
-    case .string(let string): try container.encode(string)
-    case .array(let values): try container.encode(values)
-    case .object(let fields): try container.encode(fields)
-    }
+  private static func body(_ auth: [(key: String, value: JSONValue)]) -> [UInt8] {
+    Array(JSONValue.object([("auth", .object(auth))]).compactText.utf8)
   }
 }
 

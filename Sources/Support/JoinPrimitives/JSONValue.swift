@@ -1,0 +1,92 @@
+/// A JSON value whose structure is not known in advance.
+package enum JSONValue: Sendable {
+  /// `null`.
+  case null
+  /// The content of a string.
+  case string(String)
+  /// A number or a Boolean as text.
+  case literal(String)
+  /// The elements of an array.
+  case array([JSONValue])
+  /// The keys and values of an object, in their order.
+  case object([(key: String, value: JSONValue)])
+
+  /// The value for a key; nil if this is not an object with the key.
+  package subscript(key: String) -> JSONValue? {
+    guard case .object(let fields) = self else { return nil }
+    return fields.first { $0.key == key }?.value
+  }
+
+  /// The value on one line without spaces. The keys of each object are sorted.
+  package var compactText: String {
+    switch self {
+    case .null: "null"
+    case .string(let string): string.jsonString
+    case .literal(let literal): literal
+    case .array(let values): "[\(values.map(\.compactText).joined(separator: ","))]"
+    case .object(let fields):
+      "{\(fields.map { "\($0.key.jsonString):\($0.value.compactText)" }.sorted().joined(separator: ","))}"
+    }
+  }
+
+  /// Returns the value with an indentation for its lines after the first. Short arrays and objects are on one line.
+  package func text(indentedBy indentation: Int) -> String {
+    let brackets: (String, String)
+    let items: [(key: String, value: JSONValue)]
+    switch self {
+    case .null, .string, .literal: return compactText
+    case .array(let values): (brackets, items) = (("[", "]"), values.map { ("", $0) })
+    case .object(let fields): (brackets, items) = (("{", "}"), fields.map { ("\($0.key.jsonString): ", $0.value) })
+    }
+    let texts = items.map { $0.key + $0.value.text(indentedBy: indentation + 2) }
+    let line = brackets.0 + texts.joined(separator: ", ") + brackets.1
+    // The longest key and a comma also need space.
+    if line.count + indentation < 90, !line.contains("\n") { return line }
+    let margin = "\n" + String(repeating: " ", count: indentation)
+    return brackets.0 + texts.map { "\(margin)  \($0)" }.joined(separator: ",") + margin + brackets.1
+  }
+}
+
+extension JSONValue: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, ExpressibleByBooleanLiteral,
+  ExpressibleByArrayLiteral, ExpressibleByDictionaryLiteral
+{
+  package init(stringLiteral value: String) { self = .string(value) }
+  package init(integerLiteral value: Int) { self = .literal("\(value)") }
+  package init(booleanLiteral value: Bool) { self = .literal("\(value)") }
+  package init(arrayLiteral elements: JSONValue...) { self = .array(elements) }
+  package init(dictionaryLiteral elements: (String, JSONValue)...) { self = .object(elements.map { ($0.0, $0.1) }) }
+}
+
+extension JSONValue: Decodable {
+  private struct FieldName: CodingKey {
+    let stringValue: String
+    var intValue: Int? { nil }
+
+    init(stringValue: String) { self.stringValue = stringValue }
+    init?(intValue: Int) { nil }
+  }
+
+  /// Decodes any value. A decoder does not tell the type of a value, so this tries the most common ones first.
+  package init(from decoder: any Decoder) throws {
+    try Task.checkCancellation()
+    let value = try decoder.singleValueContainer()
+    if value.decodeNil() {
+      self = .null
+    } else if let text = try? value.decode(String.self) {
+      self = .string(text)
+    } else if let object = try? decoder.container(keyedBy: FieldName.self) {
+      let keys = object.allKeys.sorted { $0.stringValue < $1.stringValue }
+      self = .object(try keys.map { ($0.stringValue, try object.decode(Self.self, forKey: $0)) })
+    } else if let integer = try? value.decode(Int.self) {
+      self = .literal("\(integer)")
+    } else if var array = try? decoder.unkeyedContainer() {
+      var elements: [JSONValue] = []
+      while !array.isAtEnd { elements.append(try array.decode(Self.self)) }
+      self = .array(elements)
+    } else if let flag = try? value.decode(Bool.self) {
+      self = .literal("\(flag)")
+    } else {
+      self = .literal("\(try value.decode(Double.self))")
+    }
+  }
+}
