@@ -23,6 +23,8 @@ let unixSignals: Target.Dependency = .product(name: "UnixSignals", package: "swi
 let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hummingbird")
 let hummingbirdCore: Target.Dependency = .product(name: "HummingbirdCore", package: "hummingbird")
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
+let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
+let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 
@@ -74,9 +76,11 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-extras", from: "1.26.0"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+    .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
     .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
+    .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
   ],
   targets: [
     .executableTarget(
@@ -173,7 +177,7 @@ let package = Package(
         "AddressTemplate", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
         logging,
       ]),
-    Folder.host.library("LocalSystem", ["JoinPrimitives"]),
+    Folder.host.library("LocalSystem", ["JoinPrimitives", subprocess, system]),
     Folder.host.library("NameResolution", ["JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
     Folder.host.library("AddressTemplate", ["JoinPrimitives", "LocalSystem"]),
 
@@ -187,8 +191,8 @@ let package = Package(
     Folder.testSupport.library(
       "JoinTestKit",
       [
-        "CloudHTTP", "COpenSSL", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", heap, logging, nioCore, nioPosix, nioHTTP1,
+        "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
+        "LocalSystem", heap, logging, nioCore, nioHTTP1, nioPosix, subprocess, system,
       ]
     ),
 

@@ -4,7 +4,6 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Logging
 import Testing
 

@@ -1,9 +1,8 @@
 import FoundationEssentials
 import JoinTestKit
-import LocalSystem
 
 /// How a program ended, and everything that it wrote.
-typealias ProcessResult = (status: LocalSystem.ExitStatus, output: String, errors: String)
+typealias ProcessResult = (status: JoinTestKit.ExitStatus, output: String, errors: String)
 
 /// Something that a test needs is missing or cannot be set up.
 struct SetupError: Error, CustomStringConvertible {

@@ -1,6 +1,5 @@
 import Foundation
 import JoinTestKit
-import LocalSystem
 import Testing
 
 /// The built `dkron` program. It runs in a temporary folder, and does not inherit environment variables.
@@ -107,7 +106,7 @@ struct Program: Sendable {
 
 extension ChildProcess {
   /// Waits for the end of the process and checks how it ended.
-  func expectExit(_ expected: LocalSystem.ExitStatus) async throws {
+  func expectExit(_ expected: JoinTestKit.ExitStatus) async throws {
     let status = try await waitForExit()
     #expect(status == expected, "\(errors)")
   }

@@ -1,6 +1,5 @@
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension ProgramTests {

@@ -1,6 +1,5 @@
 import Foundation
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension ProgramTests {

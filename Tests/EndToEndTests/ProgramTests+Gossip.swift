@@ -1,7 +1,6 @@
 import Glibc
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension ProgramTests {

@@ -1,6 +1,5 @@
 import Glibc
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension ProgramTests {

@@ -2,7 +2,6 @@ import Foundation
 import GossipMembership
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension ProgramTests {

@@ -1,5 +1,4 @@
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension ProgramTests {

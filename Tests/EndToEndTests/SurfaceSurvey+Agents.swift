@@ -1,7 +1,6 @@
 import Foundation
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 extension SurfaceSurvey {

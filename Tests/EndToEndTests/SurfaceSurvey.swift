@@ -44,7 +44,7 @@ struct SurfaceSurvey: Sendable {
     return result.output
   }
 
-  func record(_ status: LocalSystem.ExitStatus, of name: String, when situation: String? = nil) {
+  func record(_ status: JoinTestKit.ExitStatus, of name: String, when situation: String? = nil) {
     guard case .code(let code) = status else { return }
     surface.add("exit code", name + (situation.map { " (\($0))" } ?? ""), "\(code)")
   }

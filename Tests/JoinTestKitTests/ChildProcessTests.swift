@@ -1,6 +1,5 @@
 import Glibc
 import JoinTestKit
-import LocalSystem
 import Testing
 
 @Suite("Child processes", .realTime)

@@ -143,13 +143,33 @@ struct LocalCommandRunnerTests {
     #expect(await error(of: command)?.reason == .tooMuchOutput(limit: 100_000))
   }
 
-  @Test("The runner does not wait for a child process that keeps the program's output open")
-  func backgroundProcess() async throws {
-    let line = try await withDeadline(for: "the end of the program") {
-      try await output(shell("sleep 600 & echo $!"))
+  @Test(
+    "The processes that a program leaves behind are killed, whether or not they keep its output open",
+    arguments: ["sleep 600", "sleep 600 >/dev/null 2>&1", "yes >&2"], [0, 3])
+  func backgroundProcess(child: String, code: Int) async throws {
+    try await withTemporaryFolder { folder in
+      let script = "trap '' TERM HUP; \(child) & echo $! >'\(folder)/id'; exit \(code)"
+      let error = try await withDeadline(for: "the end of the program") { await self.error(of: shell(script)) }
+      #expect(error?.reason == (code == 0 ? nil : .exited(code: 3)))
+      let id = try String(contentsOfFile: "\(folder)/id", encoding: .utf8).dropLast()
+      try await waitForEnd(ofChild: try #require(Int32(id)))
     }
-    let id = try #require(Int32(line.dropLast()))
-    kill(id, SIGKILL)
+  }
+
+  @Test("A program that closes its output runs to its end")
+  func closedOutput() async {
+    #expect(await error(of: shell("exec >&- 2>&-; seq 200000 >/dev/null; exit 5"))?.reason == .exited(code: 5))
+  }
+
+  @Test("A variable whose name begins with a digit does not stop a program")
+  func variableNames() async throws {
+    #expect(try await output(shell("echo $A1", environment: ["3SCALE_PORT": "80", "A1": "b"])) == "b\n")
+  }
+
+  @Test("The error for a variable that no program can have does not show its value")
+  func invalidVariable() async {
+    let error = await error(of: shell("true", environment: ["TOKEN": "canary\0x"]))
+    #expect(error?.description == "sh cannot be started: Invalid argument")
   }
 
   @Test("Cancelling the task kills the program and its children")
@@ -160,7 +180,7 @@ struct LocalCommandRunnerTests {
     let fifo = "\(folder)/ready"
     mkfifo(fifo, 0o600)
     let script = "sleep 600 & echo $$ $! >'\(fifo)'; wait"
-    let task = Task { await error(of: shell(script)) }
+    let task = Task { await self.error(of: shell(script)) }
     // Opening the pipe blocks until the script opens it, too, so another process does that.
     let ids = try await runChildProcess("cat", arguments: [fifo], environment: Self.path).output
       .split(whereSeparator: \.isWhitespace).compactMap { Int32($0) }

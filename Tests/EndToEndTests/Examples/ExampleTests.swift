@@ -1,7 +1,6 @@
 import Foundation
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 /// The folder with the programs of the package `Examples`. `scripts/test` builds them, and sets this variable.

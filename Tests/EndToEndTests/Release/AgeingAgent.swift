@@ -1,7 +1,6 @@
 import Foundation
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 /// An agent in a cluster with a Serf agent, which repeats everything that repeats in its life, as fast as it can.

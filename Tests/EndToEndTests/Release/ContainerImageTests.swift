@@ -1,6 +1,5 @@
 import Foundation
 import JoinTestKit
-import LocalSystem
 import Testing
 
 /// Runs the release program in the file system that the Dockerfile creates.

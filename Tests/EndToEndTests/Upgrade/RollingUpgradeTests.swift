@@ -2,7 +2,6 @@ import Foundation
 import GossipMembership
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
 /// The program of the last release. `scripts/test` builds it, and sets this variable.

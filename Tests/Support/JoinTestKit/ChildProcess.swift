@@ -1,22 +1,27 @@
 internal import Glibc
-internal import JoinPrimitives
-package import LocalSystem
-internal import NIOCore
-internal import NIOPosix
+internal import Subprocess
+internal import SystemPackage
+
+/// How a process has ended.
+package enum ExitStatus: Sendable, Equatable {
+  /// It exited with this code.
+  case code(Int32)
+  /// A signal killed it.
+  case signal(Int32)
+}
 
 /// A program that a test has started with `withChildProcess`.
 package final class ChildProcess: Sendable {
   fileprivate struct State {
     var output: [UInt8] = []
     var errors: [UInt8] = []
-    /// The number of open pipes. There is one for standard output and one for standard error.
-    var openPipeCount = 2
+    /// Nil until the process has ended and its output is complete.
     var status: ExitStatus?
   }
 
   /// The process ID.
   package let id: Int32
-  private let state = AwaitableValue(State())
+  fileprivate let state = AwaitableValue(State())
 
   fileprivate init(id: Int32) {
     self.id = id
@@ -44,12 +49,12 @@ package final class ChildProcess: Sendable {
       let line = try await self.state.first { state -> String?? in
         for bytes in [state.output, state.errors] {
           // While the process runs, the text after the last line feed may be a part of a line.
-          let end = state.openPipeCount == 0 ? bytes.endIndex : bytes.lastIndex(of: UInt8(ascii: "\n")) ?? 0
+          let end = state.status != nil ? bytes.endIndex : bytes.lastIndex(of: UInt8(ascii: "\n")) ?? 0
           let lines = String(decoding: bytes[..<end], as: UTF8.self).split(whereSeparator: \.isNewline)
           if let line = lines.first(where: { $0.contains(fragment) }) { return String(line) }
         }
         // `.some(nil)` ends the wait without a line, because no more output can come. `nil` continues the wait.
-        return state.openPipeCount == 0 ? .some(nil) : nil
+        return state.status != nil ? .some(nil) : nil
       }
       guard let line else { throw WaitError(purpose: purpose, seen: self.output + self.errors) }
       return line
@@ -60,35 +65,16 @@ package final class ChildProcess: Sendable {
   @discardableResult
   package func waitForExit(within limit: Duration = .seconds(60)) async throws -> ExitStatus {
     try await withDeadline(limit, for: "the end of process \(id)", seen: { self.output + self.errors }) {
-      try await self.state.first { $0.openPipeCount == 0 ? $0.status : nil }
+      try await self.state.first { $0.status }
     }
   }
 
   /// Adds everything that comes from a pipe to `stream`.
-  fileprivate func read(_ pipe: Int32, into stream: any WritableKeyPath<State, [UInt8]> & Sendable) async {
-    defer { state.change { $0.openPipeCount -= 1 } }
-    let channel = try? await NIOPipeBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-      .takingOwnershipOfDescriptor(input: pipe) { channel in
-        channel.eventLoop.makeCompletedFuture {
-          try NIOAsyncChannel<ByteBuffer, Never>(wrappingChannelSynchronously: channel)
-        }
-      }
-    try? await channel?.executeThenClose { inbound in
-      for try await buffer in inbound {
-        self.state.change { $0[keyPath: stream] += buffer.readableBytesView }
-      }
-    }
-  }
-
-  /// Blocks until the process has ended, and records how.
-  fileprivate func waitForStatus() {
-    // `waitpid` releases the process ID, which the system may then give to another process. `send` must not signal that
-    // one, so `waitpid` runs under the lock. It does not block, because `waitid` has waited before.
-    var information = siginfo_t()
-    while waitid(P_PID, id_t(id), &information, WEXITED | WNOWAIT) != 0, errno == EINTR {}
-    state.change { state in
-      var status: Int32 = 0
-      state.status = waitpid(id, &status, 0) == id ? ExitStatus(waitStatus: status) : .code(-1)
+  fileprivate func read(_ pipe: SubprocessOutputSequence, into stream: any WritableKeyPath<State, [UInt8]> & Sendable)
+    async throws
+  {
+    for try await buffer in pipe {
+      state.change { state in buffer.withUnsafeBytes { state[keyPath: stream] += $0 } }
     }
   }
 }
@@ -99,30 +85,35 @@ package func withChildProcess<Result: Sendable>(
   _ program: String, arguments: [String] = [], environment: [String: String] = [:],
   _ body: (ChildProcess) async throws -> Result
 ) async throws -> Result {
-  let spawned: SpawnedProcess
-  do throws(SystemError) {
-    let path = try SpawnedProcess.path(of: program, environment: environment)
-    spawned = try SpawnedProcess(path: path, argumentZero: program, arguments: arguments, environment: environment)
-  } catch {
-    throw IOError(errnoCode: error.code, reason: "cannot start \(program)")
-  }
-  let child = ChildProcess(id: spawned.id)
+  var options: PlatformOptions = PlatformOptions()
+  options.processGroupID = 0
+  let configuration: Configuration = Configuration(
+    executable: program.contains("/") ? .path(FilePath(program)) : .name(program), arguments: Arguments(arguments),
+    environment: .custom(environment.map { Array("\($0.key)=\($0.value)".utf8) }), platformOptions: options)
+  let (children, started) = AsyncThrowingStream.makeStream(of: ChildProcess.self)
   return try await withThrowingTaskGroup(of: Void.self) { group in
-    group.addTask { await child.read(spawned.output, into: \.output) }
-    group.addTask { await child.read(spawned.errors, into: \.errors) }
     group.addTask {
-      // Cancellation does not end this wait, because the system keeps the process until `waitpid` is called.
-      await withCheckedContinuation { continuation in
-        DetachedThread.start {
-          child.waitForStatus()
-          continuation.resume()
+      do {
+        let result = try await run(configuration, input: .none, output: .sequence, error: .sequence) { execution in
+          let child: ChildProcess = ChildProcess(id: execution.processIdentifier.value)
+          started.yield(child)
+          async let errors: Void = child.read(execution.standardError, into: \.errors)
+          _ = try await (child.read(execution.standardOutput, into: \.output), errors)
+          return child
         }
+        result.closureResult.state.change { state in
+          switch result.terminationStatus {
+          case .exited(let code): state.status = .code(code)
+          case .signaled(let signal): state.status = .signal(signal)
+          }
+        }
+      } catch {
+        started.finish(throwing: error)
       }
     }
-    defer {
-      child.send(SIGKILL)
-      group.cancelAll()
-    }
+    // Cancellation kills the program.
+    defer { group.cancelAll() }
+    guard let child = try await children.first(where: { _ in true }) else { throw CancellationError() }
     return try await body(child)
   }
 }

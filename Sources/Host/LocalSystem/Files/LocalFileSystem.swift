@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Synchronization
+internal import SystemPackage
 
 /// The files of this machine.
 @_documentation(visibility: internal)
@@ -45,7 +46,7 @@ public struct LocalFileSystem: FileSystem {
     case ENOENT where isBrokenLink(path): FileError(path: path, reason: .other("a symbolic link on the path is broken"))
     case ENOENT, ENOTDIR: FileError(path: path, reason: .notFound)
     case EACCES, EPERM: FileError(path: path, reason: .denied)
-    default: FileError(path: path, reason: .other(SystemError.message(code)))
+    default: FileError(path: path, reason: .other("\(Errno(rawValue: code))"))
     }
   }
 

@@ -4,7 +4,7 @@ package import JoinPrimitives
 @_documentation(visibility: internal)
 public protocol CommandRunner: Sendable {
   /// Runs a program until it ends, and returns its standard output. Throws if the program cannot start or fails.
-  /// Cancelling the task kills the program.
+  /// Cancelling the task kills the program. The processes that it has started end with it.
   func run(_ command: Command) async throws(CommandError) -> [UInt8]
 }
 

@@ -1,7 +1,10 @@
 internal import Glibc
 internal import JoinPrimitives
+internal import Subprocess
+internal import Synchronization
+internal import SystemPackage
 
-/// Runs programs on this machine. Each of them has a thread that waits for it.
+/// Runs programs on this machine, each in a process group of its own that ends with it.
 @_documentation(visibility: internal)
 public struct LocalCommandRunner: CommandRunner {
   /// Creates a runner.
@@ -9,41 +12,119 @@ public struct LocalCommandRunner: CommandRunner {
 
   /// Runs a program until it ends; see `CommandRunner`.
   public func run(_ command: Command) async throws(CommandError) -> [UInt8] {
-    let cancellation: WakeupPipe
+    let run: CommandRun = CommandRun(command)
     do {
-      cancellation = try WakeupPipe()
-    } catch {
-      throw CommandError(program: command.program, reason: .notStarted(SystemError.message(error.code)))
-    }
-    let result = await withTaskCancellationHandler {
-      await withCheckedContinuation { continuation in
-        DetachedThread.start { continuation.resume(returning: Self.run(command, cancellation)) }
+      let output: [UInt8]? = try await withTimeLimit(command.timeout, clock: ContinuousClock()) {
+        try await run.output()
       }
-    } onCancel: {
-      cancellation.wakeUp()
-    }
-    return try result.get()
-  }
-
-  private static func run(_ command: Command, _ cancellation: WakeupPipe) -> Result<[UInt8], CommandError> {
-    if cancellation.isWokenUp { return .failure(CommandError(program: command.program, reason: .cancelled)) }
-    let process: SpawnedProcess
-    do throws(SystemError) {
-      let path = try SpawnedProcess.path(of: command.program, environment: command.environment)
-      process = try SpawnedProcess(
-        path: path, argumentZero: command.program, arguments: command.arguments, environment: command.environment)
+      guard let output else { throw run.error(.timedOut(command.timeout)) }
+      return output
     } catch {
-      return .failure(CommandError(program: command.program, reason: reason(of: error)))
+      if Task.isCancelled { throw run.error(.cancelled) }
+      // The description of a `SubprocessError` can contain the values of variables.
+      let cause: Errno = (error as? SubprocessError)?.underlyingError ?? .invalidArgument
+      throw error as? CommandError ?? run.error(.notStarted("\(cause)"))
     }
-    var watch = ProcessWatch(process, command: command, cancellation: cancellation)
-    return watch.result()
+  }
+}
+
+/// One run of a program.
+private final class CommandRun: Sendable {
+  /// How many bytes at the end of standard error are kept.
+  private static let errorLimit: Int = 4096
+
+  private let command: Command
+  private let errors: Mutex<[UInt8]> = Mutex([])
+
+  init(_ command: Command) {
+    self.command = command
   }
 
-  private static func reason(of error: SystemError) -> CommandError.Reason {
-    switch error.code {
-    case ENOENT, ENOTDIR: .notFound
-    case EACCES, EPERM: .denied
-    default: .notStarted(SystemError.message(error.code))
+  /// Returns the standard output of a program that exits with code 0.
+  func output() async throws -> [UInt8] {
+    let configuration: Configuration = try await BlockingExecutor.run { try makeConfiguration() }
+    try Task.checkCancellation()
+    let result = try await Subprocess.run(configuration, input: .none, output: .sequence, error: .sequence) {
+      execution in
+      async let end: Void? = try? readErrors(execution.standardError)
+      let output: [UInt8]? = try? await readOutput(execution.standardOutput)
+      if output == nil { await execution.teardown(using: configuration.platformOptions.teardownSequence) }
+      await end
+      return output
     }
+    await Self.endGroup(result.processIdentifier.value)
+    guard let output = result.closureResult else { throw error(.tooMuchOutput(limit: command.outputLimit)) }
+    switch result.terminationStatus {
+    case .exited(0): return output
+    case .exited(let code): throw error(.exited(code: code))
+    case .signaled(let signal): throw error(.killed(signal: signal))
+    }
+  }
+
+  /// Returns an error with the last lines of standard error, without secrets.
+  func error(_ reason: CommandError.Reason) -> CommandError {
+    let limit: Int = 200
+    let mask: SecretMask = SecretMask(command.secrets + (command.masksArguments ? command.argumentSecrets : []))
+    let text = Secret.withoutTokens(mask.apply(to: String(decoding: errors.withLock { $0 }, as: UTF8.self)))
+      .trimming(while: \.isWhitespace)
+    let tail: Substring = text.suffix(limit)
+    let start: String.Index? = text.count > limit ? tail.firstIndex(where: \.isNewline) : nil
+    return CommandError(
+      program: command.program, reason: reason, stderrTail: tail[(start ?? tail.startIndex)...].excerpt())
+  }
+
+  /// Returns nil as soon as the output exceeds its limit.
+  private func readOutput(_ sequence: SubprocessOutputSequence) async throws -> [UInt8]? {
+    var output: [UInt8] = []
+    for try await buffer in sequence {
+      buffer.withUnsafeBytes { output += $0 }
+      if output.count > command.outputLimit { return nil }
+    }
+    return output
+  }
+
+  private func readErrors(_ sequence: SubprocessOutputSequence) async throws {
+    for try await buffer in sequence {
+      let bytes: [UInt8] = buffer.withUnsafeBytes { Array($0.suffix(Self.errorLimit)) }
+      errors.withLock { $0 = ($0 + bytes).suffix(Self.errorLimit) }
+      try Task.checkCancellation()
+    }
+  }
+
+  /// Finds the program, which may block.
+  private func makeConfiguration() throws(CommandError) -> Configuration {
+    var options: PlatformOptions = PlatformOptions()
+    options.processGroupID = 0
+    // The second step is for a program that has left its group.
+    options.teardownSequence = [true, false].map {
+      .send(signal: .kill, toProcessGroup: $0, allowedDurationToNextStep: .zero)
+    }
+    // Subprocess refuses to start a program with a variable such as 3SCALE_PORT, which Kubernetes may set.
+    let variables: [[UInt8]] = command.environment.filter { $0.key.first?.isNumber == false }
+      .map { "\($0.key)=\($0.value)" }.sorted().map { Array($0.utf8) }
+    return Configuration(
+      executable: .path(FilePath(try path())),
+      arguments: Arguments(executablePathOverride: command.program, remainingValues: command.arguments),
+      environment: .custom(variables), platformOptions: options)
+  }
+
+  /// Returns the path of the program. The search of Subprocess would report one that the user may not run as missing.
+  /// Relative folders in PATH are skipped, because they depend on the working directory.
+  private func path() throws(CommandError) -> String {
+    let folders: [Substring] = (command.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin").split(separator: ":")
+    let inFolders: [String] = folders.filter { $0.hasPrefix("/") }.map { "\($0)/\(command.program)" }
+    var reason: CommandError.Reason = .notFound
+    for path in command.program.contains("/") ? [command.program] : inFolders {
+      if access(path, X_OK) == 0 { return path }
+      if errno == EACCES || errno == EPERM { reason = .denied }
+    }
+    throw error(reason)
+  }
+
+  /// Kills the processes that a program has left in its group.
+  private static func endGroup(_ id: pid_t) async {
+    // The first process of a container inherits them, and keeps them as zombies until it waits for them.
+    guard kill(-id, SIGKILL) == 0, waitpid(-id, nil, WNOHANG) >= 0 else { return }
+    _ = await DetachedThread.result { while waitpid(-id, nil, 0) > 0 || errno == EINTR {} }
   }
 }
