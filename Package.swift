@@ -86,9 +86,9 @@ let package = Package(
     .executableTarget(
       name: "dkron",
       dependencies: [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CloudHTTP", "DkronAgent", "JoinCryptography",
-        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress",
-        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging,
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinCryptography", "JoinDiscovery",
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress", "PeerDiscovery",
+        "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging,
       ],
       path: "\(Folder.agent.rawValue)/dkron",
       swiftSettings: strict,
@@ -98,10 +98,10 @@ let package = Package(
     Folder.agent.library(
       "DkronAgent",
       [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CloudHTTP", "GossipCore", "GossipMembership",
-        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem",
-        "NameResolution", "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
-        "StatusServer", "StubMembership", lifecycle, logging, unixSignals,
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "GossipCore", "GossipMembership", "JoinCryptography",
+        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NameResolution",
+        "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership", "StatusServer",
+        "StubMembership", lifecycle, logging, unixSignals,
       ]
     ),
     Folder.agent.library(
@@ -123,14 +123,14 @@ let package = Package(
       "PeerDiscovery",
       [
         "AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
-        "LocalSystem", "NameResolution", "RetryJoin", lifecycle, logging,
+        "LocalSystem", "NameResolution", "NodeAddress", "RetryJoin", lifecycle, logging,
       ]
     ),
     Folder.join.library(
       "RetryJoin", ["JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
     Folder.join.library("JoinMembership", ["JoinPrimitives"]),
     Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", nioCore, nioPosix]),
-    Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "SeedDialing", logging]),
+    Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "NodeAddress", "SeedDialing", logging]),
     Folder.join.library(
       "SerfMembership",
       ["JoinMembership", "JoinPrimitives", "LocalSystem", "MessagePack", "SeedDialing", logging, nioCore]
@@ -157,8 +157,8 @@ let package = Package(
     Folder.gossip.library(
       "PeerGossip",
       [
-        "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
-        "NameResolution", "NodeAddress", "SeedDialing", logging,
+        "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress",
+        "SeedDialing", logging,
       ]
     ),
     Folder.gossip.library(
@@ -173,10 +173,7 @@ let package = Package(
 
     Folder.host.library(
       "NodeAddress",
-      [
-        "AddressTemplate", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
-        logging,
-      ]),
+      ["AddressTemplate", "JoinPrimitives", "LocalSystem", "NameResolution", logging]),
     Folder.host.library("LocalSystem", ["JoinPrimitives", subprocess, system]),
     Folder.host.library("NameResolution", ["JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
     Folder.host.library("AddressTemplate", ["JoinPrimitives", "LocalSystem"]),
@@ -206,7 +203,8 @@ let package = Package(
     tests("LocalSystem", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
     tests(
       "NameResolution", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "NameResolution", nioCore, nioPosix]),
-    tests("NodeAddress", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NodeAddress"]),
+    tests(
+      "NodeAddress", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NodeAddress", "PeerDiscovery"]),
     tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives", "LocalSystem"]),
     tests("CloudSigning", ["CloudSigning", "JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
     tests(
@@ -264,8 +262,8 @@ let package = Package(
       "DkronAgent",
       [
         "AgentAPI", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "NodeAddress", "RetryJoin",
-        "StatusServer", logging,
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "NodeAddress",
+        "PeerDiscovery", "RetryJoin", "StatusServer", logging,
       ]),
     tests(
       "EndToEnd",

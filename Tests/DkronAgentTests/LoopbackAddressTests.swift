@@ -8,6 +8,7 @@ import RetryJoin
 import Testing
 
 @testable import DkronAgent
+@testable import PeerDiscovery
 
 @Suite("A node that advertises a loopback address")
 struct LoopbackAddressTests {
@@ -52,11 +53,12 @@ struct LoopbackAddressTests {
     let log = LogCapture()
     let resolver = ScriptedResolver(addresses: ["db.example": [try #require(IPAddress("10.0.0.7"))]])
     let monitor = AddressMonitor(
-      try addresses("127.0.0.1:8946"), settings: AddressSettings(), seeds: KnownSeeds([]), resolver: resolver,
+      try addresses("127.0.0.1:8946"), settings: AddressSettings(), seeds: KnownSeeds([]),
       node: nil, logger: log.logger)
     let session = DiscoverySession(
       registry: ProviderRegistry([]), context: DiscoveryContext.test(resolver: resolver))
-    let source = monitor.observing(EntrySource(try JoinEntry.parse("db.example"), session: session))
+    let source = MonitoredSource(
+      source: EntrySource(try JoinEntry.parse("db.example"), session: session), monitor: monitor)
     let seen = AwaitableValue(0)
     for _ in 1...2 {
       _ = await source.lookUp { page in seen.change { $0 += page.seeds.count } }

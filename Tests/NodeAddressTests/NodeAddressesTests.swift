@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import PeerDiscovery
 import Testing
 
 @testable import NodeAddress

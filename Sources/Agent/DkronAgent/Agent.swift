@@ -9,8 +9,8 @@ internal import UnixSignals
 
 /// The agent: this node of the cluster, its status servers, and the signals that stop or reload them.
 package enum Agent {
-  /// Runs until SIGTERM or SIGINT. Throws `CommandFailure` if the agent cannot start, or if it gives up joining and
-  /// `retry-exhausted` is `exit`.
+  /// Runs until SIGTERM, SIGINT or `dkron leave`. Throws `CommandFailure` if the agent cannot start, or if it gives
+  /// up joining and `retry-exhausted` is `exit`.
   ///
   /// - Parameters:
   ///   - threshold: the minimum level of `logger`. A reload can change it.
@@ -44,14 +44,18 @@ package enum Agent {
     }
     let reload = ReloadService(
       signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
+    let expectExit: @Sendable () -> Void = { watchdog.expectExit(within: stopTime) }
     // The services stop one after the other, from last to first.
     var services: [ServiceGroupConfiguration.ServiceConfiguration] = [
-      .init(service: ForcedExitService { watchdog.expectExit(within: stopTime) }),
+      .init(service: ForcedExitService(onFirstSignal: expectExit)),
       .init(service: StatusService(serve: status.serveSocket)),
       // If the HTTP server cannot start, the node leaves the cluster before the agent ends.
       .init(service: StatusService(serve: serveHTTP), failureTerminationBehavior: .gracefullyShutdownGroup),
       .init(service: node),
       .init(service: reload),
+      .init(
+        service: LeaveRequestService(requests: node.leaveRequests.stream, onRequest: expectExit),
+        successTerminationBehavior: .gracefullyShutdownGroup),
     ]
     if let systemd { services.insert(.init(service: SystemdService(notifier: systemd, node: node)), at: 0) }
     let quiet = Logger(label: "lifecycle") { _ in SwiftLogNoOpLogHandler() }
@@ -82,5 +86,15 @@ package enum Agent {
       logger.warning(
         "membership stub is only for tests, since it counts each open TCP port as a member; remove --membership stub")
     }
+  }
+}
+
+/// Ends at the first `dkron leave`. The group then stops the other services, as after SIGTERM.
+private struct LeaveRequestService: Service {
+  let requests: AsyncStream<Void>
+  let onRequest: @Sendable () -> Void
+
+  func run() async {
+    if await requests.cancelOnGracefulShutdown().contains(where: { true }) { onRequest() }
   }
 }

@@ -4,6 +4,7 @@ package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import NodeAddress
+internal import PeerDiscovery
 
 extension AddressSettings {
   init(_ configuration: AgentConfiguration) {
@@ -22,7 +23,7 @@ extension NodeAddresses {
   /// Throws if a setting makes this node advertise a loopback address, and an entry is the address of another machine.
   /// Does nothing if the addresses are not known yet, for example because a setting contains a host name.
   package static func checkLoopback(_ configuration: AgentConfiguration) throws(CommandFailure) {
-    guard configuration[Settings.membership] != .serf else { return }
+    guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return }
     let entries = configuration.entries
     let addresses = try? NodeAddresses(
       AddressSettings(configuration), interfaces: NetworkInterface.all(), seeds: KnownSeeds(entries.map(\.entry)))

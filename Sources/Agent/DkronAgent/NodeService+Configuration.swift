@@ -1,11 +1,10 @@
-internal import AgentConfiguration
-internal import GossipCore
-internal import GossipMembership
+package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import NodeAddress
+internal import PeerDiscovery
 package import PeerGossip
 internal import RetryJoin
 internal import SeedDialing
@@ -13,55 +12,61 @@ internal import SerfMembership
 internal import StubMembership
 
 extension NodeService {
-  /// Creates the driver that the setting `membership` names. `addresses` is nil for a Serf agent, which has its own
-  /// addresses.
-  func makeDriver(_ configuration: AgentConfiguration, _ addresses: NodeAddresses?) -> any MembershipDriver {
+  /// Creates the driver that the setting `membership` names. One that listens itself first waits for an address.
+  func makeDriver() async throws -> any MembershipDriver {
+    let configuration: AgentConfiguration = configuration
+    let seeds: KnownSeeds = KnownSeeds(configuration.entries.map(\.entry))
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
-    let seed = UInt64.random(in: .min ... .max)
-    guard let addresses else {
+    switch configuration[Settings.membership] {
+    case .gossip: return try await GossipDriver(.init(configuration), seeds: seeds, logger: logger)
+    case .serf:
+      let seed = UInt64.random(in: .min ... .max)
       let serf = SerfMembershipConfiguration(agent: configuration[Settings.serfRPCAddress], jitterSeed: seed) {
         [environment] in
         try configuration[Settings.serfRPCAuth]?.resolved(
           environment: environment.variables, files: InterruptibleFileSystem(DetachedFileSystem.local))
       }
       return SerfMembership(serf, dialer: dialer, logger: logger)
-    }
-    if configuration[Settings.membership] == .stub {
+    case .stub:
+      let settings: AddressSettings = AddressSettings(configuration)
+      let addresses: NodeAddresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
       return StubMembership(
         name: configuration[Settings.nodeName], address: addresses.advertisedAddress, port: addresses.advertisedPort,
-        tags: configuration[Settings.tags], dialer: dialer, logger: logger)
+        tags: configuration[Settings.tags], dialer: dialer,
+        addressMonitor: AddressMonitor(addresses, settings: settings, seeds: seeds, node: nil, logger: logger),
+        logger: logger)
     }
-    var gossip = GossipMembershipConfiguration(
-      name: configuration[Settings.nodeName], bindAddress: addresses.boundAddress, port: addresses.boundPort,
-      tags: configuration[Settings.tags], randomSeed: seed)
-    gossip.advertised = addresses.advertised
-    gossip.timing = configuration[Settings.profile].gossip.timing
-    gossip.reconnectTimeout = configuration[Settings.serfReconnectTimeout]
-    gossip.key = configuration[Settings.encrypt]
-    gossip.keyRingFile = KeyRingFile(folder: configuration[Settings.dataDirectory])
-    gossip.label = configuration[Settings.clusterLabel].flatMap { ClusterLabel($0) } ?? .none
-    return GossipMembership(gossip, dialer: dialer, logger: logger)
   }
 }
 
-extension RetryJoinConfiguration {
-  /// Creates the configuration of the retry loop. Without `retry-join`, the entries of `join` are tried once.
-  init(_ configuration: AgentConfiguration) {
-    let interval = configuration[Settings.retryInterval]
-    if configuration[Settings.retryJoin].isEmpty {
-      self = .oneShot(timeout: interval)
-      return
-    }
-    let policy: ExhaustedPolicy =
-      switch configuration[Settings.retryExhausted] {
+extension GossipDriver.Configuration {
+  fileprivate init(_ agent: AgentConfiguration) {
+    self.init(
+      name: agent[Settings.nodeName], bindAddress: agent[Settings.bindAddress],
+      advertiseAddress: agent[Settings.advertiseAddress], tags: agent[Settings.tags],
+      encryptionKey: agent[Settings.encrypt], clusterLabel: agent[Settings.clusterLabel],
+      profile: agent[Settings.profile].gossip)
+    reconnectTimeout = agent[Settings.serfReconnectTimeout]
+    dataDirectory = agent[Settings.dataDirectory]
+  }
+}
+
+extension ClusterNode.Configuration {
+  /// Creates the configuration from the settings, in which zero means no limit.
+  init(_ agent: AgentConfiguration) {
+    self.init(
+      retryInterval: agent[Settings.retryInterval], rejoinInterval: agent[Settings.rejoinInterval],
+      joinPort: agent[Settings.joinPort], leaveTimeout: agent[Settings.leaveTimeout])
+    if agent[Settings.retryMax] > 0 { retryMax = agent[Settings.retryMax] }
+    if agent[Settings.retryDeadline] > .zero { retryDeadline = agent[Settings.retryDeadline] }
+    // Without `retry-join`, the entries of `join` are tried once.
+    isOneShot = agent[Settings.retryJoin].isEmpty
+    onExhausted =
+      switch agent[Settings.retryExhausted] {
       case .exit: .exit
       case .continue: .continue
       case .standalone: .standalone
       }
-    self.init(
-      interval: interval, maxAttempts: configuration[Settings.retryMax],
-      deadline: configuration[Settings.retryDeadline], onExhausted: policy,
-      rejoinInterval: configuration[Settings.rejoinInterval])
   }
 }
 

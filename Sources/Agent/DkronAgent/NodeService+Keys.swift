@@ -5,6 +5,7 @@ internal import GossipMembership
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
+internal import PeerDiscovery
 internal import StatusServer
 internal import Synchronization
 
@@ -13,7 +14,7 @@ extension NodeService {
     guard let driver = runningNode?.driver else {
       throw RequestRejection.busy("this node has no address yet; try again later")
     }
-    guard let node = driver as? GossipMembership else {
+    guard let node = driver as? any KeyRingOwner else {
       let name = configuration[Settings.membership].rawValue
       throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use 'serf keys'")
     }
@@ -27,8 +28,8 @@ extension NodeService {
     return try await carryOut(request, on: node)
   }
 
-  private func carryOut(_ request: KeyRequest, on node: GossipMembership) async throws -> KeyResponse {
-    let live = node.members().filter { $0.status == .alive }.map(\.name)
+  private func carryOut(_ request: KeyRequest, on node: any KeyRingOwner) async throws -> KeyResponse {
+    let live = try await node.members().filter { $0.status == .alive }.map(\.name)
     let answers = try await node.requestKeys(.list)
     let change: ([UInt8]) -> KeyRingRequest
     switch request.action {
@@ -43,13 +44,14 @@ extension NodeService {
       throw MembershipError(.rejected, "nothing was changed", remedy: risk)
     }
     var warnings: [String] = []
-    let failed = node.members().filter { $0.status == .failed }.map(\.name)
+    let members: [Member] = try await node.members()
+    let failed = members.filter { $0.status == .failed }.map(\.name)
     if request.action == .use, !failed.isEmpty {
       warnings.append(
         "failed members do not use the key yet: \(ClusterKeyList.list(failed)); set their encrypt to it before they return"
       )
     }
-    let forgetful = node.members().filter(\.isDkron).map(\.name)
+    let forgetful = members.filter(\.isDkron).map(\.name)
     if !forgetful.isEmpty {
       warnings.append(
         "Dkron members forget the new key when they restart: \(ClusterKeyList.list(forgetful, limit: 50)); set their "

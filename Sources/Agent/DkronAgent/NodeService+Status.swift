@@ -1,12 +1,11 @@
 internal import AgentAPI
 internal import AgentConfiguration
-internal import Glibc
 internal import GossipCore
-internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import Logging
 internal import NodeAddress
+internal import PeerDiscovery
 internal import RetryJoin
 internal import SeedDialing
 internal import StatusServer
@@ -19,7 +18,7 @@ extension NodeService: StatusSource {
   func members() async throws -> [MemberStatus] {
     guard let driver = runningNode?.driver else { return [] }
     let members = try await driver.members()
-    let latencies = await (driver as? GossipMembership)?.latencies() ?? [:]
+    let latencies = await (driver as? any StatisticsSource)?.latencies() ?? [:]
     let versions = await (driver as? any MemberVersionSource)?.memberVersions() ?? [:]
     return members.map { MemberStatus($0, versions[$0.name] ?? .unknown, latencies[$0.name]) }
   }
@@ -37,14 +36,9 @@ extension NodeService: StatusSource {
   }
 
   func leave() async throws {
-    let isFirst = state.withLock { state in
-      defer { state.isStopping = true }
-      return !state.isStopping
-    }
-    // A second signal would end the agent at once.
-    if isFirst { kill(getpid(), SIGTERM) }
+    leaveRequests.continuation.yield()
     for await _ in end.stream {}
-    if state.withLock({ $0.hasLeaveTimedOut }) {
+    if runningNode?.hasLeaveTimedOut == true {
       throw MembershipError(
         .unavailable, "the leave timed out, so other members may list this node as failed",
         remedy: "if they do, run 'dkron force-leave' on one of them")
@@ -80,11 +74,9 @@ extension NodeService: StatusSource {
     guard count <= Self.manualJoinLimit else {
       throw RequestRejection.busy("\(Self.manualJoinLimit) manual joins are running; try again later")
     }
-    node.loop.resume()
-    let join = ManualJoin(
-      sources(of: entries, node.monitor), driver: node.driver, seed: .random(in: .min ... .max),
-      dialLimit: SeedDialer.defaultLimit / Self.manualJoinLimit, localNode: node.localNode)
-    let outcomes = await join.run(within: request.milliseconds.map { .milliseconds($0) } ?? .seconds(60))
+    let outcomes: [EntryOutcome] = await node.join(
+      entries, dialLimit: SeedDialer.defaultLimit / Self.manualJoinLimit,
+      within: request.milliseconds.map { .milliseconds($0) } ?? .seconds(60))
     for outcome in outcomes {
       logger.info("manual join", metadata: ["entry": "\(outcome.entry)", "result": "\(outcome.summary)"])
     }
@@ -93,18 +85,18 @@ extension NodeService: StatusSource {
 
   func joinStatus() async -> JoinStatus {
     let (node, membershipError) = state.withLock { ($0.node, $0.membershipError) }
-    let status = node?.loop.status
+    let status = node?.status
     return JoinStatus(
       node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),
       attempt: status?.attempt ?? 0,
       gaveUp: status.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
       peers: status?.liveMembers ?? 0, entries: status?.entries.map(JoinStatus.Entry.init) ?? [],
       seeds: status?.seeds ?? "", hint: status?.hint, membershipError: membershipError,
-      addressError: node?.monitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [])
+      addressError: node?.addressMonitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [])
   }
 
-  /// The parts of this node; nil while it has no address.
-  var runningNode: RunningNode? { state.withLock { $0.node } }
+  /// This node; nil while it has no address.
+  var runningNode: ClusterNode? { state.withLock { $0.node } }
 
   private var name: String {
     get async { await runningNode?.driver.localMember?.name ?? configuration[Settings.nodeName] }

@@ -1,14 +1,11 @@
 internal import AgentAPI
 internal import AgentConfiguration
-internal import CloudHTTP
 internal import Glibc
-internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NameResolution
 internal import NodeAddress
 internal import PeerDiscovery
 internal import RetryJoin
@@ -20,17 +17,8 @@ enum AgentPart: CaseIterable {
   case membership, commandSocket, httpServer
 }
 
-/// Runs this node: waits for an address, joins other members, and leaves the cluster on graceful shutdown.
+/// Runs the `ClusterNode` of the agent as soon as it has an address, and knows the configuration and the state for it.
 final class NodeService: Service {
-  /// The parts that exist once this node has an address.
-  struct RunningNode: Sendable {
-    let driver: any MembershipDriver
-    /// Nil for a Serf agent, which has its own addresses.
-    let monitor: AddressMonitor?
-    let localNode: @Sendable () async -> LocalNode
-    let loop: RetryJoinService
-  }
-
   struct State: Sendable {
     var configuration: AgentConfiguration
     /// The Unix time in seconds when the configuration was last loaded, at the start or by a reload.
@@ -38,7 +26,7 @@ final class NodeService: Service {
     /// Whether the last reload failed, so that the earlier configuration is still in use.
     var hasReloadFailed = false
     /// Nil while this node has no address.
-    var node: RunningNode?
+    var node: ClusterNode?
     var manualJoins = 0
     /// Whether a request about the keys of all members is running.
     var isChangingKeys = false
@@ -46,8 +34,6 @@ final class NodeService: Service {
     var startingParts = Set(AgentPart.allCases)
     /// Whether the agent has begun to stop.
     var isStopping = false
-    /// Whether the leave took longer than `leave-timeout`.
-    var hasLeaveTimedOut = false
     /// Why the membership layer is unavailable, with the remedy.
     var membershipError: String?
     /// Whether the warning about Dkron members was logged.
@@ -62,7 +48,8 @@ final class NodeService: Service {
   let changes = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
   /// Finishes when `run` ends.
   let end = AsyncStream.makeStream(of: Never.self)
-  private let transport: AsyncHTTPTransport
+  /// An element when `dkron leave` asks the agent to stop.
+  let leaveRequests = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
   private let watchdog: ExitWatchdog
 
   init(
@@ -74,7 +61,6 @@ final class NodeService: Service {
     self.feed = feed
     self.logger = logger
     state = Mutex(State(configuration: configuration))
-    transport = .local(environment: environment.variables)
   }
 
   /// The current configuration. A reload changes only the settings that need no restart.
@@ -95,14 +81,14 @@ final class NodeService: Service {
     defer { end.continuation.finish() }
     do {
       try await withGracefulShutdownHandler {
-        try await run(start())
+        try await start().run()
       } onGracefulShutdown: {
         self.state.withLock { $0.isStopping = true }
         self.changes.continuation.yield()
         self.logger.info("agent stopping")
       }
     } catch {
-      expectExit(after: error)
+      nodeWillEnd(after: error)
       if let failure = Self.failure(for: error) { throw failure }
     }
   }
@@ -123,11 +109,6 @@ final class NodeService: Service {
     }
   }
 
-  /// Tells the watchdog that the agent ends now, and why.
-  private func expectExit(after error: (any Error)?) {
-    watchdog.expectExit(within: ExitWatchdog.stopTime, after: error.flatMap(Self.failure))
-  }
-
   /// Applies the settings that need no restart. Returns all settings that have changed.
   func reload(_ new: AgentConfiguration) async -> [SettingChange] {
     let (changes, node) = state.withLock { state in
@@ -141,38 +122,27 @@ final class NodeService: Service {
   }
 
   /// Applies the current configuration to the node, which stays in the cluster.
-  private func applyConfiguration(to node: RunningNode) async {
+  private func applyConfiguration(to node: ClusterNode) async {
     let configuration = configuration
     do {
       try await node.driver.setTags(configuration[Settings.tags])
     } catch {
       logger.warning("cannot change the tags: \(error)")
     }
-    let entries = configuration.entries.map(\.entry)
-    node.monitor?.replaceSeeds(with: KnownSeeds(entries))
-    node.loop.reload(sources(of: entries, node.monitor), configuration: RetryJoinConfiguration(configuration))
+    node.reload(configuration.entries.map(\.entry), configuration: ClusterNode.Configuration(configuration))
   }
 
-  /// Creates the sources for these entries. Their common session is new, so all credentials are read again.
-  func sources(of entries: [JoinEntry], _ monitor: AddressMonitor?) -> [any LoopSource] {
-    let session = DiscoverySession.local(
-      registry: environment.registry, environment: environment.variables, transport: transport, logger: logger)
-    return entries.map { entry in
-      let source = EntrySource(entry, session: session)
-      return monitor?.observing(source) ?? source
-    }
-  }
-}
-
-// MARK: - Starting
-
-extension NodeService {
   /// Waits for an address and creates the node. Throws `CancellationError` on graceful shutdown.
-  private func start() async throws -> RunningNode {
-    let resolver = SystemResolver()
-    let addresses = try await waitForAddresses(resolver)
+  private func start() async throws -> ClusterNode {
+    let driver: any MembershipDriver = try await cancelWhenGracefulShutdown { try await self.makeDriver() }
     let configuration = configuration
-    let node = try makeNode(configuration, addresses, resolver)
+    let peersFile = PeersFile(
+      dataDirectory: configuration[Settings.dataDirectory], nodeName: configuration[Settings.nodeName],
+      files: DetachedFileSystem.local, fingerprint: peersFingerprint)
+    let node: ClusterNode = ClusterNode(
+      joining: configuration.entries.map(\.entry), driver: driver, discovery: Discovery(logger: logger),
+      configuration: ClusterNode.Configuration(configuration), peersFile: peersFile, observer: self)
+    try node.addressMonitor?.addresses.checkLoopback(configuration.entries)
     try await node.driver.setTags(configuration[Settings.tags])
     let changes = state.withLock { state in
       state.node = node
@@ -181,50 +151,6 @@ extension NodeService {
     // Apply reloads that came before `state.node` was set.
     if !changes.isEmpty { await applyConfiguration(to: node) }
     return node
-  }
-
-  /// Waits until this machine has an address. Returns nil for a Serf agent, which has its own addresses.
-  private func waitForAddresses(_ resolver: SystemResolver) async throws -> NodeAddresses? {
-    let configuration = configuration
-    guard configuration[Settings.membership] != .serf else { return nil }
-    return try await cancelWhenGracefulShutdown { [logger] in
-      try await NodeAddresses.wait(
-        for: AddressSettings(configuration), seeds: KnownSeeds(configuration.entries.map(\.entry)), resolver: resolver,
-        clock: ContinuousClock(), logger: logger, interfaces: { await BlockingExecutor.run { NetworkInterface.all() } })
-    }
-  }
-
-  private func makeNode(
-    _ configuration: AgentConfiguration, _ addresses: NodeAddresses?, _ resolver: SystemResolver
-  ) throws(CommandFailure) -> RunningNode {
-    try addresses?.checkLoopback(configuration.entries)
-    let entries = configuration.entries.map(\.entry)
-    let driver = makeDriver(configuration, addresses)
-    let monitor = addresses.map {
-      AddressMonitor(
-        $0, settings: AddressSettings(configuration), seeds: KnownSeeds(entries), resolver: resolver,
-        node: driver as? GossipMembership, logger: logger)
-    }
-    let joinPort = configuration[Settings.joinPort]
-    let localNode = { @Sendable () async -> LocalNode in
-      let member = await driver.localMember
-      let addresses = monitor?.addresses
-      let port = addresses?.bound.port ?? member?.port
-      let isPortAssumed = joinPort == nil && addresses != nil && port != NodeAddresses.defaultPort
-      return LocalNode(
-        joinPort: joinPort ?? port, usualPort: isPortAssumed ? NodeAddresses.defaultPort : nil,
-        addresses: LocalAddresses(
-          bound: addresses?.bound ?? member?.endpoint, advertised: addresses?.advertised ?? member?.endpoint,
-          interfaces: addresses?.interfaceAddresses ?? []))
-    }
-    let peersFile = PeersFile(
-      dataDirectory: configuration[Settings.dataDirectory], nodeName: configuration[Settings.nodeName],
-      files: DetachedFileSystem.local, fingerprint: peersFingerprint)
-    let loop = RetryJoinService(
-      sources: sources(of: entries, monitor), driver: driver, configuration: RetryJoinConfiguration(configuration),
-      seed: .random(in: .min ... .max), logger: logger, localNode: localNode, peersFile: peersFile,
-      observe: observe, onResult: { self.changes.continuation.yield() }, onFailure: { self.expectExit(after: $0) })
-    return RunningNode(driver: driver, monitor: monitor, localNode: localNode, loop: loop)
   }
 
   /// Returns the fingerprint of the cluster and the machine to which saved peers belong.
@@ -238,8 +164,16 @@ extension NodeService {
         String(decoding: machine, as: UTF8.self),
       ])
   }
+}
 
-  @Sendable private func observe(_ event: MembershipEvent) {
+extension NodeService: NodeObserver {
+  func attemptDidEnd() { changes.continuation.yield() }
+
+  func nodeWillEnd(after error: (any Error)?) {
+    watchdog.expectExit(within: ExitWatchdog.stopTime, after: error.flatMap(Self.failure))
+  }
+
+  func driverDidSend(_ event: MembershipEvent) {
     switch event {
     case .available: state.withLock { $0.membershipError = nil }
     case .unavailable(let reason): state.withLock { $0.membershipError = reason }
@@ -259,43 +193,5 @@ extension NodeService {
       the cluster has Dkron members | this program runs no jobs; if it has replaced Dkron on this machine, start Dkron \
       again
       """)
-  }
-}
-
-// MARK: - Running and leaving
-
-extension NodeService {
-  /// Runs the node until it has left the cluster.
-  private func run(_ node: RunningNode) async throws {
-    // Each task returns whether this node has left the cluster.
-    try await withThrowingTaskGroup(of: Bool.self) { group in
-      group.addTask {
-        try await node.driver.run()
-        return false
-      }
-      group.addTask {
-        await node.monitor?.run()
-        return false
-      }
-      group.addTask {
-        try await node.loop.run()
-        return false
-      }
-      group.addTask { [self] in
-        try await gracefulShutdown()
-        let isInTime = await node.driver.leave(within: configuration[Settings.leaveTimeout], logger: logger)
-        state.withLock { $0.hasLeaveTimedOut = !isInTime }
-        return true
-      }
-      do {
-        while try await group.next() == false {}
-      } catch {
-        // The group waits for its other tasks before it throws.
-        expectExit(after: error)
-        throw error
-      }
-      expectExit(after: nil)
-      group.cancelAll()
-    }
   }
 }

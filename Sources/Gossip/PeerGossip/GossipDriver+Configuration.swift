@@ -1,9 +1,9 @@
-package import GossipCore
+import GossipCore
 import GossipMembership
-import JoinDiscovery
 import JoinMembership
 public import JoinPrimitives
 import LocalSystem
+import NodeAddress
 import SeedDialing
 
 extension GossipDriver {
@@ -34,6 +34,10 @@ extension GossipDriver {
     public var clusterLabel: String?
     /// The intervals and timeouts with which failed members are found.
     public var profile: Profile
+    /// The time until a failed member is removed; nil for the default.
+    package var reconnectTimeout: Duration?
+    /// The folder that stores changed keys; nil if they are not stored.
+    package var dataDirectory: String?
 
     /// Creates a configuration from the values of its properties.
     public init(
@@ -62,7 +66,7 @@ extension GossipDriver {
     case local
 
     /// The intervals and timeouts of gossip.
-    package var timing: GossipTiming {
+    fileprivate var timing: GossipTiming {
       switch self {
       case .lan: .lan
       case .wan: .wan
@@ -76,13 +80,13 @@ extension GossipDriver {
 }
 
 extension GossipDriver.Configuration {
-  /// Returns the configuration of the node without its addresses, or throws if a value is invalid.
-  func validated() throws(MembershipError) -> GossipMembershipConfiguration {
+  /// Throws if a value is invalid.
+  func validate() throws(MembershipError) {
     let name = name ?? Environment.process.hostName
     guard (1...128).contains(name.utf8.count) else {
       throw invalid("name", "it has \(name.utf8.count) bytes", remedy: "use a name of 1 to 128 bytes, such as web-1")
     }
-    guard let label = ClusterLabel(clusterLabel ?? "") else {
+    guard ClusterLabel(clusterLabel ?? "") != nil else {
       throw invalid("clusterLabel", "it has more than \(ClusterLabel.limit) bytes", remedy: "use a shorter label")
     }
     do {
@@ -100,11 +104,20 @@ extension GossipDriver.Configuration {
         "advertiseAddress", "other members cannot dial '\(advertiseAddress)'",
         remedy: "write the address at which they reach this node")
     }
+  }
+
+  /// Returns the configuration of the node at its addresses.
+  func node(at addresses: NodeAddresses) -> GossipMembershipConfiguration {
     var node = GossipMembershipConfiguration(
-      name: name, bindAddress: .anyV4, port: 0, tags: tags, randomSeed: .random(in: .min ... .max))
+      name: name ?? Environment.process.hostName, bindAddress: addresses.boundAddress, port: addresses.boundPort,
+      tags: tags, randomSeed: .random(in: .min ... .max))
+    node.advertised = HostPort(
+      addresses.advertisedAddress, port: addresses.advertisedPort == 0 ? nil : addresses.advertisedPort)
     node.timing = profile.timing
+    node.reconnectTimeout = reconnectTimeout ?? node.reconnectTimeout
     node.key = encryptionKey
-    node.label = label
+    node.keyRingFile = dataDirectory.map { KeyRingFile(folder: $0) }
+    node.label = ClusterLabel(clusterLabel ?? "") ?? .none
     return node
   }
 

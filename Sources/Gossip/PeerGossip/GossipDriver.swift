@@ -1,10 +1,8 @@
-import GossipMembership
+package import GossipMembership
 public import JoinMembership
 public import JoinPrimitives
-import LocalSystem
 public import Logging
-import NameResolution
-import NodeAddress
+package import NodeAddress
 import SeedDialing
 
 /// A membership driver that makes this process a gossip node.
@@ -21,7 +19,8 @@ import SeedDialing
 /// Until it knows a seed, it prefers the interface of the default route to Docker bridges and VPNs. If the machine
 /// loses the address, the driver moves to another one.
 public final class GossipDriver: MembershipDriver {
-  private let node: GossipMembership
+  /// The node, for the requests that only the agent makes.
+  package let node: GossipMembership
   private let monitor: AddressMonitor
 
   /// Creates a driver, and chooses its address. The port is bound when the driver runs.
@@ -33,28 +32,24 @@ public final class GossipDriver: MembershipDriver {
   ///   - configuration: The name, addresses and secrets of this node.
   ///   - logger: Receives the changes of members, and warnings about the network.
   /// - Throws: `MembershipError` if the configuration is invalid or no address is found, or `CancellationError`.
-  public init(configuration: Configuration = Configuration(), logger: Logger) async throws {
-    var gossip = try configuration.validated()
-    let settings = AddressSettings(bind: configuration.bindAddress, advertise: configuration.advertiseAddress)
-    let resolver = SystemResolver()
-    let addresses: NodeAddresses
+  public convenience init(configuration: Configuration = Configuration(), logger: Logger) async throws {
+    try configuration.validate()
     do {
-      addresses = try await NodeAddresses.wait(
-        for: settings, seeds: KnownSeeds([]), resolver: resolver, clock: ContinuousClock(), logger: logger,
-        interfaces: { await BlockingExecutor.run { NetworkInterface.all() } })
+      try await self.init(configuration, seeds: KnownSeeds(literals: []), logger: logger)
     } catch let error as NodeAddressError {
       throw MembershipError(
         error.isTemporary ? .unavailable : .configuration, "cannot choose an address: \(error)",
         remedy: "check bindAddress, advertiseAddress and the network of this machine")
     }
-    gossip.bindAddress = addresses.boundAddress
-    gossip.port = addresses.boundPort
-    gossip.advertised = HostPort(
-      addresses.advertisedAddress, port: addresses.advertisedPort == 0 ? nil : addresses.advertisedPort)
+  }
+
+  /// Creates a driver from a valid configuration, at an address that reaches the seeds. Throws `NodeAddressError`.
+  package init(_ configuration: Configuration, seeds: KnownSeeds, logger: Logger) async throws {
+    let settings = AddressSettings(bind: configuration.bindAddress, advertise: configuration.advertiseAddress)
+    let addresses: NodeAddresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
     let dialer = SeedDialer(connectTimeout: configuration.profile.connectTimeout)
-    node = GossipMembership(gossip, dialer: dialer, logger: logger)
-    monitor = AddressMonitor(
-      addresses, settings: settings, seeds: KnownSeeds([]), resolver: resolver, node: node, logger: logger)
+    node = GossipMembership(configuration.node(at: addresses), dialer: dialer, logger: logger)
+    monitor = AddressMonitor(addresses, settings: settings, seeds: seeds, node: node, logger: logger)
   }
 
   /// Binds the port, and gossips until the task is cancelled. `ClusterNode` calls this method.
@@ -81,10 +76,11 @@ public final class GossipDriver: MembershipDriver {
 
   /// Dials many seeds at the same time, and joins through a few of those that answer. `ClusterNode` calls this method.
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
-    node.join(
+    if monitor.knowsEntries { return node.join(seeds) }
+    // Another driver wraps this one, so the `ClusterNode` cannot show the seeds to the monitor.
+    return node.join(
       AsyncStream { [monitor] in
         guard let page = await seeds.first(where: { _ in true }) else { return nil }
-        // The seeds may be in another network than the current address.
         await monitor.add(page, from: "found through the entries")
         return page
       })
@@ -110,5 +106,16 @@ public final class GossipDriver: MembershipDriver {
   /// - Throws: `MembershipError` if there is no such member, or if it has neither failed nor left.
   public func forceLeave(_ name: String, prune: Bool) async throws {
     try await node.forceLeave(name, prune: prune)
+  }
+}
+
+extension GossipDriver: AddressOwner {
+  package var addressMonitor: AddressMonitor? { monitor }
+}
+
+extension GossipMembership: MovableNode {
+  package var peerAddresses: [IPAddress] {
+    let name: String? = localMember?.name
+    return members().filter { $0.name != name }.map(\.address)
   }
 }

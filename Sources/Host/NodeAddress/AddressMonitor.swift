@@ -1,9 +1,24 @@
-package import GossipMembership
-package import JoinDiscovery
-internal import JoinMembership
 package import JoinPrimitives
+internal import LocalSystem
 package import Logging
+internal import NameResolution
 internal import Synchronization
+
+/// A membership driver whose addresses were chosen on this machine.
+package protocol AddressOwner: Sendable {
+  /// Knows the addresses, and needs the seeds before they are dialed.
+  var addressMonitor: AddressMonitor? { get }
+}
+
+/// A node that can change its address while it runs.
+package protocol MovableNode: Sendable {
+  /// Whether another member has accepted this node at its address.
+  var isAccepted: Bool { get }
+  /// The addresses of all other known members.
+  var peerAddresses: [IPAddress] { get }
+  /// Changes the address, or throws and changes nothing. Without `bind`, the sockets stay.
+  func changeAddress(bind: IPAddress?, advertise: IPAddress, port: UInt16) async throws
+}
 
 /// Keeps this node at an address that other members can reach.
 ///
@@ -14,6 +29,7 @@ package final class AddressMonitor: Sendable {
     var addresses: NodeAddresses
     var seeds: KnownSeeds
     var fault: String?
+    var knowsEntries: Bool = false
     /// Whether a warning that other members may not reach this node was logged.
     var hasWarned = false
     /// The lookups that wait for the next check. A lookup continues when its stream finishes.
@@ -26,19 +42,17 @@ package final class AddressMonitor: Sendable {
   private static let shortestLoss = Duration.seconds(2)
 
   private let settings: AddressSettings
-  private let resolver: any NameResolver
-  private let node: GossipMembership?
+  private let resolver: SystemResolver = SystemResolver()
+  private let node: (any MovableNode)?
   private let logger: Logger
   private let state: Mutex<State>
   private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-  /// Creates a monitor. Without a gossip node, the addresses never change.
+  /// Creates a monitor. Without a node, the addresses never change.
   package init(
-    _ addresses: NodeAddresses, settings: AddressSettings, seeds: KnownSeeds, resolver: any NameResolver,
-    node: GossipMembership?, logger: Logger
+    _ addresses: NodeAddresses, settings: AddressSettings, seeds: KnownSeeds, node: (any MovableNode)?, logger: Logger
   ) {
     self.settings = settings
-    self.resolver = resolver
     self.node = node
     self.logger = logger
     state = Mutex(State(addresses: addresses, seeds: seeds))
@@ -50,9 +64,12 @@ package final class AddressMonitor: Sendable {
   /// The reason why other members cannot reach this node; nil if no problem is known.
   package var fault: String? { state.withLock { $0.fault } }
 
-  /// Replaces the known seeds after a reload of the configuration.
+  /// Whether `replaceSeeds` was called. Its caller also adds the seeds of each lookup.
+  package var knowsEntries: Bool { state.withLock { $0.knowsEntries } }
+
+  /// Replaces the known seeds with those in the entries, at the start and after a reload.
   package func replaceSeeds(with seeds: KnownSeeds) {
-    state.withLock { $0.seeds = seeds }
+    state.withLock { ($0.seeds, $0.knowsEntries) = (seeds, true) }
     wakeups.continuation.yield()
   }
 
@@ -63,7 +80,7 @@ package final class AddressMonitor: Sendable {
       warnOnce(error)
     }
     guard let node else { return }
-    let isFirstJoin = node.members().count <= 1
+    let isFirstJoin = node.peerAddresses.isEmpty
     let (check, continuation) = AsyncStream.makeStream(of: Never.self)
     state.withLock { state in
       state.seeds.add(seeds.map(\.address))
@@ -74,7 +91,7 @@ package final class AddressMonitor: Sendable {
     for await _ in check {}
   }
 
-  /// Checks the address until the task is cancelled. Returns at once if there is no gossip node.
+  /// Checks the address until the task is cancelled. Returns at once if there is no node.
   package func run() async {
     guard let node else { return }
     await withDiscardingTaskGroup { group in
@@ -110,12 +127,12 @@ package final class AddressMonitor: Sendable {
     for lookup in lookups { lookup.finish() }
   }
 
-  private func check(_ node: GossipMembership, isLost: Bool) async {
+  private func check(_ node: any MovableNode, isLost: Bool) async {
     var (current, seeds) = state.withLock { ($0.addresses, $0.seeds) }
     // A template without a match may match later, for example after a VPN has started.
     guard isLost || !node.isAccepted || !current.emptyTemplates.isEmpty else { return report(nil) }
     let lost = isLost ? current.localAddress.map { "this machine has lost the address \($0)" } : nil
-    if isLost { seeds.add(node.members().filter { $0.name != node.localMember?.name }.map(\.address)) }
+    if isLost { seeds.add(node.peerAddresses) }
     guard let interfaces = try? await BlockingExecutor.run({ try NetworkInterface.list() }) else { return }
     do {
       // Host names are resolved again only after a loss, because DNS can return their addresses in another order.
@@ -139,7 +156,7 @@ package final class AddressMonitor: Sendable {
   }
 
   private func changeAddress(
-    of node: GossipMembership, from old: NodeAddresses, to new: NodeAddresses
+    of node: any MovableNode, from old: NodeAddresses, to new: NodeAddresses
   ) async throws {
     try await node.changeAddress(
       bind: new.bound == old.bound ? nil : new.boundAddress, advertise: new.advertisedAddress, port: new.advertisedPort)

@@ -1,5 +1,5 @@
-package import JoinDiscovery
-internal import JoinPrimitives
+package import JoinPrimitives
+internal import LocalSystem
 
 /// Chooses the address at which other members reach this node if no setting names one.
 struct AddressSelection {
@@ -103,11 +103,8 @@ package struct KnownSeeds: Sendable, Equatable {
   /// Whether there are host names, templates or cloud queries, which may lead to other machines.
   let hasUnresolvedEntries: Bool
 
-  /// Creates the list from the entries that are addresses.
-  package init(_ entries: [JoinEntry]) {
-    let literals = entries.map { entry -> IPAddress? in
-      if case .host(let host) = entry.kind, case .address(let address) = host.host { address } else { nil }
-    }
+  /// Creates the list from the address of each entry, which is nil for an entry that is not an address.
+  package init(literals: [IPAddress?]) {
     hasUnresolvedEntries = literals.contains(nil)
     add(literals.compactMap(\.self))
   }

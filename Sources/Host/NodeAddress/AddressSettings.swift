@@ -1,5 +1,5 @@
-internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// The settings `bind-addr` and `advertise-addr`; nil if they are not set.
 package struct AddressSettings: Sendable, Equatable {

@@ -1,6 +1,7 @@
-package import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 package import Logging
+internal import NameResolution
 
 extension NodeAddresses {
   /// The time to wait for an address, for example while the machine boots.
@@ -8,16 +9,16 @@ extension NodeAddresses {
   /// The time to wait for a better address, for example if this machine has only loopback.
   private static let shortTimeout = Duration.seconds(5)
 
-  /// Waits until this machine has addresses that match the settings. Calls `interfaces` once a second. Throws
+  /// Waits until this machine has addresses that match the settings. Checks them once a second. Throws
   /// `NodeAddressError` if a setting is invalid, or after a timeout.
   package static func wait(
-    for settings: AddressSettings, seeds: KnownSeeds, resolver: any NameResolver, clock: any Clock<Duration>,
-    logger: Logger, interfaces: @Sendable () async -> [NetworkInterface]
+    for settings: AddressSettings, seeds: KnownSeeds, logger: Logger
   ) async throws -> NodeAddresses {
+    let resolver: SystemResolver = SystemResolver()
     var waited = Duration.zero
     while true {
       let start = ContinuousClock.now
-      let interfaces = await interfaces()
+      let interfaces = await BlockingExecutor.run { NetworkInterface.all() }
       do throws(NodeAddressError) {
         let settings = try await settings.resolved(by: resolver, on: interfaces)
         let addresses = try NodeAddresses(settings, interfaces: interfaces, seeds: seeds)
@@ -46,7 +47,7 @@ extension NodeAddresses {
       }
       // Resolving a host name may take several seconds.
       waited += start.duration(to: .now)
-      try await clock.sleep(for: .seconds(1))
+      try await ContinuousClock().sleep(for: .seconds(1))
       waited += .seconds(1)
     }
   }

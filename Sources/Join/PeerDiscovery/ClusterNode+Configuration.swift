@@ -1,4 +1,4 @@
-import RetryJoin
+package import RetryJoin
 
 extension ClusterNode {
   /// The intervals and limits of joining and leaving.
@@ -22,6 +22,10 @@ extension ClusterNode {
     public var joinPort: UInt16?
     /// How long the node may take to tell the other members that it leaves.
     public var leaveTimeout: Duration
+    /// The action when ``retryMax`` or ``retryDeadline`` is reached.
+    package var onExhausted: RetryJoinConfiguration.ExhaustedPolicy = .exit
+    /// Whether there is only one attempt, of at most ``retryInterval``, and its failure is only a warning.
+    package var isOneShot: Bool = false
 
     /// Creates a configuration from the values of its properties.
     public init(
@@ -38,9 +42,11 @@ extension ClusterNode {
 
     /// The part for the retry loop, in which zero means no limit.
     var loop: RetryJoinConfiguration {
-      RetryJoinConfiguration(
+      if isOneShot { return .oneShot(timeout: retryInterval) }
+      return RetryJoinConfiguration(
         interval: retryInterval, maxAttempts: retryMax.map { max($0, 1) } ?? 0,
-        deadline: retryDeadline.map { max($0, .nanoseconds(1)) } ?? .zero, rejoinInterval: rejoinInterval ?? .zero)
+        deadline: retryDeadline.map { max($0, .nanoseconds(1)) } ?? .zero, onExhausted: onExhausted,
+        rejoinInterval: rejoinInterval ?? .zero)
     }
   }
 }

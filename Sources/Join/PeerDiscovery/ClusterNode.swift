@@ -1,10 +1,22 @@
 public import JoinDiscovery
 public import JoinMembership
-import JoinPrimitives
+package import JoinPrimitives
+import LocalSystem
 import Logging
+package import NodeAddress
 public import RetryJoin
 public import ServiceLifecycle
 import Synchronization
+
+/// A program that follows a `ClusterNode` itself, and asks its driver for the members.
+package protocol NodeObserver: Sendable {
+  /// Receives each event of the driver.
+  func driverDidSend(_ event: MembershipEvent)
+  /// Is called when the status contains the result of another attempt.
+  func attemptDidEnd()
+  /// Receives the error with which `run()` will end, even if a file that hangs delays the end.
+  func nodeWillEnd(after error: (any Error)?)
+}
 
 /// This process as a member of a cluster.
 ///
@@ -19,10 +31,16 @@ import Synchronization
 /// You or a `ServiceGroup` call ``run()`` of the node. The node calls `run()` and `leave()` of its driver.
 /// See <doc:JoiningACluster>.
 public final class ClusterNode: Service {
-  private let driver: any MembershipDriver
+  /// The membership layer.
+  package let driver: any MembershipDriver
+  /// The addresses of a driver that has chosen them on this machine.
+  package let addressMonitor: AddressMonitor?
+  private let discovery: Discovery
+  private let localNode: @Sendable () async -> LocalNode
   private let loop: RetryJoinService
   private let leaveTimeout: Duration
-  private let logger: Logger
+  private let observer: (any NodeObserver)?
+  private let hasLeftLate: Atomic<Bool> = Atomic(false)
   private let memberList = MemberList()
   private let hasStarted = Atomic(false)
   /// Finishes when the node should leave.
@@ -38,20 +56,44 @@ public final class ClusterNode: Service {
   ///   - discovery: Looks up the entries. The node also uses its logger.
   ///   - configuration: The intervals and limits.
   /// - Throws: ``EntryError`` if an entry is invalid.
-  public init(
+  public convenience init(
     joining entries: [String], driver: any MembershipDriver, discovery: Discovery,
     configuration: Configuration = Configuration()
   ) async throws(EntryError) {
-    let sources = try await discovery.validEntries(entries).map { EntrySource($0, session: discovery.session) }
-    let interfaces = await BlockingExecutor.run { NetworkInterface.all().flatMap(\.assignedAddresses).map(\.ip) }
-    let jitterSeed = UInt64.random(in: .min ... .max)
+    self.init(
+      joining: try await discovery.validEntries(entries), driver: driver, discovery: discovery,
+      configuration: configuration,
+      interfaces: await BlockingExecutor.run { NetworkInterface.all().flatMap(\.assignedAddresses).map(\.ip) })
+  }
+
+  /// Creates a node with valid entries.
+  ///
+  /// - Parameters:
+  ///   - interfaces: The addresses of the machine on which a driver without an `addressMonitor` listens.
+  ///   - peersFile: Stores the live members, which are dialed if an entry cannot be looked up.
+  ///   - observer: Takes the place of `members` and `memberUpdates`, which stay empty.
+  package init(
+    joining entries: [JoinEntry], driver: any MembershipDriver, discovery: Discovery, configuration: Configuration,
+    interfaces: [IPAddress] = [], peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil
+  ) {
+    let monitor: AddressMonitor? = (driver as? any AddressOwner)?.addressMonitor
+    monitor?.replaceSeeds(with: KnownSeeds(entries))
     self.driver = driver
+    self.discovery = discovery
+    self.observer = observer
+    addressMonitor = monitor
     leaveTimeout = configuration.leaveTimeout
-    logger = discovery.logger
+    localNode = { [joinPort = configuration.joinPort] in
+      let member: Member? = await driver.localMember
+      return monitor.map { LocalNode(member, at: $0.addresses, joinPort: joinPort) }
+        ?? LocalNode(member, joinPort: joinPort, interfaces: interfaces)
+    }
+    let jitterSeed = UInt64.random(in: .min ... .max)
     loop = RetryJoinService(
-      sources: sources, driver: driver, configuration: configuration.loop, seed: jitterSeed, logger: logger,
-      localNode: { LocalNode(await driver.localMember, joinPort: configuration.joinPort, interfaces: interfaces) },
-      observe: { [memberList] _ in memberList.invalidate() })
+      sources: discovery.sources(of: entries, monitor), driver: driver, configuration: configuration.loop,
+      seed: jitterSeed, logger: discovery.logger, localNode: localNode, peersFile: peersFile,
+      observe: { [memberList] event in observer?.driverDidSend(event) ?? memberList.invalidate() },
+      onResult: { observer?.attemptDidEnd() }, onFailure: { observer?.nodeWillEnd(after: $0) })
   }
 
   /// All known members, including this node and those that have failed or left. Empty until the driver runs.
@@ -86,16 +128,25 @@ public final class ClusterNode: Service {
         try await loop.run()
         return false
       }
-      group.addTask { [self] in
-        await memberList.follow(driver)
-        return true
+      if observer == nil {
+        group.addTask { [self] in
+          await memberList.follow(driver)
+          return true
+        }
       }
       group.addTask { [self] in
         await leaveOnRequest()
         memberList.stopFollowing()
-        return false
+        return observer != nil
       }
-      while try await group.next() == false {}
+      do {
+        while try await group.next() == false {}
+      } catch {
+        // The group waits for its other tasks before it throws.
+        observer?.nodeWillEnd(after: error)
+        throw error
+      }
+      observer?.nodeWillEnd(after: nil)
       group.cancelAll()
     }
   }
@@ -118,6 +169,30 @@ public final class ClusterNode: Service {
     }
     if Task.isCancelled { return }
     loop.stop()
-    await driver.leave(within: leaveTimeout, logger: logger)
+    let isInTime: Bool = await driver.leave(within: leaveTimeout, logger: discovery.logger)
+    hasLeftLate.store(!isInTime, ordering: .sequentiallyConsistent)
+  }
+}
+
+// MARK: - For the agent
+
+extension ClusterNode {
+  /// Whether leaving has taken longer than its timeout.
+  package var hasLeaveTimedOut: Bool { hasLeftLate.load(ordering: .sequentiallyConsistent) }
+
+  /// Replaces the entries, and the intervals and limits of joining. All credentials are read again.
+  package func reload(_ entries: [JoinEntry], configuration: Configuration) {
+    addressMonitor?.replaceSeeds(with: KnownSeeds(entries))
+    loop.reload(discovery.renewed().sources(of: entries, addressMonitor), configuration: configuration.loop)
+  }
+
+  /// Joins through other entries once, and starts the loop again if it has given up.
+  package func join(_ entries: [JoinEntry], dialLimit: Int, within limit: Duration) async -> [EntryOutcome] {
+    loop.resume()
+    let orderSeed: UInt64 = .random(in: .min ... .max)
+    return await ManualJoin(
+      discovery.renewed().sources(of: entries, addressMonitor), driver: driver, seed: orderSeed, dialLimit: dialLimit,
+      localNode: localNode
+    ).run(within: limit)
   }
 }

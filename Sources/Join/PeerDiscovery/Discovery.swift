@@ -4,6 +4,7 @@ public import JoinPrimitives
 import JoinProviders
 import LocalSystem
 public import Logging
+import NameResolution
 import Synchronization
 
 /// Finds the addresses of peers from static addresses, DNS names and cloud queries.
@@ -20,9 +21,10 @@ import Synchronization
 ///
 /// See <doc:FindingPeers> for the syntax of entries.
 public struct Discovery: Sendable {
-  let session: DiscoverySession
+  /// Looks up parsed entries.
+  package let session: DiscoverySession
   let logger: Logger
-  private let environment: Environment
+  private let transport: AsyncHTTPTransport
 
   /// Creates an instance with all built-in providers.
   ///
@@ -35,12 +37,32 @@ public struct Discovery: Sendable {
     let names = providers.map { $0.declaration.name }
     let builtins = BuiltinProviders.registry.providers.filter { !names.contains($0.declaration.name) }
     let process = Environment.process
-    self.environment = Environment(environment ?? process.variables, hostName: process.hostName)
-    self.logger = logger
-    session = .local(
-      registry: ProviderRegistry(builtins + providers), environment: self.environment,
-      transport: .local(environment: self.environment), logger: logger)
+    let variables: Environment = Environment(environment ?? process.variables, hostName: process.hostName)
+    // With this resolver, a host is found even if the name server answers queries for only one address family.
+    let transport: AsyncHTTPTransport = AsyncHTTPTransport(
+      environment: variables, files: DetachedFileSystem.local, resolver: SystemResolver())
+    self.init(ProviderRegistry(builtins + providers), environment: variables, transport: transport, logger: logger)
   }
+
+  private init(_ registry: ProviderRegistry, environment: Environment, transport: AsyncHTTPTransport, logger: Logger) {
+    self.transport = transport
+    self.logger = logger
+    session = DiscoverySession(
+      registry: registry,
+      context: DiscoveryContext(
+        http: LoggingTransport(transport, clock: ContinuousClock(), logger: logger), resolver: SystemResolver(),
+        dns: DNSStubResolver(files: DetachedFileSystem.local), files: DetachedFileSystem.local,
+        commands: LocalCommandRunner(), environment: environment, logger: logger),
+      expandTemplate: LocalTemplates.expand)
+  }
+
+  /// Returns an instance that shares the connections, but reads all credentials again.
+  func renewed() -> Discovery {
+    Discovery(session.registry, environment: session.environment, transport: transport, logger: logger)
+  }
+
+  /// Closes the connections now, and not when they have been idle for some time.
+  package func closeConnections() async { await transport.shutdown() }
 
   /// Returns the seeds of some entries.
   ///
@@ -121,7 +143,8 @@ public struct Discovery: Sendable {
   /// Returns the parsed entries, or throws the first mistake.
   func validEntries(_ texts: [String]) async throws(EntryError) -> [JoinEntry] {
     let validator = EntryValidator(
-      registry: session.registry, environment: environment, files: InterruptibleFileSystem(DetachedFileSystem.local),
+      registry: session.registry, environment: session.environment,
+      files: InterruptibleFileSystem(DetachedFileSystem.local),
       checkTemplate: LocalTemplates.mistake)
     return try await BlockingExecutor.run { () throws(EntryError) in
       try parse(texts).map { result throws(EntryError) in

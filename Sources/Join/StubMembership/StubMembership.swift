@@ -1,16 +1,18 @@
 package import JoinMembership
 package import JoinPrimitives
 package import Logging
+package import NodeAddress
 package import SeedDialing
 
 /// A membership layer without a network protocol. It keeps its members in memory, and a seed counts as a member if its
 /// TCP port accepts connections. Every member has the tag `driver=stub`, and every log line says `stub`.
 ///
 /// It notices a failed member only when it dials that member again.
-package actor StubMembership: MembershipDriver {
+package actor StubMembership: MembershipDriver, AddressOwner {
   private static let mark = ["driver": "stub"]
 
   package nonisolated let events: AsyncStream<MembershipEvent>
+  package nonisolated let addressMonitor: AddressMonitor?
   private nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
   private let dialer: SeedDialer
   private let logger: Logger
@@ -21,10 +23,11 @@ package actor StubMembership: MembershipDriver {
   /// Creates a driver for a node with this name and address.
   package init(
     name: String, address: IPAddress, port: UInt16, tags: [String: String] = [:], dialer: SeedDialer = SeedDialer(),
-    logger: Logger
+    addressMonitor: AddressMonitor? = nil, logger: Logger
   ) {
     local = Member(name: name, address: address, port: port, tags: tags.merging(Self.mark) { $1 })
     self.dialer = dialer
+    self.addressMonitor = addressMonitor
     self.logger = logger
     (events, eventInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(256))
   }

@@ -1,8 +1,8 @@
 internal import AgentConfiguration
-internal import GossipMembership
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
+internal import PeerDiscovery
 internal import RetryJoin
 internal import StatusServer
 internal import Synchronization
@@ -22,8 +22,8 @@ extension NodeService {
         "dkron_members", "Known members, including this node, by status.", by: "status",
         Member.Status.allCases.map { status in (status.rawValue, members.count { $0.status == status }) })
     }
-    let gossip = (node.driver as? GossipMembership)?.statistics.map(GossipMetrics.families) ?? []
-    return general + [driver] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.loop.status) + gossip
+    let own: [MetricFamily] = (node.driver as? any StatisticsSource)?.metrics ?? []
+    return general + [driver] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status) + own
   }
 
   private var configurationMetrics: [MetricFamily] {

@@ -1,8 +1,8 @@
 internal import AgentAPI
 internal import AgentConfiguration
-internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinPrimitives
+internal import PeerDiscovery
 internal import ServiceLifecycle
 internal import Synchronization
 
@@ -44,13 +44,13 @@ struct SystemdService: Service {
     return UntrustedText.excerpt(text, limit: statusLimit)
   }
 
-  /// Shows systemd twice per `WatchdogSec` that the gossip node still handles requests. Otherwise, systemd restarts the
+  /// Shows systemd twice per `WatchdogSec` that the driver still handles requests. Otherwise, systemd restarts the
   /// agent. Also updates the status, because some changes, such as a new address, cause no event.
   private func sendSignsOfLife() async {
     let limit = node.environment.variables["WATCHDOG_USEC"].flatMap(Int.init) ?? 0
     while (try? await ContinuousClock().sleep(for: limit > 0 ? .microseconds(limit / 2) : .seconds(15))) != nil {
       node.changes.continuation.yield()
-      _ = await (node.runningNode?.driver as? GossipMembership)?.latencies()
+      await (node.runningNode?.driver as? any WatchedDriver)?.waitForResponse()
       if limit > 0 { await notifier.send("WATCHDOG=1") }
     }
   }

@@ -1,7 +1,6 @@
 import AgentAPI
 import AgentConfiguration
 import ArgumentParser
-import CloudHTTP
 import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
@@ -63,16 +62,14 @@ struct Discover: AsyncParsableCommand {
     let probePort = flagPort ?? configuration.flatMap(NodeAddresses.joinPort) ?? NodeAddresses.defaultPort
     // The default port is for gossip, so it is not a target for Prometheus.
     let targetPort = outputFormat == .fileSD ? flagPort : nil
-    let transport = AsyncHTTPTransport.local(environment: environment.variables)
-    let session = DiscoverySession.local(
-      registry: environment.registry, environment: environment.variables, transport: transport, logger: logger)
+    let discovery: Discovery = Discovery(logger: logger)
     let run = DiscoverRun(
-      parsedEntries, session: session, timeout: limit,
+      parsedEntries, session: discovery.session, timeout: limit,
       port: probe ? probePort : targetPort, isProbing: probe,
       profile: flagProfile ?? configuration?[Settings.profile] ?? .lan,
       output: DiscoverOutput(format: outputFormat, showsProgress: showsProgress))
     let hasSucceeded = await run.run()
-    await transport.shutdown()
+    await discovery.closeConnections()
     // The output already contains the errors.
     if !hasSucceeded { throw CommandFailure(.unavailable, "") }
   }

@@ -1,0 +1,42 @@
+internal import GossipCore
+internal import GossipMembership
+package import JoinMembership
+package import PeerGossip
+internal import StatusServer
+
+// What a membership driver may offer in addition to `MembershipDriver` and `MemberVersionSource`. The agent works with
+// a driver that adopts none of these protocols.
+
+/// A driver with gossip keys, for `dkron keys`.
+protocol KeyRingOwner: MembershipDriver {
+  /// Sends a request to all members, and returns the responses by name. Throws `MembershipError`.
+  func requestKeys(_ request: KeyRingRequest) async throws -> [String: KeyRingResponse]
+}
+
+/// A driver that measures itself and the other members.
+protocol StatisticsSource {
+  /// The driver's own metrics.
+  var metrics: [MetricFamily] { get }
+  /// Returns the known latencies by name.
+  func latencies() async -> [String: MemberLatency]
+}
+
+/// A driver that can show the watchdog of systemd that it does not hang.
+protocol WatchedDriver {
+  /// Returns when the driver has handled a request, or at once if it does not run.
+  func waitForResponse() async
+}
+
+extension GossipDriver: KeyRingOwner, StatisticsSource, WatchedDriver, MemberVersionSource {
+  func requestKeys(_ request: KeyRingRequest) async throws -> [String: KeyRingResponse] {
+    try await node.requestKeys(request)
+  }
+
+  var metrics: [MetricFamily] { node.statistics.map(GossipMetrics.families) ?? [] }
+
+  func latencies() async -> [String: MemberLatency] { await node.latencies() }
+
+  func waitForResponse() async { _ = await node.latencies() }
+
+  package func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
+}
