@@ -24,8 +24,6 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var lastErrorText: String?
   /// The result of the last successful lookup.
   var lastAnswer: (found: Int, summary: String)?
-  /// Whether a member was joined through a seed of this entry since the attempt began.
-  var hasBroughtPeer = false
   /// Whether the lookup found seeds while none were wanted.
   var hasDroppedSeeds = false
   private var warnings: Set<String> = []

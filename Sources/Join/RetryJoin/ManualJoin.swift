@@ -99,19 +99,14 @@ private actor RunningJoin<C: Clock> where C.Duration == Duration {
 
   private func handle(_ outcome: SeedOutcome) {
     defer { dialSeeds() }
-    // An entry that has not brought a peer may know another part of the cluster, so its seed is dialed again.
-    if outcome.result == .notNeeded, queue.requeue(outcome.seed.endpoint, if: { lacksPeer($0) }) { return }
+    if queue.requeueIfNeeded(outcome) { return }
     let origins = queue.finish(outcome)
     guard case .joined(let name) = outcome.result else { return }
     for case .entry(let index) in origins {
       if entries[index].peers.isEmpty { entries[index].elapsed = start.duration(to: clock.now) }
       entries[index].peers.append(AttemptReport.Peer(name: name, endpoint: outcome.seed.endpoint))
     }
-    queue.removeUndialedSeeds(except: { lacksPeer($0) })
-  }
-
-  private func lacksPeer(_ origin: SeedOrigin) -> Bool {
-    if case .entry(let index) = origin { entries[index].peers.isEmpty } else { false }
+    queue.removeUndialedSeeds(except: queue.lacksPeer)
   }
 
   /// Dials the next seeds, or ends the join after the last one.

@@ -5,7 +5,7 @@ import JoinPrimitives
 // Lookups of entries, and dials of the seeds that they find.
 extension RetryJoinStateMachine {
   mutating func startLookup(_ index: Int, _ now: Instant) {
-    entries[index].hasBroughtPeer = false
+    seeds.forgetPeer(of: .entry(index))
     if entries[index].isRunning { return }
     entries[index].hasDroppedSeeds = false
     if entries[index].hold.remaining(at: now) != nil {
@@ -99,16 +99,12 @@ extension RetryJoinStateMachine {
   }
 
   mutating func handle(_ outcome: SeedOutcome, _ now: Instant) {
-    let lackedPeer = lacksPeer
-    // An entry that has not brought a peer may know another part of the cluster, so its seed is dialed again.
-    if isJoined, outcome.result == .notNeeded, seeds.requeue(outcome.seed.endpoint, if: lackedPeer) {
-      return gatherSeeds(now)
-    }
+    if isJoined, seeds.requeueIfNeeded(outcome) { return gatherSeeds(now) }
+    let lackedPeer = seeds.lacksPeer
     counters.count(outcome.result)
     let origins = seeds.finish(outcome)
     recordForRejoinChecks(outcome, now)
     if case .joined = outcome.result {
-      for case .entry(let index) in origins { entries[index].hasBroughtPeer = true }
       if isJoined, origins.contains(where: lackedPeer) { removeUnwantedSeeds() }
       recordJoin(now)
     }
@@ -122,18 +118,13 @@ extension RetryJoinStateMachine {
     seeds.removeUndialedSeeds(except: isWanted)
   }
 
-  /// Whether an origin is an entry that has not brought a peer since the attempt began.
-  private var lacksPeer: (SeedOrigin) -> Bool {
-    { [entries] origin in if case .entry(let index) = origin { !entries[index].hasBroughtPeer } else { false } }
-  }
-
   /// Whether the seeds of an origin are dialed. A joined node dials only those of entries that have not brought a peer,
   /// because they may know another part of the cluster. A rejoin check dials the seeds of all entries.
   var isWanted: (SeedOrigin) -> Bool {
     switch phase {
     case .attempting, .waiting: { _ in true }
     case .joined(let joined) where joined.checkStart != nil: { $0 != .savedPeers }
-    case .joined: lacksPeer
+    case .joined: seeds.lacksPeer
     case .idle, .exhausted, .stopped: { _ in false }
     }
   }

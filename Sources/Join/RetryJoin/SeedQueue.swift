@@ -45,6 +45,8 @@ struct SeedQueue: Sendable {
   private(set) var local: LocalNode?
   /// The members that were joined through the finished seeds.
   private(set) var peers: [AttemptReport.Peer] = []
+  /// The origins through whose seeds a member was joined.
+  private var originsWithPeer: Set<SeedOrigin> = []
   /// The results of each entry's seeds in this attempt and in the last one.
   private var results: [SeedOrigin: SeedCounts] = [:]
   private var lastResults: [SeedOrigin: SeedCounts] = [:]
@@ -181,7 +183,10 @@ struct SeedQueue: Sendable {
     guard let record = records[endpoint], case .dialing = record.state else { return [] }
     dialCount -= 1
     finish(endpoint, actualResult(outcome.result, of: record.seed))
-    if case .joined(let name) = outcome.result { peers.append(AttemptReport.Peer(name: name, endpoint: endpoint)) }
+    if case .joined(let name) = outcome.result {
+      peers.append(AttemptReport.Peer(name: name, endpoint: endpoint))
+      originsWithPeer.formUnion(record.origins)
+    }
     return record.origins
   }
 
@@ -191,11 +196,21 @@ struct SeedQueue: Sendable {
     return isThisNode ? .thisNode : result
   }
 
-  /// Queues a dialed seed again if one of its origins meets the condition. Returns whether it was queued.
-  mutating func requeue(_ endpoint: HostPort, if condition: (SeedOrigin) -> Bool) -> Bool {
-    guard let record = records[endpoint], case .dialing = record.state, record.origins.contains(where: condition) else {
-      return false
-    }
+  /// Whether an origin is an entry that has not brought a peer. Such an entry may know another part of the cluster, so
+  /// its seeds are dialed even if this node has joined.
+  var lacksPeer: (SeedOrigin) -> Bool {
+    { [originsWithPeer] in $0 != .savedPeers && !originsWithPeer.contains($0) }
+  }
+
+  /// Makes an origin lack a peer again, when it is looked up anew.
+  mutating func forgetPeer(of origin: SeedOrigin) { originsWithPeer.remove(origin) }
+
+  /// Queues a seed again that the driver did not need, if one of its entries lacks a peer. Returns whether it did.
+  mutating func requeueIfNeeded(_ outcome: SeedOutcome) -> Bool {
+    let endpoint: HostPort = outcome.seed.endpoint
+    guard outcome.result == .notNeeded, let record = records[endpoint], case .dialing = record.state,
+      record.origins.contains(where: lacksPeer)
+    else { return false }
     records[endpoint]?.state = .queued
     dialCount -= 1
     enqueue(endpoint)
