@@ -91,9 +91,7 @@ package struct CommandEnvironment: Sendable {
   ) async throws(CommandFailure) -> [JoinEntry] {
     let (entries, exposed) = try await BlockingExecutor.run { () throws(CommandFailure) in
       let validator = makeValidator(InterruptibleFileSystem(files, timeout: fileTimeout(for: arguments)))
-      let entries = try parse(arguments) { entry in
-        validator.problems(in: entry).filter { !skipsReferences || !$0.isBrokenReference }
-      }
+      let entries = try Self.read(arguments, by: validator, checking: skipsReferences ? .values : .references)
       return (entries, entries.flatMap { (try? validator.resolve($0))?.options.keysOfInlineSecrets ?? [] })
     }
     if !exposed.isEmpty {
@@ -106,47 +104,30 @@ package struct CommandEnvironment: Sendable {
   /// default if that is shorter.
   private func fileTimeout(for arguments: [String]) -> Duration {
     let validator = makeValidator(InterruptibleFileSystem(files))
-    let entries = arguments.flatMap(QuotedText.strings).flatMap { (try? EntryList.parse($0)) ?? [] }.compactMap {
-      try? JoinEntry.parse($0, using: registry)
-    }
-    return entries.compactMap { validator.value(of: ProviderDeclaration.timeout, in: $0) }
+    let entries = arguments.flatMap(QuotedText.strings).flatMap { validator.read($0, checking: .syntax) }
+    return entries.compactMap(\.entry).compactMap { validator.value(of: ProviderDeclaration.timeout, in: $0) }
       .reduce(InterruptibleFileSystem.defaultTimeout, min)
   }
 
   /// Checks the names and templates in entries, but not their values. Use this if another process will look them up,
   /// since it may have other files and variables.
   package func checkSpelling(_ arguments: [String]) throws(CommandFailure) {
-    let validator = makeValidator(NoFiles())
-    let codes: [EntryError.Code] = [.unknownProvider, .unknownKey, .badTemplate]
-    _ = try parse(arguments) { entry in validator.problems(in: entry).filter { codes.contains($0.code) } }
+    _ = try Self.read(arguments, by: makeValidator(NoFiles()), checking: .spelling)
   }
 
-  private func parse(
-    _ arguments: [String], problems check: (JoinEntry) -> [EntryError]
+  private static func read(
+    _ arguments: [String], by validator: EntryValidator, checking depth: EntryValidator.Depth
   ) throws(CommandFailure) -> [JoinEntry] {
-    var entries: [JoinEntry] = []
-    var problems: [EntryError] = []
-    for argument in arguments.flatMap(QuotedText.strings) {
-      do {
-        for text in try EntryList.parse(argument, using: registry, splitsTrailingHosts: true) {
-          let entry = try JoinEntry.parse(text, using: registry)
-          problems += check(entry)
-          entries.append(entry)
-        }
-      } catch {
-        problems.append(error)
-      }
-    }
     // Without quotes, the shell splits a cloud query at its spaces.
     let isPair = { (text: String) in text.contains("=") && !text.contains("provider") && !text.contains(" ") }
     if arguments.first?.hasPrefix("provider=") == true, arguments.dropFirst().contains(where: isPair) {
       throw CommandFailure(
         .configuration, "the cloud query has no quotes; write it as 'provider=aws tag_key=… tag_value=…'")
     }
-    if !problems.isEmpty {
-      throw CommandFailure(.configuration, problems: problems.map(\.description))
-    }
-    return entries
+    let entries: [CheckedEntry] = arguments.flatMap(QuotedText.strings).flatMap { validator.read($0, checking: depth) }
+    let problems: [String] = entries.flatMap(\.problems).map(\.description)
+    guard problems.isEmpty else { throw CommandFailure(.configuration, problems: problems) }
+    return entries.compactMap(\.entry)
   }
 
   private struct NoFiles: FileSystem {

@@ -117,12 +117,11 @@ public struct Discovery: Sendable {
   /// - Returns: The results in the order of the entries. A string with a list of entries gives several results.
   public func lookUp(_ entries: [String], timeout: Duration? = nil) async -> [LookupResult] {
     await withTaskGroup(of: (index: Int, result: LookupResult).self) { group in
-      for (index, entry) in parse(entries).enumerated() {
-        group.addTask {
-          switch entry {
-          case .success(let entry): (index, await lookUp(entry, timeout: timeout))
-          case .failure(let error): (index, LookupResult(error, number: index + 1))
-          }
+      for (index, checked) in read(entries, checking: .syntax).enumerated() {
+        if let entry = checked.entry {
+          group.addTask { (index, await lookUp(entry, timeout: timeout)) }
+        } else if let mistake = checked.mistake {
+          group.addTask { (index, LookupResult(mistake, number: index + 1)) }
         }
       }
       return await group.reduce(into: []) { $0.append($1) }.sorted { $0.index < $1.index }.map(\.result)
@@ -142,31 +141,17 @@ public struct Discovery: Sendable {
 
   /// Returns the parsed entries, or throws the first mistake.
   func validEntries(_ texts: [String]) async throws(EntryError) -> [JoinEntry] {
-    let validator = EntryValidator(
-      registry: session.registry, environment: session.environment,
-      files: InterruptibleFileSystem(DetachedFileSystem.local),
-      checkTemplate: LocalTemplates.mistake)
-    return try await BlockingExecutor.run { () throws(EntryError) in
-      try parse(texts).map { result throws(EntryError) in
-        let entry = try result.get()
-        // Each lookup reads referenced files again. A file server that is too slow now may answer then.
-        if let error = validator.problems(in: entry).first(where: { $0.code != .referenceTimedOut }) { throw error }
-        return entry
-      }
-    }
+    let entries: [CheckedEntry] = await BlockingExecutor.run { read(texts, checking: .references) }
+    if let mistake = entries.compactMap(\.mistake).first { throw mistake }
+    return entries.compactMap(\.entry)
   }
 
-  /// Splits each string into entries, like the value of `DKRON_RETRY_JOIN`, and parses those that are not empty.
-  private func parse(_ texts: [String]) -> [Result<JoinEntry, EntryError>] {
-    texts.flatMap { text -> [Result<JoinEntry, EntryError>] in
-      do throws(EntryError) {
-        return try EntryList.parse(text, using: session.registry, splitsTrailingHosts: true)
-          .filter { !$0.allSatisfy(\.isWhitespace) }
-          .map { entry in Result { () throws(EntryError) in try JoinEntry.parse(entry, using: session.registry) } }
-      } catch {
-        return [.failure(error)]
-      }
-    }
+  /// Splits each string into entries, like the value of `DKRON_RETRY_JOIN`, and returns those that are not empty.
+  private func read(_ texts: [String], checking depth: EntryValidator.Depth) -> [CheckedEntry] {
+    let validator = EntryValidator(
+      registry: session.registry, environment: session.environment,
+      files: InterruptibleFileSystem(DetachedFileSystem.local), checkTemplate: LocalTemplates.mistake)
+    return texts.flatMap { validator.read($0, checking: depth) }.filter { !$0.isEmpty }
   }
 
   private func lookUp(_ entry: JoinEntry, timeout: Duration?) async -> LookupResult {

@@ -9,6 +9,7 @@ struct EntryReader {
   private var context: ConfigurationContext
   private var entries: [ConfiguredEntry] = []
   private var emptyCount = 0
+  private var depth: EntryValidator.Depth { context.skipsReferences ? .values : .references }
 
   /// Returns the valid entries of a value. Adds problems and warnings to the context.
   static func entries(in node: ConfigNode, key: String, _ context: inout ConfigurationContext) -> [ConfiguredEntry] {
@@ -48,13 +49,9 @@ struct EntryReader {
         for item in items { readItem(ConfigNode(item) { _ in node.origin }) }
         return
       }
-      do {
-        // As in Dkron, hosts may follow a query in flags and variables.
-        for text in try EntryList.parse(text, using: context.registry, splitsTrailingHosts: !node.origin.isFile) {
-          readEntry(text, at: node)
-        }
-      } catch {
-        report(node, error)
+      // As in Dkron, hosts may follow a query in flags and variables.
+      for entry in context.validator.read(text, checking: depth, splitsTrailingHosts: !node.origin.isFile) {
+        if entry.isEmpty { emptyCount += 1 } else { add(entry, at: node) }
       }
     case .mapping(let fields):
       let mapping: [(key: String, value: MappingValue)]
@@ -65,22 +62,10 @@ struct EntryReader {
         return
       }
       do {
-        add(try JoinEntry(mapping: mapping, using: context.registry), at: node)
+        add(context.validator.check(try JoinEntry(mapping: mapping, using: context.registry), depth), at: node)
       } catch {
         report(node, error)
       }
-    }
-  }
-
-  private mutating func readEntry(_ text: String, at node: ConfigNode) {
-    if text.allSatisfy(\.isWhitespace) {
-      emptyCount += 1
-      return
-    }
-    do {
-      add(try JoinEntry.parse(text, using: context.registry), at: node)
-    } catch {
-      report(node, error)
     }
   }
 
@@ -100,14 +85,12 @@ struct EntryReader {
   }
 
   /// Adds the entry, or reports why it is invalid.
-  private mutating func add(_ entry: JoinEntry, at node: ConfigNode) {
-    let errors = context.validator.problems(in: entry).filter { !context.skipsReferences || !$0.isBrokenReference }
-    // Each lookup reads referenced files again. A file server that is too slow now may answer then.
-    guard errors.allSatisfy({ $0.code == .referenceTimedOut }) else {
-      for error in errors { report(node, error) }
+  private mutating func add(_ checked: CheckedEntry, at node: ConfigNode) {
+    guard let entry = checked.entry, checked.mistake == nil else {
+      for error in checked.problems { report(node, error) }
       return
     }
-    context.warnings += errors.map { error in
+    context.warnings += checked.problems.map { error in
       "\(ConfigurationProblem(at: node.origin, key: key, error.message, remedy: error.remedy))"
     }
     entries.append(ConfiguredEntry(entry, at: node.origin))
