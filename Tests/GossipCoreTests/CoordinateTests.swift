@@ -36,10 +36,10 @@ struct CoordinateTests {
     test.receive(.ping(Ping(sequence: 7, node: "local")))
     let payload = NetworkCoordinate().encoded(NetworkCoordinate.typeByte)
     #expect(test.sentMessages.contains(.ack(Ack(sequence: 7, payload: payload))))
-    while test.node.probe == nil { test.advance(by: .milliseconds(10)) }
-    let probe = try #require(test.node.probe)
+    while test.node.prober.probe == nil { test.advance(by: .milliseconds(10)) }
+    let probe = try #require(test.node.prober.probe)
     test.receive(.ack(Ack(sequence: probe.sequence, payload: [NetworkCoordinate.typeByte])))
-    #expect(test.node.probe == nil)
+    #expect(test.node.prober.probe == nil)
     #expect(test.node.statistics.malformed == 1)
     #expect(test.node.coordinateEstimate.coordinate == NetworkCoordinate())
   }

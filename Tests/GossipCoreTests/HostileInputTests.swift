@@ -66,7 +66,7 @@ struct HostileInputTests {
       }
     }
     #expect(outcomes.message > 0 && outcomes.incomplete > 0 && outcomes.error > 0)
-    #expect(test.node.incomingStreams.isEmpty)
+    #expect(test.node.streams.incoming.isEmpty)
   }
 
   @Test("The decoder waits for the rest of a truncated stream message, and survives truncated packets")
@@ -166,12 +166,12 @@ struct HostileInputTests {
       test.receive(.indirectPing(request))
       test.step(.join(JoinID(UInt64(number)), TestNode.peerAddress(3)))
     }
-    #expect(test.node.relayedProbes.count == 256)
-    #expect(test.node.outgoingStreams.count == 256)
+    #expect(test.node.prober.relayed.count == 256)
+    #expect(test.node.streams.outgoing.count == 256)
     // Each of these joins needs a stream.
     #expect(test.node.joins.count == 256)
     test.advance(by: .seconds(11))
-    #expect(test.node.relayedProbes.isEmpty)
+    #expect(test.node.prober.relayed.isEmpty)
     #expect(test.node.joins.isEmpty)
   }
 
@@ -186,7 +186,7 @@ struct HostileInputTests {
         QueryMessage(
           time: .max, id: 1, replyTo: TestNode.peerAddress(9), sourceNode: "n9", timeout: .max, name: "_serf_list-keys",
           payload: [])))
-    #expect(test.node.keyRingQueries.count == 1)
+    #expect(test.node.queries.keyRingQueries.count == 1)
     let state = SerfState(
       time: .max, statusTimes: ["n2": .max], leftMembers: ["n2"], eventTime: .max, events: [], queryTime: .max)
     _ = try test.receiveOnStream(
@@ -204,9 +204,10 @@ struct HostileInputTests {
     _ = try test.receiveOnStream(
       .pushPull(PushPull(isJoin: true, nodes: [], userState: SerfMessage.state(state).encoded)))
     #expect(test.node.statistics.malformed == 2)
-    #expect(test.node.intents.remove(longest) != nil)
-    #expect(test.node.intents.remove(overlong) == nil)
-    #expect(test.node.intents.remove(overlong + "b") == nil)
+    var intents = test.node.roster.intents
+    #expect(intents.remove(longest) != nil)
+    #expect(intents.remove(overlong) == nil)
+    #expect(intents.remove(overlong + "b") == nil)
   }
 
   @Test("In a full buffer, a leave intent replaces the oldest join intent, and a join intent replaces nothing")

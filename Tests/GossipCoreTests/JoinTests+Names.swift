@@ -19,7 +19,7 @@ extension JoinTests {
     let failed = TestNode.record(9, name: "local", incarnation: 5, state: .dead)
     var test = try announceNode(toClusterOf: [TestNode.record(2), TestNode.record(3), failed])
     test.effects = []
-    #expect(test.node.nameQuery != nil)
+    #expect(test.node.queries.nameQuery != nil)
     // After a prune, a Serf agent answers without an address, but still rejects this node.
     let withoutAddress = [SerfMessage.Kind.conflictResponse.rawValue, 0xC0]
     test.receiveNameResponse(from: "n3", with: knownHost.map { TestNode.conflictResponse(at: $0) } ?? withoutAddress)

@@ -79,7 +79,7 @@ struct JoinTests {
   func acceptedByPing() throws {
     var test = try announceNode()
     // The node has announced its join, but does not know yet whether members can reach it.
-    #expect(test.node.intentBroadcasts.count == 1)
+    #expect(test.node.broadcasts[.intents].count == 1)
     #expect(outcome(test) == nil)
     test.receive(.ping(Ping(sequence: 1, node: "local", source: Self.seed, sourceName: "n2")))
     #expect(outcome(test) == .joined(name: "n2"))
@@ -211,7 +211,7 @@ struct JoinTests {
     for (var test, expected) in [(silent, SeedOutcome.Result.silent), (unreachable, .timedOut)] {
       test.advance(by: .seconds(11))
       #expect(outcome(test) == expected)
-      #expect(test.node.outgoingStreams.isEmpty)
+      #expect(test.node.streams.outgoing.isEmpty)
     }
   }
 

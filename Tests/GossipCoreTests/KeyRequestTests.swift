@@ -17,7 +17,7 @@ struct KeyRequestTests {
 
   /// Passes the response of a member to the node. The node's own agent answers an effect instead.
   private static func respond(_ name: String, _ response: KeyRingResponse, to test: inout TestNode) {
-    guard let id = test.node.sentKeyRequest?.id else { return }
+    guard let id = test.node.queries.sentKeyRequest?.id else { return }
     if name == TestNode.name { return test.step(.keyRingResponse(id, response)) }
     test.receive(
       .queryResponse(
@@ -60,7 +60,7 @@ struct KeyRequestTests {
     var queries: Set<QueryID> = []
     let answer = KeyRingResponse(succeeded: false, message: "encryption is off")
     for name in [TestNode.name, "n2"] { Self.respond(name, answer, to: &test) }
-    while let id = test.node.sentKeyRequest?.id {
+    while let id = test.node.queries.sentKeyRequest?.id {
       queries.insert(id)
       test.advance(by: .seconds(1))
     }

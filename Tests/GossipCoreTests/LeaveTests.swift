@@ -123,11 +123,11 @@ struct LeaveTests {
     test.receive(.leave(LeaveIntent(time: 5, node: "n2")))
     test.receive(.join(JoinIntent(time: 4, node: "n2")))
     #expect(test.status("n2") == .leaving)
-    #expect(test.node.intentBroadcasts.count == 1)
+    #expect(test.node.broadcasts[.intents].count == 1)
     test.receive(.join(JoinIntent(time: 6, node: "n2")))
     #expect(test.status("n2") == .alive)
     test.receive(.join(JoinIntent(time: 6, node: "n2")))
-    #expect(test.node.intentBroadcasts.count == 2)
+    #expect(test.node.broadcasts[.intents].count == 2)
   }
 
   @Test("An intent that arrives before the alive message of its node is kept for five minutes")

@@ -146,7 +146,7 @@ struct MembershipRuleTests {
     test.receive(message)
     #expect(test.status("local") == .alive)
     #expect(test.node.statistics.refutations == 1)
-    #expect(test.node.awareness == 1)
+    #expect(test.node.prober.awareness == 1)
     test.advance(by: .milliseconds(300))
     #expect(test.node.peers.local.incarnation == incarnation)
     #expect(test.node.localMember.tags == ["a": "b"])

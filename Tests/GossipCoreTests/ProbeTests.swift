@@ -9,7 +9,7 @@ struct ProbeTests {
   private func startProbe(_ hosts: UInt8..., versions: ProtocolVersions = .serf) throws -> (TestNode, Ping) {
     var test = TestNode()
     for host in hosts { test.addMembers(host, versions: versions) }
-    while test.node.probe == nil { test.advance(by: .milliseconds(10)) }
+    while test.node.prober.probe == nil { test.advance(by: .milliseconds(10)) }
     return (test, try #require(test.sentPings.last))
   }
 
@@ -41,10 +41,10 @@ struct ProbeTests {
   @Test("An ack ends the probe and lowers the awareness by one point")
   func success() throws {
     var (test, ping) = try startProbe(2)
-    test.node.changeAwareness(by: 3)
+    test.node.prober.changeAwareness(by: 3)
     test.receive(.ack(Ack(sequence: ping.sequence)))
-    #expect(test.node.awareness == 2)
-    #expect(test.node.probe == nil)
+    #expect(test.node.prober.awareness == 2)
+    #expect(test.node.prober.probe == nil)
     #expect(test.status("n2") == .alive)
   }
 
@@ -61,7 +61,7 @@ struct ProbeTests {
     test.advance(by: .milliseconds(500))
     #expect(test.node.peers[ping.node]?.state == .suspect)
     // Two of three nacks are missing.
-    #expect(test.node.awareness == 2)
+    #expect(test.node.prober.awareness == 2)
   }
 
   @Test("The next probe begins as soon as a failed one ends")
@@ -78,7 +78,7 @@ struct ProbeTests {
     var (test, ping) = try startProbe(2, 3)
     test.advance(by: .milliseconds(700))
     test.receive(.ack(Ack(sequence: ping.sequence)), from: ping.node == "n2" ? 3 : 2)
-    #expect(test.node.probe == nil)
+    #expect(test.node.prober.probe == nil)
   }
 
   @Test("A member that answers only over a stream stays alive, and that is logged")
@@ -100,7 +100,7 @@ struct ProbeTests {
     test.advance(by: .milliseconds(500))
     let stream = try #require(test.openedStreams.first)
     test.receive(.ack(Ack(sequence: ping.sequence)))
-    #expect(test.node.probe == nil)
+    #expect(test.node.prober.probe == nil)
     test.step(.stream(stream.id, .opened))
     #expect(try test.sentMessage(on: stream.id) == .ping(ping))
   }
@@ -138,8 +138,8 @@ struct ProbeTests {
   func awareness() {
     var test = TestNode()
     test.addMembers(2)
-    test.node.changeAwareness(by: 2)
-    while test.node.probe == nil { test.advance(by: .milliseconds(10)) }
+    test.node.prober.changeAwareness(by: 2)
+    while test.node.prober.probe == nil { test.advance(by: .milliseconds(10)) }
     test.advance(by: .milliseconds(2900))
     #expect(test.node.peers["n2"]?.state == .alive)
     test.advance(by: .milliseconds(200))
@@ -152,7 +152,7 @@ struct ProbeTests {
     test.addMembers(2)
     test.receive(.suspect(Accusation(incarnation: 1, node: "n2", from: "n9")))
     test.effects = []
-    while test.node.probe == nil { test.advance(by: .milliseconds(10)) }
+    while test.node.prober.probe == nil { test.advance(by: .milliseconds(10)) }
     #expect(test.sentMessages.contains(.suspect(Accusation(incarnation: 1, node: "n2", from: "local"))))
   }
 

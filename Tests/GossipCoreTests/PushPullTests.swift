@@ -149,7 +149,7 @@ struct PushPullTests {
       test.step(.stream(StreamID(.incoming, number: UInt64(number)), .accepted(from: TestNode.peerAddress(2))))
     }
     #expect(test.effects.contains(.closeStream(StreamID(.incoming, number: 129))))
-    #expect(test.node.incomingStreams.count == 128)
+    #expect(test.node.streams.incoming.count == 128)
   }
 
   @Test("A stream without a message is closed after the stream timeout")
@@ -170,9 +170,10 @@ struct PushPullTests {
       time: 50, statusTimes: ["n2": 7, "n3": 9], leftMembers: ["n3"], eventTime: 60,
       events: [SerfState.Events(time: 55, events: [SerfState.Event(name: "deploy", payload: [1])])], queryTime: 70)
     _ = try test.receiveOnStream(.pushPull(PushPull(isJoin: false, userState: SerfMessage.state(state).encoded)))
-    #expect([test.node.memberClock.time, test.node.eventClock.time, test.node.queryClock.time] == [50, 60, 70])
+    #expect(
+      [test.node.roster.clock.time, test.node.userEvents.clock.time, test.node.queries.clock.time] == [50, 60, 70])
     #expect(test.status("n3") == .left)
-    #expect(test.node.memberRecords["n2"]?.statusTime == 7)
-    #expect(test.node.events.inOrder.flatMap(\.items).map(\.name) == ["deploy"])
+    #expect(test.node.roster["n2"]?.statusTime == 7)
+    #expect(test.node.userEvents.ring.inOrder.flatMap(\.items).map(\.name) == ["deploy"])
   }
 }

@@ -29,7 +29,7 @@ struct QueryTests {
     test.queryResponses.filter { $0.flags == QueryResponse.ackFlag && $0.payload.isEmpty }.map(\.id)
   }
 
-  private func events(_ test: TestNode) -> [SerfState.Event] { test.node.events.inOrder.flatMap(\.items) }
+  private func events(_ test: TestNode) -> [SerfState.Event] { test.node.userEvents.ring.inOrder.flatMap(\.items) }
 
   // MARK: - Events
 
@@ -41,8 +41,8 @@ struct QueryTests {
     let other = UserEventMessage(time: 7, name: "deploy", payload: [2], coalesce: true)
     for event in [first, first, other, first] { test.receive(.userEvent(event)) }
     #expect(events(test).map(\.payload) == [[1], [2]])
-    #expect(test.node.eventBroadcasts.count == 2)
-    #expect(test.node.eventClock.time == 8)
+    #expect(test.node.broadcasts[.events].count == 2)
+    #expect(test.node.userEvents.clock.time == 8)
     test.advance(by: .milliseconds(300))
     #expect(Set(test.sentSerfMessages) == [.userEvent(first), .userEvent(other)])
   }
@@ -62,7 +62,7 @@ struct QueryTests {
     test.addMembers(2)
     test.receive(.userEvent(UserEventMessage(time: 7, name: "big", payload: [UInt8](repeating: 0, count: 5000))))
     #expect(events(test).map(\.name) == ["big"])
-    #expect(test.node.eventBroadcasts.isEmpty)
+    #expect(test.node.broadcasts[.events].isEmpty)
     #expect(test.node.statistics.dropped == 1)
   }
 
@@ -84,7 +84,7 @@ struct QueryTests {
     }
     #expect(events(test).map(\.payload.count) == [9214])
     #expect(test.node.statistics.dropped > 0)
-    #expect(test.node.events.bytes == 9216)
+    #expect(test.node.userEvents.ring.bytes == 9216)
   }
 
   @Test("If the stored events take too many bytes, the oldest are removed, and never count as new again")
@@ -110,10 +110,10 @@ struct QueryTests {
     test.addMembers(2)
     for _ in 1...2 { test.receive(.query(Self.query())) }
     #expect(test.queryResponses == [QueryResponse(time: 5, id: 9, from: "local", flags: 1, payload: [])])
-    #expect(test.node.queryBroadcasts.count == 1)
+    #expect(test.node.broadcasts[.queries].count == 1)
     test.receive(.query(Self.query(id: 10, flags: 0)))
     #expect(test.queryResponses.count == 1)
-    #expect(test.node.queryBroadcasts.count == 2)
+    #expect(test.node.broadcasts[.queries].count == 2)
   }
 
   @Test("A query that does not fit into a packet is dropped and counted", arguments: [true, false])
@@ -125,7 +125,7 @@ struct QueryTests {
     let payload = [UInt8](repeating: 0, count: fits ? room - 2 : room - 1)
     test.receive(.query(Self.query(payload: payload)))
     #expect(confirmed(test) == (fits ? [9] : []))
-    #expect(test.node.queryClock.time == (fits ? 6 : 1))
+    #expect(test.node.queries.clock.time == (fits ? 6 : 1))
     #expect(fits || test.node.statistics.dropped == 1)
   }
 
@@ -144,7 +144,7 @@ struct QueryTests {
       test.addMembers(2)
       test.receive(.query(Self.query(filters: filters)))
       #expect(confirmed(test) == (isMatch ? [9] : []))
-      #expect(test.node.queryBroadcasts.count == 1)
+      #expect(test.node.broadcasts[.queries].count == 1)
     }
   }
 
@@ -153,7 +153,7 @@ struct QueryTests {
     var test = TestNode()
     test.addMembers(2)
     test.receive(.query(Self.query(flags: QueryMessage.noBroadcastFlag | QueryMessage.ackFlag)))
-    #expect(test.node.queryBroadcasts.isEmpty)
+    #expect(test.node.broadcasts[.queries].isEmpty)
     #expect(confirmed(test) == [9])
   }
 
@@ -260,9 +260,9 @@ struct QueryTests {
     var test = TestNode()
     test.addMembers(2, 3)
     test.receive(.alive(TestNode.alive(66, name: "local", incarnation: 4)))
-    #expect(test.node.nameQuery != nil)
+    #expect(test.node.queries.nameQuery != nil)
     test.advance(by: .seconds(4))
-    #expect(test.node.nameQuery == nil)
+    #expect(test.node.queries.nameQuery == nil)
     #expect(!test.logEvents.contains { if case .nameConflictLost = $0 { true } else { false } })
   }
 

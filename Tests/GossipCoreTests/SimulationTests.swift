@@ -139,7 +139,8 @@ struct SimulationTests {
     }
     send(.userEvent(UserEventMessage(time: 5, name: "deploy", payload: [1, 2])), to: 5)
     simulation.run(for: .seconds(10))
-    #expect(simulation.machines.allSatisfy { $0.node.events.inOrder.flatMap(\.items).map(\.name) == ["deploy"] })
+    #expect(
+      simulation.machines.allSatisfy { $0.node.userEvents.ring.inOrder.flatMap(\.items).map(\.name) == ["deploy"] })
 
     // A lost confirmation is not repeated.
     simulation.network.loss = 0

@@ -70,7 +70,7 @@ struct TestNode {
 
   /// Receives a response to the running query for this node's name. With a `timeOffset`, it belongs to another query.
   mutating func receiveNameResponse(from name: String, with payload: [UInt8], timeOffset: UInt64 = 0) {
-    guard let query = node.nameQuery?.id else { return }
+    guard let query = node.queries.nameQuery?.id else { return }
     receive(
       .queryResponse(
         QueryResponse(time: query.time + timeOffset, id: query.number, from: name, flags: 0, payload: payload)))

@@ -42,8 +42,8 @@ struct JoinProgress: Sendable {
 extension GossipNode {
   mutating func beginJoin(_ id: JoinID, _ seed: PeerAddress) {
     joins[id] = JoinProgress(id: id, seed: seed)
-    if phase != .running {
-      let reason = nextAddress == nil ? "this node is leaving" : "this node is changing its address"
+    if !departure.isRunning {
+      let reason = departure.nextAddress == nil ? "this node is leaving" : "this node is changing its address"
       finishJoin(id, .failed(reason: reason))
     } else if joins.count > GossipLimits.joins {
       finishJoin(id, .failed(reason: "too many joins are running; try again later"))
@@ -74,7 +74,7 @@ extension GossipNode {
     guard joins.removeValue(forKey: id) != nil else { return }
     timers.cancel(.joinRecheck(id))
     timers.cancel(.joinTimeout(id))
-    for (streamID, stream) in outgoingStreams.sorted(by: { $0.key.number < $1.key.number }) {
+    for (streamID, stream) in streams.outgoing.sorted(by: { $0.key.number < $1.key.number }) {
       switch stream.purpose {
       case .joinRead(id), .joinNameCheck(id), .joinAnnounce(id), .joinRecheck(id): close(streamID)
       default: break
@@ -87,7 +87,7 @@ extension GossipNode {
     guard var join = joins[id] else { return }
     let record = state.nodes.first { $0.name == configuration.name }
     if let record, record.state != .left, join.nameCheck == .pending, !isCurrent(record.address),
-      !isFormer(record.address)
+      !acceptance.isFormer(record.address)
     {
       joins[id]?.record = record
       if join.failureDeadline == nil {
@@ -147,7 +147,7 @@ extension GossipNode {
     if let record = join.record, !isCurrent(record.address),
       join.nameCheck == .answeredByThisNode || join.nameCheck == .unanswered && record.state.isDeadOrLeft
     {
-      addFormerAddress(address(of: record))
+      acceptance.addFormer(address(of: record))
     }
     if let conflict = merge(state, from: join.seed, isOwnJoin: true) {
       return finishJoin(id, .otherCluster(reason: conflict))
@@ -160,7 +160,7 @@ extension GossipNode {
       return
     }
     let oldAddress = address(of: record)
-    guard isFormer(oldAddress) else { return }
+    guard acceptance.isFormer(oldAddress) else { return }
     if join.nameCheck == .answeredByThisNode {
       leaveAddress(oldAddress)
     } else if record.state == .dead {
@@ -183,7 +183,7 @@ extension GossipNode {
   /// Starts the timers of a join that waits until the cluster accepts this node.
   mutating func awaitAcceptance(of id: JoinID) {
     // A node that leaves its old address waits again after it has returned.
-    guard phase == .running else { return }
+    guard departure.isRunning else { return }
     let interval = configuration.timing.probeInterval
     timers.schedule(.joinRecheck(id), at: now + interval)
     timers.schedule(.joinTimeout(id), at: now + interval * 2)
@@ -200,7 +200,7 @@ extension GossipNode {
   mutating func handleRecheck(_ state: PushPull, of id: JoinID) {
     checkAcceptance(of: id, in: state)
     guard let join = joins[id], let record = join.record, record.state == .dead else { return }
-    if isFormer(address(of: record)) { releaseName(at: address(of: record), listedBy: join.seed) }
+    if acceptance.isFormer(address(of: record)) { releaseName(at: address(of: record), listedBy: join.seed) }
   }
 
   /// Stores the record of this node in the seed's state, and confirms the join if that record is current.
@@ -216,12 +216,9 @@ extension GossipNode {
   /// of the cluster count.
   mutating func handleContact(from sender: PeerAddress, name: String) {
     // Until this node has left its old address, members may have accepted it only there.
-    guard phase == .running else { return }
-    if !isAccepted {
-      isAccepted = peers.others.contains {
-        !$0.state.isDeadOrLeft && ($0.name == name || $0.address.hasSameEndpoint(as: sender))
-      }
-    }
+    guard departure.isRunning else { return }
+    let isSender = { (peer: Peer) in peer.name == name || peer.address.hasSameEndpoint(as: sender) }
+    if !isAccepted, peers.others.contains(where: { !$0.state.isDeadOrLeft && isSender($0) }) { acceptance.confirm() }
     let confirmed = joins.values.filter { join in
       join.isAwaitingAcceptance
         && (join.memberNames.contains(name) || join.memberAddresses.contains { $0.hasSameEndpoint(as: sender) })
@@ -231,8 +228,8 @@ extension GossipNode {
 
   private mutating func confirmJoin(_ id: JoinID) {
     guard let join = joins[id], join.isAwaitingAcceptance else { return }
-    isAccepted = true
-    loggedSeeds = []
+    acceptance.confirm()
+    logLimiter.noteJoin()
     finishJoin(id, .joined(name: join.seedName(in: peers)))
   }
 
@@ -241,9 +238,7 @@ extension GossipNode {
     guard let join = joins[id] else { return }
     counters.joinsIgnored += 1
     guard let record = join.record else {
-      if loggedSeeds.count < Self.maximumLoggedSeeds, loggedSeeds.insert(join.seed).inserted {
-        log(.unreachableFrom(seed: join.seed))
-      }
+      if logLimiter.noteUnreachable(from: join.seed) { log(.unreachableFrom(seed: join.seed)) }
       return finishJoin(id, .notPinged(at: configuration.address))
     }
     let result: SeedOutcome.Result =
@@ -251,6 +246,4 @@ extension GossipNode {
       ? .notAlive(at: configuration.address) : .listedElsewhere(record.name, at: address(of: record))
     finishJoin(id, result)
   }
-
-  private static let maximumLoggedSeeds = 64
 }

@@ -101,3 +101,29 @@ struct BroadcastQueue: Sendable {
     return low
   }
 }
+
+/// The queues of a node, one for each kind of message.
+struct BroadcastQueues: Sendable {
+  /// The kinds, in the order in which they fill a packet.
+  enum Kind: Int, CaseIterable { case states, intents, queries, events }
+
+  private var queues: [BroadcastQueue] = Kind.allCases.map { _ in BroadcastQueue(limit: GossipLimits.broadcasts) }
+
+  subscript(kind: Kind) -> BroadcastQueue { queues[kind.rawValue] }
+
+  var isEmpty: Bool { queues.allSatisfy(\.isEmpty) }
+
+  mutating func add(
+    _ bytes: [UInt8], to kind: Kind, about subject: String?, minimumTransmits: Int
+  ) -> (id: BroadcastQueue.MessageID, dropped: Int) {
+    queues[kind.rawValue].add(bytes, about: subject, minimumTransmits: minimumTransmits)
+  }
+
+  /// Takes the messages that fit into a packet.
+  mutating func take(room: Int, maximumCount: Int, transmitLimit: Int) -> [[UInt8]] {
+    var room: Int = room
+    return queues.indices.reduce(into: []) { taken, index in
+      taken += queues[index].take(room: &room, maximumCount: maximumCount - taken.count, transmitLimit: transmitLimit)
+    }
+  }
+}

@@ -1,4 +1,3 @@
-internal import HashTreeCollections
 internal import JoinMembership
 
 extension GossipNode {
@@ -9,10 +8,9 @@ extension GossipNode {
   /// Begins to leave. The intent comes first, so that members list this node as left and not as failed.
   mutating func beginLeave() {
     // During an address change, this node already leaves. Now it does not return.
-    nextAddress = nil
-    guard phase == .running else { return endLeaveIfAlone() }
-    if !isLeavePending, outgoingStreams.values.contains(where: \.hasAnnouncedNode) {
-      isLeavePending = true
+    departure.plan(returnAt: nil)
+    guard departure.isRunning else { return endLeaveIfAlone() }
+    if streams.outgoing.values.contains(where: \.hasAnnouncedNode), departure.delayLeave() {
       timers.schedule(.leave, at: now + GossipTiming.leavePropagationDelay)
       return
     }
@@ -21,14 +19,14 @@ extension GossipNode {
     if hasLivePeers {
       announceLeave()
     } else {
-      setStatus(.leaving, of: configuration.name)
+      roster.setStatus(.leaving, of: configuration.name, now: now)
       finishLeave()
     }
   }
 
   /// Ends a leave as soon as no live member remains to hear it, for example because the whole cluster stops.
   mutating func endLeaveIfAlone() {
-    guard phase != .running, phase != .left, nextAddress == nil, !hasLivePeers else { return }
+    guard !departure.isStaying, departure.phase != .left, !hasLivePeers else { return }
     finishLeave()
   }
 
@@ -39,34 +37,34 @@ extension GossipNode {
   }
 
   private mutating func announceLeave() {
-    setStatus(.leaving, of: configuration.name)
-    memberRecords[configuration.name]?.statusTime = memberClock.tick()
-    phase = .announcingIntent(broadcastIntent())
+    roster.setStatus(.leaving, of: configuration.name, now: now)
+    _ = roster.advanceLocalTime()
+    departure.enter(.announcingIntent(broadcastIntent()))
     timers.schedule(.leave, at: now + GossipTiming.leaveBroadcastTimeout)
   }
 
   private mutating func broadcastIntent() -> BroadcastQueue.MessageID {
-    let intent = LeaveIntent(time: memberRecords[configuration.name]?.statusTime ?? 0, node: configuration.name)
-    return broadcast(SerfMessage.leave(intent).encoded, in: \.intentBroadcasts, minimumTransmits: Self.leaveTransmits)
+    let intent = LeaveIntent(time: roster[configuration.name]?.statusTime ?? 0, node: configuration.name)
+    return broadcast(SerfMessage.leave(intent).encoded, in: .intents, minimumTransmits: Self.leaveTransmits)
   }
 
   /// Begins the next step of a leave if the message of the current one was sent often enough.
   mutating func continueLeave() {
-    switch phase {
-    case .announcingAlive(let id) where !stateBroadcasts.contains(id): endLeaveStep()
-    case .announcingIntent(let id) where !intentBroadcasts.contains(id): endLeaveStep()
-    case .announcingLeave(let id) where !stateBroadcasts.contains(id): endLeaveStep()
+    switch departure.phase {
+    case .announcingAlive(let id) where !broadcasts[.states].contains(id): endLeaveStep()
+    case .announcingIntent(let id) where !broadcasts[.intents].contains(id): endLeaveStep()
+    case .announcingLeave(let id) where !broadcasts[.states].contains(id): endLeaveStep()
     default: break
     }
   }
 
   mutating func endLeaveStep() {
-    switch phase {
+    switch departure.phase {
     case .announcingAlive: announceLeave()
     case .announcingIntent: broadcastLeave()
     case .announcingLeave: awaitPropagation()
     case .awaitingPropagation: finishLeave()
-    case .running: if isLeavePending { beginLeave() }
+    case .running: if departure.isLeavePending { beginLeave() }
     case .left: break
     }
   }
@@ -79,23 +77,22 @@ extension GossipNode {
     peers.local.state = .left
     peers.local.since = now
     _ = broadcastIntent()
-    phase = .announcingLeave(
-      broadcast(.dead(accusation), about: configuration.name, minimumTransmits: Self.leaveTransmits))
+    departure.enter(
+      .announcingLeave(broadcast(.dead(accusation), about: configuration.name, minimumTransmits: Self.leaveTransmits)))
     timers.schedule(.leave, at: now + GossipTiming.leaveBroadcastTimeout)
   }
 
   private mutating func awaitPropagation() {
-    phase = .awaitingPropagation
+    departure.enter(.awaitingPropagation)
     timers.schedule(.leave, at: now + GossipTiming.leavePropagationDelay)
   }
 
   private mutating func finishLeave() {
-    if let nextAddress { return resume(at: nextAddress) }
-    phase = .left
-    for id in outgoingStreams.keys.sorted(by: { $0.number < $1.number }) { close(id) }
-    for id in incomingStreams.keys.sorted(by: { $0.number < $1.number }) { close(id) }
+    if let address = departure.nextAddress { return resume(at: address) }
+    departure.enter(.left)
+    for id in streams.ids { close(id) }
     timers = TimerQueue()
-    memberRecords[configuration.name]?.member.status = .left
+    roster.noteLocalLeave()
     emit(.left)
   }
 }

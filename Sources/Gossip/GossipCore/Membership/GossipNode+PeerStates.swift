@@ -1,14 +1,3 @@
-internal import HashTreeCollections
-
-/// A node at another address that claims the name of a live member.
-struct NameClaim: Sendable, Hashable {
-  /// How many claims are stored.
-  static let limit = 64
-
-  let name: String
-  let address: PeerAddress
-}
-
 // MARK: - Alive
 
 extension GossipNode {
@@ -29,7 +18,7 @@ extension GossipNode {
     }
 
     // The member now has this address, so an earlier claim was no conflict.
-    nameClaims[NameClaim(name: alive.node, address: alive.address)] = nil
+    logLimiter.forgetClaim(of: alive.node, by: alive.address)
     clearSuspicion(of: alive.node)
     broadcast(.alive(alive), about: alive.node)
     var peer = Peer(
@@ -41,16 +30,16 @@ extension GossipNode {
     } else {
       peers.insert(peer, random: &random)
     }
-    if known?.state.isDeadOrLeft ?? true { handleNodeJoin(peer) } else { handleNodeUpdate(peer) }
+    if known?.state.isDeadOrLeft ?? true { roster.add(peer) } else { roster.update(peer) }
     scheduleGossip()
   }
 
   /// Handles an alive message with the name of this node. It can be the current one, which a member passes on, one from
   /// an earlier run, or one from another node with the same name.
   private mutating func handleAliveOfThisNode(_ alive: Alive, from sender: PeerAddress?) {
-    guard phase == .running else { return }
+    guard departure.isRunning else { return }
     let local = peers.local
-    if isFormer(alive.address) {
+    if acceptance.isFormer(alive.address) {
       if alive.incarnation >= local.incarnation { refute(alive.incarnation, by: nil) }
       return
     }
@@ -69,25 +58,18 @@ extension GossipNode {
   /// Whether the node can be stored. If not, it is counted as dropped, and the first one is logged.
   private mutating func hasRoom(for name: String) -> Bool {
     let limit = GossipLimits.members
-    if peers.count < limit, memberRecords[name] != nil || memberRecords.count < limit { return true }
+    if peers.count < limit, roster[name] != nil || roster.records.count < limit { return true }
     counters.dropped += 1
-    if !hasLoggedMemberLimit { log(.memberLimitReached) }
-    hasLoggedMemberLimit = true
+    if logLimiter.noteMemberLimit() { log(.memberLimitReached) }
     return false
   }
 
   /// Logs and counts, at most once a minute, that a node at another address claims the name of a live member.
   private mutating func logConflict(over known: Peer, claimed address: PeerAddress) {
-    let claim = NameClaim(name: known.name, address: address)
-    // In a large cluster, several minutes pass between the state exchanges that repeat a claim.
-    nameClaims = nameClaims.filter { now - $0.value < .seconds(600) }
-    let lastLogged = nameClaims[claim]
-    if let lastLogged, now - lastLogged < .seconds(60) { return }
-    guard lastLogged != nil || nameClaims.count < NameClaim.limit else { return }
-    nameClaims[claim] = now
+    guard let isLasting = logLimiter.noteClaim(of: known.name, by: address, now: now) else { return }
     // A node that has moved is accepted within a minute. A longer claim comes from a second live node.
-    if lastLogged != nil { counters.nameConflicts += 1 }
-    log(.nameConflict(name: known.name, known: known.address, claimed: address, isLasting: lastLogged != nil))
+    if isLasting { counters.nameConflicts += 1 }
+    log(.nameConflict(name: known.name, known: known.address, claimed: address, isLasting: isLasting))
   }
 }
 
@@ -132,7 +114,7 @@ extension GossipNode {
     if peer.name == configuration.name { return refute(accusation.incarnation, by: accusation.from) }
     broadcast(.dead(accusation), about: peer.name)
     setState(accusation.from == peer.name ? .left : .dead, by: accusation)
-    handleNodeLeave(peer.name)
+    roster.noteDeath(of: peer.name, now: now)
   }
 
   private mutating func setState(_ state: PeerState, by accusation: Accusation) {
@@ -149,20 +131,14 @@ extension GossipNode {
   private mutating func refute(_ incarnation: UInt32, by accuser: String?) {
     peers.local.incarnation = max(peers.local.incarnation, incarnation)
     peers.local.advanceIncarnation()
-    changeAwareness(by: 1)
+    prober.changeAwareness(by: 1)
     counters.refutations += 1
     // If members remember that this node has left, the accuser is this node.
     let reporter = accuser == configuration.name ? nil : accuser
     log(.refuted(by: reporter, incarnation: peers.local.incarnation))
-    if reporter != nil {
-      // Frequent reports are a sign of a bad connection or a wrong advertised address.
-      refutationTimes = refutationTimes.filter { now - $0 < .seconds(300) } + [now]
-      if refutationTimes.count >= 3 {
-        refutationTimes = []
-        log(.refutedOften(at: configuration.address))
-      }
-    }
-    if case .announcingAlive = phase { return announceOldAddress() }
+    // Frequent reports are a sign of a bad connection or a wrong advertised address.
+    if reporter != nil, logLimiter.noteRefutation(now: now) { log(.refutedOften(at: configuration.address)) }
+    if case .announcingAlive = departure.phase { return announceOldAddress() }
     broadcast(.alive(peers.local.alive), about: configuration.name)
   }
 }

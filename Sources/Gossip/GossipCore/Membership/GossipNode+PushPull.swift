@@ -2,7 +2,7 @@ extension GossipNode {
   /// Exchanges the full state with a random live member.
   mutating func beginPushPull() {
     timers.schedule(.pushPull, at: now + configuration.timing.pushPullInterval(for: peers.count))
-    guard phase == .running, let peer = peers.sample(1, random: &random, where: { $0.state == .alive }).first else {
+    guard departure.isRunning, let peer = peers.sample(1, random: &random, where: { $0.state == .alive }).first else {
       return
     }
     open(.pushPull(isJoin: false), to: peer.address)

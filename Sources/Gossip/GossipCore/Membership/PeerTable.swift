@@ -70,6 +70,8 @@ struct PeerTable: Sendable {
 
   subscript(name: String) -> Peer? { name == local.name ? local : peers[name] }
 
+  func isAliveOrSuspect(_ name: String) -> Bool { self[name].map { !$0.state.isDeadOrLeft } ?? false }
+
   /// The number of known nodes, including this one and dead ones.
   var count: Int { probeOrder.count + 1 }
 

@@ -15,9 +15,9 @@ extension GossipNode {
     for index in nodes.indices {
       let others = (names[..<index] + names[(index + 1)...]).shuffled(using: &random)
       nodes[index].peers = PeerTable(local: nodes[index].peers.local, others: peers, probeOrder: others)
-      nodes[index].memberRecords = records
+      nodes[index].roster = MemberTable(local: nodes[index].peers.local, records: records)
       // The others already know this node, so it does not announce itself.
-      nodes[index].stateBroadcasts = BroadcastQueue(limit: GossipLimits.broadcasts)
+      nodes[index].broadcasts = BroadcastQueues()
     }
     return nodes
   }

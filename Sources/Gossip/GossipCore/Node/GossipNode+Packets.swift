@@ -12,7 +12,7 @@ extension GossipNode {
       case .ping(let ping): handlePing(ping, from: sender)
       case .indirectPing(let request): handleIndirectPing(request, from: sender)
       case .ack(let ack): handleAck(ack)
-      case .nack(let nack): handleNack(nack)
+      case .nack(let nack): prober.noteNack(nack.sequence)
       case .suspect(let accusation): handleSuspect(accusation)
       case .alive(let alive): handleAlive(alive, from: sender)
       case .dead(let accusation): handleDead(accusation)
@@ -34,9 +34,9 @@ extension GossipNode {
     else {
       return send(first, to: address, versions: nil)
     }
-    var room = packetRoom - first.reduce(0) { $0 + $1.count + Packet.partOverhead }
-    let broadcasts = takeBroadcasts(room: &room, maximumCount: Packet.maximumParts - first.count)
-    send(first + broadcasts, to: address, versions: member.versions)
+    let room = packetRoom - first.reduce(0) { $0 + $1.count + Packet.partOverhead }
+    let added = takeBroadcasts(room: room, maximumCount: Packet.maximumParts - first.count)
+    send(first + added, to: address, versions: member.versions)
   }
 
   /// The bytes for the messages of one packet, each with its overhead in a compound.
@@ -64,26 +64,26 @@ extension GossipNode {
   mutating func broadcast(
     _ message: PacketMessage, about name: String, minimumTransmits: Int = 0
   ) -> BroadcastQueue.MessageID {
-    enqueue(message.encoded, about: name, in: \.stateBroadcasts, minimumTransmits: minimumTransmits)
+    enqueue(message.encoded, about: name, in: .states, minimumTransmits: minimumTransmits)
   }
 
   /// Queues a Serf message.
   @discardableResult
   mutating func broadcast(
-    _ message: [UInt8], in queue: WritableKeyPath<GossipNode, BroadcastQueue>, minimumTransmits: Int = 0
+    _ message: [UInt8], in queue: BroadcastQueues.Kind, minimumTransmits: Int = 0
   ) -> BroadcastQueue.MessageID {
     enqueue(PacketMessage.user(message).encoded, about: nil, in: queue, minimumTransmits: minimumTransmits)
   }
 
   private mutating func enqueue(
-    _ bytes: [UInt8], about name: String?, in queue: WritableKeyPath<GossipNode, BroadcastQueue>, minimumTransmits: Int
+    _ bytes: [UInt8], about name: String?, in queue: BroadcastQueues.Kind, minimumTransmits: Int
   ) -> BroadcastQueue.MessageID {
     guard bytes.count + Packet.partOverhead <= packetRoom else {
       // The message is too long for any packet.
       counters.dropped += 1
       return BroadcastQueue.notQueued
     }
-    let (id, dropped) = self[keyPath: queue].add(bytes, about: name, minimumTransmits: minimumTransmits)
+    let (id, dropped) = broadcasts.add(bytes, to: queue, about: name, minimumTransmits: minimumTransmits)
     counters.dropped += dropped
     scheduleGossip()
     return id
@@ -91,19 +91,15 @@ extension GossipNode {
 
   /// Schedules the next round of gossip if there are broadcasts and other nodes.
   mutating func scheduleGossip() {
-    guard peers.count > 1, hasBroadcasts, !timers.isScheduled(.gossip) else { return }
+    guard peers.count > 1, !broadcasts.isEmpty, !timers.isScheduled(.gossip) else { return }
     timers.schedule(.gossip, at: now + configuration.timing.gossipInterval)
-  }
-
-  private var hasBroadcasts: Bool {
-    !(stateBroadcasts.isEmpty && intentBroadcasts.isEmpty && queryBroadcasts.isEmpty && eventBroadcasts.isEmpty)
   }
 
   /// Sends broadcasts to a few random members. Members that were declared dead a short time ago are included, since
   /// they may be alive and can then refute. A node that leaves for good skips them.
   mutating func gossip() {
     let timing = configuration.timing
-    let (now, isStaying) = (now, phase == .running || nextAddress != nil)
+    let (now, isStaying) = (now, departure.isStaying)
     let receivers = peers.sample(timing.gossipFanout, random: &random) { peer in
       switch peer.state {
       case .alive, .suspect: true
@@ -112,8 +108,7 @@ extension GossipNode {
       }
     }
     for receiver in receivers {
-      var room = packetRoom
-      let messages = takeBroadcasts(room: &room, maximumCount: Packet.maximumParts)
+      let messages = takeBroadcasts(room: packetRoom, maximumCount: Packet.maximumParts)
       if messages.isEmpty { break }
       send(messages, to: receiver.address, versions: receiver.versions)
     }
@@ -121,13 +116,8 @@ extension GossipNode {
     continueLeave()
   }
 
-  /// Takes the broadcasts that fit into a packet: states first, then intents, queries and events.
-  private mutating func takeBroadcasts(room: inout Int, maximumCount: Int) -> [[UInt8]] {
-    let limit = configuration.timing.transmitLimit(for: peers.count)
-    var taken = stateBroadcasts.take(room: &room, maximumCount: maximumCount, transmitLimit: limit)
-    taken += intentBroadcasts.take(room: &room, maximumCount: maximumCount - taken.count, transmitLimit: limit)
-    taken += queryBroadcasts.take(room: &room, maximumCount: maximumCount - taken.count, transmitLimit: limit)
-    taken += eventBroadcasts.take(room: &room, maximumCount: maximumCount - taken.count, transmitLimit: limit)
-    return taken
+  private mutating func takeBroadcasts(room: Int, maximumCount: Int) -> [[UInt8]] {
+    broadcasts.take(
+      room: room, maximumCount: maximumCount, transmitLimit: configuration.timing.transmitLimit(for: peers.count))
   }
 }

@@ -1,38 +1,5 @@
 internal import JoinMembership
 
-/// A stream that this node has opened.
-struct OutgoingStream: Sendable {
-  enum Purpose: Sendable {
-    /// Ping a member that has not answered a packet.
-    case probe(sequence: UInt32, target: String)
-    /// Exchange the full state with a member.
-    case pushPull(isJoin: Bool)
-    /// Tell a member that this node has left an address where the member lists it as failed.
-    case nameRelease(at: PeerAddress)
-    /// Read the seed's state without announcing this node.
-    case joinRead(JoinID)
-    /// Ping the node that the seed's cluster lists with this node's name at another address.
-    case joinNameCheck(JoinID)
-    /// Exchange the full state with the seed.
-    case joinAnnounce(JoinID)
-    /// Read the seed's state again, to see whether it has accepted this node.
-    case joinRecheck(JoinID)
-  }
-
-  let purpose: Purpose
-  let address: PeerAddress
-  /// A random number in the request. If this node receives it, it has connected to itself.
-  let origin: UInt64
-  var isConnected = false
-  var hasSentEmptyLine = false
-
-  /// The number of the ping in a name check, by which this node recognizes its own ping.
-  var nameCheckSequence: UInt32 { UInt32(truncatingIfNeeded: origin) }
-
-  /// Whether the seed of a join has received the state of this node, and has not replied.
-  var hasAnnouncedNode: Bool { if case .joinAnnounce = purpose { isConnected } else { false } }
-}
-
 extension GossipNode {
   /// Opens a stream. Returns false if too many are open.
   ///
@@ -41,13 +8,10 @@ extension GossipNode {
   mutating func open(
     _ purpose: OutgoingStream.Purpose, to address: PeerAddress, timeout: Duration? = nil
   ) -> Bool {
-    guard outgoingStreams.count < GossipLimits.outgoingStreams else {
+    guard let id = streams.open(purpose, to: address, random: &random) else {
       counters.dropped += 1
       return false
     }
-    lastStreamNumber += 1
-    let id = StreamID(.outgoing, number: lastStreamNumber)
-    outgoingStreams[id] = OutgoingStream(purpose: purpose, address: address, origin: random.next())
     let deadline = now + (timeout ?? configuration.timing.streamTimeout)
     timers.schedule(.stream(id), at: deadline)
     emit(.openStream(id, to: address, deadline: deadline))
@@ -58,12 +22,12 @@ extension GossipNode {
   mutating func handle(_ event: StreamEvent, of id: StreamID) {
     if case .accepted(let sender) = event { return accept(id, from: sender) }
     if case .message(.pushPull(let state)) = event { counters.malformed += state.malformedNodes }
-    if let sender = incomingStreams[id] { return handle(event, ofIncoming: id, from: sender) }
-    guard let stream = outgoingStreams[id] else { return }
+    if let sender = streams.incoming[id] { return handle(event, ofIncoming: id, from: sender) }
+    guard let stream = streams.outgoing[id] else { return }
     switch event {
     case .accepted: break
     case .opened:
-      outgoingStreams[id]?.isConnected = true
+      streams.noteConnection(of: id)
       write(request(on: stream), on: id)
     case .message(let message):
       close(id)
@@ -97,14 +61,14 @@ extension GossipNode {
   private mutating func handle(_ message: StreamMessage, on stream: OutgoingStream) {
     switch (stream.purpose, message) {
     case (.probe(let sequence, target: _), .ack(let ack)):
-      if ack.sequence == sequence, probe?.sequence == sequence { probe?.hasStreamAck = true }
+      if ack.sequence == sequence { prober.noteStreamAck(sequence) }
     case (.joinNameCheck(let id), .ack): endNameCheck(of: id, isAnswered: true)
     case (.pushPull, .pushPull(let state)): merge(state, from: stream.address)
     case (.nameRelease, .pushPull): break
     case (.joinRead(let id), .pushPull(let state)): handleSeedState(state, of: id)
     case (.joinAnnounce(let id), .pushPull(let state)):
       handleJoinReply(state, of: id)
-      if isLeavePending { beginLeave() }
+      if departure.isLeavePending { beginLeave() }
     case (.joinRecheck(let id), .pushPull(let state)): handleRecheck(state, of: id)
     case (_, .error(let text)): fail(stream, SeedOutcome.Result(errorMessage: text))
     default:
@@ -127,18 +91,16 @@ extension GossipNode {
   ///
   /// - Parameter isOpen: whether the connection must still be closed.
   mutating func close(_ id: StreamID, isOpen: Bool = true) {
-    outgoingStreams[id] = nil
-    incomingStreams[id] = nil
+    streams.remove(id)
     timers.cancel(.stream(id))
     if isOpen { emit(.closeStream(id)) }
   }
 
   mutating func timeOut(_ id: StreamID) {
-    let stream = outgoingStreams[id]
-    if let stream, stream.isConnected, !stream.hasSentEmptyLine, case .joinRead = stream.purpose {
+    let stream = streams.outgoing[id]
+    if streams.claimEmptyLine(for: id) {
       // Web servers written in Go, such as Dkron's, answer only after they have read a whole line. A gossip node would
       // close the connection because of an empty line, so the line is sent only at the end.
-      outgoingStreams[id]?.hasSentEmptyLine = true
       emit(.sendEmptyLine(id))
       return timers.schedule(.stream(id), at: now + .seconds(1))
     }
@@ -155,11 +117,10 @@ extension GossipNode {
 
 extension GossipNode {
   private mutating func accept(_ id: StreamID, from sender: PeerAddress) {
-    guard incomingStreams.count < GossipLimits.incomingStreams else {
+    guard streams.accept(id, from: sender) else {
       counters.dropped += 1
       return emit(.closeStream(id))
     }
-    incomingStreams[id] = sender
     timers.schedule(.stream(id), at: now + configuration.timing.streamTimeout)
   }
 
@@ -168,7 +129,7 @@ extension GossipNode {
     case .accepted, .opened: break
     case .failed, .closed: close(id, isOpen: false)
     case .message(.ping(let ping)):
-      if let check = outgoingStreams.first(where: { $0.value.nameCheckSequence == ping.sequence }),
+      if let check = streams.outgoing.first(where: { $0.value.nameCheckSequence == ping.sequence }),
         case .joinNameCheck(let join) = check.value.purpose
       {
         close(id)
@@ -180,7 +141,7 @@ extension GossipNode {
       close(id)
       handleContact(from: ping.source ?? sender, name: ping.sourceName)
     case .message(.pushPull(let state)):
-      if let outgoing = outgoingStreams.first(where: { $0.value.origin == state.origin }) {
+      if let outgoing = streams.outgoing.first(where: { $0.value.origin == state.origin }) {
         // This node has connected to itself by another address.
         close(id)
         close(outgoing.key)

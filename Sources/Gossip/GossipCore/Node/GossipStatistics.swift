@@ -70,13 +70,13 @@ extension GossipNode {
   /// The counters and gauges of the node.
   package var statistics: GossipStatistics {
     var statistics = counters
-    statistics.awareness = awareness
+    statistics.awareness = prober.awareness
     statistics.suspects = suspicions.count
-    statistics.streamOnlyMembers = streamOnlyMembers.count { isAliveOrSuspect($0) }
-    statistics.queuedStates = stateBroadcasts.count
-    statistics.queuedIntents = intentBroadcasts.count
-    statistics.queuedQueries = queryBroadcasts.count
-    statistics.queuedEvents = eventBroadcasts.count
+    statistics.streamOnlyMembers = prober.streamOnlyMembers.count(where: peers.isAliveOrSuspect)
+    statistics.queuedStates = broadcasts[.states].count
+    statistics.queuedIntents = broadcasts[.intents].count
+    statistics.queuedQueries = broadcasts[.queries].count
+    statistics.queuedEvents = broadcasts[.events].count
     return statistics
   }
 }

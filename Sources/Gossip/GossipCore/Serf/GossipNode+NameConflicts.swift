@@ -3,19 +3,6 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import MessagePack
 
-/// A query that asks all members which address they know for this node's name.
-struct NameQuery: Sendable {
-  let id: QueryID
-  /// A former address of this node, if the query looks for members that list it there as failed.
-  let failedAddress: PeerAddress?
-  /// The members that have answered.
-  var responders: Set<String> = []
-  /// The number of answers with an address.
-  var answers = 0
-  /// The number of answers with the address of this node.
-  var votes = 0
-}
-
 extension GossipNode {
   /// Asks all members which address they know for this node's name, because another node uses the same name.
   mutating func resolveNameConflict() { queryName() }
@@ -49,40 +36,39 @@ extension GossipNode {
   }
 
   private mutating func queryName(failedAddress: PeerAddress? = nil) {
-    guard nameQuery == nil, liveMemberCount > 1, phase == .running else { return }
+    guard queries.nameQuery == nil, roster.liveCount > 1, departure.isRunning else { return }
     let id = sendQuery(Self.conflictQuery, Array(configuration.name.utf8), endedBy: .nameQuery)
-    nameQuery = NameQuery(id: id, failedAddress: failedAddress)
+    queries.nameQuery = NameQuery(id: id, failedAddress: failedAddress)
   }
 
   static let conflictQuery = "_serf_conflict"
 
   /// Handles a response to the name query. Only the first one of each member counts.
   mutating func handleNameResponse(_ response: QueryResponse) {
-    guard nameQuery?.responders.count ?? 0 < GossipLimits.members else {
+    guard queries.nameQuery?.responders.count ?? 0 < GossipLimits.members else {
       counters.dropped += 1
       return
     }
-    guard nameQuery?.responders.insert(response.from).inserted == true,
+    guard queries.nameQuery?.responders.insert(response.from).inserted == true,
       response.payload.first == SerfMessage.Kind.conflictResponse.rawValue
     else { return }
     let fields = try? WireFields(
       MessagePackValue(afterFirstByteOf: response.payload), arrayOrder: ["Name", "Addr", "Port"])
     let address = try? fields?.address("Addr", port: "Port")
-    if let failedAddress = nameQuery?.failedAddress {
+    if let failedAddress = queries.nameQuery?.failedAddress {
       // If an operator has pruned this node, a Serf agent answers without an address, but still rejects the node.
       guard address?.hasSameEndpoint(as: failedAddress) ?? true, let member = peers[response.from] else { return }
       releaseName(at: failedAddress, listedBy: member.address)
     } else if let address {
-      nameQuery?.answers += 1
-      if address.hasSameEndpoint(as: configuration.address) { nameQuery?.votes += 1 }
+      queries.nameQuery?.answers += 1
+      if address.hasSameEndpoint(as: configuration.address) { queries.nameQuery?.votes += 1 }
     }
   }
 
   mutating func endNameQuery() {
-    guard let nameQuery else { return }
-    self.nameQuery = nil
-    if nameQuery.answers > 0, nameQuery.votes < nameQuery.answers / 2 + 1 {
-      log(.nameConflictLost(name: configuration.name, votes: nameQuery.votes, answers: nameQuery.answers))
+    guard let query = queries.nameQuery.take() else { return }
+    if query.answers > 0, query.votes < query.answers / 2 + 1 {
+      log(.nameConflictLost(name: configuration.name, votes: query.votes, answers: query.answers))
     }
   }
 
@@ -90,7 +76,7 @@ extension GossipNode {
   /// dead node without a vote.
   mutating func respondWithOwner(of name: String, to query: QueryMessage) {
     guard name != configuration.name, let peer = peers[name], !peer.state.isDeadOrLeft,
-      let member = memberRecords[name]?.member
+      let member = roster[name]?.member
     else { return }
     let status: UInt64 =
       switch member.status {

@@ -3,7 +3,7 @@ internal import JoinPrimitives
 extension GossipNode {
   /// Sends a query to all members and to this node, which accepts responses until `timer` fires. Returns its ID.
   mutating func sendQuery(_ name: String, _ payload: [UInt8], endedBy timer: GossipTimer) -> QueryID {
-    let id = QueryID(time: queryClock.tick(), number: UInt32(truncatingIfNeeded: random.next()))
+    let id = QueryID(time: queries.tick(), number: UInt32(truncatingIfNeeded: random.next()))
     let timeout = configuration.timing.queryTimeout(for: peers.count)
     let query = QueryMessage(
       time: id.time, id: id.number, replyTo: configuration.address, sourceNode: configuration.name,
@@ -17,8 +17,8 @@ extension GossipNode {
   mutating func handleQueryResponse(_ response: QueryResponse) {
     guard response.flags & QueryResponse.ackFlag == 0 else { return }
     let id = QueryID(time: response.time, number: response.id)
-    if id == nameQuery?.id { handleNameResponse(response) }
-    if id == sentKeyRequest?.id { handleKeyResponse(response) }
+    if id == queries.nameQuery?.id { handleNameResponse(response) }
+    if id == queries.sentKeyRequest?.id { handleKeyResponse(response) }
   }
 
   /// Passes a query on. If its filters match this node, also confirms it on request, and answers it if it is one of
@@ -28,20 +28,17 @@ extension GossipNode {
       counters.dropped += 1
       return
     }
-    queryClock.witness(query.time)
-    guard queries.insert(query.id, at: query.time, clock: queryClock.time) else { return }
-    if query.flags & QueryMessage.noBroadcastFlag == 0 { broadcast(bytes, in: \.queryBroadcasts) }
-    guard matchesFilters(of: query) else { return }
+    guard queries.insert(query) else { return }
+    if query.flags & QueryMessage.noBroadcastFlag == 0 { broadcast(bytes, in: .queries) }
+    guard queries.filters(of: query, match: localMember) else { return }
     if query.flags & QueryMessage.ackFlag != 0 { respond(to: query, with: [], flags: QueryResponse.ackFlag) }
     if query.name == Self.conflictQuery {
       if let name = String(validating: query.payload, as: UTF8.self) { respondWithOwner(of: name, to: query) }
     } else if let request = KeyRingRequest(query) {
-      guard keyRingQueries.count < GossipLimits.keyRingQueries else {
+      guard let id = queries.addKeyRingQuery(query) else {
         counters.dropped += 1
         return
       }
-      let id = QueryID(time: query.time, number: query.id)
-      keyRingQueries[id] = query
       timers.schedule(.keyRingQuery(id), at: now + min(.nanoseconds(max(query.timeout, 0)), Self.longestQuery))
       emit(.keyRingRequested(id, request))
     }
@@ -49,17 +46,9 @@ extension GossipNode {
 
   private static let longestQuery = Duration.seconds(600)
 
-  private mutating func matchesFilters(of query: QueryMessage) -> Bool {
-    guard query.filters.count <= GossipLimits.queryFilters else { return false }
-    let member = localMember
-    return query.filters.allSatisfy { bytes in
-      (try? QueryFilter(decoding: bytes))?.matches(member, steps: &remainingRegexSteps) ?? false
-    }
-  }
-
   /// Sends the response to a request about keys.
   mutating func respond(to id: QueryID, with response: KeyRingResponse) {
-    guard let query = keyRingQueries.removeValue(forKey: id) else {
+    guard let query = queries.removeKeyRingQuery(id) else {
       return log(.commandRejected(reason: "cannot answer a request about keys: it timed out, or was already answered"))
     }
     timers.cancel(.keyRingQuery(id))

@@ -6,9 +6,9 @@ extension GossipNode {
   mutating func handleSerfMessage(_ bytes: [UInt8]) {
     do throws(WireError) {
       switch try SerfMessage(decoding: bytes) {
-      case .leave(let intent): if handleLeaveIntent(intent) { broadcast(bytes, in: \.intentBroadcasts) }
-      case .join(let intent): if handleJoinIntent(intent) { broadcast(bytes, in: \.intentBroadcasts) }
-      case .userEvent(let event): if recordIfNew(event) { broadcast(bytes, in: \.eventBroadcasts) }
+      case .leave(let intent): if handleLeaveIntent(intent) { broadcast(bytes, in: .intents) }
+      case .join(let intent): if handleJoinIntent(intent) { broadcast(bytes, in: .intents) }
+      case .userEvent(let event): if recordIfNew(event) { broadcast(bytes, in: .events) }
       case .query(let query): handleQuery(query, bytes)
       case .queryResponse(let response): handleQueryResponse(response)
       case .relay(let relay): handleRelay(relay)
@@ -27,10 +27,7 @@ extension GossipNode {
       counters.dropped += 1
       return false
     }
-    eventClock.witness(event.time)
-    guard event.time >= firstEventTime else { return false }
-    let item = SerfState.Event(name: event.name, payload: event.payload)
-    return events.insert(item, bytes: size, at: event.time, clock: eventClock.time)
+    return userEvents.insert(event, bytes: size)
   }
 
   /// Serf's part of the full state.
@@ -38,14 +35,15 @@ extension GossipNode {
     // For each of `leftMembers`, the receiver assumes a leave intent at the status time plus one. For a leaving member,
     // that must be the time of its real intent. Otherwise, the receiver would ignore the next join intent, with which
     // the member can cancel its leave.
-    let statusTimes = memberRecords.values.map { record in
+    let statusTimes = roster.records.values.map { record in
       (record.member.name, record.member.status == .leaving ? max(record.statusTime, 1) - 1 : record.statusTime)
     }
     let state = SerfState(
-      time: memberClock.time, statusTimes: Dictionary(uniqueKeysWithValues: statusTimes),
-      leftMembers: memberRecords.values.filter { [.left, .leaving].contains($0.member.status) }.map(\.member.name),
-      eventTime: eventClock.time, events: events.inOrder.map { SerfState.Events(time: $0.time, events: $0.items) },
-      queryTime: queryClock.time)
+      time: roster.clock.time, statusTimes: Dictionary(uniqueKeysWithValues: statusTimes),
+      leftMembers: roster.records.values.filter { [.left, .leaving].contains($0.member.status) }.map(\.member.name),
+      eventTime: userEvents.clock.time,
+      events: userEvents.ring.inOrder.map { SerfState.Events(time: $0.time, events: $0.items) },
+      queryTime: queries.clock.time)
     return SerfMessage.state(state).encoded
   }
 
@@ -61,11 +59,9 @@ extension GossipNode {
     }
     counters.malformed += state.malformedEntries
     // These are the times of the sender's next messages.
-    for (clock, time) in [
-      (\GossipNode.memberClock, state.time), (\.eventClock, state.eventTime), (\.queryClock, state.queryTime),
-    ] where time > 0 {
-      self[keyPath: clock].witness(time - 1)
-    }
+    if state.time > 0 { roster.witness(state.time - 1) }
+    if state.eventTime > 0 { userEvents.witness(state.eventTime - 1) }
+    if state.queryTime > 0 { queries.witness(state.queryTime - 1) }
     let left = Set(state.leftMembers)
     for name in state.leftMembers {
       let time = state.statusTimes[name] ?? 0
@@ -75,7 +71,7 @@ extension GossipNode {
       _ = handleJoinIntent(JoinIntent(time: time, node: name))
     }
     if isOwnJoin {
-      firstEventTime = max(firstEventTime, state.eventTime)
+      userEvents.ignore(before: state.eventTime)
     } else {
       for slot in state.events {
         for event in slot.events {

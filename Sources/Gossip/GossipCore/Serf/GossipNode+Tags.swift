@@ -21,8 +21,8 @@ extension GossipNode {
   /// Changes the tags if the current step has added the first Dkron member, or may have removed the last one.
   mutating func noteDkronMembersInChanges() {
     if isBesideDkron {
-      if changes.contains(where: { [.left, .removed, .updated].contains($0.kind) }) { checkDkronMembers() }
-    } else if changes.contains(where: { $0.kind != .removed && isOtherDkron($0.member) }) {
+      if roster.changes.contains(where: { [.left, .removed, .updated].contains($0.kind) }) { checkDkronMembers() }
+    } else if roster.changes.contains(where: { $0.kind != .removed && isOtherDkron($0.member) }) {
       setBesideDkron(true)
     }
   }
@@ -30,12 +30,12 @@ extension GossipNode {
   /// Restores the tags if no Dkron member is left. A running join may still add one.
   mutating func checkDkronMembers() {
     guard isBesideDkron, joins.isEmpty else { return }
-    setBesideDkron(memberRecords.values.contains { isOtherDkron($0.member) })
+    setBesideDkron(roster.records.values.contains { isOtherDkron($0.member) })
   }
 
   /// The protocol versions of all members by name.
   package var memberVersions: [String: MemberVersions] {
-    Dictionary(uniqueKeysWithValues: memberRecords.map { ($0.key, MemberVersions($0.value.versions.wire)) })
+    Dictionary(uniqueKeysWithValues: roster.records.map { ($0.key, MemberVersions($0.value.versions.wire)) })
   }
 
   private func isOtherDkron(_ member: Member) -> Bool { member.isDkron && member.name != configuration.name }
@@ -47,7 +47,7 @@ extension GossipNode {
   }
 
   private mutating func announceTags() {
-    guard phase == .running || nextAddress != nil else { return }
+    guard departure.isStaying else { return }
     var tags = isBesideDkron ? DkronTags.harmless(configuration.tags) : configuration.tags
     // The added tag takes precedence over the longest of the others.
     let sizes = tags.map { (size: $0.key.utf8.count + $0.value.utf8.count, name: $0.key) }
@@ -58,8 +58,8 @@ extension GossipNode {
     guard let meta = try? MemberTags.encode(tags), meta != peers.local.meta else { return }
     peers.local.meta = meta
     peers.local.advanceIncarnation()
-    handleNodeUpdate(peers.local)
+    roster.update(peers.local)
     // During an address change, the alive message with the new address announces the tags.
-    if phase == .running { broadcast(.alive(peers.local.alive), about: configuration.name) }
+    if departure.isRunning { broadcast(.alive(peers.local.alive), about: configuration.name) }
   }
 }
