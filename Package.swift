@@ -2,13 +2,17 @@
 
 import PackageDescription
 
-let strict: [SwiftSetting] = [
-  .swiftLanguageMode(.v6),
-  .treatAllWarnings(as: .error),
-  .enableUpcomingFeature("ExistentialAny"),
-  .enableUpcomingFeature("InternalImportsByDefault"),
-  .enableUpcomingFeature("MemberImportVisibility"),
-]
+/// The value `benchmarks` adds the programs in Benchmarks and Fuzz. `fuzz` also instruments all targets for libFuzzer.
+let tools: String? = Context.environment["DKRON_TOOLS"]
+
+let strict: [SwiftSetting] =
+  [
+    .swiftLanguageMode(.v6),
+    .treatAllWarnings(as: .error),
+    .enableUpcomingFeature("ExistentialAny"),
+    .enableUpcomingFeature("InternalImportsByDefault"),
+    .enableUpcomingFeature("MemberImportVisibility"),
+  ] + (tools == "fuzz" ? [.unsafeFlags(["-sanitize=fuzzer", "-enable-testing"])] : [])
 
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
@@ -185,11 +189,12 @@ let package = Package(
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
 
+    Folder.testSupport.library("SimulationKit", ["GossipCore", "JoinMembership", "JoinPrimitives", heap]),
     Folder.testSupport.library(
       "JoinTestKit",
       [
         "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", heap, logging, nioCore, nioHTTP1, nioPosix, subprocess, system,
+        "LocalSystem", logging, nioCore, nioHTTP1, nioPosix, subprocess, system,
       ]
     ),
 
@@ -221,7 +226,11 @@ let package = Package(
     tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
     tests("StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership"]),
     tests("MessagePack", ["JoinTestKit", "MessagePack"]),
-    tests("GossipCore", ["GossipCore", "JoinMembership", "JoinPrimitives", "JoinTestKit", "MessagePack", hashTree]),
+    tests(
+      "GossipCore",
+      [
+        "GossipCore", "JoinMembership", "JoinPrimitives", "JoinTestKit", "MessagePack", "SimulationKit", hashTree,
+      ]),
     tests(
       "SerfMembership",
       [
@@ -240,7 +249,7 @@ let package = Package(
       "RetryJoin",
       [
         "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NameResolution",
-        "RetryJoin", logging, lifecycle,
+        "RetryJoin", "SimulationKit", lifecycle, logging,
       ]
     ),
     tests("PeerDiscovery", ["JoinTestKit", "PeerDiscovery", lifecycle, logging]),
@@ -276,3 +285,24 @@ let package = Package(
     tests("Tidy", []),
   ]
 )
+
+// These programs use declarations that only this package sees. Users of the package do not need to build them.
+if tools != nil {
+  package.targets += [
+    .executableTarget(
+      name: "simulate", dependencies: ["GossipCore", "SimulationKit"], path: "Benchmarks/Simulate",
+      swiftSettings: strict),
+    .executableTarget(
+      name: "cluster", dependencies: ["GossipCore", "JoinMembership", "JoinPrimitives"], path: "Benchmarks/Cluster",
+      swiftSettings: strict),
+    .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
+    .executableTarget(
+      name: "fuzz",
+      dependencies: [
+        "AddressTemplate", "AgentConfiguration", "CFuzzer", "CloudHTTP", "GossipCore", "GossipMembership",
+        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit",
+        "LocalSystem", "MessagePack", "NameResolution", "YAMLTree",
+      ],
+      path: "Fuzz/Targets", swiftSettings: strict),
+  ]
+}

@@ -1,4 +1,5 @@
 import JoinPrimitives
+import JoinTestKit
 import MessagePack
 import Testing
 

@@ -3,7 +3,7 @@ import JoinPrimitives
 import Testing
 
 @testable import GossipCore
-@testable import JoinTestKit
+@testable import SimulationKit
 
 @Suite("Membership invariants")
 struct MembershipInvariantsTests {

@@ -1,5 +1,6 @@
 import JoinMembership
 import JoinTestKit
+import SimulationKit
 import Testing
 
 @testable import GossipCore

@@ -45,12 +45,10 @@ build_release() {
   mkdir -p "$folder" && git archive "$1" | tar -x -C "$folder" && swift build --package-path "$folder" --product dkron
 }
 
-# build_tool PACKAGE NAME: builds a program of the package Benchmarks or Fuzz, and prints its path.
+# build_tool KIND NAME OPTION...: builds a program of the kind `benchmarks` or `fuzz`, and prints its path.
 build_tool() {
-  local options=(-c release --package-path "$1" --scratch-path ".build-${1,,}") folder
-  swift build "${options[@]}" --product "$2" >&2 || return
-  folder=$(swift build "${options[@]}" --show-bin-path) || return
-  printf '%s\n' "$folder/$2"
+  DKRON_TOOLS=$1 swift build -c release --scratch-path ".build-$1" --product "${@:2}" >&2 || return
+  printf '%s\n' "$root/.build-$1/release/$2"
 }
 
 # The process IDs of the programs that a script has started.

@@ -2,6 +2,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import SimulationKit
 
 @testable import RetryJoin
 

@@ -1,6 +1,6 @@
 import GossipCore
 
-@testable import GossipEnvelope
+@testable import GossipMembership
 
 /// Tests the label and the encryption of packets and streams.
 enum EnvelopeTarget {

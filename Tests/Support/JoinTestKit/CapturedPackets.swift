@@ -1,9 +1,7 @@
-import JoinTestKit
-
 /// Unencrypted packets and stream messages, captured between Serf agents and test nodes.
-enum CapturedPackets {
+package enum CapturedPackets {
   /// The uncompressed push/pull with which a test node has joined an agent.
-  static let pushPullRequest = hex(
+  package static let pushPullRequest = hex(
     """
     06 83 a5 4e 6f 64 65 73 01 ac 55 73 65 72 53 74
     61 74 65 4c 65 6e 48 a4 4a 6f 69 6e c3 87 a4 4e
@@ -20,7 +18,7 @@ enum CapturedPackets {
     """)
 
   /// The reply of Serf 0.9.4: compressed, with 512 null events.
-  static let pushPullReply = hex(
+  package static let pushPullReply = hex(
     """
     09 82 a4 41 6c 67 6f 00 a3 42 75 66 da 00 cf 00
     0d 0c 22 a5 e4 4d 1a 37 c3 4a 39 79 43 a6 cc 9c
@@ -39,7 +37,7 @@ enum CapturedPackets {
     """)
 
   /// Gossip of Serf 0.9.4: a checksum over a compound of two alive messages.
-  static let gossip = hex(
+  package static let gossip = hex(
     """
     0c 87 5f e4 13 07 02 00 4a 00 45 04 86 a4 41 64
     64 72 a4 7f 00 00 01 ab 49 6e 63 61 72 6e 61 74
@@ -54,7 +52,7 @@ enum CapturedPackets {
     """)
 
   /// A ping of Serf 0.9.4.
-  static let ping = hex(
+  package static let ping = hex(
     """
     00 85 a4 4e 6f 64 65 a2 70 79 a5 53 65 71 4e 6f
     01 aa 53 6f 75 72 63 65 41 64 64 72 a4 7f 00 00
@@ -63,7 +61,7 @@ enum CapturedPackets {
     """)
 
   /// A compressed compound of Serf 0.10.2: an ack with a coordinate, and an alive message.
-  static let ackWithAlive = hex(
+  package static let ackWithAlive = hex(
     """
     09 82 a4 41 6c 67 6f 00 a3 42 75 66 da 00 c3 00
     0f 08 00 60 09 40 17 01 82 4e 41 09 93 87 cd 9b
@@ -82,7 +80,7 @@ enum CapturedPackets {
     """)
 
   /// The probe of a suspect: a checksum over a compound of a ping and a suspect message.
-  static let suspectProbe = hex(
+  package static let suspectProbe = hex(
     """
     0c a0 a7 0a ec 07 02 00 3c 00 1e 00 85 a4 4e 6f
     64 65 a2 70 79 a5 53 65 71 4e 6f 03 aa 53 6f 75
@@ -94,7 +92,7 @@ enum CapturedPackets {
     """)
 
   /// A ping over a stream, compressed.
-  static let streamPing = hex(
+  package static let streamPing = hex(
     """
     09 82 a4 41 6c 67 6f 00 a3 42 75 66 da 00 3b 00
     01 14 22 e5 e4 0d 99 32 a2 e0 e4 29 35 a5 4c 9c
@@ -104,7 +102,7 @@ enum CapturedPackets {
     """)
 
   /// A query with two filters, as Serf 0.9.4 gossips it.
-  static let query = hex(
+  package static let query = hex(
     """
     08 04 8b a4 41 64 64 72 a4 7f 00 00 01 a7 46 69
     6c 74 65 72 73 92 a7 00 92 a2 72 31 a1 61 b6 01
@@ -118,7 +116,7 @@ enum CapturedPackets {
     """)
 
   /// The ack of a query, relayed by a member.
-  static let relayedAck = hex(
+  package static let relayedAck = hex(
     """
     08 09 82 a8 44 65 73 74 41 64 64 72 83 a2 49 50
     a4 7f 00 00 01 a4 50 6f 72 74 cd 46 78 a4 5a 6f
@@ -129,57 +127,57 @@ enum CapturedPackets {
     """)
 
   /// The intent of a forced leave with prune.
-  static let pruneIntent = hex(
+  package static let pruneIntent = hex(
     """
     08 00 83 a5 4c 54 69 6d 65 cd 05 ea a4 4e 6f 64
     65 a6 6e 6f 73 75 63 68 a5 50 72 75 6e 65 c3
     """)
 
   /// A nack of Serf 0.9.4.
-  static let nack = hex(
+  package static let nack = hex(
     """
     0b 81 a5 53 65 71 4e 6f 1e
     """)
 
   /// The ack of an indirect ping.
-  static let relayedPingAck = hex(
+  package static let relayedPingAck = hex(
     """
     02 82 a7 50 61 79 6c 6f 61 64 c0 a5 53 65 71 4e 6f 1f
     """)
 
   /// The ping that an agent sends to the target of an indirect ping.
-  static let innerPing = hex(
+  package static let innerPing = hex(
     """
     00 85 a4 4e 6f 64 65 a3 70 79 32 a5 53 65 71 4e 6f 03 aa 53 6f 75 72 63 65 41 64 64 72 a4 7f 00 00 01 aa 53 6f
     75 72 63 65 4e 6f 64 65 a1 61 aa 53 6f 75 72 63 65 50 6f 72 74 cd 46 1a
     """)
 
   /// A suspect message of Serf 0.10.2 with a checksum.
-  static let suspect = hex(
+  package static let suspect = hex(
     """
     0c 2f 98 30 90 03 83 a4 46 72 6f 6d a2 62 32 ab 49 6e 63 61 72 6e 61 74 69 6f 6e 01 a4 4e 6f 64 65 a3 73 75 73
     """)
 
   /// A join intent of Serf 0.9.4 with a checksum.
-  static let joinIntent = hex(
+  package static let joinIntent = hex(
     """
     0c be 4d 69 4d 08 01 82 a5 4c 54 69 6d 65 45 a4 4e 6f 64 65 a1 62
     """)
 
   /// The compressed bytes of a short ack.
-  static let compressedAck = hex(
+  package static let compressedAck = hex(
     """
     00 05 08 3a 05 25 4c 1e 36 6f c2 90 01 56 6a 4a 99 38 4e de 14 08 08
     """)
 
   /// The same ack, uncompressed.
-  static let uncompressedAck = hex(
+  package static let uncompressedAck = hex(
     """
     02 82 a7 50 61 79 6c 6f 61 64 c0 a5 53 65 71 4e 6f 05
     """)
 
   /// The uncompressed header of a push/pull reply of Serf 0.10.2. `UserStateLen` has a signed format.
-  static let signedHeader = hex(
+  package static let signedHeader = hex(
     """
     06 83 a4 4a 6f 69 6e c3 a5 4e 6f 64 65 73 01 ac 55 73 65 72 53 74 61 74 65 4c 65 6e d1 02 49
     """)

@@ -1,5 +1,5 @@
 import GossipCore
-import JoinTestKit
+import SimulationKit
 
 /// Measures how often running members count as failed if packets are lost.
 struct FalsePositiveExperiment {

@@ -1,13 +1,21 @@
-import JoinPrimitives
+import JoinDiscovery
+import JoinTestKit
 
 @testable import CloudHTTP
-@testable import EC2Response
+@testable import JoinProviders
 
 /// Tests the parser for responses of DescribeInstances, which arrive in two parts.
 enum EC2Target {
+  private static let filters: [MachineFilter] = ["private_v4", "public_v6"].compactMap { type in
+    let validator: EntryValidator = EntryValidator(
+      registry: BuiltinProviders.registry, environment: [:], files: InMemoryFiles())
+    let entry: String = "provider=aws tag.dkron=server addr_type=\(type)"
+    return try? MachineFilter(validator.resolve(JoinEntry.parse(entry)).options, addressType: AWS.addressType)
+  }
+
   static func test(_ bytes: [UInt8]) {
-    for type in [AddressType.privateV4, .publicV6] {
-      let filter = MachineFilter(tags: [("dkron", ["server"])], addressType: type)
+    require(filters.count == 2, "an entry for the filters is invalid")
+    for filter in filters {
       let reader = DescribeInstancesReader(filter: filter)
       guard let parser = try? XMLEventParser(outline: reader.outline, consumer: reader) else { return }
       do {

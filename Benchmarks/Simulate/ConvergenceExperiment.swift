@@ -1,5 +1,5 @@
 import GossipCore
-import JoinTestKit
+import SimulationKit
 
 /// Measures the time until all members know that one has failed or joined.
 struct ConvergenceExperiment {

@@ -1,18 +1,21 @@
 import AddressTemplate
 import JoinDiscovery
 import JoinPrimitives
+import JoinProviders
 import YAMLTree
 
 /// Tests the parsers for entries, templates and files that operators write.
 enum ConfigurationTargets {
+  private static let registry: ProviderRegistry = BuiltinProviders.registry
+
   static func testEntry(_ bytes: [UInt8]) {
     let text = String(decoding: bytes, as: UTF8.self)
-    for element in (try? EntryList.parse(text, using: .test)) ?? [] {
+    for element in (try? EntryList.parse(text, using: registry)) ?? [] {
       do {
-        let entry = try JoinEntry.parse(element, using: .test)
-        let copy = try? JoinEntry.parse(entry.revealedText, using: .test)
+        let entry = try JoinEntry.parse(element, using: registry)
+        let copy = try? JoinEntry.parse(entry.revealedText, using: registry)
         require(copy == entry, "a printed entry is parsed differently")
-        let redacted = entry.redacted(using: .test)
+        let redacted = entry.redacted(using: registry)
         if let secret = entry["secret_access_key"], secret.utf8.count > 12, !secret.hasPrefix("@") {
           require(!redacted.contains(secret) || text.ranges(of: secret).count > 1, "a redacted entry contains a secret")
         }

@@ -1,4 +1,4 @@
-@testable import GossipCore
+import JoinTestKit
 
 /// The seed inputs of all targets: packets that were captured from Serf agents, and strings as operators write them.
 enum FuzzSeeds {
@@ -12,10 +12,10 @@ enum FuzzSeeds {
   ]
   private static let entries = [
     "10.0.0.5", "[fd00::5%eth0]:8946,10.0.0.6:1", "{{ GetPrivateIP }}", "node.example.com:8946",
-    "provider=dummy tag_key=dkron tag_value='a b' addr_type=public_v4",
-    #"provider="dummy" secret_access_key="q\"uo\x41\u00e9te" access_key_id=@env:KEY zones=a\,b,c timeout=10s"#,
-    "provider=basic token=@@literal",
-    #"["10.0.0.5", "provider=dummy tag_key=x tag_value=\"y\""]"#,
+    "provider=aws tag_key=dkron tag_value='a b' addr_type=public_v4",
+    #"provider="aws" secret_access_key="q\"uo\x41\u00e9te" access_key_id=@env:KEY tag.zone=a\,b,c timeout=10s"#,
+    "provider=digitalocean api_token=@@literal",
+    #"["10.0.0.5", "provider=aws tag_key=x tag_value=\"y\""]"#,
   ]
   private static let expressions = [
     "^web-[0-9]+$\0web-12", "(a|b)*c{2,3}\0ababcc", "[^a-z\\d]+(?i)x\0__", "\\bserver\\b\0a server", ".*\0x",

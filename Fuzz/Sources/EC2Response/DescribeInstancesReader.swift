@@ -1,1 +1,0 @@
-../../../Sources/Discovery/JoinProviders/AWS/DescribeInstancesReader.swift

@@ -1,1 +1,0 @@
-../../../Sources/Discovery/JoinProviders/Shared/MachineFilter.swift

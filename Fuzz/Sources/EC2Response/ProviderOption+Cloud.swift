@@ -1,1 +1,0 @@
-../../../Sources/Discovery/JoinProviders/Shared/ProviderOption+Cloud.swift

@@ -1,1 +1,0 @@
-../../../Tests/JoinDiscoveryTests/Support/DummyProvider.swift

@@ -1,1 +1,0 @@
-../../../Sources/Gossip/GossipMembership/Encryption/ClusterLabel.swift

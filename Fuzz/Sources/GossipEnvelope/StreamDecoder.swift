@@ -1,1 +1,0 @@
-../../../Sources/Gossip/GossipMembership/Streams/StreamDecoder.swift
