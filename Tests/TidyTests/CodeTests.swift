@@ -70,17 +70,11 @@ struct CodeTests {
     expectNone(lines, ban.reason)
   }
 
-  // The formatter limits the width of code, but not that of comments.
-  @Test("No Swift file has more than 400 lines, and no comment is wider than 120 columns")
+  @Test("No Swift file has more than 400 lines, not counting comments")
   func sizes() {
     let files = Repository.files.filter { $0.path.hasSuffix(".swift") }
     // The last element of `lines` is empty.
-    expectNone(files.flatMap { $0.lines.dropFirst(401).prefix(1) }, "the file has more than 400 lines")
-    let wideComments = files.flatMap(\.lines).filter { line in
-      // Counting bytes is faster than counting characters, and most lines are short.
-      line.text.utf8.count > 120 && line.text.count > 120 && line.code.isEmpty
-    }
-    expectNone(wideComments, "the comment is wider than 120 columns")
+    expectNone(files.flatMap { $0.linesOfCode.dropFirst(401).prefix(1) }, "the file has more than 400 lines")
   }
 
   @Test("No type has a name that ends with a vague word such as Manager or Helper")

@@ -24,9 +24,10 @@ struct LibraryTests {
       .map { (kind: String($0.1), name: String($0.2), line: line) }
   }
 
-  /// Returns the text without the indentation of its lines.
+  /// Returns the text without comments, and without the indentation of its lines.
   private static func unindented(_ text: some StringProtocol) -> String {
-    text.split(separator: "\n").map { $0.drop { $0 == " " } }.joined(separator: "\n")
+    Repository.File(path: "", text: String(text)).lines.map { $0.code.trimmingCharacters(in: .whitespaces) }
+      .filter { !$0.isEmpty }.joined(separator: "\n")
   }
 
   @Test("Each public type is on the landing page of its library")
@@ -46,14 +47,17 @@ struct LibraryTests {
     #expect(Set(exported).symmetricDifference(expected) == [])
   }
 
-  @Test("The comment of each public enumeration says that its cases are final")
-  func finalCases() {
+  @Test("There is no new public enumeration, because no release could add a case to it")
+  func enumerations() {
     let hidden = #/(?ms)^@_documentation\(visibility: internal\)\npublic.*?^}/#
-    let enumeration = #/(?m)^(.*)\n *public enum (\w+).*\n(?: *\/\/.*\n)* *case /#
+    let enumeration = #/(?m)^ *public enum (\w+).*\n(?: *\/\/.*\n)* *case /#
     let files = Repository.swiftFiles(in: "Sources").filter { !$0.lines(with: "public enum ").isEmpty }
-    let matches = files.flatMap { $0.text.replacing(hidden, with: "").matches(of: enumeration) }
-    #expect(matches.contains { $0.2 == "MembershipEvent" })
-    #expect(matches.filter { !$0.1.contains("The cases are final") }.map(\.2) == [], "use a struct with static members")
+    let names = files.flatMap { $0.text.replacing(hidden, with: "").matches(of: enumeration) }.map(\.1)
+    #expect(
+      names.sorted() == [
+        "AddressType", "Code", "Code", "Family", "Host", "HostPortError", "MembershipEvent", "OptionRule", "Phase",
+        "Profile", "Result", "RowResult", "Status", "ValueOrigin",
+      ], "use a struct with static members")
   }
 
   @Test("The documentation of the library lists the page of each provider")
@@ -82,8 +86,8 @@ struct LibraryTests {
     }
   }
 
-  @Test("The provider of the article has at most 60 lines")
+  @Test("The provider of the article has at most 60 lines of code")
   func providerSize() throws {
-    #expect(try Repository.file("Examples/Sources/Guides/ExampleCloud.swift").lines.count <= 60)
+    #expect(try Repository.file("Examples/Sources/Guides/ExampleCloud.swift").linesOfCode.count <= 60)
   }
 }

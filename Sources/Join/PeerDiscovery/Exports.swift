@@ -1,5 +1,4 @@
-// These types belong to the API of PeerDiscovery, so that its users need only one import. After a change of one of
-// them, run `scripts/docs --update`.
+// These types belong to the API of PeerDiscovery, so that its users need only one import.
 //
 // Their modules are not exported whole, because they also have the names of the first release. Some of those, such as
 // `Environment` and `HTTPRequest`, would be ambiguous in a program that also imports Hummingbird.
