@@ -225,7 +225,7 @@ let package = Package(
     ),
     tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
     tests("StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership"]),
-    tests("MessagePack", ["JoinTestKit", "MessagePack"]),
+    tests("MessagePack", ["JoinPrimitives", "JoinTestKit", "MessagePack"]),
     tests(
       "GossipCore",
       [

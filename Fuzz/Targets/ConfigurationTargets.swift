@@ -1,8 +1,11 @@
 import AddressTemplate
 import JoinDiscovery
 import JoinPrimitives
-import JoinProviders
+import JoinTestKit
 import YAMLTree
+
+@testable import AgentConfiguration
+@testable import JoinProviders
 
 /// Tests the parsers for entries, templates and files that operators write.
 enum ConfigurationTargets {
@@ -37,6 +40,42 @@ enum ConfigurationTargets {
   }
 
   static func testYAML(_ bytes: [UInt8]) {
-    _ = try? YAMLReader.read(bytes)
+    if (try? YAMLReader.read(bytes)) != nil { load(bytes, from: "dkron.yml") }
+  }
+
+  static func testJSON(_ bytes: [UInt8]) {
+    guard let root = try? JSONReader.read(bytes) else { return }
+    let text: String = value(of: root).compactText
+    let copy: YAMLNode? = try? JSONReader.read(Array(text.utf8))
+    require(copy.map { value(of: $0).compactText } == text, "a printed value is read differently")
+    load(bytes, from: "dkron.json")
+  }
+
+  static func testINI(_ bytes: [UInt8]) {
+    guard let file = try? INIFile(String(decoding: bytes, as: UTF8.self), path: "config", provider: "aws") else {
+      return
+    }
+    let values: [String] = file.sections.flatMap(\.settings.values).map { $0.reveal() }
+    require(values.allSatisfy { !$0.isEmpty && !$0.contains(where: \.isNewline) }, "a value is not one line")
+  }
+
+  /// Reads the settings in a file.
+  private static func load(_ bytes: [UInt8], from path: String) {
+    let files: InMemoryFiles = InMemoryFiles([path: String(decoding: bytes, as: UTF8.self)])
+    do {
+      _ = try ConfigurationLoader(environment: Environment([:], hostName: "host"), files: files, registry: registry)
+        .load(configFile: path)
+    } catch {
+      require(!error.problems.isEmpty, "an error has no message")
+    }
+  }
+
+  private static func value(of node: YAMLNode) -> JSONValue {
+    switch node.content {
+    case .null: .null
+    case .scalar(let text): node.isPlain ? .literal(text) : .string(text)
+    case .sequence(let items): .array(items.map(value))
+    case .mapping(let fields): .object(fields.map { ($0.key, value(of: $0.value)) })
+    }
   }
 }

@@ -9,8 +9,8 @@ enum FuzzTarget: String, CaseIterable {
   /// The compression of memberlist.
   case lzw
   case msgpack
-  /// The regular expressions with which queries select members.
-  case tags
+  /// The regular expressions of queries, templates and entries.
+  case regex
   /// The entries of `--retry-join`.
   case entry
   /// Address templates.
@@ -19,6 +19,18 @@ enum FuzzTarget: String, CaseIterable {
   case yaml
   /// Responses of EC2.
   case ec2
+  /// Configuration files in JSON.
+  case json
+  /// Responses of name servers and of multicast DNS.
+  case dns
+  /// The lists of hosts from programs, web servers and files.
+  case hosts
+  /// The files of the tools of AWS and Oracle Cloud.
+  case ini
+  /// Private keys in the formats PEM and OpenSSH.
+  case key
+  /// Short texts: addresses, durations, dates, URLs, command lines, quoted flags and `resolv.conf`.
+  case values
 
   /// The target that this process tests.
   nonisolated(unsafe) static var selected: FuzzTarget?
@@ -31,11 +43,17 @@ enum FuzzTarget: String, CaseIterable {
     case .envelope: EnvelopeTarget.test(bytes)
     case .lzw: GossipTargets.testLZW(bytes)
     case .msgpack: GossipTargets.testMessagePack(bytes)
-    case .tags: GossipTargets.testTagExpression(bytes)
+    case .regex: TextTargets.testExpression(bytes)
     case .entry: ConfigurationTargets.testEntry(bytes)
     case .template: ConfigurationTargets.testTemplate(bytes)
     case .yaml: ConfigurationTargets.testYAML(bytes)
     case .ec2: EC2Target.test(bytes)
+    case .json: ConfigurationTargets.testJSON(bytes)
+    case .dns: LookupTargets.testDNS(bytes)
+    case .hosts: LookupTargets.testHostList(bytes)
+    case .ini: ConfigurationTargets.testINI(bytes)
+    case .key: TextTargets.testKey(bytes)
+    case .values: TextTargets.testValues(bytes)
     }
   }
 }

@@ -81,14 +81,6 @@ enum GossipTargets {
     }
   }
 
-  static func testTagExpression(_ bytes: [UInt8]) {
-    let parts = bytes.split(separator: 0, maxSplits: 1, omittingEmptySubsequences: false)
-    let pattern = String(decoding: parts.first ?? [], as: UTF8.self)
-    let text = String(decoding: parts.dropFirst().first ?? [], as: UTF8.self)
-    guard let expression = try? RegularExpression(pattern) else { return }
-    _ = expression.isFound(in: text)
-  }
-
   private static func check(_ node: GossipNode, after effects: [GossipEffect], now: GossipInstant, length: Int) {
     require(node.localMember.status == .alive, "the node has stopped")
     require(node.nextDeadline.map { $0 > now } ?? true, "the next deadline is in the past")

@@ -1,0 +1,44 @@
+import AgentConfiguration
+import JoinCryptography
+import JoinPrimitives
+
+@testable import CloudHTTP
+@testable import JoinProviders
+@testable import NameResolution
+
+/// Tests the parsers for short texts.
+enum TextTargets {
+  /// The input is an expression, a NUL and a text.
+  static func testExpression(_ bytes: [UInt8]) {
+    let parts = bytes.split(separator: 0, maxSplits: 1, omittingEmptySubsequences: false)
+    let pattern = String(decoding: parts.first ?? [], as: UTF8.self)
+    let text = String(decoding: parts.dropFirst().first?.prefix(256) ?? [], as: UTF8.self)
+    guard let isFound = (try? RegularExpression(pattern))?.isFound(in: text) else { return }
+    // These mean the same, but can exceed a limit.
+    for variant in ["(?:\(pattern))", "(?:\(pattern))|(?:\(pattern))", "(?:\(pattern))+"] {
+      require(
+        (try? RegularExpression(variant))?.isFound(in: text) != !isFound, "an equal expression has another result")
+    }
+  }
+
+  static func testKey(_ bytes: [UInt8]) {
+    // Most changes of the text only make its base64 invalid, so the input is also the content of a block.
+    let label: String = "OPENSSH PRIVATE KEY"
+    let block: String = "-----BEGIN \(label)-----\n\(Base64.encode(bytes))\n-----END \(label)-----\n"
+    for text in [String(decoding: bytes, as: UTF8.self), block] { _ = try? PrivateKey(pem: Secret(text)) }
+  }
+
+  static func testValues(_ bytes: [UInt8]) {
+    let text: String = String(decoding: bytes, as: UTF8.self)
+    if let host = try? HostPort(parsing: text) {
+      require((try? HostPort(parsing: "\(host)")) == host, "a printed host is parsed differently")
+    }
+    if let duration = GoDuration.parse(text) {
+      require(GoDuration.parse(GoDuration.format(duration)) == duration, "a printed duration is parsed differently")
+    }
+    _ = try? ListenAddress(parsing: text)
+    _ = (HTTPDate.parse(text), RFC3339Date.parse(text), URLParts(text), NoProxyEntry(text[...]), Subnet(text))
+    _ = (ShellWords.split(text), QuotedText.strings(in: text), ResolverConfiguration(parsing: text))
+    _ = (PercentEncoding.decode(text), Secret.withoutTokens(text))
+  }
+}
