@@ -122,6 +122,13 @@ struct LocalCommandRunnerTests {
     #expect(
       await error(of: Command(program: "/etc/passwd"))?.description
         == "/etc/passwd cannot be run by this user: permission denied")
+    #expect(await error(of: Command(program: "/etc"))?.reason == .denied)
+    try await withTemporaryFolder { folder in
+      let script = Data("#!/no/such/interpreter\n".utf8)
+      #expect(
+        FileManager.default.createFile(atPath: "\(folder)/a", contents: script, attributes: [.posixPermissions: 0o700]))
+      #expect(await error(of: Command(program: "\(folder)/a"))?.reason == .notFound)
+    }
   }
 
   @Test("The error for a program that was killed contains the signal")

@@ -89,7 +89,9 @@ package func withChildProcess<Result: Sendable>(
   options.processGroupID = 0
   let configuration: Configuration = Configuration(
     executable: program.contains("/") ? .path(FilePath(program)) : .name(program), arguments: Arguments(arguments),
-    environment: .custom(environment.map { Array("\($0.key)=\($0.value)".utf8) }), platformOptions: options)
+    environment: .custom(
+      Dictionary(uniqueKeysWithValues: environment.map { (.init(stringLiteral: $0.key), $0.value) })),
+    platformOptions: options)
   let (children, started) = AsyncThrowingStream.makeStream(of: ChildProcess.self)
   return try await withThrowingTaskGroup(of: Void.self) { group in
     group.addTask {

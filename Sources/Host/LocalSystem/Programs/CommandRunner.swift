@@ -4,7 +4,7 @@ package import JoinPrimitives
 @_documentation(visibility: internal)
 public protocol CommandRunner: Sendable {
   /// Runs a program until it ends, and returns its standard output. Throws if the program cannot start or fails.
-  /// Cancelling the task kills the program. The processes that it has started end with it.
+  /// Cancelling the task kills the program. The processes in its process group end with it.
   func run(_ command: Command) async throws(CommandError) -> [UInt8]
 }
 
@@ -15,7 +15,7 @@ public struct Command: Sendable {
   public var program: String
   /// The arguments after the program's name.
   public var arguments: [String]
-  /// All environment variables of the program.
+  /// All environment variables of the program. It gets none whose name begins with a digit.
   public var environment: [String: String]
   /// The secrets in the environment. They are masked in error messages, like those in the arguments.
   package var secrets: [Secret]

@@ -21,6 +21,7 @@ public struct LocalCommandRunner: CommandRunner {
       return output
     } catch {
       if Task.isCancelled { throw run.error(.cancelled) }
+      if (error as? SubprocessError)?.code == .executableNotFound { throw run.error(.notFound) }
       // The description of a `SubprocessError` can contain the values of variables.
       let cause: Errno = (error as? SubprocessError)?.underlyingError ?? .invalidArgument
       throw error as? CommandError ?? run.error(.notStarted("\(cause)"))
@@ -47,13 +48,16 @@ private final class CommandRun: Sendable {
     let result = try await Subprocess.run(configuration, input: .none, output: .sequence, error: .sequence) {
       execution in
       async let end: Void? = try? readErrors(execution.standardError)
-      let output: [UInt8]? = try? await readOutput(execution.standardOutput)
-      if output == nil { await execution.teardown(using: configuration.platformOptions.teardownSequence) }
+      let output: [UInt8] = try await readOutput(execution.standardOutput)
+      if output.count > command.outputLimit {
+        await execution.teardown(using: configuration.platformOptions.teardownSequence)
+      }
       await end
       return output
     }
     await Self.endGroup(result.processIdentifier.value)
-    guard let output = result.closureResult else { throw error(.tooMuchOutput(limit: command.outputLimit)) }
+    let output: [UInt8] = result.closureResult
+    if output.count > command.outputLimit { throw error(.tooMuchOutput(limit: command.outputLimit)) }
     switch result.terminationStatus {
     case .exited(0): return output
     case .exited(let code): throw error(.exited(code: code))
@@ -73,12 +77,12 @@ private final class CommandRun: Sendable {
       program: command.program, reason: reason, stderrTail: tail[(start ?? tail.startIndex)...].excerpt())
   }
 
-  /// Returns nil as soon as the output exceeds its limit.
-  private func readOutput(_ sequence: SubprocessOutputSequence) async throws -> [UInt8]? {
+  /// Reads until the output ends or exceeds its limit.
+  private func readOutput(_ sequence: SubprocessOutputSequence) async throws -> [UInt8] {
     var output: [UInt8] = []
     for try await buffer in sequence {
       buffer.withUnsafeBytes { output += $0 }
-      if output.count > command.outputLimit { return nil }
+      if output.count > command.outputLimit { break }
     }
     return output
   }
@@ -100,8 +104,10 @@ private final class CommandRun: Sendable {
       .send(signal: .kill, toProcessGroup: $0, allowedDurationToNextStep: .zero)
     }
     // Subprocess refuses to start a program with a variable such as 3SCALE_PORT, which Kubernetes may set.
-    let variables: [[UInt8]] = command.environment.filter { $0.key.first?.isNumber == false }
-      .map { "\($0.key)=\($0.value)" }.sorted().map { Array($0.utf8) }
+    var variables: [Subprocess.Environment.Key: String] = [:]
+    for (name, value) in command.environment where name.prefixMatch(of: /[0-9]/) == nil {
+      variables[Subprocess.Environment.Key(stringLiteral: name)] = value
+    }
     return Configuration(
       executable: .path(FilePath(try path())),
       arguments: Arguments(executablePathOverride: command.program, remainingValues: command.arguments),
@@ -115,8 +121,12 @@ private final class CommandRun: Sendable {
     let inFolders: [String] = folders.filter { $0.hasPrefix("/") }.map { "\($0)/\(command.program)" }
     var reason: CommandError.Reason = .notFound
     for path in command.program.contains("/") ? [command.program] : inFolders {
-      if access(path, X_OK) == 0 { return path }
-      if errno == EACCES || errno == EPERM { reason = .denied }
+      // All programs start on one thread of Subprocess. If a mount hangs, this call should wait instead of that thread.
+      try? FileDescriptor.open(path, .readOnly, options: [.nonBlocking, .closeOnExec]).close()
+      var status: stat = stat()
+      let exists: Bool = stat(path, &status) == 0
+      if exists, status.st_mode & S_IFMT == S_IFREG, access(path, X_OK) == 0 { return path }
+      if exists || errno == EACCES { reason = .denied }
     }
     throw error(reason)
   }
