@@ -159,14 +159,16 @@ extension ProgramTests {
 
     @Test("As the first process of a container, the program keeps no zombies of an exec entry", .needsNetworkNamespaces)
     func zombies() async throws {
-      try await Program.withAgent(
-        ["--join", "exec=sh -c 'sleep 600 & sleep 600 & echo []'"],
-        under: ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"]
-      ) { program, agent in
-        try await agent.waitForLine(containing: "nothing found")
-        // The second lookup runs beside the agent, and fails with the names of all processes.
-        let result = try await program.ask("join", "exec=sh -c 'cat /proc/[0-9]*/comm >&2; exit 1'")
-        #expect(result.output.contains("exited with code 1: dkron") && !result.output.contains("sleep"), "\(result)")
+      try await Program.with { program in
+        try await program.withAgent(
+          ["--join", "exec=sh -c 'sleep 600 & sleep 600 & echo []'"],
+          under: ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"]
+        ) { agent in
+          try await agent.waitForLine(containing: "nothing found")
+          // The second lookup runs beside the agent, and fails with the names of all processes.
+          let result = try await program.ask("join", "exec=sh -c 'cat /proc/[0-9]*/comm >&2; exit 1'")
+          #expect(result.output.contains("exited with code 1: dkron") && !result.output.contains("sleep"), "\(result)")
+        }
       }
     }
 

@@ -45,6 +45,24 @@ struct GossipDriverTests {
     #expect(log.text.contains("encryption=AES-128"))
   }
 
+  @Test("A node behind a NAT dials a seed without a port at its advertised port", .ownAddresses)
+  func advertisedPort() async throws {
+    let first = try await makeNode("first", bindAddress: "\(ownAddress):0")
+    async let firstRun: Void = first.node.run()
+    let port = try #require(await first.node.memberUpdates.first { !$0.isEmpty }?.first?.port)
+    let driver = try await GossipDriver(
+      configuration: .init(name: "second", bindAddress: "127.0.0.1:0", advertiseAddress: "127.0.0.1:\(port)"),
+      logger: log.logger)
+    let second = try await ClusterNode(
+      joining: ["\(ownAddress)"], driver: driver, discovery: Discovery(logger: log.logger),
+      configuration: .init(retryMax: 1))
+    // The join fails, because only the first node encrypts.
+    let error = await #expect(throws: RetryJoinExhausted.self) { try await second.run() }
+    #expect(error?.description.contains("\(ownAddress):\(port)") == true)
+    await first.node.leave()
+    try await firstRun
+  }
+
   @Test("A node whose port is in use throws, and names the port")
   func portInUse() async throws {
     let first = try await makeNode("first").node

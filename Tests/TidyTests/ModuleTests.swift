@@ -18,16 +18,36 @@ struct ModuleTests {
     "Sources/Support/JoinPrimitives/IPAddress+Socket.swift": ["Glibc", "Musl"],
   ]
 
+  /// The folders of `Sources`, each with the others that it may import.
+  private static let folders: [String: [String]] = [
+    "Agent": ["Join", "Discovery", "Gossip", "Host", "Support"], "Join": ["Discovery", "Gossip", "Host", "Support"],
+    "Gossip": ["Join", "Host", "Support"], "Discovery": ["Host", "Support"], "Host": ["Support"], "Support": [],
+  ]
+
+  @Test("Each target is in one of the six folders, and imports only the folders that its own may use")
+  func layers() {
+    let paths = Repository.files.map { $0.path.split(separator: "/").map(String.init) }.filter { $0[0] == "Sources" }
+    let folderOfModule = Dictionary(paths.map { ($0[2], $0[1]) }) { first, _ in first }
+    #expect(Set(folderOfModule.values) == Set(Self.folders.keys))
+    let lines = Repository.swiftFiles(in: "Sources").flatMap { $0.lines(with: "import ") }.filter { line in
+      let own = String(line.file.split(separator: "/")[1])
+      guard let imported = folderOfModule[Self.module(importedBy: line)] else { return false }
+      return imported != own && Self.folders[own]?.contains(imported) != true
+    }
+    expectNone(lines, "see docs/architecture.md")
+  }
+
+  private static func module(importedBy line: Repository.Line) -> String {
+    String(line.code.firstMatch(of: /^ *(?:@\w+ )*(?:\w+ )?import (?:\w+ )?(\w+)/)?.1 ?? "")
+  }
+
   @Test("The state machines import nothing that reaches clocks, files or threads", arguments: purePaths)
   func pureImports(path: String) {
     let files = Repository.swiftFiles(in: "Sources").filter { $0.path.hasPrefix(path) }
     #expect(!files.isEmpty)
     let lines = files.flatMap { file in
       let banned = Self.systemModules.subtracting(Self.exceptions[file.path] ?? [])
-      return file.lines(with: "import ").filter { line in
-        let module = line.code.firstMatch(of: /^ *(?:@\w+ )*(?:\w+ )?import (?:\w+ )?(\w+)/)?.1
-        return banned.contains(String(module ?? ""))
-      }
+      return file.lines(with: "import ").filter { banned.contains(Self.module(importedBy: $0)) }
     }
     expectNone(lines, "pass the time or the data as an argument instead")
   }

@@ -57,6 +57,7 @@ extension ClusterNode.Configuration {
     self.init(
       retryInterval: agent[Settings.retryInterval], rejoinInterval: agent[Settings.rejoinInterval],
       joinPort: agent[Settings.joinPort], leaveTimeout: agent[Settings.leaveTimeout])
+    joinsAtBoundPort = true
     if agent[Settings.retryMax] > 0 { retryMax = agent[Settings.retryMax] }
     if agent[Settings.retryDeadline] > .zero { retryDeadline = agent[Settings.retryDeadline] }
     // Without `retry-join`, the entries of `join` are tried once.

@@ -142,6 +142,8 @@ final class NodeService: Service {
     let node: ClusterNode = ClusterNode(
       joining: configuration.entries.map(\.entry), driver: driver, discovery: Discovery(logger: logger),
       configuration: ClusterNode.Configuration(configuration), peersFile: peersFile, observer: self)
+    // A reload may have changed the entries during the wait.
+    node.addressMonitor?.replaceSeeds(with: KnownSeeds(configuration.entries.map(\.entry)))
     try node.addressMonitor?.addresses.checkLoopback(configuration.entries)
     try await node.driver.setTags(configuration[Settings.tags])
     let changes = state.withLock { state in

@@ -76,7 +76,7 @@ public final class GossipDriver: MembershipDriver {
 
   /// Dials many seeds at the same time, and joins through a few of those that answer. `ClusterNode` calls this method.
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
-    if monitor.knowsEntries { return node.join(seeds) }
+    if monitor.seesLookups { return node.join(seeds) }
     // Another driver wraps this one, so the `ClusterNode` cannot show the seeds to the monitor.
     return node.join(
       AsyncStream { [monitor] in

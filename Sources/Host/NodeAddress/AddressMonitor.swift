@@ -29,7 +29,7 @@ package final class AddressMonitor: Sendable {
     var addresses: NodeAddresses
     var seeds: KnownSeeds
     var fault: String?
-    var knowsEntries: Bool = false
+    var seesLookups: Bool = false
     /// Whether a warning that other members may not reach this node was logged.
     var hasWarned = false
     /// The lookups that wait for the next check. A lookup continues when its stream finishes.
@@ -64,12 +64,15 @@ package final class AddressMonitor: Sendable {
   /// The reason why other members cannot reach this node; nil if no problem is known.
   package var fault: String? { state.withLock { $0.fault } }
 
-  /// Whether `replaceSeeds` was called. Its caller also adds the seeds of each lookup.
-  package var knowsEntries: Bool { state.withLock { $0.knowsEntries } }
+  /// Whether a node adds the seeds of each lookup, so that the driver need not add those that it dials.
+  package var seesLookups: Bool {
+    get { state.withLock { $0.seesLookups } }
+    set { state.withLock { $0.seesLookups = newValue } }
+  }
 
-  /// Replaces the known seeds with those in the entries, at the start and after a reload.
+  /// Replaces the known seeds after a reload of the configuration.
   package func replaceSeeds(with seeds: KnownSeeds) {
-    state.withLock { ($0.seeds, $0.knowsEntries) = (seeds, true) }
+    state.withLock { $0.seeds = seeds }
     wakeups.continuation.yield()
   }
 

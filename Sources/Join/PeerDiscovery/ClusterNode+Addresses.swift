@@ -16,12 +16,13 @@ extension KnownSeeds {
 
 extension LocalNode {
   /// Creates the description of a node whose addresses were chosen on this machine.
-  init(_ member: Member?, at chosen: NodeAddresses, joinPort: UInt16?) {
+  init(_ member: Member?, at chosen: NodeAddresses, _ configuration: ClusterNode.Configuration) {
     // Port 0 means any free port, which only the running driver knows.
     let port: UInt16? = chosen.boundPort == 0 ? member?.port : chosen.boundPort
-    let isPortAssumed: Bool = joinPort == nil && port != NodeAddresses.defaultPort
+    let ownPort: UInt16? = configuration.joinsAtBoundPort ? port : member?.port
+    let isPortAssumed: Bool = configuration.joinPort == nil && ownPort == port && port != NodeAddresses.defaultPort
     self.init(
-      joinPort: joinPort ?? port, usualPort: isPortAssumed ? NodeAddresses.defaultPort : nil,
+      joinPort: configuration.joinPort ?? ownPort, usualPort: isPortAssumed ? NodeAddresses.defaultPort : nil,
       addresses: LocalAddresses(
         bound: HostPort(chosen.boundAddress, port: port),
         advertised: chosen.advertisedPort == 0 ? member?.endpoint : chosen.advertised,

@@ -26,6 +26,8 @@ extension ClusterNode {
     package var onExhausted: RetryJoinConfiguration.ExhaustedPolicy = .exit
     /// Whether there is only one attempt, of at most ``retryInterval``, and its failure is only a warning.
     package var isOneShot: Bool = false
+    /// Whether the port of this node is the bound one, as in Dkron. Otherwise, it is the advertised one.
+    package var joinsAtBoundPort: Bool = false
 
     /// Creates a configuration from the values of its properties.
     public init(

@@ -77,16 +77,16 @@ public final class ClusterNode: Service {
     interfaces: [IPAddress] = [], peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil
   ) {
     let monitor: AddressMonitor? = (driver as? any AddressOwner)?.addressMonitor
-    monitor?.replaceSeeds(with: KnownSeeds(entries))
+    monitor?.seesLookups = true
     self.driver = driver
     self.discovery = discovery
     self.observer = observer
     addressMonitor = monitor
     leaveTimeout = configuration.leaveTimeout
-    localNode = { [joinPort = configuration.joinPort] in
+    localNode = {
       let member: Member? = await driver.localMember
-      return monitor.map { LocalNode(member, at: $0.addresses, joinPort: joinPort) }
-        ?? LocalNode(member, joinPort: joinPort, interfaces: interfaces)
+      return monitor.map { LocalNode(member, at: $0.addresses, configuration) }
+        ?? LocalNode(member, joinPort: configuration.joinPort, interfaces: interfaces)
     }
     let jitterSeed = UInt64.random(in: .min ... .max)
     loop = RetryJoinService(

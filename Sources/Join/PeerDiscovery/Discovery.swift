@@ -117,7 +117,8 @@ public struct Discovery: Sendable {
   /// - Returns: The results in the order of the entries. A string with a list of entries gives several results.
   public func lookUp(_ entries: [String], timeout: Duration? = nil) async -> [LookupResult] {
     await withTaskGroup(of: (index: Int, result: LookupResult).self) { group in
-      for (index, checked) in read(entries, checking: .syntax).enumerated() {
+      let all: [CheckedEntry] = entries.flatMap { makeValidator().read($0, checking: .syntax) }
+      for (index, checked) in all.filter({ !$0.isEmpty }).enumerated() {
         if let entry = checked.entry {
           group.addTask { (index, await lookUp(entry, timeout: timeout)) }
         } else if let mistake = checked.mistake {
@@ -141,17 +142,21 @@ public struct Discovery: Sendable {
 
   /// Returns the parsed entries, or throws the first mistake.
   func validEntries(_ texts: [String]) async throws(EntryError) -> [JoinEntry] {
-    let entries: [CheckedEntry] = await BlockingExecutor.run { read(texts, checking: .references) }
-    if let mistake = entries.compactMap(\.mistake).first { throw mistake }
-    return entries.compactMap(\.entry)
+    let validator: EntryValidator = makeValidator()
+    return try await BlockingExecutor.run { () throws(EntryError) in
+      var entries: [JoinEntry] = []
+      for checked in texts.lazy.flatMap({ validator.read($0, checking: .references) }) where !checked.isEmpty {
+        if let mistake = checked.mistake { throw mistake }
+        if let entry = checked.entry { entries.append(entry) }
+      }
+      return entries
+    }
   }
 
-  /// Splits each string into entries, like the value of `DKRON_RETRY_JOIN`, and returns those that are not empty.
-  private func read(_ texts: [String], checking depth: EntryValidator.Depth) -> [CheckedEntry] {
-    let validator = EntryValidator(
+  private func makeValidator() -> EntryValidator {
+    EntryValidator(
       registry: session.registry, environment: session.environment,
       files: InterruptibleFileSystem(DetachedFileSystem.local), checkTemplate: LocalTemplates.mistake)
-    return texts.flatMap { validator.read($0, checking: depth) }.filter { !$0.isEmpty }
   }
 
   private func lookUp(_ entry: JoinEntry, timeout: Duration?) async -> LookupResult {
