@@ -8,14 +8,14 @@ struct ModuleTests {
     "Sources/Support/JoinPrimitives/", "Sources/Gossip/GossipCore/", "Sources/Join/RetryJoin/RetryJoinStateMachine",
   ]
   private static let systemModules: Set<String> = [
-    "Dispatch", "FoundationEssentials", "Glibc", "Logging", "Musl", "Synchronization",
+    "Dispatch", "FoundationEssentials", "Glibc", "Logging", "Synchronization",
   ]
   private static let exceptions: [String: Set<String>] = [
     // The logarithm.
     "Sources/Gossip/GossipCore/Membership/Suspicion.swift": ["Glibc"],
     "Sources/Gossip/GossipCore/Node/GossipTiming.swift": ["Glibc"],
     // Converts the address structures of the C library.
-    "Sources/Support/JoinPrimitives/IPAddress+Socket.swift": ["Glibc", "Musl"],
+    "Sources/Support/JoinPrimitives/IPAddress+Socket.swift": ["Glibc"],
   ]
 
   /// The folders of `Sources`, each with the others that it may import.

@@ -91,7 +91,8 @@ package struct CommandEnvironment: Sendable {
   ) async throws(CommandFailure) -> [JoinEntry] {
     let (entries, exposed) = try await BlockingExecutor.run { () throws(CommandFailure) in
       let validator = makeValidator(InterruptibleFileSystem(files, timeout: fileTimeout(for: arguments)))
-      let entries = try Self.read(arguments, by: validator, checking: skipsReferences ? .values : .references)
+      let entries: [JoinEntry] = try Self.read(
+        arguments, by: validator, checking: skipsReferences ? .values : .references)
       return (entries, entries.flatMap { (try? validator.resolve($0))?.options.keysOfInlineSecrets ?? [] })
     }
     if !exposed.isEmpty {

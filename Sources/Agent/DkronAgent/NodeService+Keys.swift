@@ -19,10 +19,7 @@ extension NodeService {
       throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use 'serf keys'")
     }
     // Otherwise, one change could remove a key that another one has just made the only one.
-    let isFirst = state.withLock { state in
-      defer { state.isChangingKeys = true }
-      return !state.isChangingKeys
-    }
+    let isFirst = state.withLock { !exchange(&$0.isChangingKeys, with: true) }
     guard isFirst else { throw RequestRejection.busy("another 'dkron keys' is running; try again when it has ended") }
     defer { state.withLock { $0.isChangingKeys = false } }
     return try await carryOut(request, on: node)

@@ -49,7 +49,8 @@ final class NodeService: Service {
   /// Finishes when `run` ends.
   let end = AsyncStream.makeStream(of: Never.self)
   /// An element when `dkron leave` asks the agent to stop.
-  let leaveRequests = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+  let leaveRequests: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) = AsyncStream.makeStream(
+    bufferingPolicy: .bufferingNewest(1))
   private let watchdog: ExitWatchdog
 
   init(
@@ -185,10 +186,7 @@ extension NodeService: NodeObserver {
   }
 
   private func warnOfDkron() {
-    let isFirst = state.withLock { state in
-      defer { state.hasWarnedOfDkron = true }
-      return !state.hasWarnedOfDkron
-    }
+    let isFirst = state.withLock { !exchange(&$0.hasWarnedOfDkron, with: true) }
     guard isFirst else { return }
     logger.warning(
       """

@@ -1,4 +1,5 @@
 internal import AgentAPI
+internal import JoinPrimitives
 
 /// The names that earlier releases had for metrics and fields. The agent offers them beside the current ones.
 ///
@@ -57,18 +58,10 @@ package enum FormerNames {
 
     func encode(to encoder: any Encoder) throws {
       try status.encode(to: encoder)
-      var container: KeyedEncodingContainer<FieldName> = encoder.container(keyedBy: FieldName.self)
+      var container: KeyedEncodingContainer<StringKey> = encoder.container(keyedBy: StringKey.self)
       for row in joinStatusFields {
-        try container.encodeIfPresent(status[keyPath: row.current], forKey: FieldName(stringValue: row.former))
+        try container.encodeIfPresent(status[keyPath: row.current], forKey: StringKey(stringValue: row.former))
       }
     }
-  }
-
-  private struct FieldName: CodingKey {
-    let stringValue: String
-    var intValue: Int? { nil }
-
-    init(stringValue: String) { self.stringValue = stringValue }
-    init?(intValue: Int) { nil }
   }
 }

@@ -43,10 +43,7 @@ package final class ClockSkew: Sendable {
 
   /// Returns the warning about the last adjustment, and removes it, so that it is reported once.
   package func takeWarning() -> String? {
-    state.withLock { state in
-      defer { state.warning = nil }
-      return state.warning
-    }
+    state.withLock { exchange(&$0.warning, with: nil) }
   }
 
   private func warning(for skew: Double) -> String {

@@ -8,7 +8,7 @@ internal import Synchronization
 /// A node of the cluster that implements the protocols of memberlist and Serf.
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
-package final class GossipMembership: MembershipDriver, MemberVersionSource {
+package final class GossipMembership: MembershipDriver {
   /// The most exchanges of one join that run at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"
@@ -39,7 +39,7 @@ package final class GossipMembership: MembershipDriver, MemberVersionSource {
     self.dialer = dialer
     self.clock = clock
     self.logger = logger
-    rejections = RejectionLog(logger: logger, uptime: Self.uptime(by: clock))
+    rejections = RejectionLog(logger: logger, uptime: { [stopwatch = Stopwatch.start(clock)] in stopwatch.elapsed })
     state = Mutex(State(tags: configuration.tags))
   }
 
@@ -61,21 +61,17 @@ package final class GossipMembership: MembershipDriver, MemberVersionSource {
   }
 
   /// Returns the latency of each member by name; empty before the node runs and after it has ended.
-  package func latencies() async -> [String: MemberLatency] {
-    let (answers, answer) = AsyncStream.makeStream(of: [String: MemberLatency].self)
-    guard snapshot.local != nil, inputs.post(.latencies(answer)) else { return [:] }
-    return await answers.first { _ in true } ?? [:]
-  }
+  package func latencies() async -> [String: MemberLatency] { await ask { .latencies($0) } }
 
-  package func memberVersions() async -> [String: MemberVersions] {
-    let (answers, answer) = AsyncStream.makeStream(of: [String: MemberVersions].self)
-    guard snapshot.local != nil, inputs.post(.versions(answer)) else { return [:] }
-    return await answers.first { _ in true } ?? [:]
-  }
+  /// Returns the protocol versions of each member by name; empty like `latencies`.
+  package func memberVersions() async -> [String: MemberVersions] { await ask { .versions($0) } }
 
-  private static func uptime<C: Clock<Duration>>(by clock: C) -> @Sendable () -> Duration {
-    let start = clock.now
-    return { start.duration(to: clock.now) }
+  private func ask<Value: Sendable>(_ input: (AsyncStream<[String: Value]>.Continuation) -> GossipLoopInput) async
+    -> [String: Value]
+  {
+    let (answers, answer) = AsyncStream.makeStream(of: [String: Value].self)
+    guard snapshot.local != nil, inputs.post(input(answer)) else { return [:] }
+    return await answers.first { _ in true } ?? [:]
   }
 
   /// The context of the running node; nil before it runs.

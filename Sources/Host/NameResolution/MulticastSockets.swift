@@ -1,13 +1,8 @@
+internal import Glibc
 internal import JoinPrimitives
 internal import LocalSystem
 internal import NIOCore
 internal import NIOPosix
-
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#endif
 
 /// The UDP sockets of a multicast DNS query (RFC 6762).
 ///

@@ -1,12 +1,7 @@
+internal import Glibc
 public import JoinPrimitives
 public import LocalSystem
 internal import Synchronization
-
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#endif
 
 /// Resolves names with `getaddrinfo`, like other programs on this machine.
 ///

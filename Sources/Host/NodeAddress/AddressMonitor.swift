@@ -120,10 +120,7 @@ package final class AddressMonitor: Sendable {
   }
 
   private func takeWaitingLookups() -> [AsyncStream<Never>.Continuation] {
-    state.withLock { state in
-      defer { state.waitingLookups = [] }
-      return state.waitingLookups
-    }
+    state.withLock { exchange(&$0.waitingLookups, with: []) }
   }
 
   private func finish(_ lookups: [AsyncStream<Never>.Continuation]) {
@@ -171,10 +168,7 @@ package final class AddressMonitor: Sendable {
 
   /// Stores the problem for `/ready` and `dkron join-status`, and logs it if it is new.
   private func report(_ fault: String?) {
-    let previous = state.withLock { state in
-      defer { state.fault = fault }
-      return state.fault
-    }
+    let previous = state.withLock { exchange(&$0.fault, with: fault) }
     guard let fault, fault != previous else { return }
     logger.warning("\(fault)")
   }
@@ -194,10 +188,7 @@ package final class AddressMonitor: Sendable {
   }
 
   private func warnOnce(_ message: String) {
-    let isFirst = state.withLock { state in
-      defer { state.hasWarned = true }
-      return !state.hasWarned
-    }
+    let isFirst = state.withLock { !exchange(&$0.hasWarned, with: true) }
     if isFirst { logger.warning("\(message)") }
   }
 }

@@ -1,13 +1,7 @@
+import JoinPrimitives
+
 /// The protocol versions of a member, with the names that Serf and Dkron give them in JSON. Zero means unknown.
 package struct MemberVersions: Encodable, Sendable, Equatable {
-  private struct Key: CodingKey {
-    let stringValue: String
-    var intValue: Int? { nil }
-
-    init(stringValue: String) { self.stringValue = stringValue }
-    init?(intValue: Int) { nil }
-  }
-
   /// The lowest, highest and current version of memberlist, and then those of Serf.
   package static let keys = ["ProtocolMin", "ProtocolMax", "ProtocolCur", "DelegateMin", "DelegateMax", "DelegateCur"]
   /// The versions of a member whose membership layer does not know them.
@@ -22,8 +16,8 @@ package struct MemberVersions: Encodable, Sendable, Equatable {
 
   /// Encodes each version under its key.
   package func encode(to encoder: any Encoder) throws {
-    var fields = encoder.container(keyedBy: Key.self)
-    for (key, number) in zip(Self.keys, numbers) { try fields.encode(number, forKey: Key(stringValue: key)) }
+    var fields = encoder.container(keyedBy: StringKey.self)
+    for (key, number) in zip(Self.keys, numbers) { try fields.encode(number, forKey: StringKey(stringValue: key)) }
   }
 }
 

@@ -31,10 +31,6 @@ package struct ManualJoin: Sendable {
   /// Joins until all lookups and dials have ended, or the time is over. Returns the outcomes of the entries in their
   /// order.
   package func run(within limit: Duration) async -> [EntryOutcome] {
-    await run(within: limit, on: clock)
-  }
-
-  private func run<C: Clock<Duration>>(within limit: Duration, on clock: C) async -> [EntryOutcome] {
     let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
     let join = RunningJoin(sources, queue, seed: seed, clock: clock)
     _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver) }
@@ -42,20 +38,18 @@ package struct ManualJoin: Sendable {
   }
 }
 
-private actor RunningJoin<C: Clock> where C.Duration == Duration {
+private actor RunningJoin {
   private let sources: [any LoopSource]
-  private let clock: C
-  private let start: C.Instant
+  private let stopwatch: Stopwatch
   private var queue: SeedQueue
   private var random: SeededGenerator
   private var entries: [EntryOutcome]
   private let seeds: AsyncStream<[Seed]>
   private let input: AsyncStream<[Seed]>.Continuation
 
-  init(_ sources: [any LoopSource], _ queue: SeedQueue, seed: UInt64, clock: C) {
+  init(_ sources: [any LoopSource], _ queue: SeedQueue, seed: UInt64, clock: any Clock<Duration>) {
     self.sources = sources
-    self.clock = clock
-    start = clock.now
+    stopwatch = .start(clock)
     self.queue = queue
     random = SeededGenerator(seed: seed)
     entries = sources.map { EntryOutcome(source: $0.entry) }
@@ -103,7 +97,7 @@ private actor RunningJoin<C: Clock> where C.Duration == Duration {
     let origins = queue.finish(outcome)
     guard case .joined(let name) = outcome.result else { return }
     for case .entry(let index) in origins {
-      if entries[index].peers.isEmpty { entries[index].elapsed = start.duration(to: clock.now) }
+      if entries[index].peers.isEmpty { entries[index].elapsed = stopwatch.elapsed }
       entries[index].peers.append(AttemptReport.Peer(name: name, endpoint: outcome.seed.endpoint))
     }
     queue.removeUndialedSeeds(except: queue.lacksPeer)

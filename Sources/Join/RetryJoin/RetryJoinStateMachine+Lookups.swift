@@ -100,7 +100,7 @@ extension RetryJoinStateMachine {
 
   mutating func handle(_ outcome: SeedOutcome, _ now: Instant) {
     if isJoined, seeds.requeueIfNeeded(outcome) { return gatherSeeds(now) }
-    let lackedPeer = seeds.lacksPeer
+    let lackedPeer: (SeedOrigin) -> Bool = seeds.lacksPeer
     counters.count(outcome.result)
     let origins = seeds.finish(outcome)
     recordForRejoinChecks(outcome, now)

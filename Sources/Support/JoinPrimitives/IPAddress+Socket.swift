@@ -1,8 +1,4 @@
-#if canImport(Glibc)
-  package import Glibc
-#elseif canImport(Musl)
-  package import Musl
-#endif
+package import Glibc
 
 extension IPAddress {
   /// Creates an address from a socket address; nil for families other than IPv4 and IPv6.

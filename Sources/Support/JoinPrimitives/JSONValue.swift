@@ -58,14 +58,6 @@ extension JSONValue: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, Ex
 }
 
 extension JSONValue: Decodable {
-  private struct FieldName: CodingKey {
-    let stringValue: String
-    var intValue: Int? { nil }
-
-    init(stringValue: String) { self.stringValue = stringValue }
-    init?(intValue: Int) { nil }
-  }
-
   /// Decodes any value. A decoder does not tell the type of a value, so this tries the most common ones first.
   package init(from decoder: any Decoder) throws {
     try Task.checkCancellation()
@@ -74,7 +66,7 @@ extension JSONValue: Decodable {
       self = .null
     } else if let text = try? value.decode(String.self) {
       self = .string(text)
-    } else if let object = try? decoder.container(keyedBy: FieldName.self) {
+    } else if let object = try? decoder.container(keyedBy: StringKey.self) {
       let keys = object.allKeys.sorted { $0.stringValue < $1.stringValue }
       self = .object(try keys.map { ($0.stringValue, try object.decode(Self.self, forKey: $0)) })
     } else if let integer = try? value.decode(Int.self) {
@@ -89,4 +81,13 @@ extension JSONValue: Decodable {
       self = .literal("\(try value.decode(Double.self))")
     }
   }
+}
+
+/// The key of a field whose name is not known in advance.
+package struct StringKey: CodingKey {
+  package let stringValue: String
+  package var intValue: Int? { nil }
+
+  package init(stringValue: String) { self.stringValue = stringValue }
+  package init?(intValue: Int) { nil }
 }

@@ -1,5 +1,6 @@
 import AgentConfiguration
 import ArgumentParser
+import JoinPrimitives
 
 /// The flags of `dkron agent` for its settings.
 ///
@@ -33,9 +34,9 @@ struct SettingFlags<Section: HelpSection>: ParsableArguments, CustomReflectable 
   init() {}
 
   init(from decoder: any Decoder) throws {
-    let options = try decoder.container(keyedBy: Key.self)
+    let options = try decoder.container(keyedBy: StringKey.self)
     for setting in Settings.all(in: Section.self) {
-      let key = Key(stringValue: setting.key)
+      let key = StringKey(stringValue: setting.key)
       let texts =
         setting.isRepeatable
         ? try options.decode(Option<[String]>.self, forKey: key).wrappedValue
@@ -50,13 +51,5 @@ struct SettingFlags<Section: HelpSection>: ParsableArguments, CustomReflectable 
       return (label: setting.key, value: option)
     }
     return Mirror(self, children: options)
-  }
-
-  private struct Key: CodingKey {
-    let stringValue: String
-    var intValue: Int? { nil }
-
-    init(stringValue: String) { self.stringValue = stringValue }
-    init?(intValue: Int) { nil }
   }
 }

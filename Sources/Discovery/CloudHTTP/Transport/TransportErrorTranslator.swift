@@ -1,4 +1,5 @@
 import AsyncHTTPClient
+import Glibc
 import JoinDiscovery
 import JoinPrimitives
 import NIOCore
@@ -6,12 +7,6 @@ import NIOHTTP1
 import NIOHTTPCompression
 import NIOPosix
 import NIOSSL
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#endif
 
 /// Translates the errors of one request into messages for the operator. They name the host or the proxy, but contain
 /// neither the query nor headers, which may be secret.

@@ -217,7 +217,7 @@ extension GossipNode {
   mutating func handleContact(from sender: PeerAddress, name: String) {
     // Until this node has left its old address, members may have accepted it only there.
     guard departure.isRunning else { return }
-    let isSender = { (peer: Peer) in peer.name == name || peer.address.hasSameEndpoint(as: sender) }
+    let isSender: (Peer) -> Bool = { $0.name == name || $0.address.hasSameEndpoint(as: sender) }
     if !isAccepted, peers.others.contains(where: { !$0.state.isDeadOrLeft && isSender($0) }) { acceptance.confirm() }
     let confirmed = joins.values.filter { join in
       join.isAwaitingAcceptance

@@ -1,10 +1,5 @@
+internal import Glibc
 internal import JoinPrimitives
-
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#endif
 
 /// The default routes of this machine. There are none if `/proc` is not available.
 struct DefaultRoutes {

@@ -1,10 +1,5 @@
+internal import Glibc
 package import JoinPrimitives
-
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#endif
 
 /// A network interface of this machine.
 @_documentation(visibility: internal)

@@ -45,7 +45,9 @@ private final class CommandRun: Sendable {
   func output() async throws -> [UInt8] {
     let configuration: Configuration = try await BlockingExecutor.run { try makeConfiguration() }
     try Task.checkCancellation()
-    let result = try await Subprocess.run(configuration, input: .none, output: .sequence, error: .sequence) {
+    let result: ExecutionResult<[UInt8], SequenceOutput, SequenceOutput> = try await Subprocess.run(
+      configuration, input: .none, output: .sequence, error: .sequence
+    ) {
       execution in
       async let end: Void? = try? readErrors(execution.standardError)
       let output: [UInt8] = try await readOutput(execution.standardOutput)
@@ -69,7 +71,7 @@ private final class CommandRun: Sendable {
   func error(_ reason: CommandError.Reason) -> CommandError {
     let limit: Int = 200
     let mask: SecretMask = SecretMask(command.secrets + (command.masksArguments ? command.argumentSecrets : []))
-    let text = Secret.withoutTokens(mask.apply(to: String(decoding: errors.withLock { $0 }, as: UTF8.self)))
+    let text: Substring = Secret.withoutTokens(mask.apply(to: String(decoding: errors.withLock { $0 }, as: UTF8.self)))
       .trimming(while: \.isWhitespace)
     let tail: Substring = text.suffix(limit)
     let start: String.Index? = text.count > limit ? tail.firstIndex(where: \.isNewline) : nil
