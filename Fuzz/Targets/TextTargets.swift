@@ -34,7 +34,9 @@ enum TextTargets {
       require((try? HostPort(parsing: "\(host)")) == host, "a printed host is parsed differently")
     }
     if let duration = GoDuration.parse(text) {
-      require(GoDuration.parse(GoDuration.format(duration)) == duration, "a printed duration is parsed differently")
+      // Printing drops fractions of a millisecond.
+      let error: Duration? = GoDuration.parse(GoDuration.format(duration)).map { max($0 - duration, duration - $0) }
+      require(error.map { $0 < .milliseconds(1) } == true, "a printed duration is parsed differently")
     }
     _ = try? ListenAddress(parsing: text)
     _ = (HTTPDate.parse(text), RFC3339Date.parse(text), URLParts(text), NoProxyEntry(text[...]), Subnet(text))

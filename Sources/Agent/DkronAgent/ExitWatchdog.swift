@@ -1,6 +1,5 @@
 package import AgentAPI
 internal import Glibc
-internal import JoinPrimitives
 internal import LocalSystem
 package import Logging
 internal import Synchronization

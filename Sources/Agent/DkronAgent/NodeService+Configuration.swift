@@ -1,12 +1,10 @@
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership
-internal import JoinPrimitives
 internal import LocalSystem
 internal import NodeAddress
 internal import PeerDiscovery
 package import PeerGossip
-internal import RetryJoin
 internal import SeedDialing
 internal import SerfMembership
 internal import StubMembership

@@ -3,7 +3,6 @@ internal import AgentConfiguration
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinMembership
-internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import NodeAddress

@@ -3,7 +3,7 @@ import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import Glibc
-import JoinDiscovery
+import LocalSystem
 import Logging
 
 @main

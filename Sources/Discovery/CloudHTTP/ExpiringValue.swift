@@ -95,8 +95,7 @@ package final class ExpiringValue<Value: Sendable>: Sendable {
     let waiters = state.withLock { state in
       change(&state)
       state.isRefreshing = false
-      defer { state.waiters = [:] }
-      return state.waiters.values
+      return exchange(&state.waiters, with: [:]).values
     }
     for waiter in waiters { waiter.resume(returning: result) }
   }

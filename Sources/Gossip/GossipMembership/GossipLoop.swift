@@ -1,7 +1,5 @@
 internal import GossipCore
-internal import JoinCryptography
 internal import JoinMembership
-internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 

@@ -92,10 +92,7 @@ package final class GossipMembership: MembershipDriver {
     } catch {
       throw MembershipError(.rejected, "\(error)", remedy: "use fewer or shorter tags")
     }
-    let isNew = state.withLock { state in
-      defer { state.tags = tags }
-      return state.tags != tags
-    }
+    let isNew: Bool = state.withLock { Swift.exchange(&$0.tags, with: tags) != tags }
     if isNew { inputs.post(.node(.setTags(tags))) }
   }
 

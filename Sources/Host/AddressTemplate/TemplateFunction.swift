@@ -1,4 +1,3 @@
-internal import JoinPrimitives
 internal import LocalSystem
 
 /// The functions that a template can call.

@@ -92,8 +92,7 @@ private final class ConnectAttempt: Sendable {
   func cancel() {
     let (continuation, channels) = state.withLock { state in
       state.isCancelled = true
-      defer { state.channels = [] }
-      return (state.continuation.take(), state.channels)
+      return (state.continuation.take(), exchange(&state.channels, with: []))
     }
     continuation?.resume(throwing: CancellationError())
     for channel in channels { channel.close(promise: nil) }

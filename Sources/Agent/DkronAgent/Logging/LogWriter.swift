@@ -1,5 +1,4 @@
 internal import Glibc
-internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import Synchronization

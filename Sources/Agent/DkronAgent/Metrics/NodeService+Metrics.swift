@@ -3,7 +3,6 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import PeerDiscovery
-internal import RetryJoin
 internal import StatusServer
 internal import Synchronization
 

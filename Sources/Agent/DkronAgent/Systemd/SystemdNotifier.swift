@@ -1,6 +1,5 @@
 internal import Glibc
 internal import JoinDiscovery
-internal import JoinPrimitives
 internal import Synchronization
 
 /// Sends the state of the agent to systemd, as the manual page sd_notify(3) describes it.

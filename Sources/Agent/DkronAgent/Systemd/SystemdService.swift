@@ -1,7 +1,6 @@
 internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
-internal import JoinPrimitives
 internal import PeerDiscovery
 internal import ServiceLifecycle
 internal import Synchronization

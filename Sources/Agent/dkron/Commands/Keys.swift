@@ -1,10 +1,8 @@
 import AgentAPI
-import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import FoundationEssentials
 import JoinDiscovery
-import JoinPrimitives
 
 struct Keys: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -3,7 +3,6 @@ import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import FoundationEssentials
-import JoinDiscovery
 
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
 struct LocalAgentOptions: ParsableArguments {

@@ -110,8 +110,7 @@ final class ResponseDelegate: HTTPClientResponseDelegate {
   func didReceiveHead(task: HTTPClient.Task<Void>, _ head: HTTPResponseHead) -> EventLoopFuture<Void> {
     let waiter = state.withLock { state in
       state.head = head
-      defer { state.headWaiter = nil }
-      return state.headWaiter
+      return state.headWaiter.take()
     }
     waiter?.resume(returning: .success(head))
     return task.eventLoop.makeSucceededVoidFuture()

@@ -1,6 +1,5 @@
 import CloudHTTP
 import FoundationEssentials
-import JoinDiscovery
 import JoinPrimitives
 
 /// A reference to a user, project or domain of Keystone.

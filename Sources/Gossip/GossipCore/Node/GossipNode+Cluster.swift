@@ -1,5 +1,4 @@
 internal import HashTreeCollections
-internal import JoinMembership
 package import JoinPrimitives
 
 extension GossipNode {

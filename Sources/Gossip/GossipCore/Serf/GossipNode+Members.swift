@@ -14,11 +14,6 @@ extension GossipNode {
     return false
   }
 
-  /// Handles a join intent. Returns whether it is new and must be passed on.
-  mutating func handleJoinIntent(_ intent: JoinIntent) -> Bool {
-    roster.apply(.join, intent.time, of: intent.node, now: now)
-  }
-
   /// Broadcasts a join intent, which cancels older intents to leave.
   mutating func announceJoin() {
     let intent = JoinIntent(time: roster.advanceLocalTime(), node: configuration.name)

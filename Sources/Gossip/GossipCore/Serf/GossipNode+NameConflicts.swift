@@ -1,6 +1,5 @@
 internal import HashTreeCollections
 internal import JoinMembership
-internal import JoinPrimitives
 internal import MessagePack
 
 extension GossipNode {

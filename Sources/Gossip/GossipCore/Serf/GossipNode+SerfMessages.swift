@@ -7,7 +7,8 @@ extension GossipNode {
     do throws(WireError) {
       switch try SerfMessage(decoding: bytes) {
       case .leave(let intent): if handleLeaveIntent(intent) { broadcast(bytes, in: .intents) }
-      case .join(let intent): if handleJoinIntent(intent) { broadcast(bytes, in: .intents) }
+      case .join(let intent):
+        if roster.apply(.join, intent.time, of: intent.node, now: now) { broadcast(bytes, in: .intents) }
       case .userEvent(let event): if recordIfNew(event) { broadcast(bytes, in: .events) }
       case .query(let query): handleQuery(query, bytes)
       case .queryResponse(let response): handleQueryResponse(response)
@@ -68,7 +69,7 @@ extension GossipNode {
       _ = handleLeaveIntent(LeaveIntent(time: time == .max ? time : time + 1, node: name))
     }
     for (name, time) in state.statusTimes.sorted(by: { $0.key < $1.key }) where !left.contains(name) {
-      _ = handleJoinIntent(JoinIntent(time: time, node: name))
+      _ = roster.apply(.join, time, of: name, now: now)
     }
     if isOwnJoin {
       userEvents.ignore(before: state.eventTime)

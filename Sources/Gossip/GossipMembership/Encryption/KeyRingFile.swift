@@ -1,6 +1,5 @@
 internal import FoundationEssentials
 internal import JoinCryptography
-internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 

@@ -1,5 +1,4 @@
 import Dispatch
-import JoinPrimitives
 import Synchronization
 
 /// Reads files on detached threads, so that a caller can stop waiting for a FIFO without a writer or for a network

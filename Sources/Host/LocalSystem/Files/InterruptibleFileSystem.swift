@@ -1,4 +1,3 @@
-import JoinPrimitives
 import Synchronization
 
 /// Reads the files of one lookup or command. A read ends when its task is cancelled or a timeout passes, even if the
