@@ -71,11 +71,11 @@ actor DiscoverOutput {
     if let isNew = seenHashes?.insert(address.hashValue).inserted, !isNew { return }
     if probe == Self.answers { hasAnswer = true }
     if format == .json {
-      writeElement(SeedDocument(seed, entry: entry, probe: probe))
+      writeElement(JSONValue(seed, entry: entry, probe: probe).compactText)
     } else if let failure {
       writeError("\(address): \(failure)")
     } else if format == .fileSD {
-      writeElement(TargetGroup(seed))
+      writeElement(encode(TargetGroup(seed)))
     } else {
       write("\(address)\n")
     }
@@ -92,15 +92,15 @@ actor DiscoverOutput {
   func end(_ reports: [EntryReport]) {
     hideProgress()
     switch format {
-    case .json: write("],\"entries\":\(encode(reports.map(EntryDocument.init)))}\n")
+    case .json: write("],\"entries\":\(JSONValue.array(reports.map { JSONValue($0) }).compactText)}\n")
     case .fileSD: write("]\n")
     case .text, .ip: break
     }
   }
 
   /// Writes an element of a JSON array on its own line.
-  private func writeElement(_ element: some Encodable) {
-    write((isFirstSeed ? "" : ",") + encode(element) + "\n")
+  private func writeElement(_ element: String) {
+    write((isFirstSeed ? "" : ",") + element + "\n")
     isFirstSeed = false
   }
 
