@@ -47,20 +47,16 @@ struct GossipDriverTests {
 
   @Test("A node behind a NAT dials a seed without a port at its advertised port", .ownAddresses)
   func advertisedPort() async throws {
-    let first = try await makeNode("first", bindAddress: "\(ownAddress):0")
-    async let firstRun: Void = first.node.run()
-    let port = try #require(await first.node.memberUpdates.first { !$0.isEmpty }?.first?.port)
     let driver = try await GossipDriver(
-      configuration: .init(name: "second", bindAddress: "127.0.0.1:0", advertiseAddress: "127.0.0.1:\(port)"),
-      logger: log.logger)
-    let second = try await ClusterNode(
+      configuration: .init(bindAddress: "\(ownAddress):7001", advertiseAddress: "127.0.0.1:7002"), logger: log.logger)
+    let node = try await ClusterNode(
       joining: ["\(ownAddress)"], driver: driver, discovery: Discovery(logger: log.logger),
       configuration: .init(retryMax: 1))
-    // The join fails, because only the first node encrypts.
-    let error = await #expect(throws: RetryJoinExhausted.self) { try await second.run() }
-    #expect(error?.description.contains("\(ownAddress):\(port)") == true)
-    await first.node.leave()
-    try await firstRun
+    // At its bound port, the node would find only itself, and never give up.
+    let error = await #expect(throws: RetryJoinExhausted.self) {
+      try await withDeadline(for: "the end of the node") { try await node.run() }
+    }
+    #expect(error?.description.contains("\(ownAddress):7002") == true)
   }
 
   @Test("A node whose port is in use throws, and names the port")
