@@ -86,6 +86,9 @@ public enum MembershipEvent: Sendable, Equatable {
   /// or if only ``MembershipDriver/isAccepted`` has become true.
   case changed([Member])
   /// The layer can be used, for example because its socket is bound.
+  ///
+  /// After any earlier event, this also means that a join that has failed may succeed now. A node that waits for its
+  /// next attempt then starts it at once.
   case available
   /// The layer cannot be used. The driver tries to reach it again.
   case unavailable(reason: String)

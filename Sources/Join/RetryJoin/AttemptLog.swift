@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import LocalSystem
 import Logging
 
 /// Logs the results of attempts, and other events of the retry loop.
@@ -45,7 +46,7 @@ struct AttemptLog {
     case .exit: break  // The agent logs the error.
     case .continue: logger.warning("\(error) | continuing at ten times the interval")
     case .standalone:
-      let command = error.isOneShot ? "" : " or 'dkron join'"
+      let command = error.isOneShot ? "" : " or '\(ProgramName.current) join'"
       logger.warning("\(error) | running standalone until a reload\(command)")
     }
   }
@@ -65,7 +66,8 @@ struct AttemptLog {
     case .members(let live, _): logger.debug("members counted", metadata: ["other_live_members": "\(live)"])
     case .savedPeers(let seeds) where !seeds.isEmpty:
       logger.debug("saved peers loaded", metadata: ["count": "\(seeds.count)"])
-    case .savedPeers, .started, .local, .lookupFinished, .membersUnknown, .timerFired, .reloaded, .manualJoin,
+    case .savedPeers, .started, .local, .lookupFinished, .membersUnknown, .driverRecovered, .timerFired, .reloaded,
+      .manualJoin,
       .stopRequested:
       break
     }

@@ -20,6 +20,8 @@ package enum RetryJoinEvent: Sendable, Equatable {
   case members(live: Int, at: Set<HostPort> = [])
   /// The membership layer does not list members at the moment.
   case membersUnknown
+  /// The membership layer is available again, or an obstacle to joining has gone.
+  case driverRecovered
   /// A timer has fired.
   case timerFired(RetryJoinTimer)
   /// The configuration was reloaded. It contains these entries.

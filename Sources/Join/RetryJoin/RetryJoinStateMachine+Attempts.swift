@@ -109,7 +109,7 @@ extension RetryJoinStateMachine {
 
   private mutating func nextWait(_ now: Instant) -> Duration {
     let wait = if case .exceeded = limits { slowWait() } else { backoff.next(using: &random) }
-    return max(wait, remainingHold(at: now) ?? .zero)
+    return max(attempt.isOutdated ? min(wait, .seconds(1)) : wait, remainingHold(at: now) ?? .zero)
   }
 
   /// Returns the wait of a loop that continues after a limit is reached.

@@ -73,6 +73,22 @@ extension RetryJoinStateMachine {
     }
   }
 
+  /// Tries again soon, since earlier joins may have failed only because of the driver. A joined node repeats the early
+  /// rejoin checks, since its membership layer may have restarted and know only a part of the cluster.
+  mutating func handleRecovery(_ now: Instant) {
+    backoff.reset()
+    switch phase {
+    case .waiting: beginAttempt(now)
+    case .attempting: attempt.isOutdated = true
+    case .joined(var joined):
+      joined.schedule = RejoinSchedule(interval: configuration.rejoinInterval, hasNewEntries: true)
+      phase = .joined(joined)
+      recentResults = [:]
+      scheduleRejoinCheck(now)
+    case .idle, .exhausted, .stopped: break
+    }
+  }
+
   // MARK: - Status
 
   /// Returns the status of the loop.

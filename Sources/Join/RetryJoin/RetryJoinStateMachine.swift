@@ -56,6 +56,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     var number = 0
     var startedAt: Instant
     var savedPeers = SavedPeers.unused
+    /// Whether the driver has recovered during the attempt, so that the next one should follow soon.
+    var isOutdated: Bool = false
   }
 
   private(set) var configuration: RetryJoinConfiguration
@@ -121,6 +123,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .membersUnknown:
       knowsMembers = false
       timers[.isolation] = nil
+    case .driverRecovered: handleRecovery(now)
     case .timerFired(let timer): fire(timer, now)
     case .reloaded(let entries, let configuration): reload(entries, configuration ?? self.configuration, now)
     case .manualJoin: resume(now)
