@@ -111,15 +111,15 @@ let package = Package(
     Folder.agent.library(
       "AgentAPI",
       [
-        "AgentConfiguration", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", asyncHTTPClient,
-        logging, nioCore, nioHTTP1,
+        "AgentConfiguration", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
+        asyncHTTPClient, logging, nioCore, nioHTTP1,
       ]),
-    Folder.agent.library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "YAMLTree"]),
+    Folder.agent.library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree"]),
     Folder.agent.library(
       "StatusServer",
       [
-        "AgentAPI", "JoinMembership", "JoinPrimitives", hummingbird, hummingbirdCore, lifecycle, logging, nioCore,
-        nioHTTPTypes,
+        "AgentAPI", "JoinMembership", "JoinPrimitives", "LocalSystem", hummingbird, hummingbirdCore, lifecycle, logging,
+        nioCore, nioHTTPTypes,
       ],
       resources: [.embedInCode("Page/index.html")]),
 
@@ -131,7 +131,10 @@ let package = Package(
       ]
     ),
     Folder.join.library(
-      "RetryJoin", ["JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", logging, lifecycle]),
+      "RetryJoin",
+      [
+        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", lifecycle, logging,
+      ]),
     Folder.join.library("JoinMembership", ["JoinPrimitives"]),
     Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", nioCore, nioPosix]),
     Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "NodeAddress", "SeedDialing", logging]),
@@ -162,7 +165,7 @@ let package = Package(
       "PeerGossip",
       [
         "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress",
-        "SeedDialing", logging,
+        "SeedDialing", "SidecarMembership", logging,
       ]
     ),
     Folder.gossip.library(
@@ -172,6 +175,12 @@ let package = Package(
         nioCore, nioPosix,
       ]
     ),
+    Folder.gossip.library(
+      "SidecarMembership",
+      [
+        "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress",
+        "SeedDialing", logging,
+      ]),
     Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
     Folder.gossip.library("MessagePack"),
 
@@ -252,10 +261,16 @@ let package = Package(
         "RetryJoin", "SimulationKit", lifecycle, logging,
       ]
     ),
+    tests(
+      "SidecarMembership",
+      [
+        "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem",
+        "NodeAddress", "SeedDialing", "SidecarMembership", logging,
+      ]),
     tests("PeerDiscovery", ["JoinTestKit", "PeerDiscovery", lifecycle, logging]),
     tests(
       "PeerGossip",
-      ["JoinPrimitives", "JoinTestKit", "PeerDiscovery", "PeerGossip"]),
+      ["JoinPrimitives", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip"]),
     tests(
       "AgentConfiguration", ["AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "YAMLTree"],
       fixtures: true),

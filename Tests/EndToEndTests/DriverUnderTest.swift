@@ -6,10 +6,11 @@ import Testing
 enum DriverUnderTest: String, CaseIterable, CustomTestStringConvertible {
   case gossip
   case serf
+  case sidecar
 
   var testDescription: String { rawValue }
 
-  /// Runs an agent for as long as `body` runs. With `serf`, it uses a Serf agent, which has the address and port.
+  /// Runs an agent for as long as `body` runs. Except with `gossip`, a Serf agent has the address and port.
   func withAgent<Result: Sendable>(
     of program: Program, named name: String = "me", on host: NetworkNamespaces.Host? = nil,
     at address: IPAddress? = nil, port: UInt16? = nil, _ flags: [String], under wrapper: [String] = [],
@@ -22,10 +23,12 @@ enum DriverUnderTest: String, CaseIterable, CustomTestStringConvertible {
       // The Serf agent is not started. Only its address is used.
       let bind = ["--bind-addr", "\(serf.seed.endpoint)"]
       return try await program.withAgent(bind + common, under: wrapper, on: host, variables: variables, body)
-    case .serf:
+    case .serf, .sidecar:
+      let address =
+        self == .serf ? ["--serf-rpc-addr", "\(serf.rpcAddress)"] : ["--sidecar-addr", "\(serf.seed.endpoint)"]
       return try await serf.run { _ in
         try await program.withAgent(
-          ["--serf-rpc-addr", "\(serf.rpcAddress)"] + common, under: wrapper, on: host, variables: variables, body)
+          address + common, under: wrapper, on: host, variables: variables, body)
       }
     }
   }

@@ -73,8 +73,8 @@ extension ProgramTests {
     }
 
     @Test(
-      "With each driver, the tags are harmless, and /v1/members has Dkron's fields and header",
-      arguments: DriverUnderTest.allCases)
+      "With each driver that sets tags, they are harmless, and /v1/members has Dkron's fields and header",
+      arguments: [DriverUnderTest.gossip, .serf])
     func members(driver: DriverUnderTest) async throws {
       try await NetworkNamespaces.with("me", "other") { network in
         let serf = try SerfAgent("other", on: network["other"], options: ["-tag=role=dkron", "-protocol=5"])

@@ -168,7 +168,7 @@ extension ProgramTests {
     @Test(
       "A load balancer that forwards to this node does not count as joined, and the agent tries again",
       arguments: [
-        (DriverUnderTest.gossip, "alone attempt=1 "),
+        (DriverUnderTest.gossip, "alone attempt=1 "), (.sidecar, "alone attempt=1 "),
         // Serf does not report which member answered, so the agent can only log this possible cause.
         (.serf, "or the address leads to this node"),
       ])

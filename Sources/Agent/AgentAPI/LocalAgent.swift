@@ -3,6 +3,7 @@ internal import FoundationEssentials
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 internal import NIOCore
 internal import NIOHTTP1
 
@@ -47,7 +48,7 @@ package struct LocalAgent: Sendable {
   private let timeout: Duration
 
   /// The data folder of the systemd service.
-  package static let serviceDirectory = "/var/lib/dkron"
+  package static let serviceDirectory: String = "/var/lib/\(ProgramName.current)"
 
   /// The name of the socket file inside the data folder.
   package static let socketName = "dkron.sock"
@@ -196,11 +197,13 @@ package struct LocalAgent: Sendable {
       CommandFailure(
         .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")
     case _ where folder == Self.serviceDirectory:
-      CommandFailure(.unavailable, "no agent answers at \(socket); start it with 'sudo systemctl start dkron'")
+      CommandFailure(
+        .unavailable, "no agent answers at \(socket); start it with 'sudo systemctl start \(ProgramName.current)'")
     default:
       CommandFailure(
         .unavailable,
-        "no agent answers at \(socket); start one with 'dkron agent', or set the same --data-dir as for the agent")
+        "no agent answers at \(socket); start one with '\(ProgramName.current) agent', or set the same --data-dir as for the agent"
+      )
     }
   }
 

@@ -78,7 +78,9 @@ package enum Agent {
     let file = configuration.file ?? "none"
     logger.info("agent started", metadata: ["version": "\(Version.current)", "config": "\(file)"])
     for warning in configuration.warnings { logger.warning("\(warning)") }
-    if configuration.entries.isEmpty {
+    if configuration.entries.isEmpty, configuration.isSidecar {
+      logger.warning("retry-join is empty | the sidecar only shows the members; to join its program, use --retry-join")
+    } else if configuration.entries.isEmpty {
       logger.info(
         "retry-join is empty | other nodes can join this one; to join a cluster from here, use --retry-join ADDRESS")
     }

@@ -40,3 +40,9 @@ extension GossipDriver: KeyRingOwner, StatisticsSource, WatchedDriver, MemberVer
 
   package func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
 }
+
+extension SidecarDriver: StatisticsSource {
+  var metrics: [MetricFamily] { [GossipMetrics.nameConflicts(nameConflicts)] }
+
+  func latencies() -> [String: MemberLatency] { [:] }
+}

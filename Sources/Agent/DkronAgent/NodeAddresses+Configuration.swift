@@ -13,11 +13,12 @@ extension AddressSettings {
 }
 
 extension NodeAddresses {
-  /// Returns the port for seeds without one: `join-port`, or the port of `bind-addr`. Nil if neither is set.
+  /// Returns the port for seeds without one: `join-port`, or the port of `bind-addr` or `sidecar-addr`. Nil if none is
+  /// set.
   package static func joinPort(in configuration: AgentConfiguration) -> UInt16? {
-    if let port = configuration[Settings.joinPort] { return port }
-    guard let bind = configuration[Settings.bindAddress] else { return nil }
-    return AddressTemplate.port(in: bind) ?? (try? ListenAddress(parsing: bind))?.port
+    let address: String? = configuration[configuration.isSidecar ? Settings.sidecarAddress : Settings.bindAddress]
+    return configuration[Settings.joinPort]
+      ?? address.flatMap { AddressTemplate.port(in: $0) ?? (try? ListenAddress(parsing: $0))?.port }
   }
 
   /// Throws if a setting makes this node advertise a loopback address, and an entry is the address of another machine.

@@ -25,6 +25,7 @@ extension NodeService {
           environment: environment.variables, files: InterruptibleFileSystem(DetachedFileSystem.local))
       }
       return SerfMembership(serf, dialer: dialer, logger: logger)
+    case .sidecar: return try SidecarDriver(configuration: .init(configuration), logger: logger)
     case .stub:
       let settings: AddressSettings = AddressSettings(configuration)
       let addresses: NodeAddresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
@@ -49,6 +50,15 @@ extension GossipDriver.Configuration {
   }
 }
 
+extension SidecarDriver.Configuration {
+  fileprivate init(_ agent: AgentConfiguration) {
+    self.init(
+      address: agent[Settings.sidecarAddress], encryptionKey: agent[Settings.encrypt],
+      keyRingFile: agent[Settings.sidecarKeyRingFile], clusterLabel: agent[Settings.clusterLabel],
+      profile: agent[Settings.profile].gossip)
+  }
+}
+
 extension ClusterNode.Configuration {
   /// Creates the configuration from the settings, in which zero means no limit.
   init(_ agent: AgentConfiguration) {
@@ -56,6 +66,7 @@ extension ClusterNode.Configuration {
       retryInterval: agent[Settings.retryInterval], rejoinInterval: agent[Settings.rejoinInterval],
       joinPort: agent[Settings.joinPort], leaveTimeout: agent[Settings.leaveTimeout])
     joinsAtBoundPort = true
+    if agent.isSidecar { joinPort = NodeAddresses.joinPort(in: agent) ?? NodeAddresses.defaultPort }
     if agent[Settings.retryMax] > 0 { retryMax = agent[Settings.retryMax] }
     if agent[Settings.retryDeadline] > .zero { retryDeadline = agent[Settings.retryDeadline] }
     // Without `retry-join`, the entries of `join` are tried once.

@@ -16,7 +16,9 @@ extension NodeService {
     }
     guard let node = driver as? any KeyRingOwner else {
       let name = configuration[Settings.membership].rawValue
-      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use 'serf keys'")
+      let command: String =
+        configuration.isSidecar ? "the program's own command, such as 'consul keyring'" : "'serf keys'"
+      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use \(command)")
     }
     // Otherwise, one change could remove a key that another one has just made the only one.
     let isFirst = state.withLock { !exchange(&$0.isChangingKeys, with: true) }

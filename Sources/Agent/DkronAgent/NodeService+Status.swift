@@ -104,6 +104,9 @@ extension NodeService: StatusSource {
 
   private func phase(of status: RetryJoinStatus?) -> JoinStatus.Phase {
     guard let status else { return .trying }
+    // A sidecar's result counts only while its program runs.
+    let hasNoMembers: Bool = state.withLock { $0.membershipError != nil || $0.startingParts.contains(.membership) }
+    if configuration.isSidecar, hasNoMembers { return status.hasGivenUp ? .exhausted : .trying }
     switch status.phase {
     case .joined: return .joined
     case .alone: return .alone

@@ -125,7 +125,7 @@ final class NodeService: Service {
   private func applyConfiguration(to node: ClusterNode) async {
     let configuration = configuration
     do {
-      try await node.driver.setTags(configuration[Settings.tags])
+      try await node.driver.setTags(configuration.tags)
     } catch {
       logger.warning("cannot change the tags: \(error)")
     }
@@ -145,7 +145,7 @@ final class NodeService: Service {
     // A reload may have changed the entries during the wait.
     node.addressMonitor?.replaceSeeds(with: KnownSeeds(configuration.entries.map(\.entry)))
     try node.addressMonitor?.addresses.checkLoopback(configuration.entries)
-    try await node.driver.setTags(configuration[Settings.tags])
+    try await node.driver.setTags(configuration.tags)
     let changes = state.withLock { state in
       state.node = node
       return configuration.changes(to: state.configuration)
@@ -179,7 +179,7 @@ extension NodeService: NodeObserver {
     switch event {
     case .available: state.withLock { $0.membershipError = nil }
     case .unavailable(let reason): state.withLock { $0.membershipError = reason }
-    case .changed(let members): if members.contains(where: \.isDkron) { warnOfDkron() }
+    case .changed(let members): if !configuration.isSidecar, members.contains(where: \.isDkron) { warnOfDkron() }
     }
     recordStart(of: .membership)
   }

@@ -3,6 +3,7 @@ internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import NameResolution
 internal import ServiceLifecycle
@@ -96,7 +97,8 @@ extension StatusListeners {
       guard let error else { return }
       throw error
     } catch {
-      let rest = "only 'dkron health', 'dkron members' and 'dkron join-status' work"
+      let rest =
+        "only '\(ProgramName.current) health', '\(ProgramName.current) members' and '\(ProgramName.current) join-status' work"
       logger.warning("\(problem): \(error) | without it, \(rest)")
     }
     // Every user of this machine can open an abstract socket. It shows the members only if these users can also read
@@ -114,7 +116,7 @@ extension StatusListeners {
 // MARK: - HTTP
 
 extension StatusListeners {
-  private static let defaultPort = 8080
+  private var defaultPort: Int { configuration[Settings.membership].httpPort }
 
   /// Serves HTTP at `http-addr`.
   @Sendable func serveHTTP() async throws {
@@ -125,7 +127,7 @@ extension StatusListeners {
   /// Serves HTTP. If `http-addr` is a template, the server moves when the result of the template changes.
   private func serveAtConfiguredAddress() async throws {
     guard let setting = configuration[Settings.httpAddress] else { return }
-    let (address, isFallback) = try Self.address(from: setting, on: NetworkInterface.all())
+    let (address, isFallback) = try self.address(from: setting, on: NetworkInterface.all())
     if isFallback {
       logger.warning(
         "the template in http-addr matches no address of this machine; until it does, only this machine has access")
@@ -182,12 +184,12 @@ extension StatusListeners {
   /// Evaluates a template after five seconds. Returns nil if this fails.
   private func evaluateLater(_ template: String) async throws -> StatusServer.Address? {
     try await ContinuousClock().sleep(for: .seconds(5))
-    return await BlockingExecutor.run { try? Self.address(from: template, on: NetworkInterface.list()).address }
+    return await BlockingExecutor.run { try? self.address(from: template, on: NetworkInterface.list()).address }
   }
 
   /// Parses `http-addr`. The fallback for a template without a match is loopback, because the server must not become
   /// reachable from other machines by accident.
-  private static func address(
+  private func address(
     from setting: String, on interfaces: [NetworkInterface]
   ) throws(CommandFailure) -> (address: StatusServer.Address, isFallback: Bool) {
     do {

@@ -1,5 +1,6 @@
 internal import Hummingbird
 internal import JoinPrimitives
+internal import LocalSystem
 internal import NIOCore
 
 /// The context of a request, with the addresses of its connection.
@@ -59,8 +60,9 @@ struct AccessCheck: RouterMiddleware {
     if let caller, networks.contains(where: { $0.contains(caller) }) { return nil }
     // A caller on the same machine may use any of its addresses, and then both ends have the same one.
     guard let caller, let local, caller == local || caller.isLoopback else {
-      return "the agent's setting http-allow does not contain your address; add its network, or run 'dkron members' "
-        + "or 'dkron join-status' on the agent's machine"
+      return
+        "the agent's setting http-allow does not contain your address; add its network, or run '\(ProgramName.current) members' "
+        + "or '\(ProgramName.current) join-status' on the agent's machine"
     }
     let isPassedOn = caller != local && (caller == Self.istioAddress || !local.isLoopback)
     if isPassedOn || headers.contains(where: { Self.proxyHeaders.contains(where: $0.hasPrefix) }) {

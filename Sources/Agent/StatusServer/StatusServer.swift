@@ -4,6 +4,7 @@ internal import Hummingbird
 internal import HummingbirdCore
 internal import JoinMembership
 package import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import NIOCore
 
@@ -151,7 +152,9 @@ package struct StatusServer: Sendable {
       }
       // After an error, Prometheus keeps the last list. So it still monitors all members if this node is cut off.
       guard await source.joinStatus().isReady else {
-        throw HTTPError(.serviceUnavailable, message: "this node has not joined; 'dkron join-status' shows the cause")
+        throw HTTPError(
+          .serviceUnavailable, message: "this node has not joined; '\(ProgramName.current) join-status' shows the cause"
+        )
       }
       // With failed members, Prometheus notices that their programs do not answer.
       let isComplete = request.uri.queryParameters["failed"] == "true"

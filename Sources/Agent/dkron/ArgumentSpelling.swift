@@ -2,6 +2,7 @@ import AgentAPI
 import ArgumentParser
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds unknown subcommands and misspelled flags of `dkron agent`. ArgumentParser's errors are less helpful: they do
 /// not suggest a subcommand, and name only the first flag.
@@ -10,7 +11,7 @@ enum ArgumentSpelling {
   static func failure(in arguments: [String]) -> CommandFailure? {
     var words = arguments.prefix { !$0.hasPrefix("-") }
     if words.first == "help" { words.removeFirst() }
-    var (command, path) = (Dkron.self as any ParsableCommand.Type, "dkron")
+    var (command, path) = (Dkron.self as any ParsableCommand.Type, ProgramName.current)
     while !command.configuration.subcommands.isEmpty, let word = words.popFirst(), word != "help" {
       let subcommands = command.configuration.subcommands
       guard let subcommand = subcommands.first(where: { $0._commandName == word }) else {

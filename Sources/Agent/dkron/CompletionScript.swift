@@ -1,14 +1,16 @@
 import ArgumentParser
+import LocalSystem
 
 /// The scripts of `dkron completion`: those of ArgumentParser, with the changes that cloud queries need.
 enum CompletionScript {
   /// Returns the script for a shell.
   static func script(for shell: CompletionShell) -> String {
     let script = Dkron.completionScript(for: shell) + "\n"
+    func named(_ text: String) -> String { text.replacing("dkron", with: ProgramName.current) }
     return switch shell {
-    case .bash: script + bashFunction
-    case .zsh: zshReplacements.reduce(script) { $0.replacing($1.0, with: $1.1) }
-    case .fish: fishReplacements.reduce(script) { $0.replacing($1.0, with: $1.1) }
+    case .bash: script + named(bashFunction)
+    case .zsh: zshReplacements.reduce(script) { $0.replacing(named($1.0), with: named($1.1)) }
+    case .fish: fishReplacements.reduce(script) { $0.replacing(named($1.0), with: named($1.1)) }
     default: script
     }
   }

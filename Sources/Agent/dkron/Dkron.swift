@@ -1,12 +1,13 @@
 import ArgumentParser
 import JoinPrimitives
+import LocalSystem
 
 /// The command `dkron` with its subcommands.
 struct Dkron: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "dkron",
+    commandName: ProgramName.current,
     abstract: "Join machines into a cluster.",
-    discussion: "To start, run 'dkron agent --retry-join ADDRESS' on each machine.",
+    discussion: "To start, run '\(ProgramName.current) agent --retry-join ADDRESS' on each machine.",
     version: "dkron \(Version.current)",
     subcommands: [
       AgentCommand.self, Discover.self, Template.self, Validate.self, Providers.self, Members.self,

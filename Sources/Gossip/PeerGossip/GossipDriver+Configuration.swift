@@ -84,23 +84,17 @@ extension GossipDriver.Configuration {
   func validate() throws(MembershipError) {
     let name = name ?? Environment.process.hostName
     guard (1...128).contains(name.utf8.count) else {
-      throw invalid("name", "it has \(name.utf8.count) bytes", remedy: "use a name of 1 to 128 bytes, such as web-1")
+      throw .invalid("name", "it has \(name.utf8.count) bytes", remedy: "use a name of 1 to 128 bytes, such as web-1")
     }
-    guard ClusterLabel(clusterLabel ?? "") != nil else {
-      throw invalid("clusterLabel", "it has more than \(ClusterLabel.limit) bytes", remedy: "use a shorter label")
-    }
+    _ = try ClusterLabel(configured: clusterLabel)
     do {
       _ = try MemberTags.encode(tags)
     } catch {
-      throw invalid("tags", "they have \(error.bytes) bytes when encoded", remedy: "shorten them to 512 bytes")
+      throw .invalid("tags", "they have \(error.bytes) bytes when encoded", remedy: "shorten them to 512 bytes")
     }
-    if let encryptionKey, (try? GossipKey(encryptionKey)) == nil {
-      throw invalid(
-        "encryptionKey", "it is not 16, 24 or 32 bytes in base64",
-        remedy: "create a key with 'openssl rand -base64 32', and use it for all members")
-    }
+    _ = try GossipKey(configured: encryptionKey)
     if let advertiseAddress, !Self.isReachable(advertiseAddress) {
-      throw invalid(
+      throw .invalid(
         "advertiseAddress", "other members cannot dial '\(advertiseAddress)'",
         remedy: "write the address at which they reach this node")
     }
@@ -126,9 +120,5 @@ extension GossipDriver.Configuration {
     guard let endpoint = try? ListenAddress(parsing: text) else { return true }
     if case .address(let address)? = endpoint.host, address.isUnassignable { return false }
     return endpoint.host != nil && endpoint.port != 0
-  }
-
-  private func invalid(_ property: String, _ cause: String, remedy: String) -> MembershipError {
-    MembershipError(.configuration, "invalid \(property): \(cause)", remedy: remedy)
   }
 }

@@ -37,7 +37,7 @@ package struct AddressSettings: Sendable, Equatable {
 
   /// Replaces a host name in the setting with the first address that `choose` returns. Loopback comes last, because
   /// Debian resolves the name of the machine itself to 127.0.1.1.
-  private static func resolve(
+  static func resolve(
     _ key: String, _ value: String?, by resolver: any NameResolver, on interfaces: [NetworkInterface],
     choose: ([IPAddress]) -> [IPAddress]
   ) async throws(NodeAddressError) -> String? {

@@ -90,8 +90,8 @@ extension AddressSelection {
   }
 }
 
-/// The value of `bind-addr` or `advertise-addr`.
-private struct EvaluatedSetting {
+/// The value of a setting with an address, such as `bind-addr`.
+struct EvaluatedSetting {
   let name: String
   var address: IPAddress?
   var port: UInt16?

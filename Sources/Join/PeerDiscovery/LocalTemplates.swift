@@ -30,6 +30,7 @@ package enum LocalTemplates {
       reason = error.message
     }
     throw DiscoveryError(
-      .unreachable, in: "template", reason, remedy: "wait for the network, or try it with 'dkron template'")
+      .unreachable, in: "template", reason,
+      remedy: "wait for the network, or try it with '\(ProgramName.current) template'")
   }
 }

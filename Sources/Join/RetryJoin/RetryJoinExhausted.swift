@@ -1,3 +1,5 @@
+import LocalSystem
+
 /// The error of a node that has reached its limit of attempts or time before its first join.
 public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConvertible {
   /// The last result of an entry.
@@ -29,7 +31,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
       seeds.isEmpty
       ? "correct the entries"
       : "check that members listen at these addresses, with the same key and cluster-label"
-    if isOneShot { return "\(cause); then run 'dkron join', or use retry-join instead of join" }
+    if isOneShot { return "\(cause); then run '\(ProgramName.current) join', or use retry-join instead of join" }
     return "\(cause), or raise or remove retry-max and retry-deadline"
   }
 

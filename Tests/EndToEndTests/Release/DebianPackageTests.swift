@@ -69,6 +69,29 @@ struct DebianPackageTests {
     }
   }
 
+  @Test("The package dkron-sidecar joins the program of another package, with the key in that program's file")
+  func sidecar() async throws {
+    try await withMachines(2) { machines in
+      let (machine, peer) = (machines[0], machines[1])
+      for machine in machines {
+        try await machine.run("sh", "-ec", "echo 'encrypt: MDEyMzQ1Njc4OWFiY2RlZg==' >/etc/dkron/dkron.yml")
+        try await machine.run("systemctl", "enable", "--now", "dkron")
+      }
+      try await machine.run("sh", "-ec", "dpkg --install /packages/dkron-sidecar_\(Version.current)_*.deb")
+      try await machine.run("usermod", "--append", "--groups", "dkron", "dkron-sidecar")
+      try await machine.run(
+        "sed", "-i", "s/^# sidecar-dkron/sidecar-dkron/; /^retry-join:/a\\  - \(peer.host.address)",
+        "/etc/dkron-sidecar/dkron-sidecar.yml")
+      try await machine.run("systemctl", "enable", "--now", "dkron-sidecar")
+      try await peer.waitUntil("alive", at: machines)
+      try await eventually("the sidecar's result") { (try? await machine.run("dkron-sidecar", "join-status")) != nil }
+      try await machine.run("systemctl", "reload", "dkron-sidecar")
+      try await machine.run("dpkg", "--purge", "dkron-sidecar")
+      #expect(try await machine.run("find", "/", "-xdev", "-name", "*dkron-sidecar*") == "")
+      try await machine.waitUntil("alive", at: machines)
+    }
+  }
+
   /// Starts machines with systemd and installs the package there. `scripts/package` must have built the package.
   private func withMachines(_ count: Int, _ body: ([DebianContainer]) async throws -> Void) async throws {
     let folder = BuiltTool.root.appending(path: ".build-package").path
@@ -77,13 +100,13 @@ struct DebianPackageTests {
       throw SetupError("cannot find the package in \(folder); run scripts/package")
     }
     try await NetworkNamespaces.with("one", "two", "three") { network in
-      let options = ["--boot", "--console=passive", "--bind-ro=\(folder)/\(file):/package.deb"]
+      let options = ["--boot", "--console=passive", "--bind-ro=\(folder):/packages"]
       try await DebianContainer.with(.machine, on: network.hosts.prefix(count), options) { machines in
         for machine in machines {
           try await eventually("the start of systemd", within: .seconds(180)) {
             (try? await machine.run("systemctl", "is-system-running", "--wait")) != nil
           }
-          try await machine.run("dpkg", "--install", "/package.deb")
+          try await machine.run("dpkg", "--install", "/packages/\(file)")
         }
         try await body(machines)
       }

@@ -33,6 +33,7 @@ struct KubernetesManifestTests {
       for document in (try Self.text("rbac.yml") + "---\n" + manifest).split(separator: "\n---\n") {
         objects.append(try await server.apply(document, in: "jobs"))
       }
+      _ = try await server.apply(try Self.text("../sidecar/pod.yml")[...], in: "jobs")
       let set = try JSONDecoder().decode(StatefulSet.self, from: Data(try #require(objects.last).utf8))
       let labels = String(decoding: try JSONEncoder().encode(set.spec.template.metadata.labels), as: UTF8.self)
       try await server.makePod("dkron-0", in: "jobs", metadata: #""labels":\#(labels)"#, address: "10.0.0.1")

@@ -1,4 +1,5 @@
 import JoinDiscovery
+import LocalSystem
 import YAMLTree
 
 /// The content of a configuration file.
@@ -16,9 +17,10 @@ struct ConfigFile {
   /// Formats that only Dkron supports.
   private static let unsupportedExtensions = ["toml", "hcl", "properties", "ini"]
 
-  /// Reads the file that `--config` names. Returns nil if it does not exist.
-  static func open(_ path: String, files: any FileSystem) throws(ConfigurationProblem) -> ConfigFile? {
-    let origin = SettingOrigin.flag("config")
+  /// Reads the file that a setting at `origin` names. Returns nil if it does not exist.
+  static func open(
+    _ path: String, at origin: SettingOrigin = .flag("config"), files: any FileSystem
+  ) throws(ConfigurationProblem) -> ConfigFile? {
     if unsupportedExtensions.contains(where: { path.lowercased().hasSuffix(".\($0)") }) {
       throw unsupported(path, at: origin)
     }
@@ -31,13 +33,15 @@ struct ConfigFile {
   }
 
   /// Reads the first file that exists in `/etc/dkron`, `$HOME/.dkron` and `./config`. Returns nil if there is none.
-  /// Throws an error if that file cannot be read, because its settings would be missing.
+  /// Throws an error if that file cannot be read, because its settings would be missing. The folders and the file have
+  /// the name of the program.
   static func search(_ context: inout ConfigurationContext) throws(ConfigurationProblem) -> ConfigFile? {
-    let home = context.environment["HOME"].map { ["\($0)/.dkron"] } ?? []
-    for directory in ["/etc/dkron"] + home + ["config"] {
+    let name: String = ProgramName.current
+    let home = context.environment["HOME"].map { ["\($0)/.\(name)"] } ?? []
+    for directory in ["/etc/\(name)"] + home + ["config"] {
       var found: ConfigFile?
       var denied: [FileError] = []
-      for path in extensions.map({ "\(directory)/dkron.\($0)" }) {
+      for path in extensions.map({ "\(directory)/\(name).\($0)" }) {
         do {
           let bytes = try context.files.read(path, limit: Self.sizeLimit)
           if let found {
@@ -56,7 +60,7 @@ struct ConfigFile {
       if denied.count == extensions.count { throw inaccessible(directory) }
       if let denied = denied.first { throw unreadable(denied, at: nil) }
       if let found { return found }
-      for path in unsupportedExtensions.map({ "\(directory)/dkron.\($0)" })
+      for path in unsupportedExtensions.map({ "\(directory)/\(name).\($0)" })
       where (try? context.files.read(path, limit: Self.sizeLimit)) != nil { throw unsupported(path, at: nil) }
     }
     return nil
@@ -69,7 +73,7 @@ struct ConfigFile {
   }
 
   private static func inaccessible(_ directory: String) -> ConfigurationProblem {
-    let isHome = directory.hasSuffix("/.dkron")
+    let isHome = directory.hasSuffix("/.\(ProgramName.current)")
     return ConfigurationProblem(
       at: nil, "cannot search for a configuration file in \(directory): permission denied",
       remedy: "give this user access to the folder, "
@@ -77,7 +81,8 @@ struct ConfigFile {
   }
 
   private static func unreadable(_ error: FileError, at origin: SettingOrigin?) -> ConfigurationProblem {
-    ConfigurationProblem(at: origin, "\(error)", remedy: error.remedy(or: "name another file with --config"))
+    let alternative: String = origin == nil || origin == .flag("config") ? " with --config" : ""
+    return ConfigurationProblem(at: origin, "\(error)", remedy: error.remedy(or: "name another file\(alternative)"))
   }
 
   /// Returns the root of the file; nil if the file contains only comments and whitespace.

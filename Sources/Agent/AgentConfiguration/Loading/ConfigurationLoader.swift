@@ -30,7 +30,8 @@ package struct ConfigurationLoader: Sendable {
   ) throws(ConfigurationError) -> AgentConfiguration {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
-    let given = (fromFile ?? [:]).merging(overriding) { $1 }
+    var given = (fromFile ?? [:]).merging(overriding) { $1 }
+    SidecarSource.complete(&given, &context)
 
     var values: [String: SettingValue] = [:]
     for setting in Settings.all {
@@ -46,7 +47,8 @@ package struct ConfigurationLoader: Sendable {
     if !context.problems.isEmpty {
       throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
     }
-    configuration.isForDkronServer = (try? given[SchedulerSettings.server]?.boolean()) ?? false
+    configuration.isForDkronServer =
+      !configuration.isSidecar && (try? given[SchedulerSettings.server]?.boolean()) ?? false
     configuration.warnings = context.warnings + warnings(about: configuration, given: given)
     let exposed = context.exposedFlags + context.exposedOptions
     if !exposed.isEmpty { configuration.warnings.append(AgentConfiguration.warning(aboutExposedSecrets: exposed)) }
@@ -107,7 +109,7 @@ package struct ConfigurationLoader: Sendable {
   /// Returns warnings about settings that have no effect in this program, or because of other settings.
   private func warnings(about configuration: AgentConfiguration, given: [String: ConfigNode]) -> [String] {
     var warnings: [String] = []
-    if given.keys.contains(where: SchedulerSettings.all.contains) {
+    if !configuration.isSidecar, given.keys.contains(where: SchedulerSettings.all.contains) {
       warnings.append(
         "this program runs no jobs, but the configuration has settings of Dkron's scheduler; do not replace a Dkron "
           + "node with it")
@@ -127,7 +129,12 @@ package struct ConfigurationLoader: Sendable {
       given[setting.key].flatMap { $0.isNull ? nil : "\(setting.key) (\($0.origin))" }
     }
     if !unused.isEmpty {
-      let remedy = membership == .serf ? "; configure the Serf agent instead" : ""
+      let remedy: String =
+        switch membership {
+        case .serf: "; configure the Serf agent instead"
+        case .sidecar: "; configure the program instead"
+        case .gossip, .stub: ""
+        }
       warnings.append(
         "ignored with membership \(membership.rawValue): \(unused.joined(separator: ", "))\(remedy)")
     }

@@ -7,19 +7,25 @@ enum FileSource {
   /// one warning. Duplicate keys and misspelled ones are errors.
   static func read(_ file: ConfigFile, _ context: inout ConfigurationContext) -> [String: ConfigNode]? {
     do throws(ConfigurationProblem) {
-      guard let root = try file.parse(), !root.isNull else {
+      guard let fields = try fields(of: file) else {
         context.warnings.append("\(file.path) contains no settings")
         return nil
-      }
-      guard case .mapping(let fields) = root.content else {
-        throw ConfigurationProblem(
-          at: root.origin, "expected keys with values, found \(root.kind)", remedy: "write key: value")
       }
       return fields.isEmpty ? nil : values(of: fields, in: file.path, &context)
     } catch {
       context.problems.append(error)
       return [:]
     }
+  }
+
+  /// Returns the keys of a file with their values; nil if it contains only comments and whitespace.
+  static func fields(of file: ConfigFile) throws(ConfigurationProblem) -> [ConfigField]? {
+    guard let root = try file.parse(), !root.isNull else { return nil }
+    guard case .mapping(let fields) = root.content else {
+      throw ConfigurationProblem(
+        at: root.origin, "expected keys with values, found \(root.kind)", remedy: "write key: value")
+    }
+    return fields
   }
 
   private static func values(

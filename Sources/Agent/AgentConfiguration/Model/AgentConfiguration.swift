@@ -28,6 +28,12 @@ package struct AgentConfiguration: Sendable {
     return entries.isEmpty ? self[Settings.joinOnce] : entries
   }
 
+  /// Whether the agent joins another program that is built on memberlist.
+  package var isSidecar: Bool { self[Settings.membership] == .sidecar }
+
+  /// The tags that the agent sets. A sidecar sets none, even if it shares a file with Dkron.
+  package var tags: [String: String] { isSidecar ? [:] : self[Settings.tags] }
+
   /// Returns the place where the value for a key is given.
   package func origin(of key: String) -> SettingOrigin { values[key]?.origin ?? .default }
 

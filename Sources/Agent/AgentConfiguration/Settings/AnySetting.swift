@@ -57,7 +57,7 @@ package enum JoinSection: HelpSection {}
 /// The settings of this node, such as its name and its addresses.
 package enum NodeSection: HelpSection {}
 
-/// The settings for gossip and for a Serf agent.
+/// The settings for gossip, for a Serf agent and for a sidecar.
 package enum MembershipSection: HelpSection {}
 
 /// The settings for logs, files and metrics.

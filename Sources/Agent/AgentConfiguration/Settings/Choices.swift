@@ -1,11 +1,21 @@
+import LocalSystem
+
 /// The program that takes part in gossip (`membership`).
 package enum MembershipChoice: String, Sendable, CaseIterable {
   /// This node, with Serf's protocol.
   case gossip
   /// A Serf agent, which this node controls.
   case serf
+  /// Another program that is built on memberlist, which this agent joins to its cluster.
+  case sidecar
   /// None. Members are only kept in memory, for tests.
   case stub
+
+  /// The choice without the setting. It depends on the name of the program.
+  static let `default`: MembershipChoice = ProgramName.isSidecar ? .sidecar : .gossip
+
+  /// The default port of the HTTP server. A sidecar leaves port 8080 to Dkron.
+  package var httpPort: Int { self == .sidecar ? 8947 : 8080 }
 }
 
 /// The reaction when `retry-max` or `retry-deadline` is reached (`retry-exhausted`).

@@ -7,12 +7,8 @@ extension Setting where Value == String {
     Self(key, summary, kind: .directory, default: defaultValue, defaultText: defaultValue) {
       node, context throws(ValueError) in
       // systemd separates several directories with colons.
-      var path = context.environment["STATE_DIRECTORY"]?.split(separator: ":").first.map(String.init) ?? defaultValue
-      if let node {
-        path = try node.string()
-        // A shell replaces `~/` only at the start of an argument.
-        if path.hasPrefix("~/"), let home = context.environment["HOME"] { path = home + path.dropFirst() }
-      }
+      let state: Substring? = context.environment["STATE_DIRECTORY"]?.split(separator: ":").first
+      let path: String = try node?.path(in: context.environment) ?? state.map(String.init) ?? defaultValue
       return (path, .string(path))
     }
   }
@@ -44,6 +40,13 @@ extension Setting where Value == String? {
       let text = try node.string()
       try check(text)
       return text
+    }
+  }
+
+  /// Declares the path of a file.
+  static func file(_ key: String, _ summary: String) -> Self {
+    Self(key, summary, kind: .file, default: nil, write: { $0.map(FileError.shownPath) }) {
+      node, context throws(ValueError) in try node.path(in: context.environment)
     }
   }
 
@@ -120,6 +123,15 @@ extension Setting where Value == Secret? {
       try check(secret)
       return (Secret(keepsReference ? text : secret), .string(ValueReference.redacted(text)))
     }.with { $0.emptyValue = effectIfMissing == nil ? .unset : .invalid }
+  }
+}
+
+extension ConfigNode {
+  /// Returns the value as a path. A shell replaces `~/` only at the start of an argument.
+  fileprivate func path(in environment: Environment) throws(ValueError) -> String {
+    let path: String = try string()
+    guard path.hasPrefix("~/"), let home = environment["HOME"] else { return path }
+    return home + path.dropFirst()
   }
 }
 

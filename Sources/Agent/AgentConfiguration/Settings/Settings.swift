@@ -1,4 +1,5 @@
 package import JoinPrimitives
+import LocalSystem
 
 /// The settings that have an effect in this program. Those that Dkron 4 also has keep its names and, except for
 /// `bind-addr`, its defaults.
@@ -17,7 +18,9 @@ package enum Settings {
     ),
     (
       MembershipSection.self,
-      untyped(membership, serfRPCAddress, serfRPCAuth, encrypt, clusterLabel, serfReconnectTimeout)
+      untyped(
+        membership, sidecarAddress, sidecarKeyRingFile, sidecarDkronConfig, serfRPCAddress, serfRPCAuth, encrypt,
+        clusterLabel, serfReconnectTimeout)
     ),
     (OutputSection.self, untyped(logLevel, logFormat, dataDirectory, enablePrometheus)),
   ]
@@ -85,7 +88,7 @@ package enum Settings {
 
   /// The port for entries without one; nil for the port of this node.
   package static let joinPort = Setting.port(
-    "join-port", "The port for entries without one. Default: the port of --bind-addr.")
+    "join-port", "The port for entries without one. Default: the port of --bind-addr, or of --sidecar-addr.")
 
   // MARK: - This node
 
@@ -97,7 +100,7 @@ package enum Settings {
   /// The tags that other members see.
   package static let tags = Setting.tags(
     "tags", "The tags that other members see."
-  ).flag("tag").alias("tag").reloadable
+  ).flag("tag").alias("tag").usedOnly(by: .gossip, .serf, .stub).reloadable
 
   /// The address at which this node listens for other members: `host`, `host:port`, `:port` or a template. If it is
   /// nil, the agent chooses one.
@@ -105,7 +108,7 @@ package enum Settings {
     "bind-addr",
     "The address for gossip. Default: the address of this machine that reaches the other members, with port 8946.",
     check: ValueValidator.checkBindAddress
-  ).formerNames("bind", "bind-address").usedOnly(by: .gossip, .stub)
+  ).formerNames("bind", "bind-address").usedOnly(by: .gossip, .sidecar, .stub)
 
   /// The address at which other members reach this node; nil for an address at which it listens.
   package static let advertiseAddress = Setting.address(
@@ -115,8 +118,9 @@ package enum Settings {
 
   /// The address of the HTTP server, in the same form as `bindAddress`. Port 0 is any free port. Nil means no server.
   package static let httpAddress = Setting.address(
-    "http-addr", "The address for the status page, health checks and metrics over HTTP, or off.", default: ":8080",
-    check: ValueValidator.checkListenAddress
+    "http-addr",
+    "The address for the status page, health checks and metrics over HTTP, or off. A sidecar's default port is 8947.",
+    default: ":\(MembershipChoice.default.httpPort)", check: ValueValidator.checkListenAddress
   ).formerNames("http-address")
 
   /// The networks that may read the members over HTTP, in addition to this machine.
@@ -143,8 +147,28 @@ package enum Settings {
 
   /// The program that takes part in gossip.
   package static let membership = Setting.choice(
-    "membership", "Who takes part in gossip: this node (gossip), a Serf agent (serf), or nobody (stub, for tests).",
-    default: MembershipChoice.gossip)
+    "membership",
+    "Who takes part in gossip: this node (gossip), a Serf agent (serf), a running Dkron, Consul, Nomad or Alertmanager "
+      + "(sidecar), or nobody (stub, for tests).", default: MembershipChoice.default)
+
+  /// The gossip address of a sidecar's program, in the same form as `bindAddress`.
+  package static let sidecarAddress: Setting<String?> = Setting.address(
+    "sidecar-addr",
+    "The gossip address of the program for --membership sidecar, or only its port, such as :8301. Default: --bind-addr, "
+      + "or the address of this machine at which port 8946 is open.", check: ValueValidator.checkBindAddress
+  ).usedOnly(by: .sidecar)
+
+  /// The file in which a sidecar's program stores its keys.
+  package static let sidecarKeyRingFile: Setting<String?> = Setting.file(
+    "sidecar-keyring-file",
+    "The file in which the program stores its gossip keys. While it exists, it replaces --encrypt."
+  ).usedOnly(by: .sidecar)
+
+  /// The configuration file of the Dkron beside a sidecar.
+  package static let sidecarDkronConfig: Setting<String?> = Setting.file(
+    "sidecar-dkron-config",
+    "Dkron's own configuration file. Its encrypt and bind-addr are the defaults of --encrypt and --sidecar-addr."
+  ).usedOnly(by: .sidecar)
 
   /// The RPC address of the Serf agent. It always has a port.
   package static let serfRPCAddress = Setting.endpoint(
@@ -164,13 +188,14 @@ package enum Settings {
     "The gossip key, which all members share, or a reference to it: @env:NAME or @file:/path. 'dkron keygen' creates a "
       + "key.",
     effectIfMissing: "gossip is not encrypted", check: ValueValidator.checkEncryptionKey
-  ).formerNames("encrypt-key", "encryption", "encryption-key", "encrypt-file", "gossip-key").usedOnly(by: .gossip)
+  ).formerNames("encrypt-key", "encryption", "encryption-key", "encrypt-file", "gossip-key").usedOnly(
+    by: .gossip, .sidecar)
 
   /// The label that all members of the cluster share, at most 255 bytes.
   package static let clusterLabel = Setting.optionalString(
     "cluster-label", "A name that separates clusters in one network. Dkron and Serf do not support it.",
     check: ValueValidator.checkClusterLabel
-  ).usedOnly(by: .gossip)
+  ).usedOnly(by: .gossip, .sidecar)
 
   /// The time after which a failed member is removed.
   package static let serfReconnectTimeout = Setting.duration(
@@ -192,7 +217,7 @@ package enum Settings {
   /// The directory for the agent's files.
   package static let dataDirectory = Setting.dataDirectory(
     "data-dir", "The directory for gossip keys, known members and the agent's socket. Each agent needs its own.",
-    default: "dkron.data")
+    default: "\(ProgramName.current).data")
 
   /// Whether the HTTP server serves `/metrics`.
   package static let enablePrometheus = Setting.boolean(

@@ -6,6 +6,8 @@ package enum ValueKind: Sendable, Hashable {
   case address
   /// The path of a directory.
   case directory
+  /// The path of a file.
+  case file
   /// A secret, or a reference to one.
   case secret
   /// `true` or `false`.
@@ -31,6 +33,7 @@ package enum ValueKind: Sendable, Hashable {
     case .name: "name"
     case .address: "address"
     case .directory: "directory"
+    case .file: "file"
     case .secret: "secret"
     case .boolean: "true|false"
     case .number: "number"

@@ -17,6 +17,12 @@ enum GossipMetrics {
     ]
   }
 
+  /// The only one of these metrics that a sidecar also has.
+  static func nameConflicts(_ count: Int) -> MetricFamily {
+    MetricFamily(
+      "dkron_gossip_name_conflicts_total", "How often this node noticed that two live nodes have one name.", count)
+  }
+
   private static func traffic(_ statistics: GossipStatistics) -> [MetricFamily] {
     [
       MetricFamily("dkron_gossip_received_packets_total", "UDP packets received.", statistics.packetsReceived),
@@ -69,9 +75,7 @@ enum GossipMetrics {
       MetricFamily("dkron_gossip_suspicions_total", "How often a member became suspect.", statistics.suspicions),
       MetricFamily("dkron_gossip_suspects", "Members that are suspect now.", statistics.suspects),
       MetricFamily("dkron_gossip_refutations_total", "Refutations that this node sent.", statistics.refutations),
-      MetricFamily(
-        "dkron_gossip_name_conflicts_total", "How often this node noticed that two live nodes have one name.",
-        statistics.nameConflicts),
+      nameConflicts(statistics.nameConflicts),
       MetricFamily(
         "dkron_gossip_health_score", "The health of this node: 0 is healthy, more means that it is slow.",
         statistics.awareness),

@@ -4,6 +4,7 @@ import ArgumentParser
 import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import Logging
 import NodeAddress
 import PeerDiscovery
@@ -142,7 +143,8 @@ struct Discover: AsyncParsableCommand {
     guard let configuration, !configuration.entries.isEmpty else {
       throw CommandFailure(
         .configuration,
-        "there are no entries in \(configuration?.file ?? "the configuration"); use 'dkron discover ENTRY'")
+        "there are no entries in \(configuration?.file ?? "the configuration"); use '\(ProgramName.current) discover ENTRY'"
+      )
     }
     return configuration.entries.map(\.entry)
   }

@@ -4,6 +4,7 @@ import DkronAgent
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import LocalSystem
 
 struct ForceLeave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -17,7 +18,9 @@ struct ForceLeave: AsyncParsableCommand {
   var name: String
 
   func run() async throws {
-    if name.isEmpty { throw CommandFailure(.configuration, "the name is empty; 'dkron members' lists all names") }
+    if name.isEmpty {
+      throw CommandFailure(.configuration, "the name is empty; '\(ProgramName.current) members' lists all names")
+    }
     let path = "/v1/force-leave/\(PercentEncoding.encode(name))\(prune ? "?prune=true" : "")"
     let agent = try await local.agent()
     let shown = UntrustedText.excerpt(name, limit: 500)

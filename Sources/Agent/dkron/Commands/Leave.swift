@@ -1,4 +1,5 @@
 import AgentAPI
+import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 
@@ -11,10 +12,14 @@ struct Leave: AsyncParsableCommand {
 
   func run() async throws {
     let agent = try await local.agent()
+    let membership: String? = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document.membership
     // The agent itself limits the time with `leave-timeout`.
     let response = try await agent.post("/v1/leave", within: .seconds(600))
     await agent.waitForEnd()
     guard response.status == 204 else { throw CommandFailure(.unavailable, response.errorMessage) }
-    StandardOutput.write("The agent has left the cluster and stopped.\n")
+    StandardOutput.write(
+      membership == MembershipChoice.sidecar.rawValue
+        ? "The sidecar has stopped. It cannot make its program leave, which stays in the cluster.\n"
+        : "The agent has left the cluster and stopped.\n")
   }
 }

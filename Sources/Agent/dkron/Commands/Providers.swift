@@ -3,6 +3,7 @@ import ArgumentParser
 import DkronAgent
 import JoinDiscovery
 import JoinProviders
+import LocalSystem
 
 struct Providers: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -22,7 +23,7 @@ struct Providers: ParsableCommand {
       throw CommandFailure(
         .configuration,
         "unknown provider '\(UntrustedText.excerpt(name, limit: 60))'; "
-          + (nearest ?? "'dkron providers' lists all"))
+          + (nearest ?? "'\(ProgramName.current) providers' lists all"))
     }
     StandardOutput.write(provider.declaration.help)
   }

@@ -52,7 +52,7 @@ struct ConfigurationSchema {
     case .name: allow(["type": ["string", "number"]])
     // YAML reads `false`, and in version 1.1 also `off`, as a Boolean. With `type`, editors would also offer `true`.
     case .address: allow(["type": "string"], ["not": ["type": ["array", "null", "number", "object"]]])
-    case .directory, .secret: allow(["type": "string"])
+    case .directory, .file, .secret: allow(["type": "string"])
     case .boolean: allow(["$ref": "#/definitions/boolean"])
     case .duration: allow(["$ref": "#/definitions/duration"])
     case .number(let range): allow(number(in: range))

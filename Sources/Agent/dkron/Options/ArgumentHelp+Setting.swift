@@ -15,6 +15,7 @@ extension CompletionKind {
   static func values(of setting: AnySetting) -> CompletionKind {
     switch setting.kind {
     case .directory: .directory
+    case .file: .file()
     case .entries: .entry
     case .boolean: .list(["true", "false"])
     case .choice(let words): .list(words)

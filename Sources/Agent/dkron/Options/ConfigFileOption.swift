@@ -1,12 +1,14 @@
 import AgentConfiguration
 import ArgumentParser
+import LocalSystem
 
 /// The option `--config` of all commands that read the configuration.
 struct ConfigFileOption: ParsableArguments {
   @Option(
     name: .customLong("config"),
     help: ArgumentHelp(
-      "The configuration file. Default: the first dkron.json, .yaml or .yml in /etc/dkron, $HOME/.dkron, ./config.",
+      "The configuration file. Default: the first dkron.json, .yaml or .yml in /etc/dkron, $HOME/.dkron, ./config."
+        .replacing("dkron", with: ProgramName.current),
       valueName: "file"),
     completion: .file(extensions: ["json", "yml", "yaml"])
   )

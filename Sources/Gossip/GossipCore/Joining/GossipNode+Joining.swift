@@ -112,8 +112,7 @@ extension GossipNode {
   /// Returns whether the member at the address of a seed is leaving or has left, according to the seed's own state.
   private func isLeaving(_ seed: PeerAddress, according state: PushPull) -> Bool {
     let members = state.nodes.filter { address(of: $0).hasSameEndpoint(as: seed) }
-    var leftMembers: [String] = []
-    if case .state(let serf)? = try? SerfMessage(decoding: state.userState) { leftMembers = serf.leftMembers }
+    let leftMembers: Set<String> = state.serfMembers?.left ?? []
     return !members.isEmpty && members.allSatisfy { $0.state == .left || leftMembers.contains($0.name) }
   }
 

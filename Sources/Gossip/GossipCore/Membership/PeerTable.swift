@@ -3,7 +3,7 @@ internal import JoinMembership
 internal import JoinPrimitives
 
 /// The state of a node in the failure detector, with its number on the wire.
-enum PeerState: UInt8, Sendable {
+package enum PeerState: UInt8, Sendable {
   case alive = 0
   /// Has not answered a probe, and can still refute that it is dead.
   case suspect = 1
@@ -12,7 +12,7 @@ enum PeerState: UInt8, Sendable {
   /// Has announced that it leaves.
   case left = 3
 
-  var isDeadOrLeft: Bool { self == .dead || self == .left }
+  package var isDeadOrLeft: Bool { self == .dead || self == .left }
 }
 
 /// This node or another one, as the failure detector knows it.

@@ -25,7 +25,7 @@ package enum MemberTags {
   }
 
   /// Decodes tags. Old versions of Serf send only the role, without the marker.
-  static func decode(_ meta: [UInt8]) -> [String: String] {
+  package static func decode(_ meta: [UInt8]) -> [String: String] {
     guard meta.first == marker else { return ["role": String(decoding: meta, as: UTF8.self)] }
     return (try? MessagePackValue(afterFirstByteOf: meta))?.stringMap ?? [:]
   }

@@ -65,6 +65,13 @@ package struct Ping: Sendable, Hashable {
   var sourceName = ""
 }
 
+extension Ping {
+  /// Creates a ping for a stream, which needs no address for the ack.
+  package init(to name: String) {
+    self.init(sequence: 1, node: name)
+  }
+}
+
 extension Ping: WireMessage {
   static let arrayOrder = ["SeqNo", "Node", "SourceAddr", "SourcePort", "SourceNode"]
 

@@ -30,7 +30,7 @@ package struct ProtocolVersions: Sendable, Hashable {
     memberlist: VersionRange(min: 0, max: 0, current: 0), serf: VersionRange(min: 0, max: 0, current: 0))
 
   /// The six bytes of the field `Vsn`.
-  var wire: [UInt8] {
+  package var wire: [UInt8] {
     [memberlist.min, memberlist.max, memberlist.current, serf.min, serf.max, serf.current]
   }
 

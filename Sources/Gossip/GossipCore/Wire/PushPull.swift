@@ -5,11 +5,11 @@ package struct PushPull: Sendable, Hashable {
   /// Whether the sender is joining the cluster.
   package var isJoin: Bool
   /// All nodes that the sender knows.
-  var nodes: [NodeState] = []
+  package var nodes: [NodeState] = []
   /// The number of further nodes, whose entries are invalid.
   var malformedNodes = 0
   /// An encoded `SerfState`, or empty.
-  var userState: [UInt8] = []
+  package var userState: [UInt8] = []
   /// A random number. A node that receives its own has connected to itself. Other implementations ignore it.
   var origin: UInt64 = 0
   /// Whether the sender tests if the receiver has installed the key of this message. Other implementations ignore it.
@@ -30,6 +30,19 @@ package struct PushPull: Sendable, Hashable {
     var isJoin: Bool
     var origin: UInt64 = 0
     var isKeyTrial = false
+  }
+}
+
+extension PushPull {
+  /// Creates a state without user state. Without nodes, it only asks for the state of the receiver.
+  package init(joining nodes: [NodeState]) {
+    self.init(isJoin: !nodes.isEmpty, nodes: nodes)
+  }
+
+  /// The names of all members in Serf's part, and of those that have left; nil if the sender does not use Serf.
+  package var serfMembers: (all: Set<String>, left: Set<String>)? {
+    guard case .state(let serf)? = try? SerfMessage(decoding: userState) else { return nil }
+    return (Set(serf.statusTimes.keys), Set(serf.leftMembers))
   }
 }
 
@@ -57,14 +70,14 @@ extension PushPull.Header: WireMessage {
 }
 
 /// A node in a push/pull, in the state that the sender has recorded.
-struct NodeState: Sendable, Hashable {
-  var name: String
-  var address: PeerAddress
+package struct NodeState: Sendable, Hashable {
+  package var name: String
+  package var address: PeerAddress
   /// The encoded tags.
-  var meta: [UInt8]
-  var incarnation: UInt32
-  var state: PeerState
-  var versions: ProtocolVersions
+  package var meta: [UInt8]
+  package var incarnation: UInt32
+  package var state: PeerState
+  package var versions: ProtocolVersions
 }
 
 extension NodeState: WireMessage {

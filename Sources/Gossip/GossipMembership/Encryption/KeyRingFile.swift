@@ -10,7 +10,8 @@ package struct KeyRingFile: Sendable {
   /// The path of the file.
   package let path: String
 
-  private static let sizeLimit = 16 << 10
+  /// The maximum size of the file in bytes.
+  package static let sizeLimit = 16 << 10
 
   /// The file `keyring.json` in a folder.
   package init(folder: String) {
@@ -25,6 +26,11 @@ package struct KeyRingFile: Sendable {
   /// Reads the key ring; nil if the file does not exist.
   package func load() throws(KeyRingFileError) -> KeyRing? {
     guard let bytes = try readBytes() else { return nil }
+    return try decode(bytes)
+  }
+
+  /// Returns the key ring in the content of the file.
+  package func decode(_ bytes: [UInt8]) throws(KeyRingFileError) -> KeyRing {
     guard let texts = try? JSONDecoder().decode([String].self, from: Data(bytes)) else {
       throw error("it is not a JSON array of keys")
     }

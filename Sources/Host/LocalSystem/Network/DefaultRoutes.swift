@@ -1,4 +1,3 @@
-internal import Glibc
 internal import JoinPrimitives
 
 /// The default routes of this machine. There are none if `/proc` is not available.
@@ -77,24 +76,5 @@ struct IPv6AddressFlags {
   /// Returns whether the kernel replaces the address within days (RFC 8981).
   func isTemporary(_ address: IPAddress) -> Bool {
     flags[address.bytes, default: 0] & Self.temporary != 0
-  }
-}
-
-/// Reads tables that the kernel provides under `/proc`.
-private enum ProcFile {
-  /// Returns the fields of each line that has at least `count` of them.
-  static func fields(of path: String, count: Int) -> [[Substring]] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return [] }
-    defer { close(descriptor) }
-    var content: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 16384)
-    while true {
-      let length = read(descriptor, &chunk, chunk.count)
-      guard length > 0 else { break }
-      content += chunk[..<length]
-    }
-    return String(decoding: content, as: UTF8.self).split(separator: "\n")
-      .map { $0.split(whereSeparator: \.isWhitespace) }.filter { $0.count >= count }
   }
 }

@@ -1,0 +1,116 @@
+import GossipMembership
+public import JoinMembership
+public import JoinPrimitives
+public import Logging
+import NodeAddress
+import SeedDialing
+import SidecarMembership
+
+/// A membership driver that joins another running program to its cluster, without being a member itself.
+///
+/// It works with programs that are built on memberlist, such as Dkron, Consul, Nomad servers, Serf and Alertmanager:
+///
+/// ```swift
+/// let sidecar = try SidecarDriver(configuration: .init(address: ":8301"), logger: logger)
+/// let node = try await ClusterNode(joining: ["consul.internal"], driver: sidecar, discovery: discovery)
+/// ```
+///
+/// The members of the `ClusterNode` are then those of the program. When the node stops, the program stays in its
+/// cluster.
+public final class SidecarDriver: MembershipDriver {
+  /// The address and the secrets of the program.
+  ///
+  /// Logs and errors use the names of the `dkron` program's options: `sidecar-addr` for ``address``, `encrypt` for
+  /// ``encryptionKey``, `sidecar-keyring-file` for ``keyRingFile``, and `cluster-label` for ``clusterLabel``.
+  public struct Configuration: Sendable {
+    /// The address at which the program listens for gossip: `10.0.0.5:8946`, a host name or an address template.
+    ///
+    /// The default port is 8946. With nil, or only a port such as `:8301`, the driver looks for the address of this
+    /// machine at which that port is open.
+    public var address: String?
+    /// The gossip key of the program, in base64; nil if it does not encrypt.
+    public var encryptionKey: Secret?
+    /// The path of the file in which the program stores its keys. While it exists, it replaces ``encryptionKey``.
+    public var keyRingFile: String?
+    /// The cluster label of the program; nil if it has none.
+    public var clusterLabel: String?
+    /// The kind of network, which decides how long the driver waits for a seed.
+    public var profile: GossipDriver.Profile
+
+    /// Creates a configuration from the values of its properties.
+    public init(
+      address: String? = nil, encryptionKey: Secret? = nil, keyRingFile: String? = nil, clusterLabel: String? = nil,
+      profile: GossipDriver.Profile = .lan
+    ) {
+      self.address = address
+      self.encryptionKey = encryptionKey
+      self.keyRingFile = keyRingFile
+      self.clusterLabel = clusterLabel
+      self.profile = profile
+    }
+  }
+
+  private let sidecar: SidecarMembership
+
+  /// How often a join has found two live members with one name.
+  package var nameConflicts: Int { sidecar.nameConflicts }
+
+  /// Creates a driver. The program does not have to run yet.
+  ///
+  /// - Parameters:
+  ///   - configuration: The address and the secrets of the program.
+  ///   - logger: Receives a line when the program is found, restarts or cannot be read.
+  /// - Throws: `MembershipError` if the configuration is invalid.
+  public init(configuration: Configuration = Configuration(), logger: Logger) throws {
+    if let address = configuration.address, !address.contains("{{"), (try? ListenAddress(parsing: address)) == nil {
+      throw MembershipError.invalid("address", "it is no host or port", remedy: "write it like 10.0.0.5:8946 or :8946")
+    }
+    let program: SidecarConfiguration = SidecarConfiguration(
+      address: ProgramAddress(configuration.address), key: try GossipKey(configured: configuration.encryptionKey),
+      keyRingFile: configuration.keyRingFile, label: try ClusterLabel(configured: configuration.clusterLabel))
+    let limit: Duration = configuration.profile.connectTimeout
+    let clock: ContinuousClock = ContinuousClock()
+    sidecar = SidecarMembership(program, dialer: SeedDialer(connectTimeout: limit), clock: clock, logger: logger) {
+      try await $0.send(connectTimeout: limit, timeout: max(limit * 3, .seconds(5)), clock: clock)
+    }
+  }
+
+  /// Reads the members of the program until the task is cancelled. `ClusterNode` calls this method.
+  public func run() async { await sidecar.run() }
+
+  /// The program; nil until it has answered once.
+  public var localMember: Member? { get async { await sidecar.localMember } }
+
+  /// Returns the members that the program listed at the last read, including itself, sorted by name.
+  ///
+  /// - Throws: `MembershipError` while the program cannot be read.
+  public func members() async throws -> [Member] { try await sidecar.members() }
+
+  /// The events of the driver, which only `ClusterNode` reads. Use its `memberUpdates` instead.
+  public var events: AsyncStream<MembershipEvent> { sidecar.events }
+
+  /// Dials many seeds at the same time, and introduces the program to a few of those that answer. `ClusterNode` calls
+  /// this method.
+  public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { sidecar.join(seeds) }
+
+  /// Changes nothing, because only the program can change its tags.
+  ///
+  /// - Throws: `MembershipError` unless the tags are empty.
+  public func setTags(_ tags: [String: String]) throws {
+    if tags.isEmpty { return }
+    throw MembershipError(.rejected, "a sidecar cannot change tags", remedy: "set them in the program's configuration")
+  }
+
+  /// Does nothing. The program stays in its cluster.
+  public func leave() {}
+
+  /// Throws `MembershipError`, because only a member can do this.
+  public func forceLeave(_ name: String, prune: Bool) throws {
+    throw MembershipError(
+      .rejected, "a sidecar is not a member", remedy: "use the program's own command, such as 'consul force-leave'")
+  }
+}
+
+extension SidecarDriver: MemberVersionSource {
+  package func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
+}

@@ -1,0 +1,33 @@
+import GossipMembership
+import JoinMembership
+import JoinPrimitives
+
+extension MembershipError {
+  /// Returns the error for a property of a configuration.
+  static func invalid(_ property: String, _ cause: String, remedy: String) -> MembershipError {
+    MembershipError(.configuration, "invalid \(property): \(cause)", remedy: remedy)
+  }
+}
+
+extension ClusterLabel {
+  /// Reads the property `clusterLabel`.
+  init(configured text: String?) throws(MembershipError) {
+    guard let label = ClusterLabel(text ?? "") else {
+      throw .invalid("clusterLabel", "it has more than \(ClusterLabel.limit) bytes", remedy: "use a shorter label")
+    }
+    self = label
+  }
+}
+
+extension GossipKey {
+  /// Reads the property `encryptionKey`; nil if it is not set.
+  init?(configured secret: Secret?) throws(MembershipError) {
+    guard let secret else { return nil }
+    guard let key = try? GossipKey(secret) else {
+      throw .invalid(
+        "encryptionKey", "it is not 16, 24 or 32 bytes in base64",
+        remedy: "create a key with 'openssl rand -base64 32', and use it for all members")
+    }
+    self = key
+  }
+}

@@ -1,0 +1,33 @@
+package import JoinPrimitives
+internal import LocalSystem
+internal import NameResolution
+
+/// The setting `sidecar-addr`: the address at which another program listens for gossip.
+package struct ProgramAddress: Sendable {
+  private static let key: String = "sidecar-addr"
+
+  private let setting: String?
+
+  /// Creates an address from `host`, `host:port`, `:port` or a template. Nil is the default port on this machine.
+  package init(_ setting: String?) {
+    self.setting = setting
+  }
+
+  /// Returns the current address. Without a host, that is the address of this machine at which the port is open.
+  package func find() async throws(NodeAddressError) -> (address: IPAddress, port: UInt16) {
+    let interfaces: [NetworkInterface] = await BlockingExecutor.run { NetworkInterface.all() }
+    let own: [IPAddress] = interfaces.flatMap(\.assignedAddresses).map(\.ip)
+    let resolved: String? = try await AddressSettings.resolve(Self.key, setting, by: SystemResolver(), on: interfaces) {
+      $0.filter { $0.isOnMachine(with: own) } + $0
+    }
+    let value: EvaluatedSetting = try EvaluatedSetting(Self.key, resolved, interfaces: interfaces)
+    let port: UInt16 = value.port ?? NodeAddresses.defaultPort
+    if let address = value.address, !address.isUnspecified { return (address, port) }
+    let listeners: [IPAddress] = await BlockingExecutor.run { ListeningSockets.addresses(port: port).sorted() }
+    guard listeners.count <= 1 else {
+      let list: String = listeners.prefix(3).map { "\(HostPort($0, port: port))" }.joined(separator: ", ")
+      throw .unresolved("several programs listen at port \(port), for example at \(list)")
+    }
+    return (listeners.first { !$0.isUnspecified } ?? .loopbackV4, port)
+  }
+}

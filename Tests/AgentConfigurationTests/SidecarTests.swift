@@ -1,0 +1,60 @@
+import JoinPrimitives
+import Testing
+
+@testable import AgentConfiguration
+
+@Suite("The settings of a sidecar")
+struct SidecarTests {
+  private static let key = "MDEyMzQ1Njc4OWFiY2RlZg=="
+  private static let dkron = """
+    server: true
+    Encrypt: \(key)
+    bind-addr: "{{ GetPrivateIP }}:9000"
+    data-dir: /var/lib/dkron
+    http-addr: ":8080"
+    tags: {role: dkron}
+    """
+
+  private func machine(_ own: String, dkron: String? = dkron) -> TestMachine {
+    var machine = TestMachine.file("membership: sidecar\nsidecar-dkron-config: theirs.yml\n\(own)")
+    machine.files["theirs.yml"] = dkron
+    return machine
+  }
+
+  @Test("Of Dkron's file, only the key and the address count, also with --config", arguments: [false, true])
+  func dkronFile(isShared: Bool) throws {
+    var shared = TestMachine.file(Self.dkron)
+    shared.flags = [FlagValue("membership", ["sidecar"])]
+    let configuration = try (isShared ? shared : machine("")).load()
+    #expect(configuration[Settings.encrypt]?.reveal() == Self.key)
+    #expect(configuration[Settings.sidecarAddress] == "{{ GetPrivateIP }}:9000")
+    #expect(configuration[Settings.httpAddress] == ":8947" && configuration[Settings.dataDirectory] == "dkron.data")
+    #expect(configuration.tags == [:] && !configuration.isForDkronServer)
+    #expect(configuration.warnings.count { $0.contains("because this is Dkron's file") } == (isShared ? 2 : 0))
+    #expect(!configuration.warnings.contains { $0.contains("runs no jobs") })
+  }
+
+  @Test("The sidecar's own settings come first")
+  func precedence() throws {
+    let own = "YWJjZGVmMDEyMzQ1Njc4OQ=="
+    let configuration = try machine("encrypt: \(own)\nsidecar-addr: ':1'\nhttp-addr: off\ndata-dir: mine").load()
+    #expect(configuration[Settings.encrypt]?.reveal() == own && configuration[Settings.sidecarAddress] == ":1")
+    #expect(configuration[Settings.httpAddress] == nil && configuration[Settings.dataDirectory] == "mine")
+  }
+
+  @Test("Dkron's file may have no key", arguments: ["", "# encrypt: KEY\n", "encrypt: ''\nretry-jion: 5\n"])
+  func withoutKey(dkron: String) throws {
+    #expect(try machine("", dkron: dkron).load()[Settings.encrypt] == nil)
+  }
+
+  @Test(
+    "A mistake in Dkron's file is an error with its place",
+    arguments: [
+      (nil, "dkron.yml:2:23: theirs.yml does not exist; correct sidecar-dkron-config"),
+      ("encrypt: canary!", "theirs.yml:1:10: "), ("- a", "theirs.yml:1:1: expected keys with values"),
+    ] as [(String?, String)])
+  func mistakes(dkron: String?, expected: String) {
+    let error = machine("", dkron: dkron).errorText
+    #expect(error.contains(expected) && !error.contains("canary"), "\(error)")
+  }
+}

@@ -1,0 +1,121 @@
+import Foundation
+import JoinPrimitives
+import JoinTestKit
+import Testing
+
+@Suite(
+  "A sidecar beside real programs", .realTime, .ownAddresses, .needsNetworkNamespaces,
+  .needs("serf", MemberlistProgram.consulPath, MemberlistProgram.nomadPath, "prometheus-alertmanager", "curl", "jq"))
+struct RealSidecarTests {
+  private static let replacements: [(MemberlistProgram, String)] =
+    MemberlistProgram.allCases.map { ($0, "new") } + [MemberlistProgram.serf, .consul, .nomad].map { ($0, "peer") }
+
+  @Test(
+    "It joins a peer past twenty dead seeds, and then its replacement with a new or the old name",
+    arguments: replacements)
+  func replacement(_ kind: MemberlistProgram, name: String) async throws {
+    try await NetworkNamespaces.with("me", "peer", "new") { network in
+      let (me, peer, new) = (network["me"], network["peer"], network["new"])
+      func waitForCluster(with other: NetworkNamespaces.Host, _ sidecar: ChildProcess) async throws {
+        // Nomad needs up to 80 s to notice a failure, and another minute to free the name.
+        try await eventually("both list each other", within: .seconds(400), seen: { sidecar.errors }) {
+          let lists = [try await kind.liveMembers(on: me), try await kind.liveMembers(on: other)]
+          return lists.allSatisfy { $0 == ["\(me.address)", "\(other.address)"] }
+        }
+      }
+      try await me.run("ip", "route", "add", "10.88.0.0/24", "via", "\(peer.address)")
+      let seeds = (1...20).map { "10.88.0.\($0)" } + ["\(peer.address)", "\(new.address)"]
+      // Without rejoin checks, only the failure of the peer leads to another attempt.
+      let flags = kind.sidecarFlags + ["--retry-join", seeds.joined(separator: ","), "--rejoin-interval", "0s"]
+      try await kind.run("me", on: me) { program in
+        try await kind.run("peer", on: peer) { first in
+          try await Program.with { folder in
+            try await folder.withAgent(flags, on: me) { sidecar in
+              try await sidecar.waitForLine(containing: "joined attempt=1 ")
+              try await waitForCluster(with: peer, sidecar)
+              first.send(SIGKILL)
+              try await kind.run(name, on: new) { _ in
+                try await waitForCluster(with: new, sidecar)
+                try await sidecar.stop()
+                #expect(try await kind.liveMembers(on: new) == ["\(me.address)", "\(new.address)"])
+                #expect(program.status == nil)
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+
+  @Test("Consul's refusal of another datacenter is reported, and changes nothing")
+  func otherDatacenter() async throws {
+    let consul = MemberlistProgram.consul
+    try await NetworkNamespaces.with("me", "far") { network in
+      try await consul.run("me", on: network["me"]) { _ in
+        try await consul.run("far", on: network["far"], options: ["-datacenter=far"]) { _ in
+          try await Program.with { folder in
+            let flags = consul.sidecarFlags + ["--retry-join", "\(network["far"].address)"]
+            try await folder.withAgent(flags, on: network["me"]) { sidecar in
+              try await sidecar.waitForLine(containing: "refused the join: the seed is in the datacenter 'far'; use")
+              for host in network.hosts { #expect(try await consul.liveMembers(on: host) == ["\(host.address)"]) }
+            }
+          }
+        }
+      }
+    }
+  }
+
+  @Test("Twenty Serf agents with a sidecar each, started at once, form one cluster", .alone)
+  func twenty() async throws {
+    let port = try FreePort.find()
+    let agents = try (1...20).map { try SerfAgent("n\($0)", at: .own($0), port: port, profile: "lan") }
+    let seeds = agents.map { "\($0.address)" }.joined(separator: ",")
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for agent in agents {
+        group.addTask { try await agent.run { _ in await suspendUntilCancelled() } }
+        let flags = ["--membership", "sidecar", "--sidecar-addr", "\(agent.seed.endpoint)", "--retry-join", seeds]
+        group.addTask { try await Program.withAgent(flags) { _, _ in await suspendUntilCancelled() } }
+      }
+      defer { group.cancelAll() }
+      for agent in agents {
+        try await eventually("\(agent.name) lists all", within: Program.convergence) {
+          try await agent.members().values.map(\.status) == agents.map { _ in "alive" }
+        }
+      }
+    }
+  }
+
+  @Test("Without Serf's clocks, a program that has left before and leaves again before an exchange counts as failed")
+  func earlyLeave() async throws {
+    try await NetworkNamespaces.with("a", "b", "c") { network in
+      let agents = try network.hosts.map { try SerfAgent($0.name, on: $0) }
+      let (a, b, c) = (agents[0], agents[1], agents[2])
+      try await SerfAgent.run([b, c]) { _ in
+        _ = try await c.command("join", "\(b.address)")
+        try await a.run { _ in
+          _ = try await a.command("join", "\(b.address)")
+          _ = try await a.command("leave")
+        }
+        for agent in [b, c] {
+          try await agent.waitFor("a", "left")
+          try await eventually("the leave is sent") {
+            try await agent.command("info").output.contains("intent_queue = 0")
+          }
+        }
+        // The two rules prevent exchanges between the program and other members.
+        try await network.drop("iifname eth0 tcp dport 7946", at: network["a"])
+        try await a.run { _ in
+          try await Program.with { folder in
+            let flags = ["--membership", "sidecar", "--sidecar-addr", ":7946", "--retry-join", "\(b.address)"]
+            try await folder.withAgent(flags, on: network["a"]) { sidecar in
+              try await sidecar.waitForLine(containing: "peers=b@")
+              try await network.drop("iifname eth0 tcp sport 7946", at: network["a"])
+              _ = try await a.command("leave")
+              try await b.waitFor("a", "failed")
+            }
+          }
+        }
+      }
+    }
+  }
+}

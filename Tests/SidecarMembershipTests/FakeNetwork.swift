@@ -1,0 +1,140 @@
+import GossipMembership
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import NodeAddress
+import SeedDialing
+
+@testable import GossipCore
+@testable import SidecarMembership
+
+extension PeerAddress {
+  static func host(_ number: UInt8) -> PeerAddress {
+    PeerAddress(IPAddress(bytes: [10, 0, 0, number]) ?? .loopbackV4, port: 8946)
+  }
+}
+
+extension NodeState {
+  init(
+    _ name: String, at host: UInt8, _ state: PeerState = .alive, incarnation: UInt32 = 1, tags: [String: String] = [:]
+  ) {
+    self.init(
+      name: name, address: .host(host), meta: (try? MemberTags.encode(tags)) ?? [], incarnation: incarnation,
+      state: state, versions: .dkron)
+  }
+}
+
+/// A program that answers streams by the rules of memberlist.
+struct FakeNode: Sendable {
+  let name: String
+  var nodes: [String: NodeState]
+  var userState: [UInt8] = []
+  /// Whether its merge delegate rejects all joins.
+  var refusesJoins = false
+  /// The push/pulls with nodes or user state that it has received.
+  var received: [PushPull] = []
+  var wrongPings = 0
+
+  /// Creates the program with the first record, which also lists the others.
+  init(_ own: NodeState, _ others: NodeState...) {
+    name = own.name
+    nodes = Dictionary(uniqueKeysWithValues: ([own] + others).map { ($0.name, $0) })
+  }
+
+  /// Gives the program the state of Serf, with all its nodes and with further names.
+  func withSerf(also names: [String] = [], left: [String] = []) -> FakeNode {
+    let times = Dictionary(uniqueKeysWithValues: (nodes.keys + names).map { ($0, UInt64(1)) })
+    var node = self
+    node.userState =
+      SerfMessage.state(SerfState(time: 1, statusTimes: times, leftMembers: left, eventTime: 1, queryTime: 1)).encoded
+    return node
+  }
+
+  mutating func answer(_ message: StreamMessage) throws -> StreamMessage {
+    switch message {
+    case .ping(let ping) where ping.node == name || ping.node.isEmpty: return .ack(Ack(sequence: ping.sequence))
+    case .pushPull(let state):
+      let reply = PushPull(isJoin: state.isJoin, nodes: Array(nodes.values), userState: userState)
+      if !state.nodes.isEmpty || !state.userState.isEmpty { received.append(state) }
+      if !(state.isJoin && refusesJoins) { for node in state.nodes { merge(node) } }
+      return .pushPull(reply)
+    default:
+      wrongPings += 1
+      throw StreamRequest.Failure.closed
+    }
+  }
+
+  private mutating func merge(_ new: NodeState) {
+    guard let known = nodes[new.name] else { return nodes[new.name] = new.state == .alive ? new : nil }
+    if new.name == name {
+      if new.incarnation >= known.incarnation, new != known { nodes[name]?.incarnation = new.incarnation + 1 }
+    } else if new.state == .alive {
+      let isAccepted = new.address == known.address ? new.incarnation > known.incarnation : known.state == .left
+      if isAccepted { nodes[new.name] = new }
+    }
+  }
+}
+
+/// A sidecar for the program at host 1, and the programs at other hosts.
+struct FakeNetwork: Sendable {
+  let hosts: AwaitableValue<[UInt8: FakeNode]>
+  let clock = ManualClock()
+  let log = LogCapture()
+  let sidecar: SidecarMembership
+
+  init(_ nodes: [UInt8: FakeNode]) {
+    let hosts = AwaitableValue(nodes)
+    self.hosts = hosts
+    let configuration = SidecarConfiguration(
+      address: ProgramAddress("10.0.0.1"), key: nil, keyRingFile: nil, label: .none)
+    let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
+    sidecar = SidecarMembership(configuration, dialer: dialer, clock: clock, logger: log.logger) { request in
+      try hosts.change { hosts in
+        guard let answer = try hosts[request.receiver.bytes[3]]?.answer(request.message) else {
+          throw StreamRequest.Failure.refused
+        }
+        return answer
+      }
+    }
+  }
+
+  subscript(_ host: UInt8) -> FakeNode? { hosts.current[host] }
+
+  /// Joins through the programs at some hosts, and returns the results in the order in which they are known.
+  func join(_ hosts: UInt8...) async -> [SeedOutcome.Result] {
+    let seeds = AsyncStream<[Seed]> {
+      $0.yield(hosts.map { Seed(PeerAddress.host($0).address, port: 8946) })
+      $0.finish()
+    }
+    return await sidecar.join(seeds).reduce(into: []) { $0.append($1.result) }
+  }
+
+  /// Runs the sidecar for as long as `body` runs. `body` starts after the first read, and receives all events.
+  func watch(_ body: (inout AsyncStream<MembershipEvent>.Iterator) async throws -> Void) async throws {
+    async let _: Void = sidecar.run()
+    try await clock.waitForSleepers(count: 1)
+    var events = sidecar.events.makeAsyncIterator()
+    try await body(&events)
+  }
+
+  /// Changes the programs, and lets the running sidecar read once more. Returns how long it has waited for that.
+  @discardableResult
+  func readAgain(after change: (inout [UInt8: FakeNode]) -> Void = { _ in }) async throws -> Duration {
+    hosts.change(change)
+    let wait = try await clock.advanceToNextDeadline()
+    try await clock.waitForSleepers(count: 1)
+    return wait
+  }
+}
+
+extension [SeedOutcome.Result] {
+  /// The reasons of all failures.
+  var reasons: String {
+    map { result in
+      switch result {
+      case .failed(let reason), .otherCluster(let reason): reason
+      default: ""
+      }
+    }.joined()
+  }
+}

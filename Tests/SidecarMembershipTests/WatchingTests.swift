@@ -1,0 +1,137 @@
+import GossipMembership
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import LocalSystem
+import Logging
+import NodeAddress
+import Testing
+
+@testable import GossipCore
+@testable import SidecarMembership
+
+@Suite("A sidecar reads its program", .timeLimit(.minutes(30)))
+struct WatchingTests {
+  private static let me = NodeState("me", at: 1, incarnation: 2)
+
+  private func statuses(_ network: FakeNetwork) async throws -> String {
+    try await network.sidecar.members().map { "\($0.name)=\($0.status)" }.joined(separator: " ")
+  }
+
+  @Test("While the program is down, the sidecar says so once, and tries every second")
+  func down() async throws {
+    let network = FakeNetwork([2: FakeNode(.init("seed", at: 2))])
+    let reason = "cannot read the program at 10.0.0.1:8946: connection refused; start it, or set sidecar-addr to its"
+    try await network.watch { events in
+      #expect(try await network.readAgain() == .seconds(1))
+      #expect(await network.join(2).reasons.hasPrefix(reason))
+      await #expect(throws: MembershipError.self) { try await network.sidecar.members() }
+      try await network.readAgain { $0[1] = FakeNode(Self.me) }
+      #expect(await events.next() == .unavailable(reason: "\(reason) gossip address"))
+      #expect(await events.next() == .available)
+      #expect(await network.sidecar.localMember?.name == "me")
+      #expect(network.log.texts(.warning).count == 1)
+    }
+  }
+
+  @Test(
+    "A restart between two reads is noticed, and a member that fails is no restart",
+    arguments: [
+      (FakeNode(me), true), (FakeNode(.init("me", at: 1), .init("b", at: 2)), true),
+      (FakeNode(.init("new", at: 1, incarnation: 2), me, .init("b", at: 2)), true),
+      (FakeNode(me, .init("b", at: 2, .dead)), false),
+    ])
+  func restart(later: FakeNode, isRestart: Bool) async throws {
+    let network = FakeNetwork([1: FakeNode(Self.me, .init("b", at: 2))])
+    try await network.watch { _ in
+      try await network.readAgain { $0[1] = later }
+      #expect(network.log.text.contains("program restarted") == isRestart)
+      #expect(await network.sidecar.localMember?.name == later.name)
+    }
+  }
+
+  @Test("Members have Serf's status, and stay in the list for as long as they stay in Serf's")
+  func serfMembers() async throws {
+    let first = FakeNode(
+      Self.me, .init("a", at: 2, .suspect), .init("b", at: 3, .dead), .init("c", at: 4, .left),
+      .init("d", at: 5, .left, tags: ["role": "db"]))
+    let network = FakeNetwork([1: first.withSerf(left: ["d"])])
+    try await network.watch { _ in
+      #expect(try await statuses(network) == "a=alive b=failed c=failed d=left me=alive")
+      try await network.readAgain { $0[1] = FakeNode(Self.me).withSerf(also: ["a", "b", "d"], left: ["b", "d"]) }
+      #expect(try await statuses(network) == "a=failed b=left d=left me=alive")
+      #expect(try await network.sidecar.members().first { $0.name == "d" }?.tags == ["role": "db"])
+      try await network.readAgain { $0[1] = FakeNode(Self.me).withSerf() }
+      #expect(try await statuses(network) == "me=alive")
+    }
+  }
+
+  @Test("Members of a program without Serf have memberlist's status, and no tags")
+  func otherMembers() async throws {
+    var program = FakeNode(Self.me, .init("b", at: 3, .dead), .init("c", at: 4, .left, tags: ["a": "b"]))
+    program.userState = [10, 3, 1, 2, 3]
+    let network = FakeNetwork([1: program])
+    try await network.watch { _ in
+      #expect(try await statuses(network) == "b=failed c=left me=alive")
+      #expect(try await network.sidecar.members().allSatisfy(\.tags.isEmpty))
+      try await network.readAgain { $0[1] = FakeNode(Self.me) }
+      #expect(try await statuses(network) == "me=alive")
+    }
+  }
+
+  @Test("A larger state is read less often", arguments: [(0, 1), (500_000, 10), (20_000_000, 30)])
+  func interval(bytes: Int, seconds: Int64) async throws {
+    var program = FakeNode(Self.me)
+    program.userState = Array(repeating: 10, count: bytes)
+    let network = FakeNetwork([1: program])
+    try await network.watch { _ in
+      let wait = try await network.readAgain()
+      #expect(wait.components.seconds == seconds)
+    }
+  }
+
+  @Test(
+    "When one side removes the former owner of a name, the sidecar asks for an attempt", arguments: [1, 2] as [UInt8])
+  func releasedName(host: UInt8) async throws {
+    let name = host == 1 ? "seed" : "me"
+    let network = FakeNetwork([1: FakeNode(Self.me), 2: FakeNode(.init("seed", at: 2))])
+    network.hosts.change { $0[host]?.nodes[name] = .init(name, at: 7, .dead) }
+    try await network.watch { _ in
+      #expect(await network.join(2).reasons.hasPrefix("name conflict: '\(name)' at "))
+      try await network.readAgain()
+      network.sidecar.eventInput.yield(.unavailable(reason: "mark"))
+      try await network.readAgain { $0[host]?.nodes[name] = nil }
+      try await network.readAgain()
+    }
+    network.sidecar.eventInput.finish()
+    let events = await network.sidecar.events.reduce(into: [MembershipEvent]()) {
+      if case .changed = $1 {} else { $0.append($1) }
+    }
+    #expect(events == [MembershipEvent.available, .unavailable(reason: "mark"), .available])
+    #expect(await network.join(2) == [.joined(name: "seed")])
+  }
+
+  private static let keys = ["MDEyMzQ1Njc4OWFiY2RlZg==", "YWJjZGVmMDEyMzQ1Njc4OQ=="]
+
+  @Test(
+    "The keyring file replaces the key while it exists",
+    arguments: [
+      (#"["\#(keys[1])", "\#(keys[0])"]"#, true, "\(keys[1]) \(keys[0])"),
+      ("\u{FEFF}[\r\n\"\(keys[1])\"]", false, keys[1]),
+      (nil, true, keys[0]), (nil, false, "does not exist; start the program, or correct the path"),
+      (keys[1], true, "it is not a JSON array of keys; set sidecar-keyring-file to the program's keyring file"),
+    ] as [(String?, Bool, String)])
+  func keyRing(content: String?, hasKey: Bool, expected: String) async throws {
+    try await withTemporaryFolder { folder in
+      if let content { try PrivateFile.write(Array(content.utf8), to: "\(folder)/keyring") }
+      let configuration = SidecarConfiguration(
+        address: ProgramAddress(nil), key: hasKey ? try GossipKey(Secret(Self.keys[0])) : nil,
+        keyRingFile: "\(folder)/keyring", label: .none)
+      do {
+        #expect(try await configuration.readKeys()?.keys.map { $0.base64.reveal() }.joined(separator: " ") == expected)
+      } catch {
+        #expect("\(error)".hasSuffix(expected))
+      }
+    }
+  }
+}
