@@ -37,10 +37,10 @@ jobs:
         run: |
           docker run --rm --volume "$PWD:/dkron" --workdir /dkron swift:6.3-bookworm \
             sh -c 'git config --global --add safe.directory /dkron && scripts/package --yes'
-      - name: Install the package
+      - name: Install the packages
         run: |
           docker run --rm --volume "$PWD/.build-package:/packages" debian:bookworm-slim \
-            sh -c 'apt-get update && apt-get install --yes /packages/*.deb && dkron version'
+            sh -c 'apt-get update && apt-get install --yes /packages/*.deb && dkron version && dkron-sidecar version'
       - name: Build the image
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(dpkg --print-architecture)"
@@ -53,7 +53,7 @@ jobs:
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: packages-${{ matrix.runner }}
-          path: .build-package/dkron_*
+          path: .build-package/dkron*
           include-hidden-files: true
           if-no-files-found: error
 

@@ -1,0 +1,47 @@
+# A Dkron worker with a sidecar. Its `spec` also fits the template of a Deployment or StatefulSet. See docs/sidecar.md.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: dkron-worker
+spec:
+  automountServiceAccountToken: false
+  containers:
+    - name: dkron
+      image: dkron/dkron
+      args: [agent]
+      env:
+        - name: DKRON_ENCRYPT
+          valueFrom:
+            secretKeyRef: { name: dkron, key: encrypt, optional: true }
+      ports:
+        - { name: gossip, containerPort: 8946 }
+        - { name: gossip-udp, containerPort: 8946, protocol: UDP }
+        - { name: grpc, containerPort: 6868 }
+    - name: sidecar
+      image: dkron
+      imagePullPolicy: IfNotPresent
+      env:
+        - { name: DKRON_MEMBERSHIP, value: sidecar }
+        # A headless service of the servers, with publishNotReadyAddresses.
+        - { name: DKRON_RETRY_JOIN, value: dkron-servers }
+        - { name: DKRON_REJOIN_INTERVAL, value: 1m }
+        - name: DKRON_ENCRYPT
+          valueFrom:
+            secretKeyRef: { name: dkron, key: encrypt, optional: true }
+      ports:
+        - { name: sidecar-http, containerPort: 8947 }
+      # There is no readiness probe, because the state of the sidecar must not take Dkron out of its services.
+      livenessProbe:
+        httpGet: { path: /health, port: sidecar-http }
+      resources:
+        requests: { cpu: 10m, memory: 32Mi }
+      securityContext:
+        runAsNonRoot: true
+        allowPrivilegeEscalation: false
+        capabilities: { drop: [ALL] }
+        readOnlyRootFilesystem: true
+        seccompProfile: { type: RuntimeDefault }
+      volumeMounts:
+        - { name: sidecar-data, mountPath: /var/lib/dkron }
+  volumes:
+    - { name: sidecar-data, emptyDir: {} }
