@@ -44,6 +44,14 @@ tests:
       - { series: 'dkron_members{job="dkron-last", status="failed"}', values: "0x175" }
       - { series: 'dkron_members{job="dkron-last", status="alive"}', values: "3x5 1x170" }
 
+      # The program of a sidecar restarts, and is not joined again. Another one stops, and a third one restarts quickly.
+      - { series: 'dkron_retry_join_phase{job="dkron-sidecar", phase="waiting"}', values: "0x5 1x20" }
+      - { series: 'dkron_retry_join_isolations_total{job="dkron-sidecar"}', values: "0x5 1x20" }
+      - { series: 'dkron_members{job="dkron-sidecar", status="failed"}', values: "0x25" }
+      - { series: 'dkron_membership_info{job="dkron-sidecar", driver="sidecar"}', values: "1x25" }
+      - { series: 'dkron_membership_available{job="dkron-stopped"}', values: "1x5 0x20" }
+      - { series: 'dkron_membership_available{job="dkron-back"}', values: "1x5 0x2 1x20" }
+
       # A single node finds no other.
       - { series: 'dkron_retry_join_phase{job="dkron-single", phase="alone"}', values: "1x175" }
       - { series: 'dkron_retry_join_phase{job="dkron-single", phase="waiting"}', values: "0x175" }
@@ -109,6 +117,8 @@ tests:
           - { labels: '{alertname="DkronNotJoined", job="dkron-cut-off"}', value: 1 }
           - { labels: '{alertname="DkronNotJoined", job="dkron-forgotten"}', value: 1 }
           - { labels: '{alertname="DkronMemberFailed", job="dkron-cut-off"}', value: 1 }
+          - { labels: '{alertname="DkronNotJoined", job="dkron-sidecar"}', value: 1 }
+          - { labels: '{alertname="DkronProgramUnavailable", job="dkron-stopped"}', value: 1 }
           - { labels: '{alertname="DkronClusterSplit", job="dkron-split"}', value: 1 }
           - { labels: '{alertname="DkronMemberFailed", job="dkron-failed"}', value: 1 }
           - { labels: '{alertname="DkronLookupFailing", job="dkron-key"}', value: 1 }

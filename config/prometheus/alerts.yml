@@ -1,6 +1,7 @@
 # Alerts for clusters of dkron. docs/monitoring.md explains how to use them.
 #
 # Each cluster needs its own scrape job, whose name begins with `dkron`.
+# With the package dkron-sidecar, write `dkron-sidecar` instead of `dkron` in the commands.
 # `critical` means that a node or a cluster does not work now. `warning` can wait until the next morning.
 
 groups:
@@ -39,13 +40,14 @@ groups:
             To check the configuration, run `dkron validate` on {{ $labels.instance }}.
 
       # A node whose other members have all left may stay alone. If its only other member has failed, DkronMemberFailed
-      # is enough.
+      # is enough. A sidecar cannot tell these cases from a program that has restarted and forgotten its members.
       - alert: DkronNotJoined
         expr: >-
           sum by (job, instance) (dkron_retry_join_phase{phase=~"attempting|waiting|exhausted"}) == 1
           unless on (job, instance) (
             dkron_retry_join_isolations_total > 0
             and on (job, instance) max_over_time(dkron_members{status="failed"}[7d]) < 2
+            unless on (job, instance) dkron_membership_info{driver="sidecar"}
           )
         for: 10m
         labels:
@@ -55,6 +57,16 @@ groups:
           description: >-
             Run `dkron join-status` on {{ $labels.instance }}. It shows the result of each entry, and usually a remedy.
             If the node is meant to run alone, remove the entries from retry-join.
+
+      - alert: DkronProgramUnavailable
+        expr: dkron_membership_available == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The agent on {{ $labels.instance }} cannot read the program that it joins
+          description: >-
+            Run `dkron join-status` on {{ $labels.instance }}. It shows the cause, such as a program that does not run.
 
       # In one cluster, each agent sees at least as many live members as there are agents. The five-minute windows
       # allow for members that start or leave. Agents without other members are left out: see DkronNotJoined.
