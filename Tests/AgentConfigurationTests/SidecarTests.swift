@@ -24,8 +24,9 @@ struct SidecarTests {
   @Test("Of Dkron's file, only the key and the address count, also with --config", arguments: [false, true])
   func dkronFile(isShared: Bool) throws {
     var shared = TestMachine.file(Self.dkron)
-    shared.flags = [FlagValue("membership", ["sidecar"])]
-    let configuration = try (isShared ? shared : machine("")).load()
+    shared.environment = ["DKRON_MEMBERSHIP": "sidecar"]
+    #expect(try shared.loadDataDirectory() == "dkron.data")
+    let configuration = try (isShared ? shared : machine("encrypt:")).load()
     #expect(configuration[Settings.encrypt]?.reveal() == Self.key)
     #expect(configuration[Settings.sidecarAddress] == "{{ GetPrivateIP }}:9000")
     #expect(configuration[Settings.httpAddress] == ":8947" && configuration[Settings.dataDirectory] == "dkron.data")

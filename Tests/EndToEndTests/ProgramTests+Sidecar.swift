@@ -52,10 +52,14 @@ extension ProgramTests {
                 #expect(try await program.run(command).errors.contains("use the program's own command"))
               }
               #expect(try await b.members()["a"]?.tags == ["role": "dkron", "region": "global"])
-              processes[1].send(SIGKILL)
-              try await eventually("not ready") { try await get("/ready").hasSuffix(" 503") }
+              try await program.start(["members", "--watch"]) { watch in
+                try await watch.waitForLine(containing: "alive")
+                processes[1].send(SIGKILL)
+                try await watch.waitForLine(containing: "dkron-sidecar: cannot read the program at \(a.seed.endpoint)")
+                #expect(try await get("/ready").hasSuffix(" 503") && watch.status == nil)
+              }
               let status = try await program.run("join-status")
-              #expect(status.status == .code(1) && status.output.contains("cannot read the program at "))
+              #expect(status.status == .code(1) && status.output.contains("cannot read the program at \(a.address)"))
             }
             #expect(try await program.run("leave").output.contains("cannot make its program leave"))
             #expect(!sidecar.errors.contains("runs no jobs"))
@@ -82,7 +86,7 @@ extension ProgramTests {
             try await sidecar.waitForLine(containing: "program restarted")
             try await sidecar.stop()
             // The record of the last run has not delayed the join.
-            #expect(!sidecar.errors.contains("name conflict"))
+            #expect(!sidecar.errors.contains("is not accepted yet"))
             #expect(try await b.members().mapValues(\.status) == ["a": "alive", "b": "alive"])
           }
         }

@@ -53,7 +53,7 @@ struct SidecarDriverTests {
       (key, Secret("YWJjZGVmMDEyMzQ1Njc4OQ=="), "blue", "it uses another key or label; set encrypt to its current key"),
       (key, nil, "blue", "it encrypts, but the sidecar has no key; set encrypt"),
       (nil, key, "blue", "it does not encrypt, but the sidecar has a key; remove encrypt"),
-      (key, key, "red", "and cluster-label to its label"), (nil, nil, "", "and cluster-label to its label"),
+      (key, key, "red", "set cluster-label to it"), (nil, nil, "", "set cluster-label to it"),
     ] as [(Secret?, Secret?, String, String)])
   func wrongSecrets(programKey: Secret?, key: Secret?, label: String, expected: String) async throws {
     try await withProgram("a", key: programKey) { _, address in

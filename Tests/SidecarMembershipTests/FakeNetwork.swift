@@ -34,6 +34,7 @@ struct FakeNode: Sendable {
   /// The push/pulls with nodes or user state that it has received.
   var received: [PushPull] = []
   var wrongPings = 0
+  var requests = 0
 
   /// Creates the program with the first record, which also lists the others.
   init(_ own: NodeState, _ others: NodeState...) {
@@ -51,6 +52,7 @@ struct FakeNode: Sendable {
   }
 
   mutating func answer(_ message: StreamMessage) throws -> StreamMessage {
+    requests += 1
     switch message {
     case .ping(let ping) where ping.node == name || ping.node.isEmpty: return .ack(Ack(sequence: ping.sequence))
     case .pushPull(let state):
@@ -88,7 +90,8 @@ struct FakeNetwork: Sendable {
     let configuration = SidecarConfiguration(
       address: ProgramAddress("10.0.0.1"), key: nil, keyRingFile: nil, label: .none)
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
-    sidecar = SidecarMembership(configuration, dialer: dialer, clock: clock, logger: log.logger) { request in
+    sidecar = SidecarMembership(configuration, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger) {
+      request in
       try hosts.change { hosts in
         guard let answer = try hosts[request.receiver.bytes[3]]?.answer(request.message) else {
           throw StreamRequest.Failure.refused

@@ -38,6 +38,26 @@ struct IntroductionTests {
     #expect(network[1]?.nodes.count == 1)
   }
 
+  @Test(
+    "A Dkron is not introduced to Consul or Nomad, which would accept it",
+    arguments: [
+      (["role": "node", "vsn": "2"], false), (["role": "nomad", "vsn": "1"], false), (["role": "nomad"], true),
+    ])
+  func otherProduct(tags: [String: String], isJoined: Bool) async {
+    let network = FakeNetwork([
+      1: FakeNode(.init("me", at: 1, tags: ["role": "dkron"])).withSerf(),
+      2: FakeNode(.init("seed", at: 2, tags: tags)).withSerf(),
+    ])
+    #expect(await network.join(2).reasons.contains(", not of Dkron; correct") != isJoined)
+    #expect(network[2]?.received.isEmpty != isJoined)
+  }
+
+  @Test("A seed that has restarted is not joined while the program lists its last run as failed")
+  func restartedSeed() async {
+    let network = FakeNetwork([1: FakeNode(Self.me, .init("seed", at: 2, .dead)), 2: FakeNode(Self.seed)])
+    #expect(await network.join(2).reasons.hasPrefix("'seed' at 10.0.0.2:8946 is not accepted yet, because it is still"))
+  }
+
   private static let duplicates: [(FakeNode, FakeNode)] = [
     (FakeNode(me), FakeNode(.init("me", at: 2))),
     (FakeNode(me), FakeNode(seed, .init("me", at: 7))),

@@ -25,6 +25,7 @@ struct WatchingTests {
     try await network.watch { events in
       #expect(try await network.readAgain() == .seconds(1))
       #expect(await network.join(2).reasons.hasPrefix(reason))
+      #expect(network[2]?.requests == 0)
       await #expect(throws: MembershipError.self) { try await network.sidecar.members() }
       try await network.readAgain { $0[1] = FakeNode(Self.me) }
       #expect(await events.next() == .unavailable(reason: "\(reason) gossip address"))

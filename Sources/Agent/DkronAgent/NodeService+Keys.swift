@@ -17,7 +17,7 @@ extension NodeService {
     guard let node = driver as? any KeyRingOwner else {
       let name = configuration[Settings.membership].rawValue
       let command: String =
-        configuration.isSidecar ? "the program's own command, such as 'consul keyring'" : "'serf keys'"
+        configuration.isSidecar ? "the program's own command for this" : "'serf keys'"
       throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use \(command)")
     }
     // Otherwise, one change could remove a key that another one has just made the only one.

@@ -6,7 +6,8 @@ import LocalSystem
 struct Dkron: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: ProgramName.current,
-    abstract: "Join machines into a cluster.",
+    abstract: ProgramName.isSidecar
+      ? "Join a running Dkron, Consul, Nomad or Alertmanager to its cluster." : "Join machines into a cluster.",
     discussion: "To start, run '\(ProgramName.current) agent --retry-join ADDRESS' on each machine.",
     version: "dkron \(Version.current)",
     subcommands: [

@@ -70,7 +70,10 @@ public final class SidecarDriver: MembershipDriver {
       keyRingFile: configuration.keyRingFile, label: try ClusterLabel(configured: configuration.clusterLabel))
     let limit: Duration = configuration.profile.connectTimeout
     let clock: ContinuousClock = ContinuousClock()
-    sidecar = SidecarMembership(program, dialer: SeedDialer(connectTimeout: limit), clock: clock, logger: logger) {
+    let jitterSeed: UInt64 = .random(in: .min ... .max)
+    sidecar = SidecarMembership(
+      program, dialer: SeedDialer(connectTimeout: limit), jitterSeed: jitterSeed, clock: clock, logger: logger
+    ) {
       try await $0.send(connectTimeout: limit, timeout: max(limit * 3, .seconds(5)), clock: clock)
     }
   }
@@ -107,7 +110,7 @@ public final class SidecarDriver: MembershipDriver {
   /// Throws `MembershipError`, because only a member can do this.
   public func forceLeave(_ name: String, prune: Bool) throws {
     throw MembershipError(
-      .rejected, "a sidecar is not a member", remedy: "use the program's own command, such as 'consul force-leave'")
+      .rejected, "a sidecar is not a member", remedy: "use the program's own command for this")
   }
 }
 

@@ -25,7 +25,7 @@ struct Introduction: Sendable {
   /// Waits for a random time.
   let pause: @Sendable () async throws -> Void
 
-  /// Returns the result for the seed, whose state has just been read.
+  /// Returns the result for the seed, whose state has been read before.
   ///
   /// - Throws: `Blocked`, `MembershipError` if the program fails, or `StreamRequest.Failure` if the seed does.
   func run(with seedState: RemoteState) async throws -> SeedOutcome.Result {
@@ -35,13 +35,19 @@ struct Introduction: Sendable {
       seed, among: remote.possibleSenders(at: seed, guess: program.record.name).prefix(Self.nameLimit))
     if name == program.record.name, remote.lists(program.record) { return .thisNode }
     if let name, remote.showsLeave(ofSender: name) { return Self.seedHasLeft }
+    if let own = program.state.product(of: program.record.name), let other = name.flatMap(remote.product), own != other
+    {
+      return .otherCluster(reason: "the seed is a node of \(other), not of \(own); correct the entry or its port")
+    }
 
     // Dkron servers that learn of each other at the same instant may not elect a leader.
     let isSpread: Bool = program.expectsDkronServers && !remote.lists(program.record)
     if isSpread {
       try await pause()
-      (program, remote) = (try await readProgram(), try await client.read(seed))
+      program = try await readProgram()
     }
+    // The first state may be old, since introductions take turns.
+    if !remote.lists(program.record) { remote = try await client.read(seed) }
     try refuseDuplicates(program, remote, name)
     if let outdated = remote.outdatedRecord(of: program.record) {
       try await send([outdated], to: program)
@@ -91,9 +97,9 @@ struct Introduction: Sendable {
     by side: String, _ program: ProgramState, _ remote: RemoteState, _ name: String?
   ) throws(Blocked) -> SeedOutcome.Result {
     if let blocked = blocked(program, remote, name) { throw blocked }
-    let own: String? = Member(program.record, in: program.state).tags["dc"]
-    let other: String? = name.flatMap { remote.nodes[$0] }.flatMap { Member($0, in: remote).tags["dc"] }
-    guard let own, let other, own != other else {
+    guard let own = program.state.tags(of: program.record.name)["dc"], let name,
+      let other = remote.tags(of: name)["dc"], own != other
+    else {
       return .otherCluster(reason: "\(side) has refused the join; see its log, and use seeds of the same program")
     }
     return .otherCluster(

@@ -44,16 +44,15 @@ struct MemberlistClient: Sendable {
 }
 
 extension StreamRequest.Failure {
-  /// The error for the program at an address.
-  func error(ofProgramAt address: PeerAddress) -> MembershipError {
+  /// Returns the error for the program at an address.
+  func error(ofProgramAt address: PeerAddress, keyRemedy: String = "check encrypt") -> MembershipError {
     let remedy: String =
       switch self {
       case .refused, .timedOut, .unreachable: "start it, or set sidecar-addr to its gossip address"
       case .silent: "set sidecar-addr to its gossip port, \(Self.usualPorts), or restart it if it hangs"
       case .closed: "set cluster-label to its label, and sidecar-addr to its gossip port, \(Self.usualPorts)"
       case .notGossip: "set sidecar-addr to its gossip port, \(Self.usualPorts)"
-      case .otherKey, .encrypted, .rejected:
-        "set encrypt to its current key or sidecar-keyring-file to its keyring file, and cluster-label to its label"
+      case .otherKey, .encrypted, .rejected: "\(keyRemedy); if it has a label, set cluster-label to it"
       case .notEncrypted: "remove encrypt, or give the program the same key"
       case .tooLong: Self.sizeRemedy
       }

@@ -1,4 +1,5 @@
 internal import GossipCore
+internal import JoinMembership
 
 /// The members that the program or a seed lists in a push/pull.
 struct RemoteState: Sendable {
@@ -23,6 +24,17 @@ struct RemoteState: Sendable {
   /// Returns whether the state has a live member with the name and the address of a record.
   func lists(_ record: NodeState) -> Bool {
     nodes[record.name].map { !$0.state.isDeadOrLeft && $0.address.hasSameEndpoint(as: record.address) } ?? false
+  }
+
+  /// Returns the tags of a member; none for an unknown name.
+  func tags(of name: String) -> [String: String] { nodes[name].map { Member($0, in: self).tags } ?? [:] }
+
+  /// Returns the program that a member's tags show. These programs would accept each other as members.
+  func product(of name: String) -> String? {
+    let tags: [String: String] = tags(of: name)
+    if DkronTags.markDkron(tags) { return "Dkron" }
+    // A plain Serf agent may have any role, but has no tag for a version.
+    return tags["vsn"] == nil ? nil : ["consul": "Consul", "node": "Consul", "nomad": "Nomad"][tags["role"] ?? ""]
   }
 
   /// Returns whether the node that has sent this state has left. Old versions of memberlist mark it as dead.
@@ -85,10 +97,14 @@ struct NameConflict: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   var description: String {
-    isBetweenLiveMembers
-      ? "name conflict: the program lists '\(name)' at \(address), and the seed at \(otherAddress); give one of them "
-        + "another name, or wait if one has replaced the other"
-      : "name conflict: '\(name)' at \(address) is not accepted yet, because an earlier member at \(otherAddress) had "
-        + "this name; wait, since the name is usually free 30 s after that member has failed"
+    if isBetweenLiveMembers {
+      return "name conflict: the program lists '\(name)' at \(address), and the seed at \(otherAddress); give one of "
+        + "them another name, or wait if one has replaced the other"
+    }
+    let cause: String =
+      address == otherAddress
+      ? "'\(name)' at \(address) is not accepted yet, because it is still listed as failed or left"
+      : "name conflict: '\(name)' at \(address) is not accepted yet, because a member at \(otherAddress) had this name"
+    return "\(cause); wait, since such a record is usually removed after 30 s"
   }
 }

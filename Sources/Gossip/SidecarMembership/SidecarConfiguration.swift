@@ -18,6 +18,12 @@ package struct SidecarConfiguration: Sendable {
     self.label = label
   }
 
+  /// What to do if the program has another key.
+  var keyRemedy: String {
+    guard let keyRingFile else { return "set encrypt to its current key, and restart the sidecar" }
+    return "check that \(FileError.shownPath(keyRingFile)) exists and is its keyring file"
+  }
+
   /// Returns the current keys of the program; nil if it does not encrypt.
   func readKeys() async throws(MembershipError) -> KeyRing? {
     let configured: KeyRing? = key.map { KeyRing(primary: $0) }
@@ -31,7 +37,11 @@ package struct SidecarConfiguration: Sendable {
       // Some programs write the file only when the keys change.
       if error.reason == .notFound, let configured { return configured }
       let remedy: String =
-        error.reason == .notFound ? "start the program, or correct the path" : error.remedy(or: "use only encrypt")
+        switch error.reason {
+        case .notFound: "start the program, or correct the path"
+        case .denied: "let this user read the file and enter its folders, for example with setfacl"
+        default: error.remedy(or: "use only encrypt")
+        }
       throw MembershipError(.denied, "cannot read sidecar-keyring-file: \(error)", remedy: remedy)
     }
     do {

@@ -61,7 +61,7 @@ extension SidecarMembership {
       }
       return ProgramState(address: address, record: record, state: state)
     } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: address)
+      throw failure.error(ofProgramAt: address, keyRemedy: configuration.keyRemedy)
     }
   }
 
@@ -69,7 +69,7 @@ extension SidecarMembership {
   private func programAddress() async throws(MembershipError) -> PeerAddress {
     if failure == nil, let program { return program.address }
     do {
-      let (address, port) = try await configuration.address.find()
+      let (address, port) = try await configuration.address.find(last: program?.address.address)
       return PeerAddress(address, port: port)
     } catch {
       throw MembershipError(
@@ -98,15 +98,15 @@ extension SidecarMembership {
     eventInput.yield(.unavailable(reason: error.description))
   }
 
-  /// Asks for another attempt as soon as a name conflict has changed, which the retry loop would notice up to an interval
-  /// later. Returns the time until the seed may be read again; nil if no seed is blocked.
+  /// Asks for another attempt as soon as a name conflict has changed, since the retry loop may wait for a whole
+  /// interval. Returns the time until the seed may be read again; nil if no seed is blocked.
   private func checkBlockedSeed(_ program: ProgramState) async -> Duration? {
     guard let last = blocked.take(), program.isAlone, let state = try? await makeClient().read(last.seed) else {
       return nil
     }
     if NameConflict(program.state, state, names: last.names) == last.conflict {
       blocked = blocked ?? last
-    } else {
+    } else if failure == nil {
       eventInput.yield(.available)
     }
     return state.readInterval

@@ -31,14 +31,17 @@ package actor SidecarMembership {
   var table: ProgramMembers = ProgramMembers()
   /// The last seed that a name has kept from being joined.
   var blocked: Introduction.Blocked?
+  private var random: SeededGenerator
 
   /// Creates a sidecar. `transport` sends a request, and returns the answer.
   package init(
-    _ configuration: SidecarConfiguration, dialer: SeedDialer, clock: any Clock<Duration>, logger: Logger,
+    _ configuration: SidecarConfiguration, dialer: SeedDialer, jitterSeed: UInt64, clock: any Clock<Duration>,
+    logger: Logger,
     transport: @escaping @Sendable (StreamRequest) async throws -> StreamMessage
   ) {
     self.configuration = configuration
     self.dialer = dialer
+    random = SeededGenerator(seed: jitterSeed)
     self.clock = clock
     self.logger = logger
     self.transport = transport
@@ -67,7 +70,15 @@ package actor SidecarMembership {
     } exchange: {
       await self.introduce(PeerAddress($0.address, port: $0.port ?? 0))
     }
-    return .reported { await join.run(seeds, report: $0) }
+    return .reported { report in
+      do {
+        // Without the program, no seed could be joined, and so all of them would be read.
+        _ = try await self.readProgram()
+        await join.run(seeds, report: report)
+      } catch {
+        await seeds.fail(reason: "\(error)", report: report)
+      }
+    }
   }
 
   private func introduce(_ seed: PeerAddress) async -> SeedOutcome.Result {
@@ -76,8 +87,8 @@ package actor SidecarMembership {
       let state: RemoteState = try await client.read(seed)
       let introduction: Introduction = Introduction(seed: seed, client: client) {
         try await self.readProgram()
-      } pause: { [clock] in
-        try await clock.sleep(for: .milliseconds(.random(in: 100...600)))
+      } pause: {
+        try await self.pause()
       }
       return try await introductions.take { try await introduction.run(with: state) }
     } catch let failure as StreamRequest.Failure {
@@ -89,6 +100,10 @@ package actor SidecarMembership {
     } catch {
       return .failed(reason: "\(error)")
     }
+  }
+
+  private func pause() async throws {
+    try await clock.sleep(for: random.duration(from: .milliseconds(100), to: .milliseconds(600)))
   }
 
   /// Returns a client with the current keys.

@@ -14,7 +14,8 @@ package struct ProgramAddress: Sendable {
   }
 
   /// Returns the current address. Without a host, that is the address of this machine at which the port is open.
-  package func find() async throws(NodeAddressError) -> (address: IPAddress, port: UInt16) {
+  /// While the port is closed, it is `last`.
+  package func find(last: IPAddress?) async throws(NodeAddressError) -> (address: IPAddress, port: UInt16) {
     let interfaces: [NetworkInterface] = await BlockingExecutor.run { NetworkInterface.all() }
     let own: [IPAddress] = interfaces.flatMap(\.assignedAddresses).map(\.ip)
     let resolved: String? = try await AddressSettings.resolve(Self.key, setting, by: SystemResolver(), on: interfaces) {
@@ -28,6 +29,6 @@ package struct ProgramAddress: Sendable {
       let list: String = listeners.prefix(3).map { "\(HostPort($0, port: port))" }.joined(separator: ", ")
       throw .unresolved("several programs listen at port \(port), for example at \(list)")
     }
-    return (listeners.first { !$0.isUnspecified } ?? .loopbackV4, port)
+    return ((listeners.first ?? last).flatMap { $0.isUnspecified ? nil : $0 } ?? .loopbackV4, port)
   }
 }

@@ -33,6 +33,16 @@ extension ProgramTests {
       }
     }
 
+    @Test("The page of a sidecar says why it cannot read its program")
+    func sidecarWithoutProgram() async throws {
+      try await Program.withAgent(["--membership", "sidecar", "--sidecar-addr", "\(ownAddress)"]) { _, agent in
+        try await agent.waitForLine(containing: "waiting for the program")
+        let page = try await load(from: agent)
+        #expect(
+          page.contains(">me has not joined</h1>") && page.contains("Membership</strong>: cannot read the program"))
+      }
+    }
+
     /// Loads the page of an agent in Chromium, and returns the document after the scripts have run.
     ///
     /// Chromium's virtual time does not pass while a request is open. So the page has always received and shown the

@@ -81,8 +81,12 @@ struct ConfigFile {
   }
 
   private static func unreadable(_ error: FileError, at origin: SettingOrigin?) -> ConfigurationProblem {
-    let alternative: String = origin == nil || origin == .flag("config") ? " with --config" : ""
-    return ConfigurationProblem(at: origin, "\(error)", remedy: error.remedy(or: "name another file\(alternative)"))
+    let isOwnFile: Bool = origin == nil || origin == .flag("config")
+    let alternative: String = isOwnFile ? "name another file with --config" : "set encrypt and sidecar-addr instead"
+    let remedy: String =
+      !isOwnFile && error.reason == .denied
+      ? "let this user read the file and enter its folders, for example with setfacl" : error.remedy(or: alternative)
+    return ConfigurationProblem(at: origin, "\(error)", remedy: remedy)
   }
 
   /// Returns the root of the file; nil if the file contains only comments and whitespace.

@@ -63,7 +63,9 @@ package struct ConfigurationLoader: Sendable {
     var context = context
     let (_, fromFile, overriding) = Self.read(flags, configFile, &context)
     let setting = Settings.dataDirectory.untyped
-    let node = overriding[setting.key] ?? fromFile?[setting.key]
+    var given: [String: ConfigNode] = (fromFile ?? [:]).merging(overriding) { $1 }
+    SidecarSource.removeDkronResources(from: &given, &context)
+    let node: ConfigNode? = given[setting.key]
     if node != nil { context.problems = [] }
     var values: [String: SettingValue] = [:]
     do throws(ValueError) {

@@ -4,7 +4,7 @@ import JoinDiscovery
 enum SidecarSource {
   /// Adds the defaults of a sidecar to the given values. Does nothing for another membership.
   static func complete(_ given: inout [String: ConfigNode], _ context: inout ConfigurationContext) {
-    guard value(of: Settings.membership, in: given, context) == .sidecar else { return }
+    guard isSidecar(given, context) else { return }
     removeDkronResources(from: &given, &context)
     let dkron: [String: ConfigNode] =
       value(of: Settings.sidecarDkronConfig, in: given, context).flatMap { $0 }.map { read($0, given, &context) } ?? [:]
@@ -13,7 +13,13 @@ enum SidecarSource {
       Settings.sidecarAddress.key: given[Settings.bindAddress.key] ?? dkron[Settings.bindAddress.key],
       Settings.httpAddress.key: ConfigNode(.scalar(":\(MembershipChoice.sidecar.httpPort)"), at: .default),
     ]
-    given.merge(defaults.compactMapValues(\.self)) { own, _ in own }
+    given.merge(defaults.compactMapValues(\.self)) { own, fallback in
+      own.isNull && fallback.origin != .default ? fallback : own
+    }
+  }
+
+  private static func isSidecar(_ given: [String: ConfigNode], _ context: ConfigurationContext) -> Bool {
+    value(of: Settings.membership, in: given, context) == .sidecar
   }
 
   /// Returns nil for an invalid value, which the loader reports later.
@@ -25,10 +31,13 @@ enum SidecarSource {
   }
 
   /// Removes the folder and the port that a file with settings of the scheduler names. Dkron needs them itself.
-  private static func removeDkronResources(
+  /// Does nothing for another membership.
+  static func removeDkronResources(
     from given: inout [String: ConfigNode], _ context: inout ConfigurationContext
   ) {
-    guard given.contains(where: { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile }) else { return }
+    guard isSidecar(given, context),
+      given.contains(where: { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile })
+    else { return }
     for key in [Settings.dataDirectory.key, Settings.httpAddress.key] {
       guard let origin = given[key]?.origin, origin.isFile else { continue }
       given[key] = nil

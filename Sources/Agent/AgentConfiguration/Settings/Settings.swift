@@ -76,7 +76,7 @@ package enum Settings {
   package static let retryExhausted = Setting.choice(
     "retry-exhausted",
     "What to do after the last allowed attempt: exit with code 1; continue at ten times the interval; or run "
-      + "standalone until a reload or 'dkron join'.", default: RetryExhausted.exit
+      + "standalone until a reload or '\(ProgramName.current) join'.", default: RetryExhausted.exit
   ).reloadable
 
   /// The time between two rejoin checks; zero for none.
@@ -185,8 +185,8 @@ package enum Settings {
   /// The key that encrypts gossip, in base64.
   package static let encrypt = Setting.secret(
     "encrypt",
-    "The gossip key, which all members share, or a reference to it: @env:NAME or @file:/path. 'dkron keygen' creates a "
-      + "key.",
+    "The gossip key, which all members share, or a reference to it: @env:NAME or @file:/path. "
+      + "'\(ProgramName.current) keygen' creates a key.",
     effectIfMissing: "gossip is not encrypted", check: ValueValidator.checkEncryptionKey
   ).formerNames("encrypt-key", "encryption", "encryption-key", "encrypt-file", "gossip-key").usedOnly(
     by: .gossip, .sidecar)

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import JoinPrimitives
+import LocalSystem
 
 /// Validates names, keys and addresses. Each function throws if the value is invalid.
 enum ValueValidator {
@@ -29,7 +30,9 @@ enum ValueValidator {
 
   /// Checks a gossip key: an AES key in base64, as in Serf.
   static func checkEncryptionKey(_ text: String) throws(ValueError) {
-    let remedy = "create a key with 'dkron keygen', and use it for all members"
+    let remedy: String =
+      ProgramName.isSidecar
+      ? "write the key that the program uses" : "create a key with 'dkron keygen', and use it for all members"
     guard let key = Data(base64Encoded: text) else { throw ValueError("the key is not base64", remedy: remedy) }
     if ![16, 24, 32].contains(key.count) {
       throw ValueError("the key has \(key.count) bytes instead of 16, 24 or 32", remedy: remedy)

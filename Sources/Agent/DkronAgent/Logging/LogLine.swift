@@ -2,6 +2,7 @@ internal import AgentAPI
 package import AgentConfiguration
 internal import FoundationEssentials
 internal import JoinPrimitives
+internal import LocalSystem
 package import Logging
 internal import RetryJoin
 internal import StatusServer
@@ -150,7 +151,7 @@ extension CommandFailure {
   package func formatted(as style: LogStyle) -> String {
     problems.map { problem in
       switch style.format {
-      case .text: style.withPriority("dkron: \(problem)\n", of: .critical)
+      case .text: style.withPriority("\(ProgramName.current): \(problem)\n", of: .critical)
       case .json: LogLine(level: .critical, message: problem, fields: [:]).formatted(as: style)
       }
     }.joined()

@@ -28,7 +28,7 @@ package enum StandardOutput {
     guard let code = writeAll(text, to: STDOUT_FILENO) else { return }
     // A reader such as `grep -q` needs no more.
     if code == EPIPE { exit(ExitCode.success.rawValue) }
-    StandardError.write("dkron: cannot write to standard output: \(String(cString: strerror(code)))\n")
+    StandardError.write("\(ProgramName.current): cannot write to standard output: \(String(cString: strerror(code)))\n")
     exit(ExitCode.unavailable.rawValue)
   }
 

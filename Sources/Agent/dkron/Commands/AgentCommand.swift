@@ -8,7 +8,7 @@ import Logging
 
 struct AgentCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "agent", abstract: "Run the agent, which joins the cluster and stays a member.",
+    commandName: "agent", abstract: "Run the agent, which joins this node to the cluster and keeps it there.",
     discussion: """
       You can also set these options in the configuration file, or with variables such as DKRON_RETRY_JOIN. Flags \
       override variables, and variables override the file. The flags of Dkron's scheduler, such as --server, have no \

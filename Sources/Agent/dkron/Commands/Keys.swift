@@ -3,6 +3,7 @@ import ArgumentParser
 import DkronAgent
 import FoundationEssentials
 import JoinDiscovery
+import LocalSystem
 
 struct Keys: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -12,7 +13,7 @@ struct Keys: ParsableCommand {
       and 'dkron keys use' with the new key, and 'dkron keys remove' with the ID of the old one. This also changes the \
       keys of Serf agents in the cluster. Exit code 0: all live members have done it; 69: a member has not, or nothing \
       was changed.
-      """,
+      """.replacing("'dkron ", with: "'\(ProgramName.current) "),
     subcommands: [List.self, Install.self, Use.self, Remove.self])
 
   /// The options of all subcommands.

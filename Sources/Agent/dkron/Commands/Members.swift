@@ -16,12 +16,21 @@ struct Members: AsyncParsableCommand {
     let table = TextTable([["NAME", "ADDRESS", "STATUS", "TAGS"]] + response.document.map(Self.row))
     StandardOutput.write(json ? response.json + "\n" : table.text)
     if watch { StandardOutput.exitWithReader() }
+    var lastError: String?
     while watch {
       try await ContinuousClock().sleep(for: .seconds(1))
       let former = Set(response.document)
       do {
         response = try await agent.fetch([Member].self, from: "/v1/members")
+        lastError = nil
       } catch {
+        // The agent runs, but cannot read the members from another program at the moment.
+        if await agent.isRunning() {
+          if exchange(&lastError, with: error.message) != error.message {
+            StandardError.write(error.formatted(as: .text))
+          }
+          continue
+        }
         guard await agent.waitForEnd() else { throw error }
         StandardError.write("The agent has stopped.\n")
         return
