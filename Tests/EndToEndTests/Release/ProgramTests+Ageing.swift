@@ -1,4 +1,5 @@
 import Foundation
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
@@ -25,6 +26,30 @@ extension ProgramTests {
         for _ in 1...20 where !Self.isNoMore(second, than: first) { second = try await agent.idleUsage() }
         print("after round 2: \(second); \(try await agent.counts())")
         #expect(Self.isNoMore(second, than: first), "first \(first), then \(second)")
+      }
+    }
+
+    @Test("A second round of a sidecar's joins costs no more than the first")
+    func sidecar() async throws {
+      let seed = try SerfAgent("seed")
+      try await seed.run { _ in
+        try await Program.with { program in
+          try await DriverUnderTest.sidecar.withAgent(of: program, [], variables: ["MALLOC_ARENA_MAX": "1"]) { agent in
+            try await agent.waitForLine(containing: "program found")
+            @Sendable func usage() throws -> AgeingAgent.Usage {
+              let usage = try ResourceUsage(of: agent.id)
+              return AgeingAgent.Usage(
+                memory: usage.anonymousMemory, descriptors: usage.openFiles, threads: usage.threads)
+            }
+            func round() async throws {
+              for _ in 1...200 { #expect(try await program.ask("join", "\(seed.seed.endpoint)").status == .code(0)) }
+            }
+            try await round()
+            let first = try usage()
+            try await round()
+            try await eventually("no more than \(first)") { try Self.isNoMore(usage(), than: first) }
+          }
+        }
       }
     }
 
