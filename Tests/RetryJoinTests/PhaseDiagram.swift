@@ -56,6 +56,7 @@ struct PhaseDiagram {
     Step(label: "reload") { $0.send(.reloaded(["a"])) },
     Step(label: "reload without entries") { $0.send(.reloaded([])) },
     Step(label: "manual join") { $0.send(.manualJoin) },
+    Step(label: "the driver recovers") { $0.send(.driverRecovered) },
     Step(label: "stop") { $0.send(.stopRequested) },
   ]
 

@@ -38,6 +38,13 @@ struct RecoveryTests {
     #expect(try #require(loop.remaining(.rejoinCheck)) < .seconds(6))
   }
 
+  @Test("A driver that repeats `available` causes no attempts, unless it reports recoveries", arguments: [false, true])
+  func repeats(isReporter: Bool) {
+    var filter = RecoveryFilter(countsRepeats: isReporter)
+    let events: [MembershipEvent] = [.available, .available, .unavailable(reason: ""), .changed([]), .available]
+    #expect(events.map { filter.isRecovery($0) } == [false, isReporter, false, false, true])
+  }
+
   @Test("A loop that has given up stays so")
   func exhausted() {
     var loop = TestLoop.started(["a"], RetryJoinConfiguration(maxAttempts: 1, onExhausted: .standalone))

@@ -114,6 +114,6 @@ public final class SidecarDriver: MembershipDriver {
   }
 }
 
-extension SidecarDriver: MemberVersionSource {
+extension SidecarDriver: MemberVersionSource, RecoveryReporter {
   package func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
 }

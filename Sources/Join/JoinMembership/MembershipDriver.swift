@@ -78,6 +78,10 @@ extension MembershipDriver {
   }
 }
 
+/// A driver that sends ``MembershipEvent/available`` again only if a failed join may succeed now. Other
+/// drivers may repeat that event without a reason.
+package protocol RecoveryReporter {}
+
 /// An event of a membership layer.
 ///
 /// The cases are final: no release adds one, so a `switch` needs no `default`.
@@ -87,8 +91,7 @@ public enum MembershipEvent: Sendable, Equatable {
   case changed([Member])
   /// The layer can be used, for example because its socket is bound.
   ///
-  /// After any earlier event, this also means that a join that has failed may succeed now. A node that waits for its
-  /// next attempt then starts it at once.
+  /// After ``unavailable(reason:)``, a node that waits for its next attempt starts it at once.
   case available
   /// The layer cannot be used. The driver tries to reach it again.
   case unavailable(reason: String)

@@ -32,6 +32,20 @@ package enum RetryJoinEvent: Sendable, Equatable {
   case stopRequested
 }
 
+/// Decides which events of a driver become `driverRecovered`.
+struct RecoveryFilter {
+  /// Whether the driver is a `RecoveryReporter`.
+  let countsRepeats: Bool
+  /// Nil before the driver has said either.
+  var isAvailable: Bool?
+
+  mutating func isRecovery(_ event: MembershipEvent) -> Bool {
+    if case .changed = event { return false }
+    defer { isAvailable = event == .available }
+    return event == .available && (isAvailable == false || isAvailable == true && countsRepeats)
+  }
+}
+
 /// A timer of the retry loop.
 package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   /// Seeds that were found at the same time are dialed together, in one random order.

@@ -183,11 +183,11 @@ extension RetryJoinLoop {
         await peersFile?.write(endpoints, on: clock)
       }
       group.addTask { [service] in
-        var isFirst: Bool = true
+        var filter: RecoveryFilter = RecoveryFilter(countsRepeats: service.driver is any RecoveryReporter)
         for await event in service.driver.events {
           change.yield()
           service.observe(event)
-          if !exchange(&isFirst, with: false), event == .available { await self.report(.driverRecovered) }
+          if filter.isRecovery(event) { await self.report(.driverRecovered) }
         }
       }
       for await _ in changes {
