@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with:
           persist-credentials: false
-      # scripts/install needs micromamba for Consul and Nomad.
+      # scripts/install needs micromamba for Consul, Nomad and Kubernetes.
       - run: docker run --rm --entrypoint cat mambaorg/micromamba:2 /bin/micromamba | install /dev/stdin ../micromamba
         shell: bash
       # The tests need --privileged, because they create network namespaces and mounts. Some need the address ::1.

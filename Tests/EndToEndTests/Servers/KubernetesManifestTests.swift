@@ -6,7 +6,7 @@ import Testing
 
 @Suite(
   "Kubernetes manifests",
-  .realTime, .long, .needs(RealKubernetes.program, "etcd", "openssl"))
+  .realTime, .needs(RealKubernetes.program, RealKubernetes.etcd, "openssl"))
 struct KubernetesManifestTests {
   private struct StatefulSet: Decodable {
     struct Spec: Decodable { let template: Template }
@@ -21,7 +21,9 @@ struct KubernetesManifestTests {
     return try String(contentsOf: folder.appending(path: name), encoding: .utf8).replacing("default", with: "jobs")
   }
 
-  @Test("A real API server accepts the manifests, and their service account may only list the pods of its namespace")
+  @Test(
+    "A real API server accepts the manifests, and their service account finds only the pods and services of its namespace"
+  )
   func manifests() async throws {
     let manifest = try Self.text("dkron.yml")
     // A comment in the manifest contains the entry.
@@ -40,10 +42,23 @@ struct KubernetesManifestTests {
 
       let token = try await server.makeToken(for: "dkron", in: "jobs")
       let files = ["/config": try server.kubeconfig(user: "{token: \(token)}")]
-      let pods = try await transport.lookUp("\(entry) kubeconfig=/config", files: files, log: log)
-      #expect(pods.report.error == nil)
-      #expect(pods.seeds.map(\.name) == ["jobs/dkron-0"])
-      for options in ["", "namespace=kube-system", "namespace=jobs service=dkron"] {
+      // The server learns of a new role a moment later.
+      try await eventually("the pod", seen: { log.text }) {
+        try await transport.lookUp("\(entry) kubeconfig=/config", files: files, log: log).seeds.map(\.name) == [
+          "jobs/dkron-0"
+        ]
+      }
+      // The controller lists only pods whose node exists.
+      try await server.make("api/v1/nodes", #"{"metadata":{"name":"node-1"}}"#)
+      try await server.withEndpointController {
+        try await eventually("the pod of the service", within: .seconds(180), seen: { log.text }) {
+          let service = try await transport.lookUp(
+            "provider=k8s namespace=jobs service=dkron kubeconfig=/config", files: files, log: log)
+          try #require(service.report.error == nil)
+          return service.seeds.map { "\($0.address) \($0.name ?? "")" } == ["10.0.0.1 jobs/dkron-0"]
+        }
+      }
+      for options in ["", "namespace=kube-system", "namespace=kube-system service=dkron"] {
         let denied = try await transport.lookUp("provider=k8s \(options) kubeconfig=/config", files: files, log: log)
         #expect(denied.report.error?.code == .denied, "\(options)")
       }

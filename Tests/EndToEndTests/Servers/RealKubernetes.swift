@@ -11,7 +11,9 @@ struct RealKubernetes: Sendable {
   static let administrator = "canary-administrator"
   /// The token of the user `reader`.
   static let reader = "canary-reader"
-  static let program = BuiltTool.path("kubernetes/kube-apiserver")
+  static let program = BuiltTool.path("kubernetes/bin/kube-apiserver")
+  static let etcd = BuiltTool.path("kubernetes/bin/etcd")
+  static let controllers = BuiltTool.path("kubernetes/bin/kube-controller-manager")
 
   let port: UInt16
   let authority: TestAuthority
@@ -88,7 +90,30 @@ struct RealKubernetes: Sendable {
     return try JSONDecoder().decode(TokenRequest.self, from: Data(response.utf8)).status.token
   }
 
+  /// Runs the controller that creates the EndpointSlices of services, for as long as `body` runs.
+  func withEndpointController(_ body: () async throws -> Void) async throws {
+    try Data(kubeconfig(user: "{token: \(Self.administrator)}").utf8).write(to: URL(filePath: authority.path("admin")))
+    let arguments = [
+      "--kubeconfig=\(authority.path("admin"))", "--controllers=endpointslice-controller", "--leader-elect=false",
+      "--secure-port=0",
+    ]
+    try await withProcess(Self.controllers, arguments) { _ in try await body() }
+  }
+
+  /// Whether the server has created its own roles and namespaces.
+  fileprivate var isReady: Bool {
+    get async throws { try await send("GET", "readyz", "", type: "text/plain").status == 200 }
+  }
+
   private func call(_ method: String, _ path: String, _ body: String, type: String) async throws -> String {
+    let (status, text) = try await send(method, path, body, type: type)
+    try #require((200..<300).contains(status), "\(method) \(path) returned \(status): \(text)")
+    return text
+  }
+
+  private func send(
+    _ method: String, _ path: String, _ body: String, type: String
+  ) async throws -> (status: Int, text: String) {
     var tls = TLSOptions()
     tls.rootsPEM = try authority.text("ca.pem")
     let response = try await transport.send(
@@ -96,9 +121,7 @@ struct RealKubernetes: Sendable {
         method: method, url: "\(url)/\(path)",
         headers: [("Content-Type", type), ("Authorization", "Bearer \(Self.administrator)")], body: Array(body.utf8),
         timeout: .seconds(60), tls: tls))
-    let text = String(decoding: try await response.body.collect(limit: 1 << 20), as: UTF8.self)
-    try #require((200..<300).contains(response.status), "\(method) \(path) returned \(response.status): \(text)")
-    return text
+    return (response.status, String(decoding: try await response.body.collect(limit: 1 << 20), as: UTF8.self))
   }
 }
 
@@ -125,7 +148,7 @@ func withRealKubernetes<Result: Sendable>(
         "service-account-signing-key-file": authority.path("ca.key"),
         // Without this option, the server needs a default route. Nothing connects to the address.
         "advertise-address": "192.0.2.1",
-        // This plugin rejects pods until a controller has created a service account, and no controller runs here.
+        // This plugin rejects pods until their service account exists, and its controller does not run here.
         "disable-admission-plugins": "ServiceAccount",
       ].map { "--\($0)=\($1)" }
       return try await withProcess(
@@ -133,7 +156,11 @@ func withRealKubernetes<Result: Sendable>(
       ) { process in
         try await process.waitForLine(containing: "Serving securely on", within: .seconds(180))
         return try await AsyncHTTPTransport.with(environment: [:]) { transport in
-          try await body(RealKubernetes(port: port, authority: authority, transport: transport), transport)
+          let server = RealKubernetes(port: port, authority: authority, transport: transport)
+          try await eventually("a ready API server", within: .seconds(180), seen: { process.errors }) {
+            try await server.isReady
+          }
+          return try await body(server, transport)
         }
       }
     }
@@ -150,7 +177,7 @@ private func withEtcd<Result: Sendable>(
     "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", peerURL,
     "--initial-advertise-peer-urls", peerURL, "--initial-cluster", "default=\(peerURL)", "--unsafe-no-fsync",
   ]
-  return try await withProcess("etcd", arguments) { process in
+  return try await withProcess(RealKubernetes.etcd, arguments) { process in
     try await process.waitForLine(containing: "ready to serve client requests")
     return try await body(url)
   }

@@ -6,7 +6,7 @@ import Testing
 
 @Suite(
   "Kubernetes lookups against a real API server",
-  .realTime, .long, .needs(RealKubernetes.program, "etcd", "openssl"))
+  .realTime, .needs(RealKubernetes.program, RealKubernetes.etcd, "openssl"))
 struct RealKubernetesTests {
   private static let reader = "{token: \(RealKubernetes.reader)}"
   private static let administrator = "{token: \(RealKubernetes.administrator)}"
@@ -34,6 +34,10 @@ struct RealKubernetesTests {
       let cluster = Cluster(server: server, transport: transport, log: log)
       try await makePods(server)
       try await makeReaderRole(server)
+      // The server learns of a new role a moment later.
+      try await eventually("the role") {
+        try await cluster.lookUp("namespace=jobs", user: Self.reader).report.error == nil
+      }
       try await expectPods(cluster)
       try await expectCredentials(cluster)
       try await expectMistakes(cluster)
