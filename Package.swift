@@ -193,7 +193,7 @@ let package = Package(
 
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
-    Folder.support.library("YAMLTree", ["CLibYAML"]),
+    Folder.support.library("YAMLTree", ["CLibYAML", "JoinPrimitives"]),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),

@@ -71,10 +71,17 @@ enum FuzzSeeds {
     case .ec2: []
     case .json: jsonFiles.map { Array($0.utf8) }
     case .dns: [response]
-    case .hosts: hostLists.map { Array($0.utf8) }
+    case .hosts: (hostLists + savedLists).map { Array($0.utf8) }
     case .ini: [Array("; a\r\n[profile a]\r\nkey = b\r\nec2 =\n  endpoint_url = c\n[b]\n".utf8)]
     case .key: keys
     case .values: values.map { Array($0.utf8) }
     }
   }
+
+  private static let savedLists: [String] = [
+    "Servers\nName;IP;Port\n\"a;b\";10.0.0.1/24;1\n", "127.0.0.1 localhost\n10.0.0.1\ta b // c\n",
+    "[a]\nb[01:03:2] ansible_host='10.0.0.1'\n[c:children]\na\n",
+    "all:\n  children:\n    a:\n      hosts: {b: ~}\n---\n",
+    "/* a */[\u{A0}{\"Host\": \"a.\"} # b\n]",
+  ]
 }

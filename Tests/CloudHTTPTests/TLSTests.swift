@@ -79,7 +79,8 @@ struct TLSTests {
       #expect(error?.code == .tls)
       #expect(
         error?.message == """
-          127.0.0.1:\(server.port) has a certificate that is not trusted: its issuer is unknown, or it has expired
+          127.0.0.1:\(server.port) has a certificate that is not trusted: its chain ends at the unknown issuer \
+          'dkron test authority'
           """)
     }
   }
@@ -126,7 +127,7 @@ struct TLSTests {
       request.tls.rootsPEM = roots
       let error = await AsyncHTTPTransportTests.failure(of: request)
       #expect(error?.code == .tls)
-      #expect(error?.message == "localhost:\(server.port) has a certificate for another host name")
+      #expect(error?.message == "localhost:\(server.port) has a certificate for another host name: cloud.example")
       request.tls.serverName = "cloud.example"
       #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
     }

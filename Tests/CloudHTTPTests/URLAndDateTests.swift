@@ -39,7 +39,7 @@ struct URLAndDateTests {
     arguments: [
       ExpectedParts(url: "http://a.example", origin: "http://a.example", target: "/", hostAndPort: "a.example:80"),
       ExpectedParts(
-        url: "HTTPS://A.Example.:443/B?c=D#e", origin: "https://a.example", target: "/B?c=D",
+        url: "HTTPS://A.Example.:443/B?c=D#e", origin: "https://a.example.", target: "/B?c=D",
         hostAndPort: "a.example:443"),
       ExpectedParts(
         url: "https://u:p@a.example:8443?x", origin: "https://a.example:8443", target: "/?x",

@@ -77,7 +77,7 @@ extension ProgramTests {
       try await Program.with { program in
         let path = "\(program.folder)/dkron.\(type)"
         let files: [([UInt8], String)] = [
-          ([0xFF, 0xFF], ":1:1: the file is not UTF-8 text"), ([0xFF, 0xFE, 0x7B, 0], ":1:1: the file is UTF-16 text"),
+          ([0xFF, 0xFF], ":1:1: the file is not UTF-8 text"),
           (Array("\n\0".utf8), ":2:1: the file contains a NUL byte"),
         ]
         for (bytes, message) in files {

@@ -74,6 +74,13 @@ struct KeyRingTests {
     #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path()) == ["keyring.json"])
   }
 
+  @Test("A key ring file may be UTF-16, and may have comments and spaces around a key")
+  func editedFile() throws {
+    let key = "MDEyMzQ1Njc4OWFiY2RlZg=="
+    let bytes = "\u{FEFF}// new\r\n[\u{A0}\" \(key)\\n\"]".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+    #expect(try KeyRingFile(path: "/ring").decode(bytes).primary.base64.reveal() == key)
+  }
+
   @Test(
     "An invalid key ring file is an error with the path, the cause and a remedy",
     arguments: [("{}", "not a JSON array"), ("[]", "0 keys"), (#"["AAAA"]"#, "entry 1: the key has 3 bytes")])

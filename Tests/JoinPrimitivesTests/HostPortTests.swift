@@ -28,8 +28,8 @@ struct HostPortTests {
   @Test(
     "A host name is printed in lower case, without a trailing dot",
     arguments: [
-      ("a", "a"), ("LOCALHOST:8946", "localhost:8946"), ("DB.Example.:8946", "db.example:8946"),
-      ("db.example.", "db.example"),
+      ("a", "a"), ("LOCALHOST:8946", "localhost:8946"), ("DB.Example.:8946", "db.example.:8946"),
+      ("db.example.", "db.example."), ("localhost.", "localhost"),
       ("dkron-0.dkron.default.svc.cluster.local:8946", "dkron-0.dkron.default.svc.cluster.local:8946"),
       ("_dkron._tcp.example", "_dkron._tcp.example"), ("my_host", "my_host"), ("4-server", "4-server"),
       ("10.0.0.5.example", "10.0.0.5.example"), ("10-0-0-5.example:80", "10-0-0-5.example:80"),

@@ -22,7 +22,7 @@ import Testing
     let pages = try await ProviderLookup().run(entry, ScriptedTransport(.text(200, Self.instances)))
     let page = try #require(pages.first)
     #expect(pages.addresses == ["2001:db8::2", "10.0.0.1:8946"])
-    #expect(page.seeds.map(\.isReady) == [true, false])
+    #expect(pages.map { $0.seeds.map(\.isReady) } == [[true], [false]])
     #expect(page.hosts.map(\.description) == ["c.example:20100"])
     #expect(page.skipped == ["without the tag": 1])
     #expect(page.warnings.isEmpty)
@@ -60,7 +60,8 @@ import Testing
   func files() async throws {
     let lookup = ProviderLookup(
       environment: [
-        "CONSUL_HTTP_TOKEN_FILE": "/token", "CONSUL_CACERT": "/ca.pem", "CONSUL_CLIENT_CERT": "/cert.pem",
+        "CONSUL_HTTP_TOKEN_FILE": "/token", "CONSUL_HTTP_TOKEN": "other", "CONSUL_CACERT": "/ca.pem",
+        "CONSUL_CLIENT_CERT": "/cert.pem",
         "CONSUL_CLIENT_KEY": "/key.pem",
       ],
       files: InMemoryFiles(["/token": "canary-token\n", "/ca.pem": "roots", "/cert.pem": "chain", "/key.pem": "canary"])
@@ -96,5 +97,20 @@ import Testing
     ])
   func errors(_ example: ErrorExample) throws {
     try example.check(Consul.classify(example.response), says: example.bodyOrServiceCode)
+  }
+
+  @Test("With max=1, a passing instance with a host name wins over a failing one with an address")
+  func maximum() async throws {
+    let instances = """
+      [{"Node":{},"Service":{"Address":"10.0.0.1"},"Checks":[{"Status":"critical"}]},
+      {"Node":{},"Service":{"Address":"b.example"},"Checks":[{"Status":"passing"}]}]
+      """
+    let context = DiscoveryContext.test(
+      clock: ManualClock(), resolver: ScriptedResolver(addresses: ["b.example": IPAddress.all(in: ["10.0.0.2"])]),
+      transport: ScriptedTransport(.text(200, instances)))
+    let found = AwaitableValue<[SeedPage]>([])
+    _ = await DiscoverySession(registry: ProviderLookup.registry, context: context)
+      .lookUp(try JoinEntry.parse("provider=consul service=dkron max=1")) { page in found.change { $0.append(page) } }
+    #expect(found.current.addresses == ["10.0.0.2"])
   }
 }

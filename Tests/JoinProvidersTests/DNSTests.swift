@@ -21,7 +21,8 @@ import Testing
   @Test("Without a resolver, the lookup resolves the host name like any other")
   func hostName() async throws {
     let dns = ScriptedDNSClient()
-    #expect(try await run("provider=dns name=tasks.Dkron.", dns).hosts == ["tasks.dkron"])
+    #expect(try await run("provider=dns name=tasks.Dkron.", dns).hosts == ["tasks.dkron."])
+    #expect(try await run("provider=dns name=tasks.Dkron", dns).hosts == ["tasks.dkron"])
     #expect(dns.questions.isEmpty)
   }
 
@@ -48,7 +49,7 @@ import Testing
     ])
     let found = try await run(Self.srv, dns)
     #expect(found.addresses == ["10.0.0.1:9000", "[fd00::1]:9000"])
-    #expect(found.hosts == ["b.example", "c.example:8946"])
+    #expect(found.hosts == ["b.example.", "c.example.:8946"])
 
     let foundByResolver = try await run("\(Self.srv) resolver=10.0.0.53", dns)
     #expect(foundByResolver.addresses == ["10.0.0.1:9000", "[fd00::1]:9000", "10.0.0.2"])
@@ -87,6 +88,7 @@ import Testing
     let dns = ScriptedDNSClient()
     _ = await ProviderLookup(dns: dns).failure("provider=srv \(options)")
     #expect(dns.questions.map { "\($0.question.name)" } == [name])
+    #expect(dns.questions.map(\.question.name.isAbsolute) == [options.hasSuffix(".")])
   }
 
   @Test(

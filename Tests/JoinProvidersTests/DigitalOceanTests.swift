@@ -50,7 +50,7 @@ import Testing
 
   @Test("A token with a line break is an error, and no request is sent")
   func lineBreak() async throws {
-    let lookup = ProviderLookup(environment: ["DIGITALOCEAN_TOKEN": "canary-token\r"])
+    let lookup = ProviderLookup(environment: ["DIGITALOCEAN_TOKEN": "canary\rtoken"])
     let transport = ScriptedTransport()
     let error = try #require(await lookup.failure("provider=digitalocean region=ams3 tag_name=dkron", transport))
     #expect(error.code == .configuration)

@@ -72,7 +72,7 @@ import Testing
 
   @Test(
     "The option url rejects a URL that is not a base URL or would send the token unencrypted",
-    arguments: ["http://metal.example/", "ftp://metal.example/", "https://metal.example/?a=b", "metal.example"])
+    arguments: ["http://metal.example/", "ftp://metal.example/", "https://metal.example/?a=b", "metal"])
   func invalidURL(url: String) async throws {
     let error = try #require(await ProviderLookup().failure("\(Self.entry) url='\(url)'"))
     #expect(error.code == .configuration)

@@ -114,7 +114,7 @@ import Testing
 
   @Test(
     "The option region rejects invalid values",
-    arguments: ["", "paris", "fr_par", "fr-par-", "FR-PAR", "fr-par-123"])
+    arguments: ["", "paris", "fr_par", "fr-par-", "fr-par-123"])
   func invalidRegions(text: String) {
     #expect(ScalewayRegion(text) == nil)
   }

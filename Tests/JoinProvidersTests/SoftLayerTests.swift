@@ -50,23 +50,19 @@ import Testing
     let request = try #require(transport.requests.first)
     #expect(
       parameter("objectFilter", of: request)
-        == #"{"virtualGuests":{"datacenter":{"name":{"operation":"dal10"}},"id":{"operation":"orderBy","options":"#
-        + #"[{"name":"sort","value":["ASC"]}]},"tagReferences":{"tag":{"name":{"operation":"dkron"}}}}}"#)
+        == #"{"virtualGuests":{"datacenter":{"name":{"operation":"_= dal10"}},"id":{"operation":"orderBy","options":"#
+        + #"[{"name":"sort","value":["ASC"]}]},"tagReferences":{"tag":{"name":{"operation":"_= dkron"}}}}}"#)
     #expect(parameter("objectMask", of: request)?.hasPrefix("mask[id,hostname,primaryBackendIpAddress,") == true)
     // The base64 form of ops:canary-key.
     #expect(request.header("Authorization") == "Basic b3BzOmNhbmFyeS1rZXk=")
   }
 
-  @Test(
-    "A tag that starts with an operator is not part of the query, and neither is tag.NAME",
-    arguments: ["tag_value=~dkron", "tag_value='*'", "tag_value='!=x'", "tag_value='^d'", "tag.role=server"])
-  func unsearchableTags(option: String) async throws {
+  @Test("The first character of a tag cannot become an operator", arguments: ["~dkron", "*", "!=x", "^d"])
+  func operators(tag: String) async throws {
     let transport = ScriptedTransport(.text(200, "[]"))
-    _ = try await ProviderLookup().run(
-      "provider=softlayer datacenter=dal10 \(option) username=ops api_key=canary-key", transport)
+    _ = try await ProviderLookup().run("provider=softlayer tag_value='\(tag)' username=ops api_key=canary", transport)
     let filter = try #require(parameter("objectFilter", of: transport.requests.first))
-    #expect(!filter.contains("tagReferences"))
-    #expect(filter.contains("dal10"))
+    #expect(filter.contains(#"{"operation":"_= \#(tag)"}"#) && !filter.contains("datacenter"))
   }
 
   @Test(

@@ -51,7 +51,7 @@ struct ResolverConfigurationTests {
   @Test(
     "A name with few dots is first looked up in the search domains",
     arguments: [
-      ("db", ["db.a.example", "db.b.example", "db"]),
+      ("db.", ["db"]), ("db", ["db.a.example", "db.b.example", "db"]),
       ("_dkron._tcp", ["_dkron._tcp.a.example", "_dkron._tcp.b.example", "_dkron._tcp"]),
       ("db.prod.example", ["db.prod.example", "db.prod.example.a.example", "db.prod.example.b.example"]),
     ])

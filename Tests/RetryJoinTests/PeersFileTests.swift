@@ -95,6 +95,15 @@ struct PeersFileTests {
     }
   }
 
+  @Test("A file of an earlier release matches a host name whose final dot that release has removed")
+  func finalDot() throws {
+    let digests = try ["db.example", "db.example."].map {
+      PeersFile.Fingerprint(
+        entries: [try JoinEntry.parse($0)], registry: ProviderRegistry([]), environment: [:], scope: [])
+    }
+    #expect(digests[0].earlier == digests[1].earlier && digests[0].current != digests[1].current)
+  }
+
   @Test("Of a large cluster, 64 to 128 peers are stored")
   func peerLimit() throws {
     try withFolder {

@@ -27,6 +27,11 @@ struct YAMLReaderTests {
     ("a: &x {b: c, d: e}\nf:\n  <<: *x\n  d: g\n", "{a:{b:'c',d:'e'},f:{d:'g',b:'c'}}"),
     ("- &x {a: 1}\n- &y {a: 2, b: 3}\n- <<: [*x, *y]\n", "[{a:'1'},{a:'2',b:'3'},{a:'1',b:'3'}]"),
     ("- &x a\n- &x b\n- *x\n", "['a','b','b']"), ("a: !!python/unicode 'b'\n", "{a:'b'}"),
+    ("a: b\n---\n", "{a:'b'}"), ("```yaml\na: b\n```\n", "{a:'b'}"),
+    ("---\n---\na: b\n--- # end\n---\n...\n", "{a:'b'}"),
+    // No-break spaces stay in values, unless the whole text comes from a web page.
+    ("a:\n\u{A0}\u{A0}-\u{A0}b\u{A0}c\n", "{a:['b c']}"), ("a:\u{A0}b", "{a:'b'}"), ("a: b\u{A0}", "{a:'b'}"),
+    ("a: b\u{A0}c\nd: 'e:\u{A0}' # \u{A0}\n", "{a:'b\u{A0}c',d:'e:\u{A0}'}"),
     // A value with a custom tag becomes a mapping, so that it is not mistaken for the string itself.
     ("a: !secret b\n", "{a:{!secret:'b'}}"),
   ]
@@ -34,6 +39,12 @@ struct YAMLReaderTests {
   @Test("A document becomes a tree in which numbers and Booleans remain strings", arguments: documents)
   func tree(_ text: String, expected: String) throws {
     #expect(try outline(text) == expected)
+  }
+
+  @Test("UTF-16 is read in both byte orders, with and without a mark", arguments: ["\u{FEFF}", ""], [false, true])
+  func utf16(mark: String, isBigEndian: Bool) throws {
+    let bytes = "\(mark)a: é😀\r\n".utf16.flatMap { withUnsafeBytes(of: isBigEndian ? $0.bigEndian : $0, Array.init) }
+    #expect(try YAMLReader.read(bytes).map(outline) == "{a:'é😀'}")
   }
 
   private func expectError(in bytes: [UInt8], _ message: String, line: Int, column: Int) {
@@ -59,7 +70,6 @@ struct YAMLReaderTests {
   static let invalidBytes: [([UInt8], String, Int, Int)] = [
     ([0xFF, 0xFF], "the file is not UTF-8 text", 1, 1),
     (Array("a: b\nc: é".utf8) + [0xE9], "the file is not UTF-8 text", 2, 5),
-    ([0xFF, 0xFE, 0x61, 0], "the file is UTF-16 text", 1, 1), ([0xFE, 0xFF], "the file is UTF-16 text", 1, 1),
     (Array("a: b\nc\0".utf8), "a NUL byte", 2, 2), ([0], "a NUL byte", 1, 1),
     (Array("a: b\u{1}\n".utf8), "control characters are not allowed", 1, 5),
   ]

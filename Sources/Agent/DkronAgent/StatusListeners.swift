@@ -61,7 +61,8 @@ struct StatusListeners: Sendable {
       configuration[Settings.advertiseAddress],
     ]
     let configured = settings.compactMap { text -> String? in
-      if let text, case .name(let name)? = (try? ListenAddress(parsing: text))?.host { name.lowercased() } else { nil }
+      guard let text, case .name(let name)? = (try? ListenAddress(parsing: text))?.host else { return nil }
+      return name.withoutFinalDot
     }
     return await BlockingExecutor.run { MachineNames.read() }.union(configured)
   }

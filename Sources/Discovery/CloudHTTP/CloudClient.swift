@@ -60,7 +60,9 @@ public struct CloudClient: Sendable {
     budget.recordRequest()
     var attempt = 1
     while true {
-      let prepared = try await request()
+      var prepared: CloudRequest = try await request()
+      if let tls = context.tls, prepared.tls == TLSOptions() { prepared.tls = tls }
+      prepared.socketPath = context.socketPath
       context.secrets.add(prepared.secrets)
       if prepared.header("Authorization")?.hasPrefix("Basic ") == true { context.secrets.notePassword() }
       switch await send(prepared, classify: classify, remedy: remedy, read: read) {
@@ -142,7 +144,9 @@ public struct CloudClient: Sendable {
       return .failure(error, isTransient: error.code == .throttled || error.code == .serverFault)
     } catch let error as HTTPTransportError {
       let isTransient = !Task.isCancelled && error.code.isTransient && retries.repeatsUnansweredRequests
-      return .failure(DiscoveryError(error, in: provider, remedy: remedy(error)), isTransient: isTransient)
+      return .failure(
+        DiscoveryError(error, in: provider, remedy: remedy(error), hasTLSOptions: context.tls != nil),
+        isTransient: isTransient)
     } catch is CancellationError {
       return .failure(cancellationError(for: request), isTransient: false)
     } catch {
@@ -162,7 +166,8 @@ public struct CloudClient: Sendable {
   }
 
   private func displayURL(_ request: CloudRequest) -> String {
-    URLParts(request.url)?.originAndPath ?? "the request's URL"
+    guard let url = URLParts(request.url) else { return "the request's URL" }
+    return request.socketPath.map { "\(url.path) at unix://\($0)" } ?? url.originAndPath
   }
 
   private func cancellationError(for request: CloudRequest) -> DiscoveryError {

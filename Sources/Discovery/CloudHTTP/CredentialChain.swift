@@ -47,7 +47,7 @@ package struct CredentialChain<Credential: Sendable>: Sendable {
     var reasons: [String] = []
     for source in sources {
       do {
-        switch try await source.load(context) {
+        switch try await source.load(context.forOtherHosts) {
         case .found(let credential, let origin): return (credential, origin)
         case .absent(let reason): reasons.append("\(source.name): \(reason)")
         }

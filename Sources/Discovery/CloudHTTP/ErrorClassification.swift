@@ -61,6 +61,9 @@ extension ErrorClassification {
         message: "\(response.url) answered \(response.status): redirects\(target ?? "") are not followed, because "
           + "the request may contain credentials",
         remedy: "correct the endpoint, or the proxy that sends the redirect")
+    // Servers in Go and nginx say this.
+    case 400 where response.excerpt?.contains(/HTTP request (to an HTTPS server|was sent to HTTPS port)/) == true:
+      self.init(code: .badResponse, message: message, remedy: "write https:// instead of http://")
     case 401:
       self.init(code: .denied, message: message, remedy: credentialsRemedy, refusesCredentials: true)
     case 403: self.init(code: .denied, message: message, remedy: credentialsRemedy)
@@ -100,7 +103,8 @@ extension DiscoveryError {
   }
 
   /// Creates the error for a request without a complete response. `remedy` replaces the usual one.
-  package init(_ error: HTTPTransportError, in provider: String, remedy: String? = nil) {
+  /// `hasTLSOptions` is true if the provider has options such as `cacert`.
+  package init(_ error: HTTPTransportError, in provider: String, remedy: String? = nil, hasTLSOptions: Bool = false) {
     let (code, usualRemedy): (Code, String) =
       switch error.code {
       case .badURL: (.configuration, "correct the endpoint")
@@ -108,7 +112,7 @@ extension DiscoveryError {
       case .unresolvable: (.unreachable, "check the name and the name servers of this machine")
       case .refused: (.unreachable, "check that the service listens there and no firewall rejects it")
       case .timedOut: (.timedOut, "check routes, firewalls and the proxy variables")
-      case .tls: (.unreachable, "check the root certificates (SSL_CERT_FILE, SSL_CERT_DIR) and this machine's clock")
+      case .tls: (.unreachable, "check the TLS settings of the server, and any proxy in between")
       case .plaintext: (.unreachable, "write http:// instead of https://, or give the port that uses TLS")
       case .proxy:
         (.proxy, "check HTTP_PROXY, HTTPS_PROXY and NO_PROXY, and that the proxy runs and allows this host")
@@ -117,7 +121,28 @@ extension DiscoveryError {
       case .malformed: (.badResponse, "check the endpoint and any proxy in between")
       case .cancelled: (.cancelled, "no action needed: the lookup was cancelled")
       }
-    self.init(code, in: provider, error.message, remedy: remedy ?? usualRemedy)
+    self.init(
+      code, in: provider, error.message,
+      remedy: remedy ?? error.cause?.remedy(hasTLSOptions: hasTLSOptions) ?? usualRemedy)
+  }
+}
+
+extension HTTPTransportError.Cause {
+  fileprivate func remedy(hasTLSOptions: Bool) -> String {
+    switch self {
+    case .untrustedIssuer:
+      hasTLSOptions
+        ? "set cacert= to a file with the certificate of the issuer, or add it to the file in SSL_CERT_FILE"
+        : "add the certificate of the issuer to the file in SSL_CERT_FILE"
+    case .expired: "renew the certificate of the server, or set the clock of this machine"
+    case .otherHostName:
+      "use a name from the certificate in the URL" + (hasTLSOptions ? ", or set tls_server_name= to it" : "")
+    case .clientCertificateMissing: hasTLSOptions ? "add cert= and key=" : "use a port that does not require one"
+    case .clientCertificateRefused:
+      "use a client certificate that has not expired, from an issuer that the server trusts"
+    case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
+    case .stalled: "check the load of the service, any proxy, and the MTU: the network may lose large packets"
+    }
   }
 }
 

@@ -42,6 +42,34 @@ public struct ServiceEndpoint: Sendable, Equatable {
     return ["the token is sent to \(url.hostAndPort) without encryption; use https, or an agent on this machine"]
   }
 
+  /// Returns the endpoint without the path of the API, such as `api2/json`, or without the first part of that path.
+  package func removing(apiPath: String) -> ServiceEndpoint {
+    let segments: [Substring] = apiPath.split(separator: "/")
+    let path: String = URLParts(base)?.path ?? ""
+    let suffixes: [String] = segments.indices.reversed().map { segments[...$0].joined(separator: "/") + "/" }
+    guard let suffix = suffixes.first(where: { path.hasSuffix("/\($0)") }) else { return self }
+    return ServiceEndpoint(String(base.dropLast(suffix.count)), allowsHTTP: true) ?? self
+  }
+
+  /// Calls `body` with the endpoint. If that fails with 404 and the URL has no version, calls it again with the path of
+  /// the API, such as `v2`. The URL alone does not show whether a proxy adds this path.
+  package func trying<Value>(
+    apiPath: String, _ body: (ServiceEndpoint) async throws(DiscoveryError) -> Value
+  ) async throws(DiscoveryError) -> Value {
+    do {
+      return try await body(self)
+    } catch let first {
+      guard first.response?.status == 404, URLParts(base)?.path.contains(/\/v[0-9]/) == false,
+        let complete = ServiceEndpoint(removing(apiPath: apiPath).base + apiPath, allowsHTTP: true)
+      else { throw first }
+      do {
+        return try await body(complete)
+      } catch {
+        throw error.response?.status == 404 ? first : error
+      }
+    }
+  }
+
   /// Returns whether a host is this machine.
   package static func isThisMachine(_ host: String) -> Bool {
     host == "localhost" || IPAddress(host)?.isLoopback == true
@@ -49,7 +77,7 @@ public struct ServiceEndpoint: Sendable, Equatable {
 }
 
 extension ProviderOption where Value == ServiceEndpoint {
-  /// Creates an option for the base URL of the service.
+  /// Creates an option for the base URL of the service. Without `allowsHTTP`, `https://` can be left out.
   ///
   /// - Parameters:
   ///   - key: The key in entries.
@@ -65,6 +93,15 @@ extension ProviderOption where Value == ServiceEndpoint {
       expecting: allowsHTTP
         ? "an http or https URL without user and query"
         : "an https URL without user and query, or an http URL on localhost")
-    return Self(spec) { ServiceEndpoint($0, allowsHTTP: allowsHTTP) }
+    return Self(spec) { text in
+      // A single word may be a misplaced secret, which must not reach a name server.
+      let isHost: Bool = !allowsHTTP && text.prefixMatch(of: /[a-z0-9-]+(\.[a-z0-9-]+)+\.?(:[0-9]+)?(\/|$)/) != nil
+      return ServiceEndpoint(isHost ? "https://\(text)" : text, allowsHTTP: allowsHTTP)
+    }
+  }
+
+  /// Returns a copy of the option whose URL may end in the path of the API, which the provider adds itself.
+  package func apiPath(_ path: String) -> Self {
+    Self(spec) { [parse] in parse($0)?.removing(apiPath: path) }
   }
 }

@@ -1,9 +1,16 @@
+import JoinPrimitives
+
 /// The parts of an absolute http or https URL, without percent-decoding.
 package struct URLParts: Sendable, Hashable {
+  /// The visible ASCII characters that `PercentEncoding` would encode, but that a complete URL must keep.
+  package static let specialCharacters: String = ##"!"#$%&'()*+,/:;<=>?@[\]^`{|}"##
+
   /// `http` or `https`.
   package let scheme: String
   /// The host in lower case, without brackets and without a final dot.
   package let host: String
+  /// The host to resolve. It keeps a final dot, which excludes the search domains.
+  let hostToResolve: String
   /// The port, or the default of the scheme if the URL has none.
   package let port: UInt16
   /// The path; `/` if the URL has none.
@@ -22,7 +29,8 @@ package struct URLParts: Sendable, Hashable {
     let address = authority.lastIndex(of: "@").map { authority[authority.index(after: $0)...] } ?? authority
     guard let (host, port) = Self.parseHostAndPort(address) else { return nil }
     self.scheme = scheme
-    self.host = host
+    self.host = host.withoutFinalDot
+    hostToResolve = host
     self.port = port ?? (scheme == "https" ? 443 : 80)
     let target = rest.dropFirst(authority.count)
     let path = target.prefix { $0 != "?" }
@@ -45,8 +53,8 @@ package struct URLParts: Sendable, Hashable {
       host = text[..<colon]
       port = text[text.index(after: colon)...]
     }
-    if host.hasSuffix(".") { host = host.dropLast() }
-    guard !host.isEmpty else { return nil }
+    guard !host.isEmpty, host != "." else { return nil }
+    if IPAddress(host.withoutFinalDot) != nil { host = host.withoutFinalDot[...] }
     guard let port, !port.isEmpty else { return (host.lowercased(), nil) }
     guard port.allSatisfy({ $0.isASCII && $0.isNumber }), let number = UInt16(port), number > 0 else {
       return nil
@@ -66,7 +74,9 @@ package struct URLParts: Sendable, Hashable {
   package var hostAndPort: String { "\(bracketedHost):\(port)" }
 
   /// The scheme, host and port.
-  package var origin: String { "\(scheme)://\(authority)" }
+  package var origin: String {
+    "\(scheme)://\(host == hostToResolve ? authority : hostToResolve + authority.dropFirst(host.count))"
+  }
 
   /// The URL without user, query and fragment.
   package var originAndPath: String { origin + path }

@@ -51,6 +51,8 @@ struct CanonicalRequest {
     var host = authority.split(separator: "@").last.map { $0.lowercased() } ?? ""
     let defaultPorts = ["https": ":443", "http": ":80"]
     if let port = defaultPorts[scheme], host.hasSuffix(port) { host.removeLast(port.count) }
+    // The header has the name without a final dot.
+    host = host.replacing(".:", with: ":").withoutFinalDot
     let (headerLines, names) = Self.canonical(headers + [(name: "host", value: host)])
     signedHeaders = names
     text = [

@@ -11,8 +11,8 @@ enum Consul: DiscoveryProvider {
     options: [
       service.spec, tags.spec, passing.spec, dataCenter.spec, namespace.spec, partition.spec, url.spec, usesTLS.spec,
       token.spec,
-    ] + tlsFiles.specs,
-    rules: [.together(["cert", "key"])],
+    ] + tls.specs,
+    rules: [TLSSettings.rule],
     example: "provider=consul service=dkron tag=server",
     rowNoun: "instance")
 
@@ -25,61 +25,70 @@ enum Consul: DiscoveryProvider {
     .environment("CONSUL_NAMESPACE")
   static let partition = ProviderOption.text("partition", "The admin partition (Consul Enterprise).")
     .environment("CONSUL_PARTITION")
-  static let url = ProviderOption<ServiceEndpoint>.endpoint(
-    "url", "The URL of a Consul agent.", default: "http://127.0.0.1:8500", allowsHTTP: true
+  static let url = AgentAddress.option(
+    "The URL of a Consul agent, or unix:// with the path of its socket.", default: "http://127.0.0.1:8500"
   ).environment("CONSUL_HTTP_ADDR")
   static let usesTLS = ProviderOption.flag("ssl", "Whether to use https even if url does not begin with it.")
     .environment("CONSUL_HTTP_SSL")
   static let token = ProviderOption.secret("token", "An ACL token with service:read and node:read.")
     .environment("CONSUL_HTTP_TOKEN")
-  static let tlsFiles = TLSFiles(variablePrefix: "CONSUL")
+  static let tls: TLSSettings = .hashiCorp("CONSUL", verification: "CONSUL_HTTP_SSL_VERIFY")
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    var endpoint = try options.require(url)
-    if try options.require(usesTLS) { endpoint = endpoint.usingTLS }
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    var agent: AgentAddress = try options.require(url)
+    if try options.require(usesTLS) { agent.useTLS() }
     let tags = options[tags] ?? []
     let requiresPassing = try options.require(passing)
     let token = try token(options, in: context)
     // With `stale`, any server can answer, even while there is no leader.
-    let list = endpoint.url(
+    let list = agent.endpoint.url(
       "v1/health/service/\(PercentEncoding.encode(try options.require(service)))",
       query: [
         ("dc", options[dataCenter]), ("ns", options[namespace]), ("partition", options[partition]), ("stale", ""),
       ])
 
-    try await CloudClient(context, provider: declaration.name).pages(
+    try await agent.client(context, provider: declaration.name).pages(
       of: LossyArray<Instance>.self, from: list,
-      tls: try tlsFiles.read(options, provider: declaration.name, in: context),
       authorizedBy: token.map { .token($0, in: "X-Consul-Token") }, classify: classify
     ) { response throws(DiscoveryError) in
-      var page = SeedPage(response.content, origin: "agent \(endpoint.base)") { instance in
+      var others: LossyArray<Instance> = response.content
+      let failing: [Instance] = others.removeElements { !$0.isPassing }
+      func result(for instance: Instance) -> RowResult {
         guard instance.service.hasTags(tags) else { return .skipped("without the tag") }
         guard instance.isPassing || !requiresPassing else { return .skipped("not passing its health checks") }
         return instance.service.result(
           name: instance.node.name, nodeAddress: instance.node.address, isReady: instance.isPassing)
       }
-      page.sortByReadiness()
-      page.warnings = endpoint.warnings(forSending: token)
+      var page: SeedPage = SeedPage(others, origin: "agent \(agent)", result: result)
+      page.rowCount += failing.count
+      page.warnings += agent.endpoint.warnings(forSending: token)
       if response.header("X-Consul-Results-Filtered-By-ACLs") == "true" {
         page.warnings.append("the token may not read all instances; give it service:read and node:read")
       }
       try await report(page)
+      // The host names of a page are resolved before the next one counts towards `max`.
+      var failingPage: SeedPage = SeedPage()
+      for instance in failing { failingPage.add(result(for: instance)) }
+      if !failing.isEmpty { try await report(failingPage) }
       return nil
     }
   }
 
-  /// Returns the token from the entry or the environment. Like Consul's own tools, reads the file that
-  /// `CONSUL_HTTP_TOKEN_FILE` names.
+  /// Returns the token in the order of Consul's own tools: that of the entry, the one in the file that
+  /// `CONSUL_HTTP_TOKEN_FILE` names, or `CONSUL_HTTP_TOKEN`.
   private static func token(
     _ options: ResolvedOptions, in context: DiscoveryContext
   ) throws(DiscoveryError) -> Secret? {
     let variable = "CONSUL_HTTP_TOKEN_FILE"
-    if let token = options[token] { return token }
-    guard let path = context.environment[variable] else { return nil }
+    guard !options.origin(of: token).isFromEntry, let path = context.environment[variable] else {
+      return options[token]
+    }
     let text = try NamedFile(path, setting: variable, provider: declaration.name, in: context).text()
-    return Secret(String(text.trimming(while: \.isWhitespace)))
+      .trimming(while: \.isWhitespace)
+    return text.isEmpty ? options[token] : Secret(String(text))
   }
 
   static func classify(_ response: ErrorResponse) -> ErrorClassification? {
@@ -119,9 +128,4 @@ enum Consul: DiscoveryProvider {
 
     var isPassing: Bool { checks?.allSatisfy { $0.status == "passing" } ?? true }
   }
-}
-
-extension ServiceEndpoint {
-  /// The same endpoint with https instead of http.
-  fileprivate var usingTLS: ServiceEndpoint { ServiceEndpoint(base.replacing(/^http:/, with: "https:")) ?? self }
 }

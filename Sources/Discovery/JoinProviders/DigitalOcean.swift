@@ -8,23 +8,26 @@ import JoinPrimitives
 enum DigitalOcean: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "digitalocean", title: "DigitalOcean", summary: "Finds active droplets by region and tag.",
-    options: [region.spec, tagName.spec, apiToken.spec, addressType.spec, endpoint.spec] + MachineFilter.options,
-    rules: [.requiredUnless("tag_name", anyOf: ["tag."])],
+    options: [region.spec, tagName.spec, apiToken.spec, addressType.spec, endpoint.spec] + MachineFilter.options
+      + tls.specs,
+    rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=digitalocean region=ams3 tag_name=dkron api_token=@env:DIGITALOCEAN_TOKEN",
     rowNoun: "droplet")
 
-  static let region = ProviderOption.text("region", "The slug of the region, for example ams3.").required
+  static let region = ProviderOption.text("region", "The slug of the region, for example ams3. Default: all.")
   static let tagName = ProviderOption.text("tag_name", "The tag of the droplets.")
   static let apiToken = ProviderOption.secret("api_token", "A token with the scopes droplet:read and tag:read.")
     .required.environment("DIGITALOCEAN_TOKEN", "DIGITALOCEAN_ACCESS_TOKEN")
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.digitalocean.com/")
-    .environment("DIGITALOCEAN_API_URL")
+    .apiPath("v2").environment("DIGITALOCEAN_API_URL")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let region = try options.require(region)
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    let region: String? = options[region]?.lowercased()
     let tag = options[tagName]
     let filter = try MachineFilter(options, addressType: addressType)
     let endpoint = try options.require(endpoint)
@@ -36,12 +39,12 @@ enum DigitalOcean: DiscoveryProvider {
     try await CloudClient(context, provider: declaration.name).pages(
       of: Page.self, from: pageURL(1), authorizedBy: .bearer(try options.require(apiToken)), classify: classify
     ) { page throws(DiscoveryError) in
-      let origin = "region \(region), token from \(options.origin(of: apiToken))"
+      let origin = "\(region.map { "region \($0)" } ?? "all regions"), token from \(options.origin(of: apiToken))"
       let seedPage = SeedPage(page.content.droplets, origin: origin) { droplet in
-        guard tag.map(droplet.hasTag) ?? true, filter.accepts(tags: droplet.tags) else {
+        guard tag.map(droplet.hasTag) ?? true, filter.accepts(anyCaseOfTags: droplet.tags) else {
           return .skipped("without the tag")
         }
-        guard droplet.region?.slug == region else { return .skipped("in another region") }
+        if let region, droplet.region?.slug != region { return .skipped("in another region") }
         guard droplet.status == "active" else { return .skipped("not running") }
         return filter.result(
           name: droplet.name, privateAddresses: droplet.addresses(ofType: "private"),

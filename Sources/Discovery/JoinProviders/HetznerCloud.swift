@@ -9,8 +9,8 @@ enum HetznerCloud: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "hcloud", title: "Hetzner Cloud", summary: "Finds running servers of a project by label and location.",
     options: [labelSelector.spec, location.spec, network.spec, apiToken.spec, addressType.spec, endpoint.spec]
-      + MachineFilter.options,
-    rules: [.onlyWith("network", "addr_type", value: "private_v4")],
+      + MachineFilter.options + tls.specs,
+    rules: [.onlyWith("network", "addr_type", value: "private_v4"), TLSSettings.rule],
     example: "provider=hcloud tag.role=dkron api_token=@env:HCLOUD_TOKEN", rowNoun: "server")
 
   static let labelSelector = ProviderOption.text(
@@ -26,21 +26,31 @@ enum HetznerCloud: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.hetzner.cloud/v1/")
     .environment("HCLOUD_ENDPOINT")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let endpoint = try options.require(endpoint)
-    let location = options[location]
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    try await options.require(endpoint).trying(apiPath: "v1") { endpoint throws(DiscoveryError) in
+      try await search(options, at: endpoint, in: context, report: report)
+    }
+  }
+
+  private static func search(
+    _ options: ResolvedOptions, at endpoint: ServiceEndpoint, in context: DiscoveryContext,
+    report: (SeedPage) async throws(DiscoveryError) -> Void
+  ) async throws(DiscoveryError) {
+    let location: String? = options[location]?.lowercased()
     let filter = try MachineFilter(options, addressType: addressType)
-    let selector = filter.labelSelector(and: options[labelSelector])
+    let selector = try filter.labelSelector(and: options[labelSelector])
     func pageURL(_ number: Int) -> String {
       endpoint.url("servers", query: [("label_selector", selector), ("per_page", "50"), ("page", "\(number)")])
     }
 
     try await CloudClient(context, provider: declaration.name).pages(
       of: Page.self, from: pageURL(1), authorizedBy: .bearer(try options.require(apiToken)),
-      classify: { ErrorClassification(statusOf: $0, credentialsRemedy: "check that api_token is complete and valid") }
+      classify: classify
     ) { page throws(DiscoveryError) in
       let seedPage = SeedPage(page.content.servers, origin: "token from \(options.origin(of: apiToken))") { server in
         guard filter.accepts(tags: server.labels) else { return .skipped("without the label") }
@@ -55,6 +65,19 @@ enum HetznerCloud: DiscoveryProvider {
       try await report(seedPage)
       return page.content.meta?["pagination"]?.nextPage.map(pageURL)
     }
+  }
+
+  /// Classifies an error response.
+  static func classify(_ response: ErrorResponse) -> ErrorClassification {
+    var classification: ErrorClassification = ErrorClassification(
+      statusOf: response, credentialsRemedy: "check that api_token is complete and valid")
+    switch response.status {
+    // A resource has changed during the request.
+    case 409: classification.isTransient = true
+    case 429: classification.retryAfter = response.retryAfter ?? response.delay(untilUnixTimeIn: "RateLimit-Reset")
+    default: break
+    }
+    return classification
   }
 
   private struct Page: Decodable, Sendable {

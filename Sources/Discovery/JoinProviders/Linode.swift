@@ -9,7 +9,8 @@ enum Linode: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "linode", title: "Linode (Akamai Cloud)", summary: "Finds running Linodes by region and tag.",
     options: [region.spec, tagName.spec, apiToken.spec, addressType.spec, vpc.spec, endpoint.spec]
-      + MachineFilter.options,
+      + MachineFilter.options + tls.specs,
+    rules: [TLSSettings.rule],
     example: "provider=linode region=us-east tag_name=dkron api_token=@env:LINODE_TOKEN",
     rowNoun: "Linode")
 
@@ -21,7 +22,8 @@ enum Linode: DiscoveryProvider {
   static let vpc = ProviderOption.flag(
     "vpc", "Whether to prefer addresses in VPCs to other private ones. Then the token also needs ips:read_only.")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.linode.com/")
-    .environment("LINODE_URL")
+    .apiPath("v4").apiPath("v4beta").environment("LINODE_URL")
+  static let tls: TLSSettings = TLSSettings(additionalRoots: "LINODE_CA")
 
   private static let credentialsRemedy =
     "check that api_token is valid and has the scope linodes:read_only, and ips:read_only for vpc=true"
@@ -29,7 +31,8 @@ enum Linode: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let region = options[region]
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    let region: String? = options[region]?.lowercased()
     let tag = options[tagName]
     let filter = try MachineFilter(options, addressType: addressType)
 
@@ -48,8 +51,12 @@ enum Linode: DiscoveryProvider {
         }
         guard linode.region == region ?? linode.region else { return .skipped("in another region") }
         guard linode.status == "running" else { return .skipped("not running") }
-        let addresses = (vpcAddresses[linode.id] ?? []) + linode.ipv4 + [linode.ipv6]
-        return filter.result(name: linode.label, addresses: IPAddress.all(in: addresses))
+        let addresses: [IPAddress] = IPAddress.all(in: linode.ipv4 + [linode.ipv6])
+        // A VPC can use any range of addresses.
+        return filter.result(
+          name: linode.label,
+          privateAddresses: IPAddress.all(in: vpcAddresses[linode.id]) + addresses.filter(\.isPrivate),
+          publicAddresses: addresses.filter(\.isPublic))
       }
       try await report(page)
     }

@@ -8,8 +8,8 @@ import JoinPrimitives
 enum Nomad: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "nomad", title: "Nomad", summary: "Finds the instances of a service that is registered in Nomad.",
-    options: [service.spec, tags.spec, namespace.spec, region.spec, url.spec, token.spec] + tlsFiles.specs,
-    rules: [.together(["cert", "key"])],
+    options: [service.spec, tags.spec, namespace.spec, region.spec, url.spec, token.spec] + tls.specs,
+    rules: [TLSSettings.rule],
     example: "provider=nomad service=dkron tag=server",
     rowNoun: "instance")
 
@@ -19,35 +19,41 @@ enum Nomad: DiscoveryProvider {
     .environment("NOMAD_NAMESPACE")
   static let region = ProviderOption.text("region", "The region. Default: that of the agent.")
     .environment("NOMAD_REGION")
-  static let url = ProviderOption<ServiceEndpoint>.endpoint(
-    "url", "The URL of a Nomad agent.", default: "http://127.0.0.1:4646", allowsHTTP: true
+  static let url = AgentAddress.option(
+    "The URL of a Nomad agent, or unix:// with the path of a socket. In a task with a token, the default is "
+      + "NOMAD_UNIX_ADDR.", default: "http://127.0.0.1:4646"
   ).environment("NOMAD_ADDR")
   static let token = ProviderOption.secret("token", "An ACL token with the capability read-job for the namespace.")
     .environment("NOMAD_TOKEN")
-  static let tlsFiles = TLSFiles(variablePrefix: "NOMAD")
+  static let tls: TLSSettings = .hashiCorp("NOMAD", insecure: ["NOMAD_SKIP_VERIFY"])
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let endpoint = try options.require(url)
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let tags = options[tags] ?? []
     let token = options[token]
+    var agent: AgentAddress = try options.require(url)
+    // The socket of a task always requires a token.
+    if options.origin(of: url) == .defaultValue, token != nil, let socket = context.environment["NOMAD_UNIX_ADDR"] {
+      agent = AgentAddress(socket) ?? agent
+    }
+    let endpoint: ServiceEndpoint = agent.endpoint
     let path = "v1/service/\(PercentEncoding.encode(try options.require(service)))"
     // With `stale`, any server can answer, even while there is no leader.
     let query = [("namespace", options[namespace]), ("region", options[region]), ("stale", ""), ("per_page", "1000")]
     func pageURL(token: String?) -> String { endpoint.url(path, query: query + [("next_token", token)]) }
 
-    try await CloudClient(context, provider: declaration.name).pages(
+    try await agent.client(context, provider: declaration.name).pages(
       of: LossyArray<ServiceInstance>.self, from: pageURL(token: nil),
-      tls: try tlsFiles.read(options, provider: declaration.name, in: context),
       authorizedBy: token.map { .token($0, in: "X-Nomad-Token") }, classify: classify
     ) { response throws(DiscoveryError) in
-      var page = SeedPage(response.content, origin: "agent \(endpoint.base)") { instance in
+      var page = SeedPage(response.content, origin: "agent \(agent)") { instance in
         instance.hasTags(tags) ? instance.result(name: instance.allocationID) : .skipped("without the tag")
       }
-      page.warnings = endpoint.warnings(forSending: token)
+      page.warnings += endpoint.warnings(forSending: token)
       try await report(page)
-      return response.header("X-Nomad-NextToken").map { pageURL(token: $0) }
+      return response.header("X-Nomad-NextToken").flatMap { $0.isEmpty ? nil : pageURL(token: $0) }
     }
   }
 

@@ -12,7 +12,8 @@ enum Packet: DiscoveryProvider {
     summary:
       "Finds active devices of a project. The public service was shut down on 2026-06-30; set url= to another service.",
     options: [project.spec, authToken.spec, url.spec, addressType.spec, tags.spec, facilities.spec, metros.spec]
-      + MachineFilter.options,
+      + MachineFilter.options + tls.specs,
+    rules: [TLSSettings.rule],
     example: "provider=packet project=4a2c1e3d-0000-4000-8000-1f2e3d4c5b6a auth_token=@env:PACKET_AUTH_TOKEN "
       + "url=https://metal.example.com/v1/",
     rowNoun: "device")
@@ -28,6 +29,7 @@ enum Packet: DiscoveryProvider {
     "tag", "Finds only devices with at least one of these tags. Default: any device.")
   static let facilities = ProviderOption<[String]>.list("facility", "Facilities, for example ams1. Default: all.")
   static let metros = ProviderOption<[String]>.list("metro", "Metros, for example am. Default: all.")
+  static let tls: TLSSettings = TLSSettings()
 
   private static let shutdownRemedy =
     "Equinix Metal was shut down on 2026-06-30: set url= to another service, or remove the entry"
@@ -35,7 +37,16 @@ enum Packet: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let endpoint = try options.require(url)
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    try await options.require(url).trying(apiPath: "metal/v1") { endpoint throws(DiscoveryError) in
+      try await search(options, at: endpoint, in: context, report: report)
+    }
+  }
+
+  private static func search(
+    _ options: ResolvedOptions, at endpoint: ServiceEndpoint, in context: DiscoveryContext,
+    report: (SeedPage) async throws(DiscoveryError) -> Void
+  ) async throws(DiscoveryError) {
     let project = try options.require(project)
     let filter = try MachineFilter(options, addressType: addressType)
     let tags = options[tags]

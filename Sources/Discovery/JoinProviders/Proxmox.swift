@@ -8,28 +8,28 @@ import JoinPrimitives
 enum Proxmox: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "proxmox", title: "Proxmox VE", summary: "Finds running virtual machines and containers by tag.",
-    options: [url.spec, tagName.spec, apiToken.spec, addressType.spec, insecure.spec] + MachineFilter.options,
-    rules: [.requiredUnless("tag_name", anyOf: ["tag."])],
+    options: [url.spec, tagName.spec, apiToken.spec, addressType.spec] + MachineFilter.options + tls.specs,
+    rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=proxmox url=https://pve.example:8006 tag_name=dkron api_token=@env:PROXMOX_VE_API_TOKEN")
 
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", "The URL of a node, for example https://pve:8006.")
-    .required.environment("PROXMOX_VE_ENDPOINT")
+    .apiPath("api2/json").required.environment("PROXMOX_VE_ENDPOINT")
   static let tagName = ProviderOption.text("tag_name", "The tag of the machines.")
   static let apiToken = ProviderOption.secret("api_token", "An API token, written as USER@REALM!NAME=SECRET.")
     .required.environment("PROXMOX_VE_API_TOKEN")
   static let addressType = ProviderOption<AddressType>.addressType
-  static let insecure = ProviderOption.flag("insecure", "Whether to accept any certificate.")
-    .environment("PROXMOX_VE_INSECURE")
+  static let tls: TLSSettings = TLSSettings { $0.insecure.spec.environment = ["PROXMOX_VE_INSECURE"] }
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let tag = options[tagName]
     let filter = try MachineFilter(options, addressType: addressType)
     let api = try API(options, in: context)
 
     var others = try await api.get(LossyArray<Machine>.self, at: "cluster/resources", query: [("type", "vm")])
-    var warnings = try options.require(insecure) ? ["insecure=true: the certificate of the service is not checked"] : []
+    var warnings: [String] = []
     if others.countIncludingInvalid == 0 {
       warnings.append("the token sees no machines; give it the privilege VM.Audit")
     }
@@ -43,7 +43,10 @@ enum Proxmox: DiscoveryProvider {
       // The API returns the addresses of only one machine per request.
       if filter.addressType == .hostname { return filter.result(name: machine.name, addresses: []) }
       do throws(DiscoveryError) {
-        guard let addresses = try await api.addresses(of: machine) else { return .skipped("without a guest agent") }
+        // Only a subnet shows that the members use a VPN.
+        guard let addresses = try await api.addresses(of: machine, includingTunnels: !filter.subnets.isEmpty) else {
+          return .skipped("without a guest agent")
+        }
         return filter.result(name: machine.name, addresses: addresses)
       } catch {
         guard let reason = error.response.flatMap(skipReason) else { throw error }
@@ -81,13 +84,11 @@ extension Proxmox {
     private let client: CloudClient
     private let endpoint: ServiceEndpoint
     private let authorization: Authorization
-    private var tls = TLSOptions()
 
     init(_ options: ResolvedOptions, in context: DiscoveryContext) throws(DiscoveryError) {
       client = CloudClient(context, provider: declaration.name)
       endpoint = try options.require(url)
       authorization = .token(Secret("PVEAPIToken=\(try options.require(apiToken).reveal())"), in: "Authorization")
-      tls.isInsecure = try options.require(insecure)
     }
 
     func get<Value: Decodable & Sendable>(
@@ -95,7 +96,7 @@ extension Proxmox {
     ) async throws(DiscoveryError) -> Value {
       try await client.json(Response<Value>.self) { () throws(DiscoveryError) in
         try CloudRequest(
-          url: endpoint.url("api2/json/\(path)", query: query), headers: [("Accept", "application/json")], tls: tls
+          url: endpoint.url("api2/json/\(path)", query: query), headers: [("Accept", "application/json")]
         ).authorized(by: authorization, provider: declaration.name)
       } classify: {
         classify($0)
@@ -104,7 +105,7 @@ extension Proxmox {
 
     /// Returns the addresses that other machines may be able to reach; nil if the guest agent of a virtual machine
     /// returned an error.
-    func addresses(of machine: Machine) async throws(DiscoveryError) -> [IPAddress]? {
+    func addresses(of machine: Machine, includingTunnels: Bool) async throws(DiscoveryError) -> [IPAddress]? {
       let path = "nodes/\(PercentEncoding.encode(machine.node))/\(PercentEncoding.encode(machine.type))/\(machine.id)"
       let interfaces: [Interface]?
       if machine.type == "lxc" {
@@ -113,7 +114,9 @@ extension Proxmox {
       } else {
         interfaces = try await get(AgentResponse.self, at: "\(path)/agent/network-get-interfaces").interfaces
       }
-      return interfaces?.filter { !$0.isVirtual }.flatMap(\.addresses)
+      return interfaces.map { all in
+        (all.filter { $0.kind == nil } + all.filter { includingTunnels && $0.kind == .tunnel }).flatMap(\.addresses)
+      }
     }
   }
 
@@ -185,17 +188,14 @@ extension Proxmox {
       let text: String?
     }
 
-    /// The prefixes of interface names that container engines and hypervisors in the machine use.
-    private static let virtualPrefixes = ["br-", "cali", "cni", "docker", "flannel", "podman", "veth", "virbr"]
-
     let name: String?
     let ipAddresses: [Address]?
     /// An address with its prefix length. Before version 8.4, containers have only this property and `inet6`.
     let inet: String?
     let inet6: String?
 
-    /// Whether software in the machine has created the interface. Many machines have the same address there.
-    var isVirtual: Bool { Self.virtualPrefixes.contains { name?.hasPrefix($0) == true } }
+    /// The kind of the interface, if software in the machine has created it.
+    var kind: VirtualInterface? { name.flatMap(VirtualInterface.init) }
 
     var addresses: [IPAddress] { IPAddress.all(in: ipAddresses?.map(\.text) ?? [inet, inet6]) }
   }

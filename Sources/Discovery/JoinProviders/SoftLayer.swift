@@ -9,13 +9,14 @@ enum SoftLayer: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "softlayer", title: "IBM SoftLayer", summary: "Finds running virtual servers by data center and tag.",
     options: [datacenter.spec, tagValue.spec, username.spec, apiKey.spec, addressType.spec, endpoint.spec]
-      + MachineFilter.options,
-    rules: [.requiredUnless("tag_value", anyOf: ["tag."])],
+      + MachineFilter.options + tls.specs,
+    rules: [.requiredUnless("tag_value", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=softlayer datacenter=dal10 tag_value=dkron username=ops api_key=@file:/run/secrets/softlayer",
     rowNoun: "virtual server")
 
-  static let datacenter = ProviderOption.text("datacenter", "The name of the data center, for example dal10.").required
-  static let tagValue = ProviderOption.text("tag_value", "The tag of the servers.")
+  static let datacenter = ProviderOption.text(
+    "datacenter", "The name of the data center, for example dal10. Default: all.")
+  static let tagValue = ProviderOption.text("tag_value", "The tag of the servers, or the VALUE for tag_key.")
   static let username = ProviderOption(
     OptionSpec(key: "username", summary: "The user of the API, or the word apikey for an IBM Cloud API key.")
   ) { text in
@@ -29,6 +30,7 @@ enum SoftLayer: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.softlayer.com/rest/v3.1/")
     .environment("SL_ENDPOINT_URL", "SOFTLAYER_ENDPOINT_URL")
+  static let tls: TLSSettings = TLSSettings()
 
   private static let pageSize = 100
   /// The properties of a virtual server that the response must contain.
@@ -40,8 +42,17 @@ enum SoftLayer: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let endpoint = try options.require(endpoint)
-    let datacenter = try options.require(datacenter)
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    try await options.require(endpoint).trying(apiPath: "rest/v3.1") { endpoint throws(DiscoveryError) in
+      try await search(options, at: endpoint, in: context, report: report)
+    }
+  }
+
+  private static func search(
+    _ options: ResolvedOptions, at endpoint: ServiceEndpoint, in context: DiscoveryContext,
+    report: (SeedPage) async throws(DiscoveryError) -> Void
+  ) async throws(DiscoveryError) {
+    let datacenter: String? = options[datacenter]
     let tag = options[tagValue]
     let filter = try MachineFilter(options, addressType: addressType)
     let objectFilter = try objectFilter(datacenter: datacenter, tag: tag)
@@ -58,12 +69,13 @@ enum SoftLayer: DiscoveryProvider {
       classify: classify
     ) { page throws(DiscoveryError) in
       let servers = page.content.servers
-      let origin = "data center \(datacenter), key from \(options.origin(of: apiKey))"
+      let origin =
+        "\(datacenter.map { "data center \($0)" } ?? "all data centers"), key from \(options.origin(of: apiKey))"
       let seedPage = SeedPage(servers, origin: origin) { server in
-        guard tag.map(server.hasTag) ?? true, filter.accepts(tags: server.tags) else {
+        guard tag.map(server.hasTag) ?? true, filter.accepts(anyCaseOfTags: server.tags) else {
           return .skipped("without the tag")
         }
-        guard server.datacenter?.name?.lowercased() == datacenter.lowercased() else {
+        if let datacenter, server.datacenter?.name?.lowercased() != datacenter.lowercased() {
           return .skipped("in another data center")
         }
         guard server.powerState?.keyName == "RUNNING" else { return .skipped("not running") }
@@ -80,21 +92,17 @@ enum SoftLayer: DiscoveryProvider {
   }
 
   /// Returns a JSON filter for the data center and the tag. It also sorts by ID, because unsorted pages may overlap.
-  private static func objectFilter(datacenter: String, tag: String?) throws(DiscoveryError) -> String {
+  private static func objectFilter(datacenter: String?, tag: String?) throws(DiscoveryError) -> String {
     var properties: [String] = []
-    if let operation = try equalityFilter(datacenter) { properties.append(#""datacenter":{"name":\#(operation)}"#) }
+    if let datacenter { properties.append(#""datacenter":{"name":\#(try equalityFilter(datacenter))}"#) }
     properties.append(#""id":{"operation":"orderBy","options":[{"name":"sort","value":["ASC"]}]}"#)
-    if let tag, let operation = try equalityFilter(tag) {
-      properties.append(#""tagReferences":{"tag":{"name":\#(operation)}}"#)
-    }
+    if let tag { properties.append(#""tagReferences":{"tag":{"name":\#(try equalityFilter(tag))}}"#) }
     return #"{"virtualGuests":{\#(properties.joined(separator: ","))}}"#
   }
 
-  /// Returns a JSON filter for properties that are equal to a value; nil if the value starts with a character that the
-  /// service would treat as an operator.
-  private static func equalityFilter(_ value: String) throws(DiscoveryError) -> String? {
-    guard let first = value.first, !"*~^$<>!".contains(first) else { return nil }
-    let json = try CloudJSON.encode(value, provider: declaration.name)
+  /// Returns a JSON filter for properties that are equal to a value, in any letter case.
+  private static func equalityFilter(_ value: String) throws(DiscoveryError) -> String {
+    let json = try CloudJSON.encode("_= \(value)", provider: declaration.name)
     return #"{"operation":\#(String(decoding: json, as: UTF8.self))}"#
   }
 }

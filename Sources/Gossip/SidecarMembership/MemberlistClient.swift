@@ -65,8 +65,15 @@ extension StreamRequest.Failure {
     case .refused: .refused
     case .timedOut: .timedOut
     case .unreachable: .failed(reason: cause)
-    case .silent, .notGossip: .failed(reason: "\(cause); use the seed's gossip port, \(Self.usualPorts)")
-    case .closed: .failed(reason: "\(cause); use the seed's gossip port, and the same cluster label on all members")
+    case .silent:
+      .failed(
+        reason:
+          "\(cause); use the seed's gossip port, \(Self.usualPorts), or check the MTU: the network may lose large packets"
+      )
+    case .notGossip: .failed(reason: "\(cause); use the seed's gossip port, \(Self.usualPorts)")
+    case .closed:
+      .failed(
+        reason: "\(cause); use the seed's gossip port, and the same cluster label on all members, or check the MTU")
     case .otherKey, .encrypted, .notEncrypted, .rejected:
       .otherCluster(reason: "\(cause); give all members the same key and cluster label, and the sidecar too")
     case .tooLong: .failed(reason: "\(cause); \(Self.sizeRemedy)")

@@ -1,3 +1,5 @@
+internal import JoinPrimitives
+
 /// The environment variables and the host name that providers see. Tests can replace them.
 @_documentation(visibility: internal)
 public struct Environment: Sendable, ExpressibleByDictionaryLiteral {
@@ -25,6 +27,11 @@ public struct Environment: Sendable, ExpressibleByDictionaryLiteral {
   /// Returns the value of the first of these variables that is set and not empty.
   public func first(of names: [String]) -> String? {
     names.lazy.compactMap { self[$0] }.first
+  }
+
+  /// Returns the key or token in the first of these variables that has one, without the white space around it.
+  package func credential(_ names: String...) -> String? {
+    names.lazy.compactMap { variables[$0]?.trimming(while: \.isWhitespace) }.first { !$0.isEmpty }.map(String.init)
   }
 
   /// Returns whether a variable is `true`, in any letter case.

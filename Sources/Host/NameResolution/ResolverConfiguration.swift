@@ -55,6 +55,7 @@ struct ResolverConfiguration: Equatable {
 
   /// Returns the complete names that a name may mean, in the order in which they are looked up.
   func candidates(for name: DNSName) -> [DNSName] {
+    if name.isAbsolute { return [name] }
     let inDomains = searchDomains.map { DNSName(labels: name.labels + $0.labels) }
     return name.labels.count > ndots ? [name] + inDomains : inDomains + [name]
   }

@@ -128,6 +128,11 @@ public final class SystemResolver: NameResolver {
 
   /// Calls `getaddrinfo`.
   @Sendable static func getAddresses(of name: String, family: IPAddress.Family?) -> Answer {
+    if name.hasSuffix(".") {
+      // The C library does not find such a name in the file, and without the dot it would use the search domains.
+      let listed: [IPAddress] = HostsFile.read().addresses(of: name).filter { $0.family == family ?? $0.family }
+      if !listed.isEmpty { return .success(listed) }
+    }
     var hints = addrinfo()
     hints.ai_family =
       switch family {

@@ -81,16 +81,9 @@ struct AddressSelection {
     if interface.defaultRouteFamilies.contains(family) { return 0 }
     let isVirtual =
       interface.isBridge || interface.flags.contains(.pointToPoint)
-      || Self.virtualPrefixes.contains { interface.name.hasPrefix($0) }
+      || VirtualInterface(name: interface.name) != nil
     return isVirtual ? 2 : 1
   }
-
-  /// The prefixes of interface names that container engines, virtual machines and VPNs use.
-  private static let virtualPrefixes = [
-    "antrea", "br-", "cali", "cbr", "cilium", "cni", "docker", "dummy", "flannel", "genev", "incusbr", "kube", "lxc",
-    "lxdbr", "nebula", "nerdctl", "nodelocaldns", "ovn", "ovs", "podman", "tailscale", "tap", "tun", "vboxnet", "veth",
-    "virbr", "vmnet", "vnet", "vxlan", "weave", "wg", "zt",
-  ]
 }
 
 /// The addresses in the entries, and the addresses that lookups have found.

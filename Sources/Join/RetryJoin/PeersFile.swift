@@ -24,8 +24,8 @@ public struct PeersFile: Sendable {
       current = digest(
         Set(entries.map { LoopEntry($0, registry: registry, environment: environment).identity }).sorted())
       earlier = [
-        digest(entries.map { $0.redacted(using: registry) }),
-        digest(entries.map { $0.redactedAsInFirstRelease(using: registry) }),
+        digest(entries.map { $0.withoutFinalDot.redacted(using: registry) }),
+        digest(entries.map { $0.withoutFinalDot.redactedAsInFirstRelease(using: registry) }),
       ]
     }
   }

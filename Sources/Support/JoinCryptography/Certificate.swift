@@ -25,6 +25,11 @@ package struct Certificate: Sendable, Hashable {
     return certificates
   }
 
+  /// Creates a certificate from its DER encoding, without checking it.
+  package init(der: [UInt8]) {
+    self.der = der
+  }
+
   fileprivate init(_ parsed: OpaquePointer) {
     der = Libcrypto.encode { i2d_X509(parsed, $0) } ?? []
   }

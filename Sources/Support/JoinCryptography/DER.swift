@@ -1,6 +1,6 @@
 internal import COpenSSL
 
-/// Encodes keys and signatures in DER (ITU-T X.690). Each function except `twosComplement` returns a complete element.
+/// Encodes keys and signatures in DER (ITU-T X.690). Each function for a type returns a complete element.
 enum DER {
   static func sequence(_ elements: [UInt8]...) -> [UInt8] { element(tag: 0x30, Array(elements.joined())) }
 
@@ -31,6 +31,21 @@ enum DER {
     let significantBytes = bytes.drop { $0 == 0 }
     let isFirstBitSet = (significantBytes.first ?? 0) >= 0x80
     return isFirstBitSet ? [0] + significantBytes : Array(significantBytes)
+  }
+
+  /// Returns the contents of the elements that follow each other in some bytes, up to the first invalid one.
+  static func contents(of bytes: ArraySlice<UInt8>) -> [ArraySlice<UInt8>] {
+    var contents: [ArraySlice<UInt8>] = []
+    var rest: ArraySlice<UInt8> = bytes
+    while rest.popFirst() != nil, let first = rest.popFirst() {
+      let lengthSize: Int = first < 0x80 ? 0 : Int(first & 0x7F)
+      let length: Int = first < 0x80 ? Int(first) : rest.prefix(min(lengthSize, 4)).reduce(0) { $0 << 8 | Int($1) }
+      rest = rest.dropFirst(lengthSize)
+      guard lengthSize <= 4, length <= rest.count else { break }
+      contents.append(rest.prefix(length))
+      rest = rest.dropFirst(length)
+    }
+    return contents
   }
 
   private static func element(tag: UInt8, _ content: [UInt8]) -> [UInt8] {

@@ -1,13 +1,13 @@
 internal import JoinPrimitives
 
 /// A block of a PEM file (RFC 7468).
-struct PEMBlock: Sendable {
+package struct PEMBlock: Sendable {
   /// The label after `BEGIN`, for example `RSA PRIVATE KEY`.
-  let label: String
+  package let label: String
   private let lines: [Substring]
 
   /// Returns the complete blocks of a file. Text between them is ignored.
-  static func all(in text: String) -> [PEMBlock] {
+  package static func all(in text: String) -> [PEMBlock] {
     var blocks: [PEMBlock] = []
     /// The lines from the last `BEGIN` to the current line; between blocks, the ignored text.
     var lines: [Substring] = []
@@ -40,8 +40,8 @@ struct PEMBlock: Sendable {
   }
 
   /// The block with normalized line breaks.
-  var text: String { lines.joined(separator: "\n") + "\n" }
+  package var text: String { lines.joined(separator: "\n") + "\n" }
 
   /// The decoded content; nil if it is not base64.
-  var bytes: [UInt8]? { Base64.decode(lines.dropFirst().dropLast().joined()) }
+  package var bytes: [UInt8]? { Base64.decode(lines.dropFirst().dropLast().joined()) }
 }

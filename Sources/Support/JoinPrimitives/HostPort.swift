@@ -6,7 +6,7 @@ public struct HostPort: Hashable, Sendable {
   public enum Host: Hashable, Sendable {
     /// An IP address.
     case address(IPAddress)
-    /// A host name in lower case, without the dot at its end.
+    /// A host name in lower case. With a dot at its end, it is never looked up in the search domains.
     case name(String)
   }
 
@@ -73,13 +73,14 @@ public struct HostPort: Hashable, Sendable {
 
   private static func host(_ text: String) throws(HostPortError) -> Host {
     if let address = IPAddress(text) { return .address(address) }
-    let name = (text.hasSuffix(".") ? String(text.dropLast()) : text).lowercased()
+    let name = text.withoutFinalDot.lowercased()
     if name.isEmpty { throw .empty }
     let labels = name.split(separator: ".", omittingEmptySubsequences: false)
     // Some resolvers treat a name as an IPv4 address if its last label is a number.
     if let last = labels.last, isNumeric(last) { throw .badAddress(text) }
     guard name.utf8.count <= 253, labels.allSatisfy(isValidLabel) else { throw .badName(text) }
-    return .name(name)
+    // No name server knows `localhost`.
+    return .name(text.hasSuffix(".") && name != "localhost" ? "\(name)." : name)
   }
 
   private static func isNumeric(_ label: Substring) -> Bool {
@@ -104,6 +105,11 @@ extension HostPort: CustomStringConvertible {
     case (.name(let name), nil): name
     }
   }
+}
+
+extension StringProtocol {
+  /// The host name without the dot at its end, for comparisons and for people.
+  package var withoutFinalDot: String { String(hasSuffix(".") ? dropLast() : self[...]) }
 }
 
 /// The reason why a host is invalid.

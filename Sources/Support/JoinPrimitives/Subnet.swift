@@ -15,6 +15,12 @@ package struct Subnet: Hashable, Sendable {
     self.prefixLength = prefixLength
   }
 
+  /// The address that was written, as in `10.0.0.5/24`; nil if it is that of the network itself, as in `10.0.0.0/24`.
+  package var hostAddress: IPAddress? {
+    let hostBits: Int = address.bitWidth - prefixLength
+    return hostBits > 1 && address.value.trailingZeroBitCount >= hostBits ? nil : address
+  }
+
   /// Returns whether an address is in the subnet.
   package func contains(_ other: IPAddress) -> Bool {
     address.family == other.family && (address.value ^ other.value) >> (address.bitWidth - prefixLength) == 0

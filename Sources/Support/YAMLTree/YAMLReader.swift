@@ -1,18 +1,26 @@
 import CLibYAML
+import JoinPrimitives
 
 /// Reads a YAML file with libyaml.
 package struct YAMLReader {
+  /// The maximum number of values in a file with settings.
+  package static let valueLimit: Int = 100_000
   private static let nullSpellings: Set<String> = ["", "~", "null", "Null", "NULL"]
 
-  private var tree = YAMLTreeBuilder()
-  private var documentCount = 0
+  private var tree: YAMLTreeBuilder
+  /// The position of the current document, until its first value.
+  private var documentStart: FilePosition?
 
-  private init() {}
+  private init(valueLimit: Int) {
+    tree = YAMLTreeBuilder(valueLimit: valueLimit)
+  }
 
   /// Returns the root of a file with one document; nil if the file contains only comments and whitespace.
-  package static func read(_ bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
+  /// Empty documents, as after a final `---`, do not count.
+  package static func read(_ bytes: [UInt8], valueLimit: Int = valueLimit) throws(YAMLError) -> YAMLNode? {
+    let bytes: [UInt8] = SavedText.document(bytes)
     try TextEncoding.validate(bytes)
-    var reader = YAMLReader()
+    var reader = YAMLReader(valueLimit: valueLimit)
     return try bytes.withUnsafeBufferPointer { (input) throws(YAMLError) in try reader.read(input) }
   }
 
@@ -35,14 +43,16 @@ package struct YAMLReader {
 
   private mutating func handle(_ event: yaml_event_t) throws(YAMLError) {
     let position = FilePosition(event.start_mark)
-    switch event.type {
-    case YAML_DOCUMENT_START_EVENT:
-      documentCount += 1
-      if documentCount > 1 {
+    if let start = documentStart.take() {
+      if event.type == YAML_SCALAR_EVENT, event.start_mark.index == event.end_mark.index { return }
+      if tree.root != nil {
         throw YAMLError(
-          "the file contains more than one document", at: position,
+          "the file contains more than one document", at: start,
           remedy: "remove the line '---' and everything after it")
       }
+    }
+    switch event.type {
+    case YAML_DOCUMENT_START_EVENT: documentStart = position
     case YAML_SCALAR_EVENT: try addScalar(event, at: position)
     case YAML_SEQUENCE_START_EVENT:
       try tree.openSequence(at: position, anchor: Self.string(event.data.sequence_start.anchor))
@@ -71,10 +81,10 @@ package struct YAMLReader {
   private static func string(_ text: UnsafePointer<UInt8>?) -> String? { text.map { String(cString: $0) } }
 }
 
-/// The encoding of configuration files: UTF-8 without NUL bytes. libyaml would also accept UTF-16.
-package enum TextEncoding {
+/// The encoding of documents after `SavedText` has converted them: UTF-8 without NUL bytes.
+enum TextEncoding {
   /// Throws an error with the position of the first invalid character, if there is one.
-  package static func validate(_ bytes: [UInt8]) throws(YAMLError) {
+  static func validate(_ bytes: [UInt8]) throws(YAMLError) {
     var position = FilePosition(line: 1, column: 1)
     var decoder = UTF8()
     var input = bytes.makeIterator()
@@ -82,10 +92,7 @@ package enum TextEncoding {
       switch decoder.decode(&input) {
       case .emptyInput: return
       case .error:
-        let isUTF16 = bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
-        throw YAMLError(
-          isUTF16 ? "the file is UTF-16 text" : "the file is not UTF-8 text", at: position,
-          remedy: "save the file as UTF-8 text")
+        throw YAMLError("the file is not UTF-8 text", at: position, remedy: "save the file as UTF-8 text")
       case .scalarValue("\0"):
         throw YAMLError(
           "the file contains a NUL byte", at: position, remedy: "remove the byte, and check that this is the right file"

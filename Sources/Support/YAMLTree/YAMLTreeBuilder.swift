@@ -1,7 +1,7 @@
 /// Builds a tree from the values that a parser reads one by one.
 ///
 /// The size of the tree is limited, because aliases can expand a small file to billions of values.
-package struct YAMLTreeBuilder {
+struct YAMLTreeBuilder {
   /// A list or mapping whose end has not been read yet.
   private struct Container {
     let position: FilePosition
@@ -15,23 +15,26 @@ package struct YAMLTreeBuilder {
 
   /// The maximum nesting of lists and mappings.
   private static let depthLimit = 32
-  /// The maximum number of keys and values, after the expansion of aliases.
-  private static let countLimit = 100_000
 
+  /// The maximum number of values, after the expansion of aliases.
+  private let countLimit: Int
   private var containers: [Container] = []
   /// The values that an alias can repeat, by the name of their anchor.
   private var anchors: [String: (node: YAMLNode, keyText: String?)] = [:]
   private var count = 0
   /// The outermost value; nil until its end has been read.
-  package private(set) var root: YAMLNode?
+  private(set) var root: YAMLNode?
 
   /// Creates a builder without values.
-  package init() {}
+  init(valueLimit: Int) {
+    countLimit = valueLimit
+  }
 
   /// Adds a value, or a key where a mapping expects one. `keyText` is the text of the node in case it is a key,
   /// for example `~` for a null; nil if it cannot be one.
-  package mutating func add(_ node: YAMLNode, keyText: String?, anchor: String? = nil) throws(YAMLError) {
-    try increaseCount(by: 1, at: node.position)
+  mutating func add(_ node: YAMLNode, keyText: String?, anchor: String? = nil) throws(YAMLError) {
+    let isKey: Bool = containers.last.map { $0.isMapping && $0.key == nil } ?? false
+    if !isKey { try increaseCount(by: 1, at: node.position) }
     if let anchor { anchors[anchor] = (node, keyText) }
     try insert(node, keyText: keyText)
   }
@@ -49,17 +52,17 @@ package struct YAMLTreeBuilder {
   }
 
   /// Begins a list.
-  package mutating func openSequence(at position: FilePosition, anchor: String? = nil) throws(YAMLError) {
+  mutating func openSequence(at position: FilePosition, anchor: String? = nil) throws(YAMLError) {
     try open(Container(position: position, isMapping: false, anchor: anchor))
   }
 
   /// Begins a mapping.
-  package mutating func openMapping(at position: FilePosition, anchor: String? = nil) throws(YAMLError) {
+  mutating func openMapping(at position: FilePosition, anchor: String? = nil) throws(YAMLError) {
     try open(Container(position: position, isMapping: true, anchor: anchor))
   }
 
   /// Ends the innermost list or mapping.
-  package mutating func close() throws(YAMLError) {
+  mutating func close() throws(YAMLError) {
     guard let container = containers.popLast() else { return }
     let content: YAMLNode.Content =
       container.isMapping ? .mapping(try Self.merge(container.fields)) : .sequence(container.items)
@@ -93,9 +96,13 @@ package struct YAMLTreeBuilder {
 
   private mutating func increaseCount(by addedCount: Int, at position: FilePosition) throws(YAMLError) {
     count += addedCount
-    if count > Self.countLimit {
+    // Only a list of hosts is this long, and its lookup has a deadline.
+    if count > YAMLReader.valueLimit, Task.isCancelled {
+      throw YAMLError("reading was cancelled", at: position, remedy: "no action needed")
+    }
+    if count > countLimit {
       throw YAMLError(
-        "the file has more than \(Self.countLimit) values", at: position, remedy: "check that this is the right file")
+        "the file has more than \(countLimit) values", at: position, remedy: "check that this is the right file")
     }
   }
 
@@ -146,12 +153,12 @@ package struct YAMLTreeBuilder {
 }
 
 extension YAMLNode {
-  /// The number of keys and values, including the node itself.
+  /// The number of values, including the node itself.
   fileprivate var count: Int {
     switch content {
     case .null, .scalar: 1
     case .sequence(let items): items.reduce(1) { $0 + $1.count }
-    case .mapping(let fields): fields.reduce(1) { $0 + 1 + $1.value.count }
+    case .mapping(let fields): fields.reduce(1) { $0 + $1.value.count }
     }
   }
 

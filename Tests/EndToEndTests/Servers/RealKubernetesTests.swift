@@ -101,6 +101,8 @@ struct RealKubernetesTests {
     #expect(labels.found == ["10.0.0.7 jobs/web"])
     let tags = try await cluster.lookUp("namespace=jobs tag.app=web,none", user: Self.reader)
     #expect(tags.found == ["10.0.0.7 jobs/web"])
+    let pair = try await cluster.lookUp("namespace=jobs tag_key=app tag_value=web", user: Self.reader)
+    #expect(pair.found == ["10.0.0.7 jobs/web"])
     let host = try await cluster.lookUp(
       #"namespace=jobs host_network=true field_selector="metadata.name=plain""#, user: Self.reader)
     #expect(host.found == ["10.9.0.1 jobs/plain"])

@@ -6,21 +6,21 @@ import Testing
 struct ValueReferenceTests {
   private let files = InMemoryFiles([
     "/run/secrets/plain": "word", "/run/secrets/newline": "word\n", "/run/secrets/crlf": "word\r\n",
-    "/run/secrets/two-newlines": "word\n\n", "/run/secrets/empty": "", "/run/secrets/reference": "@env:NAME",
+    "/run/secrets/spaces": "\r\n \tword \u{A0}\n\n", "/run/secrets/empty": "", "/run/secrets/reference": "@env:NAME",
     "/run/secrets/too-large": String(repeating: "x", count: 65537),
     "/run/secrets/largest": String(repeating: "x", count: 65536),
   ])
   private let environment: Environment = ["NAME": "value", "LINE": "value\n", "EMPTY": ""]
 
   @Test(
-    "A reference is replaced with its value, and one newline at the end is removed",
+    "A reference is replaced with its value, without the white space around it",
     arguments: [
       ("plain", "plain"), ("", ""), ("a@b", "a@b"),
       // A value that itself begins with `@` is written with `@@`.
       ("@@home", "@home"), ("@@", "@"), ("@@@x", "@@x"), ("@@env:NAME", "@env:NAME"),
       ("@env:NAME", "value"), ("@env:LINE", "value"), ("@file:/run/secrets/plain", "word"),
       ("@file:/run/secrets/newline", "word"), ("@file:/run/secrets/crlf", "word"),
-      ("@file:/run/secrets/two-newlines", "word\n"),
+      ("@file:/run/secrets/spaces", "word"),
       ("@file:/run/secrets/reference", "@env:NAME"), ("literal\n", "literal\n"),
     ])
   func values(text: String, value: String) throws {
@@ -61,5 +61,12 @@ struct ValueReferenceTests {
       try ValueReference.file("/x").resolve(environment: [:], files: InvalidFile())
     }
     #expect(error.message == "the file /x is not UTF-8 text")
+  }
+
+  @Test("A password keeps its spaces, but not the empty lines around it")
+  func password() throws {
+    let value = try ValueReference.file("/run/secrets/spaces")
+      .resolve(environment: environment, files: files, isPassword: true)
+    #expect(value == " \tword \u{A0}")
   }
 }

@@ -118,8 +118,11 @@ struct AWSCredentialsTests {
       (["AWS_WEB_IDENTITY_TOKEN_FILE": "/t", "AWS_ROLE_ARN": "x"], "", "AWS_ROLE_ARN is 'x'"),
       (["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "x"], "", "is not a valid path that begins with '/'"),
       (["AWS_CONTAINER_CREDENTIALS_FULL_URI": "local"], "", "AWS_CONTAINER_CREDENTIALS_FULL_URI is not an http"),
-      ([:], "source_profile = y\n", "profile y, the source_profile of profile default, does not exist"),
-      ([:], "sso_session = x\n", "requires a login in a browser (sso_session)"),
+      (
+        [:], "role_arn = arn:aws:iam::1:role/x\nsource_profile = y\n",
+        "profile y, the source_profile of profile default, does not exist"
+      ),
+      ([:], "sso_session = x\nsso_role_name = r\n", "sso_start_url is missing in profile default"),
       ([:], "aws_access_key_id = AK\n", "aws_access_key_id in profile default is given without aws_secret_access_key"),
     ])
   func invalid(variables: [String: String], profile: String, message: String) async throws {

@@ -82,11 +82,20 @@ struct AWSMetadataTests {
     let transport = ScriptedTransport { FakeEC2Metadata().response(to: $0) }
     let context = DiscoveryContext.test(transport: transport, environment: Environment(variables))
     if let url {
-      #expect(try await EC2Metadata(in: context)?.region()?.name == "eu-north-1")
+      #expect(try await EC2Metadata(AWSProfile(option: nil, in: context), in: context)?.region()?.name == "eu-north-1")
       #expect(transport.requests.first?.url == url)
     } else {
-      #expect(throws: DiscoveryError.self) { try EC2Metadata(in: context) }
+      #expect(throws: DiscoveryError.self) { try EC2Metadata(AWSProfile(option: nil, in: context), in: context) }
     }
+  }
+
+  @Test("The profile can set the endpoint of the metadata service")
+  func endpointInProfile() async throws {
+    let transport = ScriptedTransport { FakeEC2Metadata().response(to: $0) }
+    let files = InMemoryFiles(["/config": "[default]\nec2_metadata_service_endpoint_mode = IPv6"])
+    let context = DiscoveryContext.test(transport: transport, files: files, environment: ["AWS_CONFIG_FILE": "/config"])
+    _ = try await EC2Metadata(AWSProfile(option: nil, in: context), in: context)?.region()
+    #expect(transport.requests.first?.url == "http://[fd00:ec2::254]/latest/api/token")
   }
 
   // MARK: - ECS tasks and EKS pods

@@ -13,6 +13,8 @@ struct AWSProfileChainTests {
 
   private static func arn(_ name: String) -> String { "arn:aws:iam::111122223333:role/\(name)" }
 
+  private static func source(_ name: String) -> String { "role_arn = \(arn("a"))\nsource_profile = \(name)\n" }
+
   private static func role(_ name: String) throws -> AWSRole { try AWSRole(arn: arn(name), setting: "role_arn") }
 
   /// Returns the chain of the default profile in a config file.
@@ -22,10 +24,11 @@ struct AWSProfileChainTests {
   }
 
   @Test(
-    "A chain begins with the access key of the profile, or else with its credential_source",
+    "A chain begins with the credential_source of a role, or with the profile's own access key",
     arguments: [
-      (keySettings, accessKey), (keySettings + "credential_process = /bin/keys", accessKey),
-      (keySettings + "source_profile = default", accessKey),
+      (keySettings, accessKey), (keySettings + "source_profile = default", accessKey),
+      (keySettings + "source_profile = b\n[profile b]\naws_access_key_id = B\naws_secret_access_key = b", accessKey),
+      (keySettings + "role_arn = \(arn("a"))\ncredential_source = Environment", .credentialSource(.environment)),
       ("role_arn = \(arn("a"))\ncredential_source = Environment", .credentialSource(.environment)),
       ("role_arn = \(arn("a"))\ncredential_source = EcsContainer", .credentialSource(.container)),
       ("role_arn = \(arn("a"))\ncredential_source = Ec2InstanceMetadata", .credentialSource(.instance)),
@@ -34,7 +37,7 @@ struct AWSProfileChainTests {
     #expect(try chain("[default]\n\(settings)\n")?.base == base)
   }
 
-  @Test("The role of the source profile is assumed first")
+  @Test("The role of the source profile is assumed first, unless that profile has an access key")
   func roles() throws {
     let config = """
       [default]
@@ -45,10 +48,10 @@ struct AWSProfileChainTests {
       duration_seconds = 900
       [profile middle]
       role_arn = \(Self.arn("first"))
-      source_profile = without-role
-      [profile without-role]
       source_profile = base
       [profile base]
+      role_arn = \(Self.arn("unused"))
+      source_profile = default
       \(Self.keySettings)
       """
     let chain = try #require(try chain(config))
@@ -110,11 +113,12 @@ struct AWSProfileChainTests {
       ("role_arn = reader\nsource_profile = b\n[profile b]\n\(keySettings)", "role_arn in profile default is 'reader'"),
       ("role_arn = \(arn("a"))\nmfa_serial = m\n\(keySettings)", "mfa_serial"),
       ("role_arn = \(arn("a"))\nduration_seconds = 5\n\(keySettings)", "duration_seconds in profile default is '5'"),
-      ("source_profile = default", "settings form a loop: default, default"),
+      ("source_profile = b\n[profile b]\n\(keySettings)", "source_profile without role_arn"),
+      ("\(source("default"))", "settings form a loop: default, default"),
       (
-        "source_profile = b\n[profile b]\nsource_profile = c\n[profile c]\nsource_profile = b",
+        "\(source("b"))[profile b]\n\(source("c"))[profile c]\n\(source("b"))",
         "settings form a loop: default, b, c, b"
-      ), ("login_session = s", "requires a login in a browser (login_session)"),
+      ),
       ("credential_process = \"/bin/keys", "an unclosed quote"),
     ])
   func invalid(settings: String, message: String) {
@@ -133,5 +137,15 @@ struct AWSProfileChainTests {
     ] as [(String, [String]?)])
   func commandLines(commandLine: String, words: [String]?) {
     #expect(ShellWords.split(commandLine) == words)
+  }
+
+  @Test("credential_process takes precedence over a key in the config file, but not in the credentials file")
+  func process() throws {
+    let config = "[default]\ncredential_process = /bin/keys\n"
+    let base = try #require(try chain(config + Self.keySettings)).base
+    #expect(base != Self.accessKey)
+    let files = InMemoryFiles(["/u/.aws/config": config, "/u/.aws/credentials": "[default]\n\(Self.keySettings)"])
+    let profile = try AWSProfile(option: nil, in: .test(files: files, environment: ["HOME": "/u"]))
+    #expect(try AWSProfileChain(profile)?.base == Self.accessKey)
   }
 }

@@ -36,7 +36,7 @@ struct AWSProfileTests {
     "In the credentials file, the section of a profile is [NAME]",
     arguments: [
       ("[default]\nREGION =   r  ", "default"), ("[ops]\n# comment\n; comment\n\nregion = r", "ops"),
-      ("[profile ops]\nregion = r", "profile ops"),
+      ("[profile ops]\nregion = r", "profile ops"), ("[default]\nregion = \"r\" # mine", "default"),
     ])
   func credentialsSections(credentials: String, name: String) throws {
     #expect(try profile(name, credentials: credentials)["region"] == "r")
@@ -131,5 +131,25 @@ struct AWSProfileTests {
     #expect(try profile([:]).absenceReason?.contains("/other/.aws/config") == true)
     #expect(throws: DiscoveryError.self) { try profile(["AWS_PROFILE": "ops"]) }
     #expect(throws: DiscoveryError.self) { try profile(["AWS_CONFIG_FILE": "/other/.aws/config"]) }
+  }
+
+  @Test(
+    "A setting can have a colon, and its value can continue on indented lines",
+    arguments: [
+      ("credential_process: /bin/keys --url=a:b", "/bin/keys --url=a:b"),
+      (
+        "credential_process = /bin/keys\n  --account other\n\tmode=1\n  region = r",
+        "/bin/keys\n--account other\nmode=1"
+      ),
+      ("credential_process =\n  /bin/keys\n  --all", "/bin/keys\n--all"),
+      ("credential_process\u{A0}=\u{A0}/bin/keys\u{A0}", "/bin/keys"),
+    ])
+  func syntax(settings: String, value: String) throws {
+    #expect(try profile(config: "[default]\n\(settings)\n[profile b]\nx = 1")["credential_process"] == value)
+  }
+
+  @Test("A file that a variable names may be missing", arguments: ["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"])
+  func missingFile(variable: String) throws {
+    #expect(try profile(environment: [variable: "/later"]).absenceReason?.contains("/later does not exist") == true)
   }
 }

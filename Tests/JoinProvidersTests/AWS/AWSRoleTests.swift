@@ -148,6 +148,7 @@ struct AWSRoleTests {
   func missingSource(name: String) async throws {
     let config = """
       [profile p]
+      role_arn = \(Self.role)
       source_profile = q
       [profile q]
       role_arn = \(Self.role)

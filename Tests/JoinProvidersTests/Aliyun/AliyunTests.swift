@@ -55,7 +55,7 @@ struct AliyunTests {
       "provider=aliyun region=cn-hangzhou tag.dkron=server,client tag.team=a access_key_id=LTAI1 "
         + "access_key_secret=canary-secret", transport)
     #expect(pages.flatMap(\.seeds).map(\.name) == ["web-1"])
-    #expect(transport.requests.first?.url.contains("&Status=Running&Tag.1.Key=team&Tag.1.Value=a&Max") == true)
+    #expect(transport.requests.first?.url.contains("NETWORK_PRIMARY_ENI_IP&Tag.1.Key=team&Tag.1.Value=a&Max") == true)
   }
 
   @Test("All pages are read, and every request has a new nonce, even if it is a retry")

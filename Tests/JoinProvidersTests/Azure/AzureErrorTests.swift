@@ -19,7 +19,7 @@ struct AzureErrorTests {
     ErrorExample(400, "InvalidSubscriptionId", .configuration, "subscription_id="),
     ErrorExample(403, "ReadOnlyDisabledSubscription", .denied, "enable it"),
     ErrorExample(404, "ResourceGroupNotFound", .configuration, "resource_group="),
-    ErrorExample(404, "ResourceNotFound", .configuration, "tag_name="),
+    ErrorExample(404, "ResourceNotFound", .configuration, "vm_scale_set="),
     ErrorExample(404, "InvalidResourceType", .configuration, "environment="),
     ErrorExample(429, "SubscriptionRequestsThrottled", .throttled, "no action needed", isTransient: true),
     ErrorExample(429, "OperationNotAllowed", .throttled, "no action needed", isTransient: true),

@@ -241,15 +241,35 @@ struct AzureTests {
     #expect(publicPages.addresses == ["203.0.113.7"])
   }
 
-  @Test("If a scale set is missing or has no interfaces, the message mentions flexible orchestration")
-  func flexibleScaleSet() async throws {
+  @Test("A missing scale set is an error, and an empty one causes a warning")
+  func missingScaleSet() async throws {
     var cloud = FakeAzure()
     let error = try #require(await ProviderLookup().failure(Self.scaleSetEntry, cloud.transport))
-    #expect(error.code == .configuration)
-    #expect(error.remedy.contains("orchestration"))
+    #expect(error.code == .configuration && error.remedy.contains("vm_scale_set="))
     cloud.lists["\(Self.scaleSetPath)/networkInterfaces?api-version=2018-10-01"] = #"{"value":[]}"#
     let pages = try await ProviderLookup().run(Self.scaleSetEntry, cloud.transport)
-    let warnings = pages.flatMap(\.warnings)
-    #expect(warnings.first?.contains("orchestration") == true)
+    #expect(pages.flatMap(\.warnings) == ["the scale set dk has no network interfaces"])
+  }
+
+  @Test("The running machines of a flexible scale set are found in the ordinary lists", arguments: [false, true])
+  func flexibleScaleSet(hasEmptyList: Bool) async throws {
+    func machine(_ name: String, _ properties: String) -> String {
+      #"{"id":"\#(FakeAzure.machineID(name))","properties":{\#(properties)}}"#
+    }
+    let machines = [("10.0.0.1", "/Sets/DK"), ("10.0.0.2", "/sets/dk"), ("10.0.0.3", "/sets/other")]
+    var cloud = FakeAzure(lists: [
+      "\(Self.scaleSetPath)?api-version=2023-09-01":
+        #"{"id":"/sets/dk","properties":{"orchestrationMode":"Flexible"}}"#,
+      FakeAzure.machinesPath: FakeAzure.list(
+        machines.map { machine($0, #""virtualMachineScaleSet":{"id":"\#($1)"}"#) }),
+      FakeAzure.machineStatesPath: FakeAzure.list([
+        machine("10.0.0.2", #""instanceView":{"statuses":[{"code":"PowerState/deallocated"}]}"#)
+      ]),
+      FakeAzure.interfacesPath: FakeAzure.page(["10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4"]),
+    ])
+    if hasEmptyList { cloud.lists["\(Self.scaleSetPath)/networkInterfaces?api-version=2018-10-01"] = #"{"value":[]}"# }
+    let pages = try await ProviderLookup().run(Self.scaleSetEntry, cloud.transport)
+    #expect(pages.addresses == ["10.0.0.1"])
+    #expect(pages.skipped == ["outside of the scale set": 2, "of a machine that is not running": 1])
   }
 }

@@ -20,7 +20,10 @@ extension ConformanceCase {
   ) -> ConformanceCase {
     ConformanceCase(
       name: name, entry: entry, paging: .link, environment: environment, files: files,
-      nonPageResponse: { $0.url.contains("/oauth2/") ? .text(200, FakeAzure.tokenResponse) : nil },
+      nonPageResponse: { request in
+        if request.url.contains("/virtualMachineScaleSets/dk?") { return .text(200, #"{"id":"/dk"}"#) }
+        return request.url.contains("/oauth2/") ? .text(200, FakeAzure.tokenResponse) : nil
+      },
       page: { .text(200, FakeAzure.page($0.addresses, next: $0.link)) }, emptyList: #"{"value":[]}"#,
       nullList: #"{"value":null,"nextLink":null}"#,
       listWithIncompleteMachines: """

@@ -43,8 +43,7 @@ import Testing
   func optionsRead(name: String) async throws {
     let declaration = try declaration(of: name)
     // `DiscoverySession` applies the options that every provider has.
-    var unread = Set(declaration.options.map(\.key)).subtracting(["max", "port", "subnet", "timeout"])
-    if declaration.commonKeys.contains("addr_type") { unread.remove("addr_type") }
+    var unread = Set(declaration.options.map(\.key)).subtracting(declaration.commonKeys)
     for testCase in ConformanceCase.all where testCase.provider == name {
       unread.subtract(try await ConformanceLookup(FakeService(testCase)).optionsRead)
     }
@@ -70,6 +69,30 @@ import Testing
       let entry = try pairs(of: testCase, without: option).joined(separator: " ")
       let problems = ProviderLookup().validator.problems(in: try JoinEntry.parse(entry)).map(\.message)
       #expect(problems.contains { $0.contains(option.key) && $0.contains("missing") }, "\(option.key): \(problems)")
+    }
+  }
+
+  @Test("tag_key and tag_value cause the same requests and results as tag.NAME", arguments: ConformanceCase.all)
+  func tagPair(_ testCase: ConformanceCase) async throws {
+    let declaration = try declaration(of: testCase.provider)
+    guard declaration.option(for: "tag.a") != nil, !["k8s-service", "azure-scale-set"].contains(testCase.name) else {
+      return
+    }
+    let others = testCase.entry.replacing(/\s(tag_key|tag_name|tag_value|tag\.[\w-]+)=\S+/, with: "")
+    var results: [String] = []
+    for options in ["tag.team=1_a", "tag_key=team tag_value=1_a"] {
+      var changed = testCase
+      changed.entry = "\(others) \(options)"
+      let lookup = try await ConformanceLookup(FakeService(changed))
+      #expect(lookup.error == nil && lookup.pages.addresses.isEmpty && !lookup.pages.skipped.isEmpty)
+      results.append("\(RequestTranscript(lookup.requests, of: changed).text) \(lookup.pages.skipped)")
+    }
+    #expect(results[0] == results[1])
+    for options in ["tag_key=team tag_value=a tag.team=b"] + (testCase.provider == "triton" ? [] : ["tag_key=team"]) {
+      #expect(
+        !ProviderLookup(files: InMemoryFiles(testCase.files)).validator.problems(
+          in: try JoinEntry.parse("\(others) \(options)")
+        ).isEmpty)
     }
   }
 

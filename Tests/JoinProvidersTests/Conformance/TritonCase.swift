@@ -9,8 +9,12 @@ extension ConformanceCase {
     // The first line is not part of the key. Tests check that no output contains `canary`.
     files: ["/key.pem": "canary-key\n\((try? Fixture.text("triton/key.pem")) ?? "")"],
     page: { page in
-      // The provider requests another page if the total in this header is not reached.
-      let headers = page.nextToken == nil ? [] : [(name: "x-resource-count", value: "1000000")]
+      // As in CloudAPI, the count is that of this page. Only a full page shows that another one may follow.
+      let count = "\(page.addresses.count)"
+      let headers = [
+        (name: "x-resource-count", value: count),
+        (name: "x-query-limit", value: page.nextToken == nil ? "1000" : count),
+      ]
       return .text(200, headers: headers, "[\(page.addresses.map(FakeTriton.machine).joined(separator: ","))]")
     },
     emptyList: "[]", nullList: "null",

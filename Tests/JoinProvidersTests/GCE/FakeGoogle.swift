@@ -93,6 +93,7 @@ enum FakeGoogle {
 struct FakeGoogleMetadata: Sendable {
   var token: String? = "canary-instance-token"
   var project: String? = "instance-project"
+  var universeDomain: String?
   /// Whether responses have the header that identifies Google.
   var isGoogle = true
 
@@ -101,6 +102,8 @@ struct FakeGoogleMetadata: Sendable {
     let text: String? =
       if request.url.hasSuffix("/computeMetadata/v1/project/project-id") {
         project
+      } else if request.url.hasSuffix("/computeMetadata/v1/universe/universe-domain") {
+        universeDomain
       } else {
         token.map { #"{"access_token":"\#($0)","expires_in":3599,"token_type":"Bearer"}"# }
       }

@@ -25,7 +25,7 @@ struct GCETests {
     #expect(pages.addresses == ["10.0.0.1", "10.0.0.2"])
     #expect(pages.first?.origin == "project example-project, credentials from the instance's service account")
     #expect(pages.first?.seeds.first?.name == "vm-10.0.0.1")
-    #expect(transport.requests.map(\.isForGoogleMetadata) == [true, false])
+    #expect(transport.requests.map(\.isForGoogleMetadata) == [true, true, false])
     let request = try #require(transport.requests.last)
     #expect(
       request.url.hasPrefix(
@@ -39,7 +39,7 @@ struct GCETests {
     let page = try #require(try await ProviderLookup().run(Self.entry, Self.projectTransport()).first)
     #expect(page.seeds.map(\.name) == ["dk-v6", "dk-1"])
     #expect(page.rowCount == 5)
-    #expect(page.skipped == ["without an address": 1, "not running": 1, "without the tag": 1])
+    #expect(page.skipped == ["without a private address": 1, "not running": 1, "without the tag": 1])
     #expect(page.warnings == [])
   }
 
@@ -147,7 +147,7 @@ struct GCETests {
     let pages = try await ProviderLookup().run("\(Self.entry) zone_pattern=us-(central|east).*", transport)
     #expect(pages.addresses == ["10.128.0.5"])
     #expect(pages.first?.skipped["in another zone"] == 2)
-    #expect(transport.requests.count == 2)
+    #expect(transport.requests.count == 3)
   }
 
   @Test("If zone_pattern matches no zone, a warning says so")
@@ -170,9 +170,9 @@ struct GCETests {
     }
     let pages = try await ProviderLookup().run(#"\#(Self.entry) zone_pattern='us-central1-\pL'"#, transport)
     #expect(pages.addresses == ["10.128.0.5"])
-    #expect(transport.requests.count == 4)
+    #expect(transport.requests.count == 5)
     #expect(
-      transport.requests[1].url
+      transport.requests[2].url
         == "https://compute.googleapis.com/compute/v1/projects/example-project/zones?filter=name%20eq%20us-central1-"
         + "%5CpL&maxResults=500&fields=nextPageToken%2Citems%2Fname")
   }
@@ -250,5 +250,15 @@ struct GCETests {
     // The first lookup also tries the filter for tag and label, and then the filter for the tag alone.
     #expect(filters.count == 4)
     #expect(filters.suffix(2) == ["labels.env%3D%22prod%22", "labels.env%3D%22prod%22"])
+  }
+
+  @Test(
+    "An instance with only an external address is found only on request",
+    arguments: [("", []), ("addr_type=public_v6", ["2001:db8::1"]), ("subnet=2001:db8::/32", ["2001:db8::1"])])
+  func onlyExternal(option: String, expected: [String]) async throws {
+    let instance = FakeGoogle.instance("x")
+      .replacing(#""networkIP":"x""#, with: #""ipv6AccessConfigs":[{"externalIpv6":"2001:db8::1"}]"#)
+    let transport = FakeGoogle.transport { _ in .text(200, #"{"items":{"zones/a":{"instances":[\#(instance)]}}}"#) }
+    #expect(try await ProviderLookup().run("\(Self.entry) \(option)", transport).addresses == expected)
   }
 }

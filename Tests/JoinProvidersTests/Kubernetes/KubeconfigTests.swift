@@ -273,13 +273,13 @@ import Testing
     "The remedy for a connection error depends on the settings of the cluster",
     arguments: [
       ("server: https://a", HTTPTransportError.Code.tls, "add certificate-authority"),
-      ("server: https://a\ncertificate-authority-data: eA==", .tls, "check that certificate-authority belongs"),
+      ("server: https://a\ncertificate-authority-data: eA==", .tls, "check that certificate-authority in the"),
       ("server: https://a\nproxy-url: http://b", .proxy, "correct the cluster's proxy-url"),
       ("server: https://a", .proxy, "HTTPS_PROXY"), ("server: https://a", .refused, "listens there"),
     ])
   func connectionError(_ cluster: String, code: HTTPTransportError.Code, remedy: String) async throws {
     let transport = ScriptedTransport { _ throws(HTTPTransportError) in
-      throw HTTPTransportError(code, "the connection failed")
+      throw HTTPTransportError(code, "the connection failed", cause: code == .tls ? .untrustedIssuer : nil)
     }
     let lookup = FakeKubernetes.lookup(user: "token: canary", cluster: cluster)
     let error = try #require(await lookup.failure(Self.entry, transport))

@@ -42,4 +42,15 @@ import Testing
     #expect(!"\(error)".contains("canary"))
     #expect(transport.requests.isEmpty)
   }
+
+  @Test(
+    "A list with more pages causes a warning",
+    arguments: [("null", "", 0), (#""https://a.example/?offset=50""#, "", 1), ("null", #"</2>; rel="next""#, 1)])
+  func morePages(next: String, link: String, warningCount: Int) async throws {
+    let body = #"{"next":\#(next),"results":[{"address":"10.0.0.1/24"}]}"#
+    let pages = try await ProviderLookup().run(
+      "provider=http url=https://a.example path=results", ScriptedTransport(.text(200, headers: [("Link", link)], body))
+    )
+    #expect(pages.addresses == ["10.0.0.1"] && pages.flatMap(\.warnings).count == warningCount)
+  }
 }

@@ -47,6 +47,93 @@ import Testing
     #expect(result.error == nil)
   }
 
+  private static let inventory = """
+    ; the cluster
+    localhost ansible_connection=local
+    [all]
+    one ansible_host=10.0.0.1 ansible_port=2222 note="a b"
+    10.0.0.2
+    other ansible_host=10.0.0.3
+    [servers]
+    one
+    [agents]
+    10.0.0.2 # new
+    [dkron:children]
+    servers
+    agents
+    [dkron:vars]
+    proxy=a.example
+    """
+  private static let yamlInventory = """
+    all:
+      hosts:
+        other: {ansible_host: 10.0.0.3}
+      children:
+        dkron:
+          hosts:
+            one: {ansible_host: 10.0.0.1}
+            10.0.0.2:
+          vars: {proxy: a.example}
+    """
+
+  @Test(
+    "A list as people and their tools save it has the same hosts as a clean one",
+    arguments: [
+      "10.0.0.1/24 10.0.0.2/32", "10.0.0.1;10.0.0.2", "\u{FEFF}10.0.0.1\u{A0}\r10.0.0.2",
+      "// servers\n10.0.0.1 // old one\n/* not\nthis */ 10.0.0.2\n; nor this", "```text\n10.0.0.1\n10.0.0.2\n```",
+      "Dkron servers (production)\n=====\n10.0.0.1\nAgents:\n10.0.0.2", "IP address\n10.0.0.1\n10.0.0.2",
+      "host\n10.0.0.1\n10.0.0.2", "Name,IP Address,Note\none,10.0.0.1,\"a, b\"\n,,\ntwo,10.0.0.2,",
+      "Export of 2026\nsep=;\nName;Host\n;10.0.0.1\ntwo;10.0.0.2", "name\taddress\none\t10.0.0.1\ntwo\t10.0.0.2",
+      "NAME  STATUS  INTERNAL-IP  OS\none   Ready   10.0.0.1     Debian 13\ntwo   Ready   10.0.0.2     Debian 13",
+      "127.0.0.1 localhost\n127.0.1.1 me\n10.0.0.1 one.example one\n10.0.0.2\ttwo\nfe00::0 ip6-localnet",
+      "Cluster hosts\n10.0.0.1 one\n10.0.0.2 two", "10.0.0.1 ansible_user=root\n10.0.0.2", "[dkron]\n10.0.0.[1:2]",
+      "// hosts\n[\"10.0.0.1\", # one\n/* \"a\", */ \" 10.0.0.2/16 \"]", "[\u{A0}\"10.0.0.1\",\u{A0}\"10.0.0.2\",]",
+      #"[{"Host":"10.0.0.1"},{"IP":"10.0.0.2","Port":""}]"#, "['10.0.0.1', '10.0.0.2']", "[10.0.0.1, 10.0.0.2]",
+      "---\n- 10.0.0.1\n- 10.0.0.2\n---\n",
+    ])
+  func asSaved(content: String) async {
+    let result = await lookUp(content)
+    #expect(result.found == ["10.0.0.1", "10.0.0.2"])
+    #expect(result.error == nil)
+  }
+
+  @Test(
+    "A port is read in any letter case, after a comment, and from a table",
+    arguments: [
+      #"[{"Host": "10.0.0.1", /* serf */ "Port": 7946}]"#, "Port,Server\n7946,10.0.0.1", "host port\n10.0.0.1 7946.0",
+    ], ["/hosts", "/hosts.json"])
+  func port(content: String, name: String) async {
+    #expect(await lookUp(content, name: name).found == ["10.0.0.1:7946"])
+  }
+
+  @Test("A path names a group of an inventory", arguments: [inventory, yamlInventory])
+  func groups(content: String) async {
+    #expect(await lookUp(content).found.sorted() == ["10.0.0.1", "10.0.0.2", "10.0.0.3"])
+    #expect(await lookUp(content, path: "dkron").found.sorted() == ["10.0.0.1", "10.0.0.2"])
+  }
+
+  @Test(
+    "Names are not mistaken for a title or for the names of a hosts file, and a guess causes a warning",
+    arguments: [
+      ("one two\nthree", "one two three", 0), ("servers\nagents", "servers agents", 0),
+      ("server,agent", "server agent", 0),
+      ("one\n10.0.0.1", "10.0.0.1 one", 0), ("10.0.0.1, one\n10.0.0.2", "10.0.0.1 10.0.0.2 one", 0),
+      ("[a]\nweb[08:10].example.\ndb-[a:b]", "web08.example. web09.example. web10.example. db-a db-b", 0),
+      ("10.0.0.1 one", "10.0.0.1 one", 1), ("10.0.0.1\tone", "10.0.0.1", 0), ("Production\n10.0.0.1", "10.0.0.1", 1),
+    ])
+  func guesses(content: String, expected: String, warningCount: Int) async throws {
+    let lookup = ProviderLookup(files: InMemoryFiles(["/hosts": content]))
+    let pages = try await lookup.run("provider=file file=/hosts", ScriptedTransport())
+    #expect((pages.addresses + pages.flatMap(\.hosts).map(\.description)).joined(separator: " ") == expected)
+    #expect(pages.flatMap(\.warnings).count == warningCount)
+  }
+
+  @Test("A YAML list may have more values than a configuration file")
+  func longYAML() async {
+    let result = await lookUp(String(repeating: "- [~,~,~,~,~,~,~,~,~,10.0.0.1]\n", count: 10_000), name: "/a.yml")
+    #expect(result.found.count == 10_000 && result.error == nil)
+  }
+
   @Test("A file whose name ends in .yml or .yaml is YAML", arguments: ["/targets.yml", "/targets.yaml"])
   func yaml(name: String) async {
     let result = await lookUp("- targets: ['10.0.0.1:9100']\n  labels: {job: dkron}\n", name: name)
@@ -100,7 +187,15 @@ import Testing
     arguments: [
       (nil, nil, "the option file: /hosts does not exist"), (" \n", nil, "/hosts is empty"),
       ("<html>Log in</html>", nil, "/hosts is a web page or XML"),
-      ("[\n\"10.0.0.1\"\n\"10.0.0.2\"]", nil, "/hosts, line 3: invalid YAML"),
+      ("[\n\"10.0.0.1\"\n\"10.0.0.2\"]", nil, "/hosts, line 3: missing ','"),
+      (#"[{"host": "10.0.0.1", port:7946}]"#, nil, "/hosts, line 1: expected a key in double quotes"),
+      ("[{host: 10.0.0.1, /* serf */ port: 7946}]", nil, "/hosts, line 1: YAML does not allow this kind of comment"),
+      ("[{host: 10.0.0.1, port:7946}]", nil, "/hosts, line 1: the space after 'port:' is missing"),
+      (#"["10.0.0.1" /* open]"#, nil, "/hosts, line 1: the comment has no end"),
+      ("[dkron]\n", nil, "/hosts is a group without hosts"), ("[web]\na\n", "db", "/hosts has no group 'db'"),
+      ("10.0.0.0/24", nil, "/hosts, line 1: '10.0.0.0/24' is a network, not a host"),
+      ("this is no list!", nil, "/hosts, line 1: 'list!' is not a valid host name"),
+      ("NAME  STATE  IP\na  10.0.0.1", nil, "/hosts, line 2: the row has fewer cells"),
       (#"{"nodes":["10.0.0.1"]}"#, nil, "/hosts contains no address"),
       (#"{"nodes":["10.0.0.1"]}"#, "node", "/hosts contains no address"),
       ("[]", "a[0].b", "path=a[0].b is not a list of keys"),

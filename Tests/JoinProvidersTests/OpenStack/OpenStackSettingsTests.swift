@@ -188,7 +188,8 @@ import Testing
     for (option, variables) in [(" insecure='\(value)'", [:]), ("", ["OS_INSECURE": value])] {
       let (pages, requests, _) = try await run("\(FakeOpenStack.entry)\(option)", variables)
       #expect(requests.allSatisfy { $0.tls.isInsecure == isInsecure })
-      let warning = "certificates are not verified, because of insecure=true or verify: false; use cacert instead"
+      let setting = option.isEmpty ? "OS_INSECURE" : "insecure"
+      let warning = "\(setting)=true: the certificate of the service is not checked; use cacert instead"
       #expect(pages.flatMap(\.warnings) == (isInsecure ? [warning] : []))
     }
   }

@@ -50,7 +50,7 @@ enum FakeTriton {
     ])
   func selection(options: String, tagQuery: String, skipped: [String: Int]) async throws {
     let transport = ScriptedTransport(.text(200, Self.machines))
-    let page = try #require(try await lookup().run(Self.entry + options, transport).first)
+    let page = try #require(try await lookup().run(Self.entry + "addr_type=primary " + options, transport).first)
     #expect([page].addresses == ["203.0.113.26"])
     #expect(page.skipped == skipped)
     #expect(page.rowCount == 3)
@@ -107,13 +107,20 @@ enum FakeTriton {
     #expect(transport.requests.first?.url.hasPrefix("https://sdc.example/base/new/machines?") == true)
   }
 
-  @Test("With insecure=true, the certificate is not checked, and a warning says so", arguments: [true, false])
-  func insecure(isInsecure: Bool) async throws {
-    let transport = ScriptedTransport(.text(200, Self.machines))
-    let pages = try await lookup().run(Self.entry + "tag_key=role insecure=\(isInsecure)", transport)
-    #expect(transport.requests.first?.tls.isInsecure == isInsecure)
-    #expect(
-      pages.first?.warnings == (isInsecure ? ["insecure=true: the certificate of the service is not checked"] : []))
+  @Test(
+    "A public address is used by default only with a warning, and never for a machine without a private one",
+    arguments: [
+      ("", ["203.0.113.1", "10.0.0.3"], 2), ("addr_type=primary", ["203.0.113.1", "203.0.113.2", "10.0.0.3"], 0),
+      ("addr_type=private_v4", ["10.0.0.1", "10.0.0.3"], 0),
+    ])
+  func publicAddresses(option: String, expected: [String], warningCount: Int) async throws {
+    let machines = [["203.0.113.1", "10.0.0.1"], ["203.0.113.2"], ["10.0.0.3"]].map {
+      #"{"state":"running","primaryIp":"\#($0[0])","ips":\#($0),"tags":{"role":"a"}}"#
+    }
+    let transport = ScriptedTransport(.text(200, "[\(machines.joined(separator: ","))]"))
+    let pages = try await lookup().run(Self.entry + "tag.role=a \(option)", transport)
+    #expect(pages.addresses == expected)
+    #expect(pages.flatMap(\.warnings).count == warningCount)
   }
 
   @Test(

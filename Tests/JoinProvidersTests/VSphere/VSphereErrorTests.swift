@@ -90,14 +90,14 @@ import Testing
     #expect(transport.requests.last?.method == "DELETE")
   }
 
-  @Test("The remedy for an untrusted certificate names SSL_CERT_FILE and insecure_ssl")
+  @Test("The remedy for an untrusted certificate names cacert")
   func untrustedCertificate() async throws {
     let transport = ScriptedTransport { _ throws(HTTPTransportError) in
-      throw HTTPTransportError(.tls, "the certificate of vcenter.example is not trusted")
+      throw HTTPTransportError(.tls, "the certificate of vcenter.example is not trusted", cause: .untrustedIssuer)
     }
     let error = try #require(await ProviderLookup().failure(FakeVCenter.entry, transport))
     #expect(error.code == .unreachable)
-    #expect(error.remedy.contains("SSL_CERT_FILE") && error.remedy.contains("insecure_ssl=true"))
+    #expect(error.remedy.contains("cacert="))
   }
 
   @Test("The lookup fails if the response reports an ended session for every machine")

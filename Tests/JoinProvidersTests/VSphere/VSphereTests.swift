@@ -180,7 +180,8 @@ import Testing
   func insecure() async throws {
     let (pages, requests) = try await run("", options: "insecure_ssl=true")
     #expect(requests.allSatisfy { $0.tls.isInsecure })
-    #expect(pages.first?.warnings == ["insecure_ssl=true: the certificate of the vCenter is not checked"])
+    #expect(
+      pages.first?.warnings == ["insecure_ssl=true: the certificate of the service is not checked; use cacert instead"])
     #expect(try await run("").requests.allSatisfy { !$0.tls.isInsecure })
   }
 

@@ -9,12 +9,14 @@ package struct TLSServer: Sendable {
 }
 
 /// Starts a server, runs `body`, and stops the server. `names` are the host names and addresses in its certificate, in
-/// the syntax of OpenSSL's `subjectAltName`.
+/// the syntax of OpenSSL's `subjectAltName`. `prepare` can replace the certificate.
 package func withTLSServer<Result: Sendable>(
   names: String = "IP:127.0.0.1,DNS:cloud.example", requiresClientCertificate: Bool = false,
+  preparing prepare: (TestAuthority) async throws -> Void = { _ in },
   _ body: (TLSServer) async throws -> Result
 ) async throws -> Result {
   try await withTestAuthority(names: names) { authority in
+    try await prepare(authority)
     let port = try FreePort.find()
     var arguments = [
       "s_server", "-www", "-accept", "127.0.0.1:\(port)", "-cert", authority.path("server.pem"), "-key",

@@ -17,9 +17,31 @@ package struct TestAuthority: Sendable {
   }
 
   /// Adds the links with which OpenSSL finds a certificate in the folder by its hash.
-  package func index() async throws { try await openssl("rehash", folder) }
+  package func index() async throws { try await openssl(["rehash", folder]) }
 
-  fileprivate func openssl(_ arguments: String...) async throws {
+  /// Creates `NAME.pem` and `NAME.key`, signed by the certificate `issuer`. `extensions` are those of OpenSSL.
+  package func issue(_ name: String, by issuer: String, extensions: [String]) async throws {
+    try await openssl(
+      [
+        "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj",
+        "/CN=\(name == "server" ? "cloud.example" : name)", "-CA", path("\(issuer).pem"), "-CAkey",
+        path("\(issuer).key"),
+        "-keyout", path("\(name).key"), "-out", path("\(name).pem"),
+      ] + extensions.flatMap { ["-addext", $0] })
+  }
+
+  /// Signs `server.pem` again, so that it has expired.
+  package func expireServer() async throws {
+    try await openssl([
+      "x509", "-x509toreq", "-in", path("server.pem"), "-key", path("server.key"), "-out", path("csr"),
+    ])
+    try await openssl([
+      "x509", "-req", "-in", path("csr"), "-CA", path("ca.pem"), "-CAkey", path("ca.key"), "-days", "-1", "-out",
+      path("server.pem"),
+    ])
+  }
+
+  fileprivate func openssl(_ arguments: [String]) async throws {
     let command = Command(program: "openssl", arguments: arguments, environment: ["PATH": "/usr/bin:/bin"])
     _ = try await LocalCommandRunner().run(command)
   }
@@ -34,15 +56,11 @@ package func withTestAuthority<Result>(
   try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
   defer { try? FileManager.default.removeItem(atPath: folder) }
   let authority = TestAuthority(folder: folder)
-  try await authority.openssl(
+  try await authority.openssl([
     "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-    "-subj", "/CN=dkron test authority", "-keyout", authority.path("ca.key"), "-out", authority.path("ca.pem")
-  )
-  try await authority.openssl(
-    "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
-    "-subj", "/CN=cloud.example", "-addext", "subjectAltName=\(names)",
-    "-addext", "basicConstraints=critical,CA:FALSE", "-CA", authority.path("ca.pem"), "-CAkey",
-    authority.path("ca.key"), "-keyout", authority.path("server.key"), "-out", authority.path("server.pem")
-  )
+    "-subj", "/CN=dkron test authority", "-keyout", authority.path("ca.key"), "-out", authority.path("ca.pem"),
+  ])
+  try await authority.issue(
+    "server", by: "ca", extensions: ["subjectAltName=\(names)", "basicConstraints=critical,CA:FALSE"])
   return try await body(authority)
 }

@@ -1,3 +1,5 @@
+import YAMLTree
+
 /// Removes quotes that were meant for a shell or a CSV reader. They reach the program for example from the `args` of a
 /// container, from an environment file or from Dkron's Helm chart.
 package enum QuotedText {

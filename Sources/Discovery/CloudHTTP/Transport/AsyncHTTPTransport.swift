@@ -45,28 +45,43 @@ public final class AsyncHTTPTransport: HTTPTransport {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
-    var settings = try ClientSettings(request, url: url, rules: rules)
-    let canUseResolver =
-      IPAddress(url.host) == nil && settings.route == .direct && settings.connectionHostOverride == nil
+    let settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
+    do {
+      return try await sendToAnyAddress(request, url: url, settings: settings)
+    } catch {
+      guard [.untrustedIssuer, .otherHostName].contains(error.cause), settings.route == .direct else { throw error }
+      let chain: ServerCertificates? = await .fetch(
+        from: url, serverName: settings.override?.name, timeout: request.connectTimeout)
+      throw chain?.explain(error, host: url.hostAndPort) ?? error
+    }
+  }
+
+  /// Sends a request. If no connection is established in time, tries again at an address from `resolver`.
+  private func sendToAnyAddress(
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings
+  ) async throws(HTTPTransportError) -> HTTPResponse {
+    var settings: ClientSettings = settings
+    let canUseResolver: Bool = IPAddress(url.host) == nil && settings.route == .direct && request.socketPath == nil
     guard let resolver, canUseResolver else { return try await send(request, url: url, settings: settings) }
-    let knownAddress = addresses.withLock { $0[url.host] }
-    if let knownAddress { settings.addresses[url.host] = knownAddress }
+    let (host, name) = (url.hostToResolve, settings.override?.name ?? url.host)
+    let knownAddress = addresses.withLock { $0[host] }
+    if let knownAddress { settings.override = .init(name: name, target: knownAddress) }
     do {
       return try await send(request, url: url, settings: settings)
     } catch {
       // The host may have another address by now.
-      addresses.withLock { $0[url.host] = nil }
+      addresses.withLock { $0[host] = nil }
       // Without a connection nothing was sent, so another attempt is safe.
       guard error == TransportErrorTranslator(request, url: url, settings: settings).connectTimeoutError else {
         throw error
       }
-      let address = await Self.address(of: url.host, from: resolver, timeout: request.connectTimeout)
+      let address = await Self.address(of: host, from: resolver, timeout: request.connectTimeout)
       addresses.withLock { addresses in
         if addresses.count >= Self.addressLimit { addresses = [:] }
-        addresses[url.host] = address
+        addresses[host] = address
       }
       guard let address, address != knownAddress else { throw error }
-      settings.addresses[url.host] = address
+      settings.override = .init(name: name, target: address)
       return try await send(request, url: url, settings: settings)
     }
   }
@@ -95,7 +110,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
       return try await sendOnce(request, url: url, settings: settings)
     } catch {
       // Without a folder indexed by `openssl rehash`, the first attempt has already read all root certificates.
-      guard TLSErrors.isUntrusted(error), !settings.readsAllRoots, settings.tls?.rootsPEM == nil,
+      guard error.cause == .untrustedIssuer, !settings.readsAllRoots, settings.tls?.rootsPEM == nil,
         await BlockingExecutor.run({ certificates.indexedFolder != nil })
       else { throw error }
       settings.readsAllRoots = true
@@ -155,9 +170,10 @@ public final class AsyncHTTPTransport: HTTPTransport {
       }
     case .direct, .tunnel:
       // AsyncHTTPClient expects the name in the certificate here, even if it connects to another host.
-      if let name = settings.tls?.serverName, settings.connectionHostOverride != nil {
-        origin = "https://\(name):\(url.port)"
+      if let name = settings.override?.name {
+        origin = "\(url.scheme)://\(name.contains(":") ? "[\(name)]" : name):\(url.port)"
       }
+      if let path = request.socketPath { origin = "\(url.scheme)+unix://\(PercentEncoding.encode(path))" }
     }
     return try HTTPClient.Request(
       url: origin + url.target, method: HTTPMethod(rawValue: request.method), headers: headers,

@@ -1,4 +1,5 @@
 import AsyncHTTPClient
+import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
 import NIOCore
@@ -16,6 +17,11 @@ struct ClientSettings: Hashable, Sendable {
     case forward(ProxyServer)
   }
 
+  struct HostOverride: Hashable, Sendable {
+    let name: String
+    let target: String
+  }
+
   /// How long an idle connection stays open.
   private static let idleTimeout = TimeAmount.seconds(30)
   /// The maximum number of connections to one host.
@@ -27,19 +33,18 @@ struct ClientSettings: Hashable, Sendable {
   /// Whether to read all root certificates. If false, BoringSSL reads only the one that it needs, if the system has an
   /// index of them. If the server is then not trusted, `AsyncHTTPTransport` tries again with true.
   var readsAllRoots = false
-  /// The host of the URL, if its certificate is for another name; otherwise nil. If it is set, AsyncHTTPClient gets a
-  /// URL with `tls.serverName`, and `dnsOverride` leads it back to this host.
-  let connectionHostOverride: String?
   let connectTimeout: Duration
   /// The maximum size of a decompressed body, in bytes. `ResponseDelegate` enforces the exact limit of each request.
   let decompressionLimit: Int
-  /// Addresses by host name, which replace those of the system's resolver.
-  var addresses: [String: String] = [:]
+  /// The name that the certificate must have, and the host or address to connect to; nil if both are the host of the
+  /// URL. AsyncHTTPClient gets a URL with the name, and `dnsOverride` leads it to the target.
+  var override: HostOverride?
 
   /// Determines the settings for a request.
   init(_ request: CloudRequest, url: URLParts, rules: ProxyRules) throws(HTTPTransportError) {
     let usesTLS = url.scheme == "https"
-    let proxy = request.bypassesProxy ? nil : try Self.proxy(for: request, url: url, rules: rules)
+    let proxy =
+      request.bypassesProxy || request.socketPath != nil ? nil : try Self.proxy(for: request, url: url, rules: rules)
     if let proxy, proxy.kind == .https, usesTLS {
       throw HTTPTransportError(
         .misconfigured,
@@ -56,7 +61,8 @@ struct ClientSettings: Hashable, Sendable {
     } else {
       tls = proxy?.kind == .https ? TLSOptions() : nil
     }
-    connectionHostOverride = usesTLS && request.tls.serverName != nil ? url.host : nil
+    let name: String = usesTLS ? request.tls.serverName ?? url.host : url.host
+    override = name == url.hostToResolve ? nil : HostOverride(name: name, target: url.hostToResolve)
     connectTimeout = request.connectTimeout
     // Rounding up to the usual limits lets more requests share a client.
     let usualLimits = [CloudClient.textLimit, CloudClient.pageLimit]
@@ -97,8 +103,7 @@ extension ClientSettings {
       connectionPool: pool,
       decompression: .enabled(limit: .size(decompressionLimit)))
     configuration.httpVersion = .http1Only
-    if let name = tls?.serverName, let host = connectionHostOverride { configuration.dnsOverride = [name: host] }
-    configuration.dnsOverride.merge(addresses) { _, address in address }
+    if let override { configuration.dnsOverride = [override.name: override.target] }
     switch route {
     case .direct: break
     case .tunnel(let proxy) where proxy.kind == .socks5:
@@ -119,44 +124,48 @@ extension ClientSettings {
     _ tls: TLSOptions, trusting trusted: TrustedCertificates
   ) throws(HTTPTransportError) -> TLSConfiguration {
     var configuration = TLSConfiguration.makeClientConfiguration()
-    let indexedFolder = trusted.indexedFolder
     if let pem = tls.rootsPEM {
-      configuration.trustRoots = .certificates(try Self.certificates(pem, name: "the root certificates"))
-    } else if let indexedFolder, !readsAllRoots {
+      configuration.trustRoots = .certificates(try Self.trustAnchors(pem, name: "the root certificates"))
+    } else if !readsAllRoots, let indexedFolder = trusted.indexedFolder {
       // `file` also accepts a folder. If the server is not trusted, the next attempt also uses `additionalRootsPEM`.
       configuration.trustRoots = .file(indexedFolder)
     } else {
-      let unindexedCertificates = try trusted.certificatesOutsideIndex()
-      if unindexedCertificates == nil {
-        // Neither SSL_CERT_FILE nor SSL_CERT_DIR is set.
-        configuration.trustRoots = .default
-      } else {
-        // BoringSSL itself finds the certificates in the index. The others are added to `additionalTrustRoots` below.
-        configuration.trustRoots = indexedFolder.map { .file($0) } ?? .certificates([])
+      configuration.trustRoots = try trusted.all().map { .certificates($0) } ?? .default
+      if let pem = tls.additionalRootsPEM {
+        configuration.additionalTrustRoots = [
+          .certificates(try Self.trustAnchors(pem, name: "the additional root certificates"))
+        ]
       }
-      let additional = try tls.additionalRootsPEM.map { (pem) throws(HTTPTransportError) in
-        try Self.certificates(pem, name: "the additional root certificates")
-      }
-      configuration.additionalTrustRoots = [.certificates((unindexedCertificates ?? []) + (additional ?? []))]
     }
     if let pem = tls.certificatePEM {
-      let chain = try Self.certificates(pem, name: "the client certificate")
+      guard let chain = try? NIOSSLCertificate.fromPEMBytes(Self.normalized(pem)) else {
+        throw HTTPTransportError(.misconfigured, "cannot read the client certificate: the PEM data is invalid")
+      }
       configuration.certificateChain = chain.map { .certificate($0) }
     }
     if let pem = tls.privateKeyPEM {
-      guard let key = try? NIOSSLPrivateKey(bytes: Array(pem.utf8), format: .pem) else {
+      guard let key = try? NIOSSLPrivateKey(bytes: Self.normalized(pem), format: .pem) else {
         throw HTTPTransportError(
           .misconfigured,
           "cannot read the private key of the client certificate: it is not PEM, or it has a passphrase")
       }
       configuration.privateKey = .privateKey(key)
+      var identity: TLSConfiguration = configuration
+      (identity.trustRoots, identity.additionalTrustRoots) = (.certificates([]), [])
+      guard (try? NIOSSLContext(configuration: identity)) != nil else {
+        throw HTTPTransportError(.misconfigured, "the private key does not belong to the client certificate")
+      }
     }
     if tls.isInsecure { configuration.certificateVerification = .none }
     return configuration
   }
 
-  private static func certificates(_ pem: String, name: String) throws(HTTPTransportError) -> [NIOSSLCertificate] {
-    if let certificates = try? NIOSSLCertificate.fromPEMBytes(Array(pem.utf8)) { return certificates }
-    throw HTTPTransportError(.misconfigured, "cannot read \(name): the PEM data is invalid")
+  private static func trustAnchors(_ pem: String, name: String) throws(HTTPTransportError) -> [NIOSSLCertificate] {
+    let certificates: [NIOSSLCertificate] = TrustedCertificates.trustAnchors(in: pem)
+    if certificates.isEmpty { throw HTTPTransportError(.misconfigured, "cannot read \(name): the PEM data is invalid") }
+    return certificates
   }
+
+  /// Returns the blocks of a PEM text without the spaces and line breaks that BoringSSL does not accept.
+  private static func normalized(_ pem: String) -> [UInt8] { Array(PEMBlock.all(in: pem).map(\.text).joined().utf8) }
 }

@@ -84,7 +84,7 @@ enum NoProxyEntry: Sendable, Equatable {
       self = .address(address, port: port)
       return
     }
-    let name = host.hasPrefix("*.") ? String(host.dropFirst()) : host
+    let name: String = host.dropFirst(host.hasPrefix("*.") ? 1 : 0).withoutFinalDot
     let includesDomain = !name.hasPrefix(".")
     self = .domain(suffix: includesDomain ? ".\(name)" : name, includesDomain: includesDomain, port: port)
   }

@@ -11,15 +11,19 @@ import NIOSSL
 /// Translates the errors of one request into messages for the operator. They name the host or the proxy, but contain
 /// neither the query nor headers, which may be secret.
 struct TransportErrorTranslator: Sendable {
-  /// The host and port of the URL.
+  /// The host and port of the URL, or the Unix socket.
   let host: String
+  let usesSocket: Bool
+  let hasClientCertificate: Bool
   let proxy: ProxyServer?
   let connectTimeout: Duration
   let timeout: Duration
   let responseLimit: Int
 
   init(_ request: CloudRequest, url: URLParts, settings: ClientSettings) {
-    host = url.hostAndPort
+    host = request.socketPath.map { "the socket \($0)" } ?? url.hostAndPort
+    usesSocket = request.socketPath != nil
+    hasClientCertificate = request.tls.certificatePEM != nil
     proxy = settings.proxy
     connectTimeout = request.connectTimeout
     timeout = request.timeout
@@ -43,7 +47,8 @@ struct TransportErrorTranslator: Sendable {
     case HTTPParserError.invalidEOFState: closed(didReceiveHead: didReceiveHead)
     case is HTTPParserError: HTTPTransportError(.malformed, "the response of \(host) is not valid HTTP")
     case NIOSSLError.uncleanShutdown: closed(didReceiveHead: didReceiveHead)
-    case is NIOSSLError, is NIOSSLExtraError, is BoringSSLError: TLSErrors.translate(error, host: host)
+    case is NIOSSLError, is NIOSSLExtraError, is BoringSSLError:
+      TLSErrors.translate(error, host: host, hasClientCertificate: hasClientCertificate)
     default:
       // A failed SOCKS handshake throws error types of NIOSOCKS, which this module does not import.
       if let proxy, proxy.kind == .socks5 {
@@ -59,10 +64,12 @@ struct TransportErrorTranslator: Sendable {
     case .cancelled: return cancelled
     case .deadlineExceeded, .readTimeout, .writeTimeout:
       let problem = didReceiveHead ? "did not finish its response" : "did not answer"
-      return HTTPTransportError(.timedOut, "\(host) \(problem) within \(GoDuration.format(timeout))")
+      return HTTPTransportError(
+        .timedOut, "\(host) \(problem) within \(GoDuration.format(timeout))", cause: usesSocket ? nil : .stalled)
     case .connectTimeout, .getConnectionFromPoolTimeout: return connectTimeoutError
     case .tlsHandshakeTimeout:
-      return HTTPTransportError(.timedOut, "\(host) did not finish the TLS handshake within \(connectLimit)")
+      return HTTPTransportError(
+        .timedOut, "\(host) did not finish the TLS handshake within \(connectLimit)", cause: .stalled)
     case .httpProxyHandshakeTimeout, .socksHandshakeTimeout:
       return HTTPTransportError(.proxy, "\(proxyName) did not connect to \(host) within \(connectLimit)")
     case .proxyAuthenticationRequired: return proxyAuthenticationError
@@ -92,6 +99,9 @@ struct TransportErrorTranslator: Sendable {
   }
 
   private func translate(errno code: CInt, didReceiveHead: Bool) -> HTTPTransportError {
+    if usesSocket, code == ENOENT || code == EACCES {
+      return HTTPTransportError(.refused, "\(host) \(code == ENOENT ? "does not exist" : "is not open to this user")")
+    }
     guard !didReceiveHead, let reason = Self.reason(forConnectErrno: code) else {
       return closed(didReceiveHead: didReceiveHead)
     }
@@ -141,45 +151,5 @@ struct TransportErrorTranslator: Sendable {
   private func closed(didReceiveHead: Bool) -> HTTPTransportError {
     let time = didReceiveHead ? "in the middle of its response" : "before it answered"
     return HTTPTransportError(.closed, "\(host) closed the connection \(time)")
-  }
-}
-
-/// Translates the errors of TLS handshakes.
-enum TLSErrors {
-  private static let untrusted = "has a certificate that is not trusted: its issuer is unknown, or it has expired"
-  /// The reasons for errors, by a part of the description that BoringSSL or NIOSSL gives them. Each reason follows the
-  /// name of the host in a message.
-  private static let reasons: [(description: String, reason: String)] = [
-    ("CERTIFICATE_VERIFY_FAILED", untrusted),
-    ("failedToValidateHostname", "has a certificate for another host name"),
-    ("in certificate from peer", "has a certificate for another host name"),
-    ("unableToValidateCertificate", "has a certificate that cannot be verified"),
-    ("noCertificateToValidate", "has no certificate"),
-    ("CERTIFICATE_REQUIRED", "requires a client certificate"),
-    ("BAD_CERTIFICATE", "does not accept the client certificate"),
-    ("UNKNOWN_CA", "does not trust the issuer of the client certificate"),
-    ("PROTOCOL_VERSION", "has no TLS version in common with this machine"),
-    ("HANDSHAKE_FAILURE", "has no cipher in common with this machine, or requires a client certificate"),
-  ]
-
-  /// Returns whether the certificate of the server is not trusted.
-  static func isUntrusted(_ error: HTTPTransportError) -> Bool {
-    error.code == .tls && error.message.hasSuffix(untrusted)
-  }
-
-  static func translate(_ error: any Error, host: String) -> HTTPTransportError {
-    let text = "\(error)"
-    if text.contains("WRONG_VERSION_NUMBER") || text.contains("HTTP_REQUEST") {
-      return HTTPTransportError(.plaintext, "\(host) does not use TLS on this port")
-    }
-    if let known = reasons.first(where: { text.contains($0.description) }) {
-      return HTTPTransportError(.tls, "\(host) \(known.reason)")
-    }
-    // BoringSSL writes the name of an error after this prefix.
-    let name = text.ranges(of: "OPENSSL_internal:").last.map { range in
-      text[range.upperBound...].prefix { $0.isLetter || $0.isNumber || $0 == "_" }
-    }
-    let reason = name.map { ": \(UntrustedText.excerpt($0.replacing("_", with: " ").lowercased()))" } ?? ""
-    return HTTPTransportError(.tls, "the TLS handshake with \(host) failed\(reason)")
   }
 }

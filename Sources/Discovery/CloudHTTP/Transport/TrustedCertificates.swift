@@ -1,12 +1,13 @@
-import FoundationEssentials
+import JoinCryptography
 import JoinDiscovery
 import NIOSSL
 
 /// The root certificates that `SSL_CERT_FILE` and `SSL_CERT_DIR` name, or those of the system.
 struct TrustedCertificates: Sendable {
-  /// The maximum size of a certificate file, in bytes.
-  private static let fileLimit = 16 << 20
   private static let systemFolder = "/etc/ssl/certs"
+  private static let systemBundle: String = "/etc/ssl/certs/ca-certificates.crt"
+  /// The trust settings that `openssl x509 -addtrust serverAuth` appends to a certificate, in DER.
+  private static let trustForServers: [UInt8] = [0x30, 12, 0x30, 10, 0x06, 8, 0x2B, 6, 1, 5, 5, 7, 3, 1]
 
   private let file: String?
   private let folders: [String]
@@ -26,20 +27,19 @@ struct TrustedCertificates: Sendable {
     return folders.first { CertificateFolder($0).isIndexed }
   }
 
-  /// Reads all certificates that the variables name, except those in the index of `indexedFolder`. Returns nil if no
-  /// variable is set. `SSL_CERT_FILE` must be valid; invalid files in the folders are ignored.
-  func certificatesOutsideIndex() throws(HTTPTransportError) -> [NIOSSLCertificate]? {
-    guard file != nil || !folders.isEmpty else { return nil }
+  /// Reads the certificates that the variables name, or else the bundle of the system; nil if there is none.
+  /// `SSL_CERT_FILE` must be valid; invalid files in the folders are ignored.
+  func all() throws(HTTPTransportError) -> [NIOSSLCertificate]? {
     let fileSystem = InterruptibleFileSystem(fileSystem)
-    var certificates: [NIOSSLCertificate] = []
-    if let file { certificates = try read(file, in: fileSystem) }
-    let indexedFolder = indexedFolder
-    for path in folders.flatMap({ CertificateFolder($0).files(excludingIndexed: $0 == indexedFolder) })
-    where path != file {
-      let bytes = try? fileSystem.read(path, limit: Self.fileLimit)
-      certificates += bytes.flatMap { try? NIOSSLCertificate.fromPEMBytes($0) } ?? []
+    guard file != nil || !folders.isEmpty else {
+      guard let bundle = try? read(Self.systemBundle, in: fileSystem) else { return nil }
+      return Self.trustAnchors(in: bundle + CertificateFolder(Self.systemFolder).pem(in: fileSystem, onlyIndexed: true))
     }
-    if certificates.isEmpty, indexedFolder == nil {
+    var pem: String = ""
+    if let file { pem = try read(file, in: fileSystem) }
+    for folder in folders { pem += CertificateFolder(folder).pem(in: fileSystem) }
+    let certificates: [NIOSSLCertificate] = Self.trustAnchors(in: pem)
+    if certificates.isEmpty {
       throw HTTPTransportError(
         .misconfigured,
         "SSL_CERT_DIR: no PEM certificate in \(folders.map(FileError.shownPath).joined(separator: " and "))")
@@ -47,52 +47,33 @@ struct TrustedCertificates: Sendable {
     return certificates
   }
 
-  private func read(_ file: String, in fileSystem: any FileSystem) throws(HTTPTransportError) -> [NIOSSLCertificate] {
-    let bytes: [UInt8]
+  private func read(_ file: String, in fileSystem: any FileSystem) throws(HTTPTransportError) -> String {
+    let pem: String
     do {
-      bytes = try fileSystem.readUTF8(file, limit: Self.fileLimit)
+      pem = String(decoding: try fileSystem.readUTF8(file, limit: CertificateFolder.sizeLimit), as: UTF8.self)
     } catch {
       throw HTTPTransportError(
         .misconfigured, "SSL_CERT_FILE: \(FileError(path: FileError.shownPath(file), reason: error.reason))")
     }
-    if let certificates = try? NIOSSLCertificate.fromPEMBytes(bytes), !certificates.isEmpty { return certificates }
+    if pem.contains("CERTIFICATE-----") { return pem + "\n" }
     throw HTTPTransportError(.misconfigured, "SSL_CERT_FILE: no PEM certificate in \(FileError.shownPath(file))")
   }
-}
 
-/// A folder with certificates. In an indexed one, `openssl rehash` has created links such as `5ed36f99.0`.
-private struct CertificateFolder {
-  /// Lists a folder as if it were a file with a NUL after each name, so that a caller can stop waiting for it.
-  private struct Listing: FileSystem {
-    static let shared = DetachedFileSystem(Listing())
-
-    func read(_ path: String, limit: Int) -> [UInt8] {
-      ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).flatMap { $0.utf8 + [0] }
+  /// Returns the valid certificates in a PEM text. An intermediate one can end a chain, as in curl and Go.
+  ///
+  /// BoringSSL ends a chain at a certificate that is not self-signed only if it has trust settings. NIOSSL reads such
+  /// settings only for the first certificate of a text, so each gets a text of its own.
+  static func trustAnchors(in pem: String) -> [NIOSSLCertificate] {
+    var seen: Set<[UInt8]> = []
+    return PEMBlock.all(in: pem).flatMap { block -> [NIOSSLCertificate] in
+      guard block.label.hasSuffix("CERTIFICATE"), let der = block.bytes, seen.insert(der).inserted else { return [] }
+      var text: String = block.text
+      // BoringSSL would let any certificate with trust settings issue others, also that of a server.
+      if block.label == "CERTIFICATE", Certificate(der: der).isIntermediate {
+        let label: String = "TRUSTED CERTIFICATE"
+        text = "-----BEGIN \(label)-----\n\(Base64.encode(der + trustForServers))\n-----END \(label)-----\n"
+      }
+      return (try? NIOSSLCertificate.fromPEMBytes(Array(text.utf8))) ?? []
     }
-  }
-
-  private let path: String
-  private let names: Set<String>
-  private let links: Set<String>
-
-  init(_ path: String) {
-    self.path = path
-    let listing = (try? InterruptibleFileSystem(Listing.shared).read(path, limit: .max)) ?? []
-    names = Set(listing.split(separator: 0).map { String(decoding: $0, as: UTF8.self) })
-    links = names.filter { $0.wholeMatch(of: /[0-9A-Fa-f]{8}\.[0-9]+/) != nil }
-  }
-
-  var isIndexed: Bool { !links.isEmpty }
-
-  /// Returns the paths of all certificate files, or only of those that the index does not contain.
-  func files(excludingIndexed: Bool) -> [String] {
-    var files = names
-    for link in links {
-      let target = (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(path)/\(link)")) ?? ""
-      // Without `excludingIndexed`, only links to files in `names` are removed, which would otherwise be read twice.
-      if excludingIndexed || names.contains(target) { files.remove(link) }
-      if excludingIndexed { files.remove(target) }
-    }
-    return files.sorted().map { "\(path)/\($0)" }
   }
 }

@@ -25,6 +25,8 @@ public struct CloudRequest: HTTPMessage, Sendable {
   /// The proxy to use; nil means the one in environment variables such as `HTTPS_PROXY`.
   @_documentation(visibility: internal)
   public var proxy: ProxyOverride?
+  /// The Unix socket to connect to instead of the host of the URL.
+  package var socketPath: String?
 
   /// Creates a request.
   ///

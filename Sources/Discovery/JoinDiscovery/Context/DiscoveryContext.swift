@@ -37,6 +37,10 @@ public struct DiscoveryContext: Sendable {
   public package(set) var timeLimit = DiscoverySession.hostTimeout
   /// The secrets that the lookup has used so far.
   package var secrets = UsedSecrets()
+  /// The TLS settings of the entry, for requests without their own; nil if the provider has no such options.
+  package var tls: TLSOptions?
+  /// The Unix socket that receives the requests; nil for TCP.
+  package var socketPath: String?
 
   /// Creates a context.
   package init(
@@ -54,6 +58,15 @@ public struct DiscoveryContext: Sendable {
     self.clock = clock
     self.cache = cache
     self.logger = logger
+  }
+}
+
+extension DiscoveryContext {
+  /// The context for requests to other hosts than the service, such as those for tokens. They have their own names.
+  package var forOtherHosts: DiscoveryContext {
+    var context: DiscoveryContext = self
+    context.tls?.serverName = nil
+    return context
   }
 }
 

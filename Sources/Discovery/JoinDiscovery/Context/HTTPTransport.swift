@@ -99,8 +99,28 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case cancelled
   }
 
+  /// A cause with a remedy of its own.
+  package enum Cause: Sendable {
+    /// No trusted certificate has issued that of the server.
+    case untrustedIssuer
+    /// A certificate of the server is not valid at this time.
+    case expired
+    /// The certificate of the server does not name the host.
+    case otherHostName
+    /// The server requires a client certificate.
+    case clientCertificateMissing
+    /// The server does not accept the client certificate.
+    case clientCertificateRefused
+    /// The server and this machine have no version or cipher in common.
+    case incompatibleTLS
+    /// The connection was established, and then nothing more arrived.
+    case stalled
+  }
+
   /// The kind of error.
   public let code: Code
+  /// The exact cause; nil if the code says enough.
+  package private(set) var cause: Cause?
   /// The failure and its cause, without secrets and query strings.
   public let message: String
 
@@ -109,6 +129,15 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     self.code = code
     self.message = message
   }
+
+  /// Creates an error with its exact cause.
+  package init(_ code: Code, _ message: String, cause: Cause?) {
+    self.init(code, message)
+    self.cause = cause
+  }
+
+  /// Returns whether the codes and messages of two errors are equal.
+  public static func == (left: Self, right: Self) -> Bool { left.code == right.code && left.message == right.message }
 
   /// The message.
   public var description: String { message }

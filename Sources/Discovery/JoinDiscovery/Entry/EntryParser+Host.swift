@@ -48,6 +48,9 @@ extension EntryParser {
       return error(
         "an IPv6 address with a port needs brackets", corrected: corrected, remedy: "write \(corrected)\(alternative)")
     }
+    if text.contains("/"), Subnet(text) != nil {
+      return error("the entry has a prefix length", remedy: "write the address of a member, without the part from '/'")
+    }
     if text.hasPrefix("@env:") || text.hasPrefix("@file:") {
       return error(
         "the entry is a reference, not a host", at: 0,

@@ -21,6 +21,12 @@ extension JoinEntry {
     return options.sorted().joined(separator: " ")
   }
 
+  /// The entry as the first two releases have parsed it: they removed the dot at the end of a host name.
+  package var withoutFinalDot: JoinEntry {
+    guard case .host(let host) = kind, case .name(let name) = host.host else { return self }
+    return JoinEntry(HostPort(host: .name(name.withoutFinalDot), port: host.port))
+  }
+
   /// Returns the entry as the first release has masked it. Its peers files contain a digest of this text.
   package func redactedAsInFirstRelease(using registry: ProviderRegistry) -> String {
     guard case .query(let name, let pairs) = kind else {

@@ -69,9 +69,16 @@ struct QueryValidation {
   // MARK: - Steps
 
   private mutating func check(_ pair: EntryPair, at index: Int, for declaration: ProviderDeclaration) {
-    guard let option = declaration.option(for: pair.key), let key = declaration.canonicalKey(for: pair.key) else {
+    guard var option = declaration.option(for: pair.key), let key = declaration.canonicalKey(for: pair.key) else {
       reportUnknownKey(pair, at: index, for: declaration)
       return
+    }
+    if key == "tag_value", declaration.commonKeys.contains("tag_key"),
+      pairs.contains(where: { $0.key == "tag_key" && !$0.value.isEmpty })
+    {
+      option = ProviderDeclaration.tagValue
+      // For the rules, the two options count as `tag.NAME`.
+      givenKeys.insert("tag.")
     }
     if givenKeys.contains(key) || values[key] != nil {
       let other = pairs.first { declaration.canonicalKey(for: $0.key) == key }?.key ?? key
@@ -97,7 +104,8 @@ struct QueryValidation {
     givenKeys.insert(key)
     do {
       let reference = try ValueReference(parsing: pair.value)
-      let value = try reference.resolve(environment: validator.environment, files: validator.files)
+      let value = try reference.resolve(
+        environment: validator.environment, files: validator.files, isPassword: option.isPassword)
       values[key] = OptionValue(text: value, origin: reference.origin, keyInEntry: pair.key)
       if let mistake = mistake(in: value, of: option) {
         reportBadValue(value, of: pair, at: index, option: option, mistake: mistake)
@@ -114,7 +122,8 @@ struct QueryValidation {
       guard let name = option.environment.first(where: { validator.environment[$0] != nil }),
         let value = validator.environment[name]
       else { continue }
-      values[option.key] = OptionValue(text: value, origin: .variable(name))
+      values[option.key] = OptionValue(
+        text: ValueReference.trimmed(value, isPassword: option.isPassword), origin: .variable(name))
       givenKeys.insert(option.key)
     }
   }

@@ -63,8 +63,11 @@ package enum ValueReference: Sendable, Hashable {
       && !name.split(separator: "_").contains { Secret.looksLikeToken($0) }
   }
 
-  /// Returns the value. Removes one newline from the end of a variable or file.
-  package func resolve(environment: Environment, files: any FileSystem) throws(ReferenceError) -> String {
+  /// Returns the value. Removes the spaces and empty lines around that of a variable or file; for a password, only the
+  /// empty lines.
+  package func resolve(environment: Environment, files: any FileSystem, isPassword: Bool = false) throws(ReferenceError)
+    -> String
+  {
     switch self {
     case .literal(let value): return value
     case .environment(let name):
@@ -72,9 +75,9 @@ package enum ValueReference: Sendable, Hashable {
         let name = Self.isVariableName(name) ? name : Secret.placeholder
         throw ReferenceError("the variable \(name) is unset or empty", remedy: "set it, or correct the reference")
       }
-      return Self.withoutFinalNewline(value)
+      return Self.trimmed(value, isPassword: isPassword)
     case .file(let path):
-      let value = Self.withoutFinalNewline(try Self.read(path, files: files))
+      let value = Self.trimmed(try Self.read(path, files: files), isPassword: isPassword)
       if value.isEmpty { throw ReferenceError("the file \(path) is empty", remedy: "write the value into it") }
       return value
     }
@@ -97,9 +100,13 @@ package enum ValueReference: Sendable, Hashable {
     return value
   }
 
-  private static func withoutFinalNewline(_ text: String) -> String {
-    // "\r\n" is a single character.
-    text.last == "\n" || text.last == "\r\n" ? String(text.dropLast()) : text
+  /// Returns a value from a variable or file without what editors and `echo` add around it.
+  static func trimmed(_ text: String, isPassword: Bool) -> String {
+    let value: Substring = text.trimming(while: \.isWhitespace)
+    guard isPassword, !value.isEmpty else { return String(value) }
+    let start: String.Index =
+      text[..<value.startIndex].lastIndex(where: \.isNewline).map(text.index(after:)) ?? text.startIndex
+    return String(text[start..<(text[value.endIndex...].firstIndex(where: \.isNewline) ?? text.endIndex)])
   }
 }
 

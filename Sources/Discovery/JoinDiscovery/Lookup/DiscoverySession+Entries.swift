@@ -55,7 +55,7 @@ extension DiscoverySession {
         context.commands = commands
         context.timeLimit = timeLimit
         let secrets = UsedSecrets(query.options.secrets)
-        if query.options.hasPassword { secrets.notePassword() }
+        if !query.options.passwords.isEmpty { secrets.notePassword() }
         context.secrets = secrets
         do throws(DiscoveryError) {
           try await discover(query, in: context, report: report) { isResolving in
@@ -65,6 +65,10 @@ extension DiscoverySession {
           var error = secrets.mask(error)
           // With status 407, a proxy has refused its password.
           error.mayLockAccount = secrets.includePassword || error.response?.status == 407
+          let edges: [Character?] = query.options.passwords.flatMap { [$0.reveal().first, $0.reveal().last] }
+          if error.code == .denied, edges.contains(where: { $0?.isWhitespace == true }) {
+            error.remedy = "the password begins or ends with a space: remove it, or \(error.remedy)"
+          }
           // The response may contain secrets, and only the provider needs it.
           error.response = nil
           throw error
@@ -137,7 +141,7 @@ extension DiscoverySession {
     }
     do {
       try await resolve(name, timeLimit: timeLimit) { addresses in
-        let seeds = addresses.map { Seed($0, port: host.port, name: name) }
+        let seeds = addresses.map { Seed($0, port: host.port, name: name.withoutFinalDot) }
         try await report(SeedPage(seeds: seeds, rowCount: seeds.count))
       }
     } catch let error as NameResolutionError {

@@ -7,8 +7,13 @@ public import JoinPrimitives
 public struct MachineFilter: Sendable {
   private static let tags = ProviderOption<[String]>.list(
     "tag.", "A required tag with its accepted values, for example tag.role=server,agent. Repeat it for other tags.")
-  /// The option `tag.NAME`, for the declaration of a provider.
-  public static let options = [tags.spec]
+  /// The option `tag.NAME`, for the declaration of a provider. The declaration adds `tag_key` and `tag_value` for the
+  /// same purpose, unless the provider has its own `tag_key`.
+  public static let options: [OptionSpec] = {
+    var spec: OptionSpec = tags.spec
+    spec.isForMachineTags = true
+    return [spec]
+  }()
 
   /// The required tags: that of `tag_key`, then the others by key. One of the values is enough. Without values, any
   /// value is accepted.
@@ -17,6 +22,9 @@ public struct MachineFilter: Sendable {
   public let addressType: AddressType?
   /// The subnets that the address must be in; empty if it can be any address.
   package let subnets: [Subnet]
+  /// Whether the entry has neither `addr_type` nor `subnet`.
+  package let usesDefaultAddress: Bool
+  private let provider: String
 
   /// Reads the options of an entry.
   ///
@@ -36,10 +44,13 @@ public struct MachineFilter: Sendable {
       let values = options.origin(of: tagValue) == .defaultValue ? [] : [options[tagValue] ?? ""]
       if let key = options[tagKey] { tags.insert((key, values), at: 0) }
     }
+    if let (key, value) = options.tagPair { tags.insert((key, [value]), at: 0) }
     self.tags = tags
     subnets = options[common: ProviderDeclaration.subnets] ?? []
     // A subnet alone is enough to choose an address.
     let isDefault = options.origin(of: addressType) == .defaultValue
+    usesDefaultAddress = isDefault && subnets.isEmpty
+    provider = options.provider
     self.addressType = isDefault && !subnets.isEmpty ? nil : try? options.require(addressType)
   }
 
@@ -59,11 +70,34 @@ public struct MachineFilter: Sendable {
     }
   }
 
+  /// Like `accepts(tags:)`, for a cloud in which letter case does not matter.
+  package func accepts(anyCaseOfTags machineTags: [String]?) -> Bool {
+    var filter: MachineFilter = self
+    filter.tags = tags.map { ($0.key.lowercased(), $0.values.map { $0.lowercased() }) }
+    return filter.accepts(tags: machineTags?.map { $0.lowercased() })
+  }
+
+  /// Returns a warning if a page has a public address, although the entry does not ask for one. `keeping` is the
+  /// `addr_type` that does.
+  package func warnings(forPublicAddressesIn page: SeedPage, keeping: String) -> [String] {
+    guard usesDefaultAddress, page.seeds.contains(where: \.address.isPublic) else { return [] }
+    return ["public addresses are used; add addr_type=private_v4 for private ones, or addr_type=\(keeping) to confirm"]
+  }
+
   /// Returns a label selector, in the syntax of Kubernetes, for machines that have the required tags as labels and also
   /// match `selector`. Returns nil if any machine matches.
-  package func labelSelector(and selector: String?) -> String? {
-    let requirements =
-      [selector].compactMap(\.self) + tags.map { "\($0.key) in (\($0.values.joined(separator: ",")))" }
+  package func labelSelector(and selector: String?) throws(DiscoveryError) -> String? {
+    var requirements: [String] = [selector].compactMap(\.self)
+    for (key, values) in tags {
+      // The syntax has no escapes. The service checks everything else.
+      if ([key] + values).contains(where: { $0.contains { $0.isWhitespace || ",()=!<>".contains($0) } }) {
+        throw DiscoveryError(
+          .configuration, in: provider,
+          "the tag '\(UntrustedText.excerpt(key, limit: 80))' is not a valid label: it has a space or one of , ( ) = ! < >",
+          remedy: "correct its name and values, or write a selector in label_selector")
+      }
+      requirements.append(values == [""] ? "\(key)=" : "\(key) in (\(values.joined(separator: ",")))")
+    }
     return requirements.isEmpty ? nil : requirements.joined(separator: ",")
   }
 

@@ -45,16 +45,27 @@ public struct ProviderDeclaration: Sendable {
     var timeout = Self.timeout.spec
     timeout.defaultValue = GoDuration.format(defaultTimeout)
     let ownKeys: Set<String> = Set(options.flatMap(\.keys))
-    let common: [OptionSpec] = [Self.addressType.spec, Self.subnets.spec, Self.port.spec, Self.maximum.spec]
+    let addsTagPair: Bool = options.contains(where: \.isForMachineTags) && !ownKeys.contains("tag_key")
+    let common: [OptionSpec] =
+      ((addsTagPair ? [Self.tagKey, Self.tagValue] : [])
+      + [Self.addressType.spec, Self.subnets.spec, Self.port.spec, Self.maximum.spec])
       .filter { ownKeys.isDisjoint(with: $0.keys) }
+    let tagPairRules: [OptionRule] = [
+      ownKeys.contains("tag_value") ? .option("tag_key", needs: "tag_value") : .together(["tag_key", "tag_value"]),
+      .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."),
+    ]
     commonKeys = Set((common + [timeout]).map(\.key))
     self.options = options + common + [timeout]
-    self.rules = rules.flatMap(\.expanded)
+    self.rules = rules.flatMap(\.expanded) + (addsTagPair ? tagPairRules : [])
     self.example = example
     self.defaultTimeout = defaultTimeout
     self.rowNoun = rowNoun
   }
 
+  /// The options for one tag. With `tag_key`, a provider's own `tag_value` also has this meaning.
+  static let tagKey: OptionSpec = OptionSpec(
+    key: "tag_key", summary: "With tag_value, another way to write tag.NAME=VALUE: the NAME.")
+  static let tagValue: OptionSpec = ProviderOption.text("tag_value", "The exact VALUE for tag_key.").allowingEmpty.spec
   /// The option for the kind of the seeds' addresses.
   package static let addressType: ProviderOption<AddressType> = {
     let types = AddressType.allCases.filter { $0 != .hostname }.map(\.rawValue)

@@ -95,6 +95,10 @@ public struct OptionSpec: Sendable {
   public var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
   package var isCredentialID = false
+  /// Whether this is the option `tag.NAME` of `MachineFilter`.
+  var isForMachineTags: Bool = false
+  /// Whether the value is a password, in which spaces matter.
+  var isPassword: Bool { isSecret && key.contains("pass") }
   /// Returns whether a value is valid.
   package var accepts: @Sendable (String) -> Bool = { _ in true }
 

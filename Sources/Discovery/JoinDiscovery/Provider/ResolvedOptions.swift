@@ -16,7 +16,9 @@ public struct ResolvedQuery: Sendable {
 /// - Important: Reading an option that the provider does not declare is a programming error, and stops the program.
 public struct ResolvedOptions: Sendable {
   private let declaration: ProviderDeclaration
-  private let values: [String: OptionValue]
+  private var values: [String: OptionValue]
+  /// The values of `tag_key` and `tag_value`, if the provider has no `tag_key` of its own.
+  private(set) var tagPair: (key: String, value: String)?
   /// Called with the key of each option that is read, so that tests can find options that are never read.
   package var onRead: (@Sendable (String) -> Void)?
 
@@ -24,7 +26,13 @@ public struct ResolvedOptions: Sendable {
   init(_ values: [String: OptionValue], declaration: ProviderDeclaration) {
     self.values = values
     self.declaration = declaration
+    if declaration.commonKeys.contains("tag_key"), let key = values["tag_key"]?.text, !key.isEmpty {
+      tagPair = (key, self.values.removeValue(forKey: "tag_value")?.text ?? "")
+    }
   }
+
+  /// The name of the provider.
+  package var provider: String { declaration.name }
 
   /// The value of an option or its default; nil if there is neither or if the value is empty.
   public subscript<Value>(option: ProviderOption<Value>) -> Value? {
@@ -47,9 +55,9 @@ public struct ResolvedOptions: Sendable {
       remedy: "add \(option.spec.key)=… to the entry")
   }
 
-  /// Whether a secret option for a password has a value.
-  var hasPassword: Bool {
-    declaration.options.contains { $0.isSecret && $0.key.contains("pass") && values[$0.key] != nil }
+  /// The values of the secret options for passwords.
+  var passwords: [Secret] {
+    declaration.options.filter(\.isPassword).compactMap { values[$0.key] }.map { Secret($0.text) }
   }
 
   /// Creates an error for values that are not valid together.

@@ -10,7 +10,7 @@ package struct ProviderPages: Sendable {
 
   /// Creates the pages of all providers. `notes` returns the notes of the provider with this name.
   package init(for registry: ProviderRegistry, notes: (String) -> String?) {
-    var pages = ["README.md": Self.list(of: registry)]
+    var pages = ["README.md": Self.list(of: registry, notes: notes)]
     var problems: [String] = []
     for declaration in registry.providers.map({ $0.declaration }) {
       if let notes = notes(declaration.name), !notes.allSatisfy(\.isWhitespace) {
@@ -24,14 +24,20 @@ package struct ProviderPages: Sendable {
     self.problems = problems
   }
 
-  private static func list(of registry: ProviderRegistry) -> String {
+  private static func list(of registry: ProviderRegistry, notes: (String) -> String?) -> String {
     let rows = registry.providers.map { provider in
       let declaration = provider.declaration
+      let reference: Substring =
+        notes(declaration.name)?.firstMatch(of: /(?m)^Tested against (.*)\.$/)?.1 ?? "our own fake"
       return "| [`\(declaration.name)`](\(declaration.name).md) | \(declaration.title.escapedForMarkdown) "
-        + "| \(declaration.summary.escapedForMarkdown) |"
+        + "| \(declaration.summary.escapedForMarkdown) | \(reference) |"
     }
-    return ([notice, "", "# Providers", "", "| `provider=` | cloud | what it finds |", "|---|---|---|"] + rows)
-      .joined(separator: "\n") + "\n"
+    let head: [String] = [
+      notice, "", "# Providers", "",
+      "See also the [common options](../provider-options.md), and the formats of [host lists](../host-lists.md).",
+      "", "| `provider=` | cloud | what it finds | tested against |", "|---|---|---|---|",
+    ]
+    return (head + rows).joined(separator: "\n") + "\n"
   }
 }
 

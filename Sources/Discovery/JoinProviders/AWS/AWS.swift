@@ -14,7 +14,7 @@ enum AWS: DiscoveryProvider {
       addressType.spec, autoScalingGroup.spec, filters.spec, service.spec, cluster.spec, family.spec, region.spec,
       regions.spec, accessKeyID.spec, secretAccessKey.spec, sessionToken.spec, profile.spec, role.spec,
       externalID.spec, dualStack.spec, endpoint.spec,
-    ],
+    ] + tls.specs,
     rules: [
       .requiredUnless("tag_key", anyOf: ["tag.", "asg", "filter."]), .together(["tag_key", "tag_value"]),
       .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."), .incompatible("regions", with: ["region"]),
@@ -22,7 +22,7 @@ enum AWS: DiscoveryProvider {
       .option("external_id", needs: "role_arn"), .onlyWith("ecs_cluster", "service", value: "ecs"),
       .onlyWith("ecs_family", "service", value: "ecs"), .onlyWith("asg", "service", value: "ec2"),
       .onlyWith("filter.", "service", value: "ec2"),
-      .refused("filter.instance-state-name", because: "only running instances are joined"),
+      .refused("filter.instance-state-name", because: "only running instances are joined"), TLSSettings.rule,
     ],
     example: "provider=aws tag_key=dkron tag_value=server region=eu-west-1")
 
@@ -54,7 +54,7 @@ enum AWS: DiscoveryProvider {
   // (40 characters) that was entered as the ID.
   static let accessKeyID = ProviderOption.credentialID(
     "access_key_id", "The access key ID. Default: AWS_ACCESS_KEY_ID, a web identity, the profile, or a role.",
-    limit: 39)
+    limit: 39, prefixes: ["AKIA", "ASIA"])
   static let secretAccessKey = ProviderOption.secret("secret_access_key", "The secret access key.")
   static let sessionToken = ProviderOption.secret("session_token", "The session token of a temporary access key.")
   // `AWSProfile` reads the environment variables of the profile, because only a profile in the entry takes precedence
@@ -80,10 +80,12 @@ enum AWS: DiscoveryProvider {
         + "the URL in the profile, or the URL of the region.",
       placeholder: "URL", expecting: "an http or https URL without a user name or query"),
     parse: AWSEndpoint.init(custom:))
+  static let tls: TLSSettings = TLSSettings(additionalRoots: "AWS_CA_BUNDLE")
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     var filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     let service = try options.require(service)
     let aws = try await AWSContext(options, in: context)

@@ -82,8 +82,8 @@ struct AWSClient: Sendable {
 
   private func httpRequest(for request: AWSRequest, as identity: AWSIdentity) -> CloudRequest {
     var httpRequest = CloudRequest(
-      method: "POST", url: endpoint.url, headers: request.headers, body: request.body, secrets: request.secrets,
-      tls: aws.tls)
+      method: "POST", url: endpoint.url, headers: request.headers, body: request.body, secrets: request.secrets)
+    if AWS.Service(rawValue: service) != nil { httpRequest.tls = aws.tls }
     if case .accessKey(let credentials) = identity {
       let signed = SigV4(key: credentials.key, region: aws.region.name, service: service).sign(
         method: httpRequest.method, url: httpRequest.url, headers: httpRequest.headers, body: httpRequest.body,

@@ -5,9 +5,7 @@ import JoinDiscovery
 
 /// The settings and caches that all AWS requests in a lookup share.
 struct AWSContext: Sendable {
-  /// The maximum size of a file with root certificates, in bytes.
-  private static let certificatesLimit = 4 << 20
-
+  /// The context for requests about credentials.
   let context: DiscoveryContext
   let profile: AWSProfile
   /// The metadata service of the EC2 instance; nil if AWS_EC2_METADATA_DISABLED is true.
@@ -18,15 +16,20 @@ struct AWSContext: Sendable {
   private(set) var region: AWSRegion
   /// Whether to use endpoints that have IPv4 and IPv6 addresses.
   let usesDualStack: Bool
+  /// The TLS settings for EC2 and ECS.
   let tls: TLSOptions
   let clockSkew: ClockSkew
   /// Temporary credentials by the name of their source. All lookups with the same `context.cache` share them.
   let credentialCache: ExpiringValues<String, AccessKeyCredentials>
 
   init(_ options: ResolvedOptions, in context: DiscoveryContext) async throws(DiscoveryError) {
-    self.context = context
     profile = try AWSProfile(option: options[AWS.profile], in: context)
-    metadata = try EC2Metadata(in: context)
+    tls = try Self.tls(profile, in: context)
+    var context: DiscoveryContext = context
+    context.tls = tls
+    context = context.forOtherHosts
+    self.context = context
+    metadata = try EC2Metadata(profile, in: context)
     if let regions = options[AWS.regions] {
       self.regions = regions
     } else {
@@ -36,7 +39,6 @@ struct AWSContext: Sendable {
     usesDualStack =
       options.origin(of: AWS.dualStack) == .defaultValue
       ? profile["use_dualstack_endpoint"]?.lowercased() == "true" : try options.require(AWS.dualStack)
-    tls = try Self.tls(profile, in: context)
     clockSkew = .of(AWS.declaration.name, service: "AWS", in: context)
     credentialCache = context.cache.value("aws.credentials") { ExpiringValues(provider: AWS.declaration.name) }
   }
@@ -60,15 +62,12 @@ struct AWSContext: Sendable {
     }
   }
 
-  /// Returns options that accept the root certificates of the system and those in AWS_CA_BUNDLE, or else in the
-  /// profile's `ca_bundle`.
+  /// Returns the TLS settings of the context. If they have no root certificates, adds the profile's `ca_bundle`.
   private static func tls(_ profile: AWSProfile, in context: DiscoveryContext) throws(DiscoveryError) -> TLSOptions {
-    var tls = TLSOptions()
-    let variable = context.environment["AWS_CA_BUNDLE"]
-    guard let path = variable ?? profile["ca_bundle"] else { return tls }
-    let setting = variable == nil ? "ca_bundle in \(profile)" : "AWS_CA_BUNDLE"
-    let file = try NamedFile(path, setting: setting, provider: AWS.declaration.name, in: context)
-    tls.additionalRootsPEM = try file.text(limit: certificatesLimit)
+    var tls: TLSOptions = context.tls ?? TLSOptions()
+    guard tls.rootsPEM == nil, tls.additionalRootsPEM == nil, let path = profile["ca_bundle"] else { return tls }
+    let file = try NamedFile(path, setting: "ca_bundle in \(profile)", provider: AWS.declaration.name, in: context)
+    tls.additionalRootsPEM = try file.text(limit: CertificateFolder.sizeLimit)
     return tls
   }
 

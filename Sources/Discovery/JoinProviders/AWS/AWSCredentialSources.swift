@@ -60,9 +60,9 @@ enum AWSCredentialSources {
     return source("the environment", absenceReason: "AWS_ACCESS_KEY_ID is not set") { () throws(DiscoveryError) in
       // Like the AWS SDKs, accept the old names AWS_ACCESS_KEY and AWS_SECRET_KEY.
       try accessKey(
-        id: environment.first(of: ["AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"]),
-        secret: environment.first(of: ["AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY"]).map { Secret($0) },
-        token: environment["AWS_SESSION_TOKEN"].map { Secret($0) },
+        id: environment.credential("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"),
+        secret: environment.credential("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY").map { Secret($0) },
+        token: environment.credential("AWS_SESSION_TOKEN").map { Secret($0) },
         names: ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
       ).map { AccessKeyCredentials(key: $0, origin: "the environment") }
     }

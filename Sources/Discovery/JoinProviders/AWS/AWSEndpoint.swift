@@ -71,7 +71,8 @@ struct AWSEndpoint: Sendable, Equatable {
     }
     // In the GovCloud regions, the standard endpoints of EC2 and STS are FIPS endpoints; the dual-stack ones are not.
     let isStandardEndpointFIPS = aws.region.name.hasPrefix("us-gov-") && !isDualStack && service != "ecs"
-    let host = isFIPS && !isStandardEndpointFIPS ? "\(service)-fips" : service
+    let name: String = service == "sso" ? "portal.sso" : service
+    let host = isFIPS && !isStandardEndpointFIPS ? "\(name)-fips" : name
     url = "https://\(host).\(aws.region).\(aws.region.hostSuffix(isDualStack: isDualStack))/"
     isCustom = false
   }

@@ -9,8 +9,14 @@ struct EC2Metadata: Sendable {
   private let client: InstanceMetadataClient
 
   /// Creates a client; nil if AWS_EC2_METADATA_DISABLED is true.
-  init?(in context: DiscoveryContext) throws(DiscoveryError) {
-    let environment = context.environment
+  init?(_ profile: AWSProfile, in context: DiscoveryContext) throws(DiscoveryError) {
+    // Each variable replaces a setting of the profile.
+    var variables: [String: String] = context.environment.variables.filter { !$0.value.isEmpty }
+    for key in ["ec2_metadata_service_endpoint", "ec2_metadata_service_endpoint_mode", "ec2_metadata_v1_disabled"] {
+      let variable: String = "AWS_\(key.uppercased())"
+      variables[variable] = variables[variable] ?? profile[key]
+    }
+    let environment: Environment = Environment(variables)
     if environment.isTrue("AWS_EC2_METADATA_DISABLED") { return nil }
     // Version 1 of the service works without a token.
     let v1DisabledVariable = "AWS_EC2_METADATA_V1_DISABLED"
@@ -29,7 +35,8 @@ struct EC2Metadata: Sendable {
     if let url = environment[endpointVariable] {
       guard let parts = URLParts(url), parts.query == nil else {
         throw AWS.error(
-          .configuration, "\(endpointVariable) must be an http or https URL without a query",
+          .configuration,
+          "\(endpointVariable), or the same setting in the profile, must be an http or https URL without a query",
           remedy: "correct it, for example to http://169.254.169.254")
       }
       return parts.originAndPath.hasSuffix("/") ? parts.originAndPath : parts.originAndPath + "/"
@@ -38,7 +45,10 @@ struct EC2Metadata: Sendable {
     switch environment[modeVariable]?.lowercased() {
     case nil, "ipv4": return "http://169.254.169.254/"
     case "ipv6": return "http://[fd00:ec2::254]/"
-    default: throw AWS.error(.configuration, "\(modeVariable) is invalid", remedy: "set it to IPv4 or IPv6")
+    default:
+      throw AWS.error(
+        .configuration, "\(modeVariable), or the same setting in the profile, is invalid",
+        remedy: "set it to IPv4 or IPv6")
     }
   }
 
@@ -178,10 +188,10 @@ struct ContainerCredentialsClient: Sendable {
   private static func token(in context: DiscoveryContext) throws(DiscoveryError) -> Secret? {
     let variable = "AWS_CONTAINER_AUTHORIZATION_TOKEN"
     guard let path = context.environment["\(variable)_FILE"] else {
-      return context.environment[variable].map { Secret($0) }
+      return context.environment.credential(variable).map { Secret($0) }
     }
     let file = try NamedFile(path, setting: "\(variable)_FILE", provider: AWS.declaration.name, in: context)
-    let token = try file.text(limit: 64 << 10).trimming(while: \.isNewline)
+    let token = try file.text(limit: 64 << 10).trimming(while: \.isWhitespace)
     guard !token.isEmpty, !token.contains(where: \.isNewline) else {
       throw AWS.error(
         .configuration, "\(variable)_FILE: \(file.path) must contain the token on a single line",

@@ -62,6 +62,14 @@ struct AWSProfile: Sendable, CustomStringConvertible {
     }
   }
 
+  /// Whether the credentials file has an access key. Only such a key takes precedence over `credential_process`.
+  var hasKeyInCredentialsFile: Bool { files[0].sections["profile \(name)"]?["aws_access_key_id"] != nil }
+
+  /// Returns a setting of the section that `sso_session` names, or else of the profile itself.
+  func ssoSetting(_ key: String) -> String? {
+    self["sso_session"].flatMap { files[1].sections["sso-session \($0)"]?[key]?.reveal() } ?? self[key]
+  }
+
   /// The profile that `source_profile` names.
   var source: AWSProfile? {
     get throws(DiscoveryError) {
@@ -96,8 +104,8 @@ private struct AWSSharedFile: Sendable {
   /// The settings that are not empty, by section and key, for example `profile ops` and `region`.
   private(set) var sections: [String: [String: Secret]] = [:]
 
-  /// Reads the file that `variable` names, or else the default file, which may be missing. If this user may not read
-  /// the default file, that is an error only if `isProfileRequired`.
+  /// Reads the file that `variable` names, or else the default file. Either may be missing, as for botocore. If this
+  /// user may not read the default file, that is an error only if `isProfileRequired`.
   init(
     _ defaultPath: String, variable: String, isProfileRequired: Bool, in context: DiscoveryContext
   ) throws(DiscoveryError) {
@@ -109,9 +117,9 @@ private struct AWSSharedFile: Sendable {
     do {
       bytes = try context.files.readUTF8(path, limit: 1 << 20)
     } catch {
-      let isOptional = error.reason == .notFound || (error.reason == .denied && !isProfileRequired)
-      guard configuredPath == nil, isOptional else { throw file.failure(error.reason) }
-      readError = "\(error)"
+      let isOptional: Bool = error.reason == .denied && configuredPath == nil && !isProfileRequired
+      guard error.reason == .notFound || isOptional else { throw file.failure(error.reason) }
+      readError = "\(FileError(path: FileError.shownPath(path), reason: error.reason))"
       return
     }
     let content = try INIFile(String(decoding: bytes, as: UTF8.self), path: path, provider: AWS.declaration.name)

@@ -12,6 +12,8 @@ struct AWSProfileChain: Sendable, Equatable {
     case credentialSource(CredentialSource)
     case webIdentity(WebIdentity)
     case process(CredentialProcess)
+    /// `otherwise` is used if the login is missing or has expired.
+    indirect case login(SavedLogin, otherwise: Base?)
   }
 
   /// A value of `credential_source`.
@@ -36,64 +38,76 @@ struct AWSProfileChain: Sendable, Equatable {
     self.roles = roles
   }
 
-  /// Follows the `source_profile` settings to the base; nil if the profile has no settings for credentials.
+  /// Follows the `source_profile` settings to the base, as botocore does; nil if the profile has no settings for
+  /// credentials.
   init?(_ profile: AWSProfile) throws(DiscoveryError) {
     var names = [profile.name]
     var roles: [AWSRole] = []
     var current = profile
-    while let source = try current.source {
-      if current["credential_source"] != nil {
-        throw Self.error("\(current) has both source_profile and credential_source", current)
-      }
-      // A profile with an access key may name itself as its source.
-      if source.name == current.name, try current.accessKey != nil { break }
-      if let role = try AWSRole(current) { roles.insert(role, at: 0) }
-      let isLoop = names.contains(source.name)
+    var base: Base?
+    while true {
+      // A source profile with an access key provides that key, whatever else it says. It may be the first one again.
+      if names.count > 1, try current.accessKey != nil { break }
+      guard current["web_identity_token_file"] == nil, let role = try AWSRole(current) else { break }
+      roles.insert(role, at: 0)
+      base = try Self.credentialSource(of: current)
+      guard base == nil, let source = try current.source else { break }
+      let isLoop: Bool =
+        names.contains(source.name) && (source.name != current.name || source["aws_access_key_id"] == nil)
       names.append(source.name)
       if isLoop {
         throw Self.error("the source_profile settings form a loop: \(names.joined(separator: ", "))", current)
       }
       current = source
     }
-
-    let role = try AWSRole(current)
-    guard let base = try Self.base(of: current, role: role) else {
+    if base == nil { base = try Self.ownCredentials(of: current) }
+    guard let base else {
+      if current["role_arn"] != nil {
+        throw Self.error("\(current) has role_arn without source_profile or credential_source", current)
+      }
+      // Later sources of credentials may belong to another account.
+      if let setting = ["source_profile", "credential_source"].first(where: { current[$0] != nil }) {
+        throw Self.error("\(current) has \(setting) without role_arn", current)
+      }
       guard let previousName = names.dropLast().last else { return nil }
       throw Self.error("\(current), the source_profile of profile \(previousName), has no credentials", current)
-    }
-    switch base {
-    case .webIdentity: break  // Its credentials already belong to the role.
-    case .accessKey, .credentialSource, .process: if let role { roles.insert(role, at: 0) }
     }
     self.init(profile: "\(profile)", baseProfile: "\(current)", base: base, roles: roles)
   }
 
-  /// Returns the base that the profile itself sets; nil if it has no settings for credentials.
-  private static func base(of profile: AWSProfile, role: AWSRole?) throws(DiscoveryError) -> Base? {
-    if let key = try profile.accessKey { return .accessKey(key) }
-    if let name = profile["credential_source"] {
-      guard role != nil else { throw error("\(profile) has credential_source without role_arn", profile) }
-      guard let source = CredentialSource(rawValue: name) else {
-        throw error(
-          "credential_source in \(profile) is not Environment, EcsContainer or Ec2InstanceMetadata", profile)
-      }
-      return .credentialSource(source)
+  /// Returns the base that `credential_source` names; nil without this setting.
+  private static func credentialSource(of profile: AWSProfile) throws(DiscoveryError) -> Base? {
+    guard let name = profile["credential_source"] else { return nil }
+    if profile["source_profile"] != nil {
+      throw error("\(profile) has both source_profile and credential_source", profile)
     }
+    guard let source = CredentialSource(rawValue: name) else {
+      throw error("credential_source in \(profile) is not Environment, EcsContainer or Ec2InstanceMetadata", profile)
+    }
+    return .credentialSource(source)
+  }
+
+  /// Returns the credentials of the profile itself, in the order of botocore; nil if it has none.
+  private static func ownCredentials(of profile: AWSProfile) throws(DiscoveryError) -> Base? {
     if let file = profile["web_identity_token_file"] {
-      guard let role else { throw error("\(profile) has web_identity_token_file without role_arn", profile) }
+      guard let role = try AWSRole(profile) else {
+        throw error("\(profile) has web_identity_token_file without role_arn", profile)
+      }
       return .webIdentity(
         WebIdentity(role: role, tokenFile: file, setting: "web_identity_token_file in \(profile)"))
     }
-    let loginSettings = ["sso_session", "sso_start_url", "sso_account_id", "login_session"]
-    if let setting = loginSettings.first(where: { profile[$0] != nil }) {
-      throw AWS.error(
-        .configuration, "\(profile) requires a login in a browser (\(setting)), which is not supported",
-        remedy: "use a role or an access key, or set the variables that 'aws configure export-credentials --profile "
-          + "\(profile.name) --format env' prints")
+    var base: Base? = try profile.accessKey.map(Base.accessKey)
+    if !profile.hasKeyInCredentialsFile {
+      if let process = try CredentialProcess(profile) { base = .process(process) }
+      if let session = profile["login_session"] { base = .login(.console(session: session), otherwise: base) }
     }
-    if let process = try CredentialProcess(profile) { return .process(process) }
-    if role != nil { throw error("\(profile) has role_arn without source_profile or credential_source", profile) }
-    return nil
+    do {
+      return try SavedLogin(identityCenterOf: profile).map { .login($0, otherwise: base) } ?? base
+    } catch {
+      // Tools that renew the other credentials keep some of these settings for themselves.
+      if let base { return base }
+      throw error
+    }
   }
 
   private static func error(_ message: String, _ profile: AWSProfile) -> DiscoveryError {
@@ -104,7 +118,7 @@ struct AWSProfileChain: Sendable, Equatable {
 
   /// Returns the credentials of the last role, or of the base if there are no roles.
   func credentials(in aws: AWSContext) async throws(DiscoveryError) -> AccessKeyCredentials {
-    guard let role = roles.last else { return try await baseCredentials(in: aws) }
+    guard let role = roles.last else { return try await credentials(of: base, in: aws) }
     let previousChain = AWSProfileChain(
       profile: profile, baseProfile: baseProfile, base: base, roles: roles.dropLast())
     let source = "\(profile), roles \(roles.map(\.arn).joined(separator: ", ")), region \(aws.region)"
@@ -115,11 +129,18 @@ struct AWSProfileChain: Sendable, Equatable {
     }
   }
 
-  private func baseCredentials(in aws: AWSContext) async throws(DiscoveryError) -> AccessKeyCredentials {
+  private func credentials(of base: Base, in aws: AWSContext) async throws(DiscoveryError) -> AccessKeyCredentials {
     switch base {
     case .accessKey(let key): return AccessKeyCredentials(key: key, origin: baseProfile)
     case .webIdentity(let identity): return try await identity.credentials(origin: baseProfile, in: aws)
     case .process(let process): return try await process.credentials(origin: baseProfile, in: aws)
+    case .login(let login, let otherwise):
+      do {
+        return try await login.credentials(origin: baseProfile, in: aws)
+      } catch {
+        guard error.code == .noCredentials, let otherwise else { throw error }
+        return try await credentials(of: otherwise, in: aws)
+      }
     case .credentialSource(let credentialSource):
       let source =
         switch credentialSource {

@@ -11,11 +11,11 @@ enum Aliyun: DiscoveryProvider {
     options: [
       region.spec, tagKey.spec, tagValue.spec, accessKeyID.spec, accessKeySecret.spec, securityToken.spec, role.spec,
       addressType.spec, endpoint.spec,
-    ] + MachineFilter.options,
+    ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_key", anyOf: ["tag."]), .together(["tag_key", "tag_value"]),
       .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."), .together(["access_key_id", "access_key_secret"]),
-      .option("security_token", needs: "access_key_id"),
+      .option("security_token", needs: "access_key_id"), TLSSettings.rule,
     ],
     example: "provider=aliyun region=cn-hangzhou tag_key=dkron tag_value=server access_key_id=LTAI0123456789 "
       + "access_key_secret=@env:ALIYUN_SECRET",
@@ -29,7 +29,8 @@ enum Aliyun: DiscoveryProvider {
   // secret from the environment. `AliyunCredentials` reads the variables. `limit: 29` catches an access key secret (30
   // characters) that was entered as the ID.
   static let accessKeyID = ProviderOption.credentialID(
-    "access_key_id", "The access key ID. Default: ALIBABA_CLOUD_ACCESS_KEY_ID, or the role of the instance.", limit: 29)
+    "access_key_id", "The access key ID. Default: ALIBABA_CLOUD_ACCESS_KEY_ID, or the role of the instance.", limit: 29,
+    prefixes: ["STS.", "LTAI"])
   static let accessKeySecret = ProviderOption.secret("access_key_secret", "The access key secret.")
   static let securityToken = ProviderOption.secret("security_token", "The security token of a temporary access key.")
   // Despite its name, ALIBABA_CLOUD_ECS_METADATA contains the name of the role.
@@ -39,10 +40,12 @@ enum Aliyun: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
     "endpoint", "The base URL of the ECS API. Default: that of the region.")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     var client = try await AliyunClient(options, in: context)
     var instanceCount = 0
@@ -61,7 +64,10 @@ enum Aliyun: DiscoveryProvider {
       try await report(seedPage)
       return page.nextToken
     }
-    if instanceCount == 0 {
+    if instanceCount == 1000 {
+      let warning: String = "the service lists at most 1000 instances with a tag; use a tag that fewer instances have"
+      try await report(SeedPage(warnings: [warning]))
+    } else if instanceCount == 0 {
       let warning =
         "the list of instances is empty: either no running instance has the tag, or the access key lacks the "
         + "permission ecs:DescribeInstances"

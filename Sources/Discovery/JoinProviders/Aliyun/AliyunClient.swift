@@ -5,6 +5,13 @@ import JoinPrimitives
 
 /// A client for the Elastic Compute Service (ECS) of one region.
 struct AliyunClient {
+  /// The finance and government regions that have no host of their own, as in the SDK.
+  private static let hosts: [String: String] = [
+    "cn-shanghai-finance-1": "ecs-cn-hangzhou", "cn-shenzhen-finance-1": "ecs-cn-hangzhou",
+    "cn-hangzhou-finance": "ecs",
+    "cn-north-2-gov-1": "ecs", "cn-beijing-gov-1": "ecs",
+  ]
+
   let clockSkew: ClockSkew
   private let region: String
   private let endpoint: ServiceEndpoint?
@@ -29,13 +36,15 @@ struct AliyunClient {
   mutating func instances(
     withTags tags: [(key: String, values: [String])], after token: String?
   ) async throws(DiscoveryError) -> AliyunPage {
-    var query = [("RegionId", region), ("Status", "Running")]
+    // Without the additional attribute, the response has no IPv6 addresses.
+    var query = [("RegionId", region), ("Status", "Running"), ("AdditionalAttributes.1", "NETWORK_PRIMARY_ENI_IP")]
     for (index, tag) in tags.filter({ $0.values.count == 1 }).enumerated() {
       query += [("Tag.\(index + 1).Key", tag.key), ("Tag.\(index + 1).Value", tag.values[0])]
     }
     query.append(("MaxResults", "100"))
     if let token { query.append(("NextToken", token)) }
-    let url = "\(endpoint?.base ?? "https://ecs.\(region).aliyuncs.com/")?\(PercentEncoding.query(query))"
+    let url =
+      "\(endpoint?.base ?? "https://\(Self.hosts[region] ?? "ecs.\(region)").aliyuncs.com/")?\(PercentEncoding.query(query))"
 
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await describeInstances(url)

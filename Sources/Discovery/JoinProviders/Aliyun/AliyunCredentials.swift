@@ -54,8 +54,8 @@ struct AliyunCredentials: Sendable {
     let names = (id: "ALIBABA_CLOUD_ACCESS_KEY_ID", secret: "ALIBABA_CLOUD_ACCESS_KEY_SECRET")
     let environment = context.environment
     let key = try AccessKey(
-      id: environment[names.id], secret: environment[names.secret].map { Secret($0) },
-      sessionToken: environment["ALIBABA_CLOUD_SECURITY_TOKEN"].map { Secret($0) }, names: names,
+      id: environment.credential(names.id), secret: environment.credential(names.secret).map { Secret($0) },
+      sessionToken: environment.credential("ALIBABA_CLOUD_SECURITY_TOKEN").map { Secret($0) }, names: names,
       provider: Aliyun.declaration.name)
     if let key { return .found(key, origin: "the environment") }
     // With this variable, a Kubernetes pod has its own role. It must not silently use the role of its node.

@@ -11,17 +11,18 @@ enum Azure: DiscoveryProvider {
     options: [
       tagName.spec, tagValue.spec, tagOn.spec, resourceGroup.spec, scaleSet.spec, subscriptionID.spec, tenantID.spec,
       clientID.spec, clientSecret.spec, addressType.spec, environment.spec, authorityHost.spec, endpoint.spec,
-    ] + MachineFilter.options,
+    ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_name", anyOf: ["tag.", "vm_scale_set"]), .together(["tag_name", "tag_value"]),
       .distinct(valueOf: "tag_name", fromKeysWithPrefix: "tag."), .together(["resource_group", "vm_scale_set"]),
       .incompatible("vm_scale_set", with: ["tag_name", "tag.", "tag_on"]),
-      .together(["tenant_id", "client_id", "secret_access_key"]),
+      .together(["tenant_id", "client_id", "secret_access_key"]), TLSSettings.rule,
     ],
     example: "provider=azure tag_name=dkron tag_value=server subscription_id=00000000-0000-0000-0000-000000000000",
     rowNoun: "interface")
 
-  static let tagName = ProviderOption.text("tag_name", "The name of the tag. Letter case does not matter.")
+  static let tagName = ProviderOption.text("tag_name", "The name of the tag. Letter case does not matter.").alias(
+    "tag_key")
   static let tagValue = ProviderOption.text("tag_value", "The value of the tag. It may be empty (\"\").").allowingEmpty
   static let tagOn = ProviderOption<TaggedResource>.choice(
     "tag_on",
@@ -29,7 +30,7 @@ enum Azure: DiscoveryProvider {
       + "or at least one of them (both).",
     default: .nic)
   static let resourceGroup = ProviderOption.text("resource_group", "The resource group of the scale set.")
-  static let scaleSet = ProviderOption.text("vm_scale_set", "The name of a scale set with uniform orchestration.")
+  static let scaleSet = ProviderOption.text("vm_scale_set", "The name of a scale set.")
   static let subscriptionID = ProviderOption.credentialID("subscription_id", "The ID of the subscription.", limit: 36)
     .required.environment("ARM_SUBSCRIPTION_ID", "AZURE_SUBSCRIPTION_ID")
   // AZURE_TENANT_ID and AZURE_CLIENT_ID are not variables of these options, because they may belong to a workload
@@ -56,6 +57,7 @@ enum Azure: DiscoveryProvider {
   ).environment("AZURE_AUTHORITY_HOST").expecting("a host, or an https URL such as https://login.microsoftonline.us")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
     "endpoint", "The base URL of the Azure Resource Manager. Default: that of the cloud.")
+  static let tls: TLSSettings = TLSSettings()
 
   /// The misspelling of `secret_access_key` in an example of Dkron's documentation. Users copy it, so it is valid.
   private static let misspelledKey = "secret_acccess_key"
@@ -63,6 +65,7 @@ enum Azure: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     if options.keyInEntry(of: clientSecret) == misspelledKey {
       try await report(SeedPage(warnings: ["\(misspelledKey) is misspelled: write secret_access_key"]))
     }
@@ -84,6 +87,16 @@ enum AzureEnvironment: String, Sendable, CaseIterable {
   case worldwide = "public"
   case usGovernment = "usgovernment"
   case china
+
+  /// Finds a cloud by its name in Terraform, in the Azure CLI or in the SDK for Go, in any letter case.
+  init?(rawValue: String) {
+    let name: String = rawValue.lowercased()
+    let matches: [AzureEnvironment] = Self.allCases.filter { [$0.rawValue, "azure\($0.rawValue)cloud"].contains(name) }
+    guard let match = matches.first ?? ["azurecloud": .worldwide, "azureusgovernment": .usGovernment][name] else {
+      return nil
+    }
+    self = match
+  }
 
   var cloud: AzureCloud {
     switch self {

@@ -33,25 +33,28 @@ struct AzureClient: Sendable {
     var pages = PaginationGuard(provider: Azure.declaration.name)
     var next: String? = firstURL
     while let url = next {
-      let page = try await page(of: row, at: url)
+      let page: Page<Row> = try await get(url)
       try await read(page.value)
       next = try pages.advance(toURL: page.nextLink, sameOriginAs: firstURL)
     }
   }
 
-  private func page<Row: Decodable & Sendable>(
-    of row: Row.Type, at url: String
-  ) async throws(DiscoveryError) -> Page<Row> {
-    var token = try await credential.token(for: cloud, in: http.context)
+  /// Reads one resource. `path` is relative to the subscription.
+  func resource<Value: Decodable & Sendable>(at path: String) async throws(DiscoveryError) -> Value {
+    try await get("\(cloud.endpoint)subscriptions/\(subscription)/\(path)")
+  }
+
+  private func get<Value: Decodable & Sendable>(_ url: String) async throws(DiscoveryError) -> Value {
+    var token = try await credential.token(for: cloud, in: http.context.forOtherHosts)
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
-      try await http.json(Page<Row>.self) { () throws(DiscoveryError) in
+      try await http.json(Value.self) { () throws(DiscoveryError) in
         try CloudRequest(url: url, headers: [("Accept", "application/json")])
           .authorized(by: .bearer(token), provider: Azure.declaration.name)
       } classify: {
         Self.classify($0, subscription: subscription, credentialOrigin: credentialOrigin)
       }
     } recover: { _ throws(DiscoveryError) in
-      token = try await credential.renewedToken(for: cloud, in: http.context)
+      token = try await credential.renewedToken(for: cloud, in: http.context.forOtherHosts)
       // Repeat the request with the new token.
       return true
     }
@@ -104,8 +107,7 @@ extension AzureClient {
         .custom(
           ["ResourceGroupNotFound", "ResourceNotFound", "ParentResourceNotFound", "NotFound"], .configuration,
           "subscription \(subscription) does not contain this scale set",
-          remedy: "correct resource_group= and vm_scale_set=; if the orchestration of the scale set is flexible, use "
-            + "tag_name= and tag_value="),
+          remedy: "correct resource_group= and vm_scale_set="),
         .custom(
           [
             "InvalidApiVersionParameter", "NoRegisteredProviderFound", "InvalidResourceType",

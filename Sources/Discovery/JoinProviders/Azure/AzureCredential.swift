@@ -62,7 +62,7 @@ extension AzureCredential {
         managedIdentity(cloud),
       ],
       remedy: "add tenant_id=, client_id= and secret_access_key= to the entry, or give the machine a managed identity "
-        + "with the Reader role")
+        + "with the Reader role; the login of az is not used")
   }
 
   private static func entry(_ options: ResolvedOptions) -> Source {
@@ -81,7 +81,9 @@ extension AzureCredential {
     _ name: String, variable: String, credential: @escaping @Sendable (String) -> AzureApplication.ClientCredential
   ) -> Source {
     Source(name: name) { context throws(DiscoveryError) in
-      guard let value = context.environment[variable] else { return .absent(reason: "\(variable) is not set") }
+      guard let value = context.environment.credential(variable) else {
+        return .absent(reason: "\(variable) is not set")
+      }
       // Like the SDKs of Azure, ignore an incomplete set of variables. It may belong to another program.
       guard let tenantID = try id("AZURE_TENANT_ID", validAs: Azure.tenantID, in: context.environment),
         let clientID = try id("AZURE_CLIENT_ID", validAs: Azure.clientID, in: context.environment)
@@ -96,7 +98,7 @@ extension AzureCredential {
   private static func id(
     _ name: String, validAs option: ProviderOption<String>, in environment: Environment
   ) throws(DiscoveryError) -> String? {
-    guard let id = environment[name] else { return nil }
+    guard let id = environment.credential(name) else { return nil }
     guard option.parse(id) != nil else {
       throw Azure.error(.configuration, "\(name) is not \(option.spec.expectation)", remedy: "correct \(name)")
     }

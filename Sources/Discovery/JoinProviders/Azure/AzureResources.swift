@@ -65,6 +65,7 @@ struct AzureInterface: Decodable, Sendable {
 struct AzureMachine: Decodable, Sendable {
   struct Properties: Decodable, Sendable {
     let instanceView: InstanceView?
+    let virtualMachineScaleSet: AzureInterface.Reference?
   }
 
   struct InstanceView: Decodable, Sendable {
@@ -79,12 +80,28 @@ struct AzureMachine: Decodable, Sendable {
   let tags: [String: String?]?
   private let properties: Properties?
 
+  /// The ID of the machine's scale set, if that has flexible orchestration.
+  var scaleSet: String? { properties?.virtualMachineScaleSet?.id }
+
   /// Whether the machine is known to be neither running nor starting.
   var isStopped: Bool {
     let codes = (properties?.instanceView?.statuses ?? []).compactMap { $0.code?.lowercased() }
     guard let state = codes.first(where: { $0.hasPrefix("powerstate/") }) else { return false }
     return !["powerstate/running", "powerstate/starting", "powerstate/unknown"].contains(state)
   }
+}
+
+/// A scale set.
+struct AzureScaleSet: Decodable, Sendable {
+  struct Properties: Decodable, Sendable {
+    let orchestrationMode: String?
+  }
+
+  let id: String
+  private let properties: Properties?
+
+  /// Whether it consists of ordinary machines and interfaces, and has no lists of its own.
+  var isFlexible: Bool { properties?.orchestrationMode?.lowercased() == "flexible" }
 }
 
 /// A public IP address, which an interface refers to by its ID.

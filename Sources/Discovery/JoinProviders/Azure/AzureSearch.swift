@@ -10,15 +10,17 @@ struct AzureSearch {
     /// The required tags with their accepted values.
     case tags([(key: String, values: [String])], on: TaggedResource)
     case scaleSet(resourceGroup: String, name: String)
+    /// A scale set that has turned out to consist of ordinary machines.
+    case flexibleScaleSet(resourceGroup: String, name: String, id: String)
   }
 
   private let client: AzureClient
-  private let target: Target
+  private var target: Target
   private let filter: MachineFilter
 
   // Values from other lists, since the list of interfaces does not contain them. All IDs are in lower case, because the
   // lists write the same ID in different letter case.
-  private var taggedMachines: Set<String> = []
+  private var selectedMachines: Set<String> = []
   private var stoppedMachines: Set<String> = []
   private var publicAddresses: [String: IPAddress] = [:]
 
@@ -41,6 +43,34 @@ struct AzureSearch {
 
   /// Requests all lists, and reports the machines page by page.
   mutating func run(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {
+    var failure: DiscoveryError?
+    do {
+      try await readLists(report: report)
+    } catch {
+      guard case .scaleSet = target, !hasMatch, [400, 404].contains(error.response?.status) else { throw error }
+      failure = error
+    }
+    // The lists of a flexible scale set are missing or empty.
+    if !hasMatch, case .scaleSet(let group, let name) = target {
+      let path: String = "\(Self.path(group: group, scaleSet: name))?api-version=2023-09-01"
+      var scaleSet: AzureScaleSet?
+      do {
+        scaleSet = try await client.resource(at: path)
+      } catch {
+        // An empty list is a result, even for an identity that may not read the scale set itself.
+        if failure != nil || error.code == .cancelled { throw error }
+      }
+      if let scaleSet, scaleSet.isFlexible {
+        (target, failure) = (.flexibleScaleSet(resourceGroup: group, name: name, id: scaleSet.id.lowercased()), nil)
+        try await readLists(report: report)
+      }
+    }
+    if let failure { throw failure }
+    if !hasMatch { try await report(SeedPage(warnings: [noMatchWarning])) }
+  }
+
+  private mutating func readLists(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError)
+  {
     try await readMachines(report: report)
     if filter.addressType?.isPublic == true { try await readPublicAddresses() }
 
@@ -55,7 +85,6 @@ struct AzureSearch {
     if !otherInterfaces.isEmpty {
       try await report(SeedPage(LossyArray(otherInterfaces), origin: client.origin) { result(for: $0) })
     }
-    if !hasMatch { try await report(SeedPage(warnings: [noMatchWarning])) }
   }
 
   // MARK: - Interfaces
@@ -66,8 +95,10 @@ struct AzureSearch {
     if case .tags(_, let resource) = target {
       let isTagged = hasTags(interface.tags)
       hasTaggedInterface = hasTaggedInterface || isTagged
-      let isOnTaggedMachine = machine.map(taggedMachines.contains) ?? false
+      let isOnTaggedMachine = machine.map(selectedMachines.contains) ?? false
       guard isOnTaggedMachine || (resource != .vm && isTagged) else { return .skipped("without the tag") }
+    } else if case .flexibleScaleSet = target, machine.map(selectedMachines.contains) != true {
+      return .skipped("outside of the scale set")
     }
     hasMatch = true
     guard let machine else { return .skipped("not attached to a machine") }
@@ -103,8 +134,7 @@ struct AzureSearch {
     case .tags(let tags, let resource):
       "no virtual machine\(resource == .vm ? "" : " or network interface") has \(Self.list(tags)); for a scale set "
         + "with uniform orchestration, use resource_group= and vm_scale_set="
-    case .scaleSet(_, let name):
-      "the scale set \(name) has no network interfaces; if its orchestration is flexible, use tag_name= and tag_value="
+    case .scaleSet(_, let name), .flexibleScaleSet(_, let name, _): "the scale set \(name) has no network interfaces"
     }
   }
 
@@ -116,16 +146,21 @@ struct AzureSearch {
 
   // MARK: - Other lists
 
-  /// Reads the tags and power states of all machines, if `tag_on` includes machines.
+  /// Selects machines by their tags or scale set, if the entry asks for that, and reads their power states.
   private mutating func readMachines(
     report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    guard case .tags(_, let resource) = target, resource != .nic else { return }
     let path = "providers/Microsoft.Compute/virtualMachines?api-version=2023-09-01"
-    try await client.pages(of: AzureMachine.self, at: path) { machines in
-      for machine in machines.elements where hasTags(machine.tags) { taggedMachines.insert(machine.id.lowercased()) }
+    switch target {
+    case .tags(_, .nic), .scaleSet: return
+    case .tags(_, let resource):
+      try await selectMachines(at: path) { [self] in hasTags($0.tags) }
+      if resource == .vm, selectedMachines.isEmpty { return }
+    case .flexibleScaleSet(let group, _, let id):
+      try await selectMachines(at: "resourceGroups/\(PercentEncoding.encode(group))/\(path)") {
+        $0.scaleSet?.lowercased() == id
+      }
     }
-    if resource == .vm, taggedMachines.isEmpty { return }
     do throws(DiscoveryError) {
       // This list contains power states, but no tags.
       try await client.pages(of: AzureMachine.self, at: "\(path)&statusOnly=true") { machines in
@@ -138,6 +173,14 @@ struct AzureSearch {
     }
   }
 
+  private mutating func selectMachines(
+    at path: String, where isSelected: (AzureMachine) -> Bool
+  ) async throws(DiscoveryError) {
+    try await client.pages(of: AzureMachine.self, at: path) { machines in
+      selectedMachines.formUnion(machines.elements.filter(isSelected).map { $0.id.lowercased() })
+    }
+  }
+
   private mutating func readPublicAddresses() async throws(DiscoveryError) {
     try await client.pages(of: AzurePublicAddress.self, at: path(of: "publicIPAddresses")) { addresses in
       for address in addresses.elements {
@@ -146,14 +189,16 @@ struct AzureSearch {
     }
   }
 
-  /// Returns the path of a list of interfaces or public addresses. Each scale set has its own lists.
+  /// Returns the path of a list of interfaces or public addresses. Each uniform scale set has its own lists.
   private func path(of list: String) -> String {
-    switch target {
-    case .tags: return "providers/Microsoft.Network/\(list)?api-version=2023-09-01"
-    case .scaleSet(let resourceGroup, let name):
-      let group = "resourceGroups/\(PercentEncoding.encode(resourceGroup))"
-      let scaleSet = "providers/microsoft.Compute/virtualMachineScaleSets/\(PercentEncoding.encode(name))"
-      return "\(group)/\(scaleSet)/\(list)?api-version=2018-10-01"
+    guard case .scaleSet(let group, let name) = target else {
+      return "providers/Microsoft.Network/\(list)?api-version=2023-09-01"
     }
+    return "\(Self.path(group: group, scaleSet: name))/\(list)?api-version=2018-10-01"
+  }
+
+  private static func path(group: String, scaleSet: String) -> String {
+    "resourceGroups/\(PercentEncoding.encode(group))/providers/microsoft.Compute/virtualMachineScaleSets/"
+      + PercentEncoding.encode(scaleSet)
   }
 }

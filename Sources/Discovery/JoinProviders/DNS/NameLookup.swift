@@ -31,7 +31,7 @@ struct NameLookup: Sendable {
   ) async throws(DiscoveryError) {
     var page = SeedPage(rowCount: 1)
     if server == nil {
-      page.hosts = [HostPort(host: .name("\(name)"), port: nil)]
+      page.hosts = [HostPort(host: .name(name.isAbsolute ? "\(name)." : "\(name)"), port: nil)]
     } else {
       do {
         page.seeds = try await addresses(of: name).map { Seed($0, name: "\(name)") }
@@ -52,7 +52,8 @@ struct NameLookup: Sendable {
     var page = SeedPage(rowCount: services.count)
     var unresolved: [ServiceRecord] = []
     for service in services {
-      guard let host = try? HostPort(parsing: "\(service.target)").host else {
+      // The target is a complete name.
+      guard let host = try? HostPort(parsing: "\(service.target).").host else {
         page.skip("without a host")
         continue
       }

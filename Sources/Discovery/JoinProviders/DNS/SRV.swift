@@ -16,7 +16,8 @@ enum SRV: DiscoveryProvider {
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let labels = [try options.require(service), try options.require(transport)]
-    let name = DNSName(labels: labels + (try options.require(domain)).labels)
+    let domain: DNSName = try options.require(domain)
+    let name: DNSName = DNSName(labels: labels + domain.labels, isAbsolute: domain.isAbsolute)
     try await NameLookup(options, provider: declaration.name, in: context).reportServices(of: name, to: report)
   }
 
@@ -25,10 +26,11 @@ enum SRV: DiscoveryProvider {
     -> ProviderOption<String>
   {
     ProviderOption(
-      OptionSpec(key: key, summary: summary, default: defaultValue, expecting: "letters, digits and hyphens")
+      OptionSpec(
+        key: key, summary: summary, default: defaultValue, expecting: "letters, digits, hyphens and underscores")
     ) { text in
       let label = (text.hasPrefix("_") ? text.dropFirst() : text[...]).lowercased()
-      return label.isDNSLabel ? "_\(label)" : nil
+      return label.replacing("_", with: "a").isDNSLabel ? "_\(label)" : nil
     }
   }
 }

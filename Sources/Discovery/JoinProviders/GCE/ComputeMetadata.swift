@@ -61,6 +61,19 @@ struct ComputeMetadata: Sendable {
     }
   }
 
+  /// Returns the domain of the APIs for the service account of the instance (https://google.aip.dev/auth/4120).
+  func universeDomain() async throws(DiscoveryError) -> String {
+    let cached: ExpiringValue<String> = context.cache.value("gce.metadata.universe.\(host)") {
+      ExpiringValue(provider: Self.provider)
+    }
+    return try await cached.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
+      let domain: Substring = try await text(at: "universe/universe-domain")?.trimming(while: \.isWhitespace) ?? ""
+      // Some emulators answer every request with the token.
+      let isDomain: Bool = !domain.isEmpty && !domain.hasPrefix("{")
+      return (isDomain ? String(domain) : GoogleCredentials.defaultUniverseDomain, nil)
+    }
+  }
+
   /// Returns the value at a path, or nil if the path does not exist (404).
   private func text(at path: String) async throws(DiscoveryError) -> String? {
     let url = "http://\(host)/computeMetadata/v1/\(path)"
@@ -79,7 +92,8 @@ struct ComputeMetadata: Sendable {
       }
     } catch {
       let isFromGoogle = error.response.map(Self.isFromGoogle) ?? false
-      if isFromGoogle, error.response?.status == 404 { return nil }
+      // Emulators of the server do not know the path of the domain, which is read only after a token.
+      if isFromGoogle || path.hasPrefix("universe/"), error.response?.status == 404 { return nil }
       if isFromGoogle || Task.isCancelled { throw error }
       throw GCE.error(
         .unreachable, "cannot use the metadata server of Compute Engine: \(error.message)",

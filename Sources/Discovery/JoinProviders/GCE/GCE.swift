@@ -11,16 +11,16 @@ enum GCE: DiscoveryProvider {
     options: [
       tagValue.spec, labelKey.spec, labelValue.spec, projectName.spec, zonePattern.spec, addressType.spec,
       credentialsFile.spec, endpoint.spec,
-    ] + MachineFilter.options,
+    ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_value", anyOf: ["label_key", "tag."]), .together(["label_key", "label_value"]),
-      .distinct(valueOf: "label_key", fromKeysWithPrefix: "tag."),
+      .distinct(valueOf: "label_key", fromKeysWithPrefix: "tag."), TLSSettings.rule,
     ],
     example: "provider=gce project_name=example-project tag_value=dkron-server", rowNoun: "instance")
 
   // The formats of these options also ensure that a value cannot add quotes or operators to the filter of the request.
   static let tagValue = ProviderOption(
-    OptionSpec(key: "tag_value", summary: "The network tag of the instances."),
+    OptionSpec(key: "tag_value", summary: "The network tag of the instances, or the value of the label in tag_key."),
     parse: { $0.wholeMatch(of: /[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?/).map { String($0.output) } }
   ).expecting("a network tag: at most 63 lower-case letters, digits and inner hyphens, starting with a letter")
   static let labelKey = ProviderOption(
@@ -49,7 +49,7 @@ enum GCE: DiscoveryProvider {
   ).expecting("a regular expression without spaces, quotes or non-ASCII characters")
   // In a network without IPv4, an instance has only IPv6 addresses.
   static let addressType = ProviderOption<AddressType>.addressType(
-    default: "the private IPv4 address, or an IPv6 address if there is none")
+    default: "the private IPv4 address, or else the internal IPv6 address")
   // GOOGLE_APPLICATION_CREDENTIALS is not declared as a variable of this option. `GoogleCredentials` reads it as a
   // separate source, so that messages name the source that was used.
   static let credentialsFile = ProviderOption.file(
@@ -57,11 +57,14 @@ enum GCE: DiscoveryProvider {
     "A JSON file with credentials. Default: GOOGLE_APPLICATION_CREDENTIALS, gcloud's credentials file, or the service "
       + "account of this instance.")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
-    default: "https://compute.\(GoogleCredentials.defaultUniverseDomain)/")
+    default: "https://compute.\(GoogleCredentials.defaultUniverseDomain)/"
+  ).apiPath("compute/v1")
+  static let tls: TLSSettings = TLSSettings(additionalRoots: "CLOUDSDK_CORE_CUSTOM_CA_CERTS_FILE")
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let selection = try GCESelection(options)
     let metadata = ComputeMetadata(in: context)
     let (credentials, origin) = try await GoogleCredentials.chain(options[credentialsFile], metadata: metadata)
@@ -69,17 +72,20 @@ enum GCE: DiscoveryProvider {
     let search = GCESearch(
       selection: selection,
       project: try await project(options[projectName], credentials, metadata, context.environment),
-      credentialsOrigin: origin, endpoint: try baseURL(options, credentials, context.environment),
-      tokens: GoogleTokens(credentials, metadata: metadata, in: context), context: context)
+      credentialsOrigin: origin, endpoint: try await baseURL(options, credentials, metadata, context.environment),
+      tokens: GoogleTokens(credentials, metadata: metadata, in: context.forOtherHosts), context: context)
     try await search.run(report: report)
   }
 
   private static func baseURL(
-    _ options: ResolvedOptions, _ credentials: GoogleCredentials, _ environment: Environment
-  ) throws(DiscoveryError) -> ServiceEndpoint {
+    _ options: ResolvedOptions, _ credentials: GoogleCredentials, _ metadata: ComputeMetadata,
+    _ environment: Environment
+  ) async throws(DiscoveryError) -> ServiceEndpoint {
     // The option's default is the endpoint of Google's public cloud. Sovereign clouds have another universe domain.
     if options.isPresent(endpoint), let endpoint = options[endpoint] { return endpoint }
-    let domain = environment["GOOGLE_CLOUD_UNIVERSE_DOMAIN"] ?? credentials.universeDomain
+    let variable: String? = environment["GOOGLE_CLOUD_UNIVERSE_DOMAIN"]
+    var domain: String = variable ?? credentials.universeDomain
+    if variable == nil, credentials.isInstanceServiceAccount { domain = try await metadata.universeDomain() }
     if let endpoint = ServiceEndpoint("https://compute.\(domain)/") { return endpoint }
     throw error(
       .configuration, "the universe domain '\(UntrustedText.excerpt(domain, limit: 80))' is invalid",
@@ -124,7 +130,7 @@ enum GCE: DiscoveryProvider {
   private static func isLabel(_ text: String) -> Bool {
     text.unicodeScalars.count <= 63
       && text.unicodeScalars.allSatisfy {
-        $0.properties.isAlphabetic || ("0"..."9") ~= $0 || "-_".unicodeScalars.contains($0)
+        $0.properties.isAlphabetic || $0.properties.numericType != nil || "-_".unicodeScalars.contains($0)
       }
   }
 }

@@ -103,9 +103,10 @@ struct GCEInstance: Decodable, Sendable {
     guard selection.filter.accepts(tags: labels) else { return .skipped("without the label") }
     guard status == "RUNNING" else { return .skipped("not running") }
     let interfaces = networkInterfaces ?? []
+    let privateAddresses: [IPAddress] = IPAddress.all(in: interfaces.map(\.networkIP) + interfaces.map(\.ipv6Address))
+    if selection.filter.usesDefaultAddress, privateAddresses.isEmpty { return .skipped("without a private address") }
     return selection.filter.result(
-      name: name, hostName: name.map { "\($0).\(domain)" },
-      privateAddresses: IPAddress.all(in: interfaces.map(\.networkIP) + interfaces.map(\.ipv6Address)),
+      name: name, hostName: name.map { "\($0).\(domain)" }, privateAddresses: privateAddresses,
       publicAddresses: IPAddress.all(
         in: interfaces.flatMap { $0.accessConfigs ?? [] }.map(\.natIP)
           + interfaces.flatMap { $0.ipv6AccessConfigs ?? [] }.map(\.externalIpv6)))

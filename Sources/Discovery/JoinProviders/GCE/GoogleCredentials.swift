@@ -39,12 +39,15 @@ struct ServiceAccountKey: Sendable {
   let tokenURL: String
 
   /// Returns a signed request for an access token (RFC 7523). It is valid for one hour, the maximum.
-  func assertion(scope: String, now: Date) throws(KeyError) -> Secret {
+  ///
+  /// With `isAccessToken`, the APIs accept it directly (https://google.aip.dev/auth/4111).
+  func assertion(scope: String, now: Date, isAccessToken: Bool = false) throws(KeyError) -> Secret {
     // The time of issue is ten seconds in the past, in case this clock is ahead of Google's.
     let issued = Int(now.timeIntervalSince1970) - 10
     return try JSONWebToken.sign(
       [
-        ("iss", .text(email)), ("scope", .text(scope)), ("aud", .text(tokenURL)), ("exp", .number(issued + 3600)),
+        ("iss", .text(email)), ("scope", .text(scope)),
+        isAccessToken ? ("sub", .text(email)) : ("aud", .text(tokenURL)), ("exp", .number(issued + 3600)),
         ("iat", .number(issued)),
       ], header: keyID.map { [("kid", .text($0))] } ?? [], by: .rs256, with: key)
   }
@@ -135,8 +138,10 @@ extension GoogleCredentials {
   }
 
   private static let gcloud = Chain.Source(name: "gcloud's file") { (context) throws(DiscoveryError) in
-    guard let home = context.environment["HOME"] else { return .absent(reason: "HOME is not set") }
-    let path = "\(home)/.config/gcloud/application_default_credentials.json"
+    guard
+      let folder = context.environment["CLOUDSDK_CONFIG"] ?? context.environment["HOME"].map({ "\($0)/.config/gcloud" })
+    else { return .absent(reason: "HOME is not set") }
+    let path = "\(folder)/application_default_credentials.json"
     let bytes: [UInt8]
     do throws(FileError) {
       bytes = try context.files.readUTF8(path, limit: 1 << 20)

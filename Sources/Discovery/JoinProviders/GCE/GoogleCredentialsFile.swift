@@ -15,15 +15,13 @@ struct GoogleCredentialsFile {
   /// Decodes and checks the content of a file.
   static func read(_ bytes: [UInt8], path: String) throws(DiscoveryError) -> GoogleCredentials {
     let file = GoogleCredentialsFile(path: path)
-    guard let fields = try? JSONDecoder.snakeCase.decode(Fields.self, from: Data(bytes)) else {
+    guard let fields = try? JSONDecoder.snakeCase.decode(Fields.self, from: Data(SavedText.withoutComments(bytes)))
+    else {
       throw file.error("is not a JSON object with credentials")
     }
     return GoogleCredentials(
       identity: try file.identity(fields), projectID: fields.projectId, quotaProject: fields.quotaProjectId,
-      // User accounts exist only in Google's public cloud.
-      universeDomain: fields.type == "authorized_user"
-        ? GoogleCredentials.defaultUniverseDomain : fields.universe,
-      digest: Hex.encode(Digest.sha256(bytes)))
+      universeDomain: fields.universe, digest: Hex.encode(Digest.sha256(bytes)))
   }
 
   private func identity(_ fields: Fields) throws(DiscoveryError) -> GoogleCredentials.Identity {
@@ -81,7 +79,7 @@ struct GoogleCredentialsFile {
 
   private func externalAccount(_ fields: Fields) throws(DiscoveryError) -> GoogleCredentials.Identity {
     let audience = try required(fields.audience, "audience")
-    let isWorkforcePool = audience.hasPrefix("//iam.googleapis.com/locations/") && audience.contains("/workforcePools/")
+    let isWorkforcePool = audience.hasPrefix("//iam.") && audience.contains("/workforcePools/")
     if fields.workforcePoolUserProject != nil, !isWorkforcePool {
       throw error(
         "has a workforce_pool_user_project without a workforce pool", remedy: "remove it, or correct the audience")
@@ -116,7 +114,9 @@ struct GoogleCredentialsFile {
     if let program = fields.executable { return .program(try subjectTokenProgram(program)) }
     if let file = fields.file { return .file(file) }
     if let url = try url(fields.url, "url") { return .url(url, headers: fields.headers ?? [:]) }
-    throw error("has a credential_source without file, url, executable or environment_id")
+    throw error(
+      "has a credential_source without file, url, executable or environment_id",
+      remedy: "create the file again with one of these; a certificate is not supported")
   }
 
   private func subjectTokenField(_ format: Fields.Format?) throws(DiscoveryError) -> String? {
@@ -254,7 +254,9 @@ extension GoogleCredentialsFile {
     let installed: OAuthClient?
 
     var universe: String {
-      universeDomain?.nonEmpty ?? GoogleCredentials.defaultUniverseDomain
+      // User accounts exist only in Google's public cloud.
+      (type == "authorized_user" ? nil : universeDomain?.nonEmpty) ?? sourceCredentials?.universe
+        ?? GoogleCredentials.defaultUniverseDomain
     }
   }
 }

@@ -1,4 +1,5 @@
 import CloudHTTP
+import CloudSigning
 import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
@@ -28,7 +29,8 @@ struct GoogleTokens: Sendable {
   /// Adds the token and the quota project to a request.
   func authorize(_ request: CloudRequest) async throws(DiscoveryError) -> CloudRequest {
     var request = try request.authorized(by: .bearer(try await currentToken()), provider: GCE.declaration.name)
-    if let project = credentials.quotaProject { request.headers.append(("x-goog-user-project", project)) }
+    let project: String? = context.environment["GOOGLE_CLOUD_QUOTA_PROJECT"] ?? credentials.quotaProject
+    if let project { request.headers.append(("x-goog-user-project", project)) }
     return request
   }
 
@@ -68,13 +70,17 @@ struct GoogleTokens: Sendable {
   }
 
   private func requestToken(for key: ServiceAccountKey, scope: String) async throws(DiscoveryError) -> BearerToken {
+    // Sovereign clouds have no token endpoint for keys.
+    let isAccessToken: Bool = credentials.universeDomain != GoogleCredentials.defaultUniverseDomain
+    let now: Date = context.wallClock.now
     let assertion: Secret
     do {
-      assertion = try key.assertion(scope: scope, now: context.wallClock.now)
+      assertion = try key.assertion(scope: scope, now: now, isAccessToken: isAccessToken)
     } catch {
       throw GCE.error(
         .configuration, "cannot sign with the key of \(key.email): \(error.message)", remedy: error.remedy)
     }
+    if isAccessToken { return BearerToken(secret: assertion, expires: JSONWebToken.expiryDate(of: assertion) ?? now) }
     return try await requestToken(
       at: key.tokenURL, for: key.email,
       form: [

@@ -9,8 +9,10 @@ enum Kubernetes: DiscoveryProvider {
     options: [
       kubeconfig.spec, namespace.spec, labelSelector.spec, fieldSelector.spec, service.spec, ready.spec,
       hostNetwork.spec, addressType.spec,
-    ] + MachineFilter.options,
-    rules: [.incompatible("service", with: ["label_selector", "field_selector", "tag.", "host_network"])],
+    ] + MachineFilter.options + tls.specs,
+    rules: [
+      .incompatible("service", with: ["label_selector", "field_selector", "tag.", "host_network"]), TLSSettings.rule,
+    ],
     example: #"provider=k8s namespace=jobs label_selector="app=dkron,component=server""#, rowNoun: "pod")
 
   static let kubeconfig = ProviderOption.file(
@@ -36,19 +38,22 @@ enum Kubernetes: DiscoveryProvider {
   static let hostNetwork = ProviderOption.flag(
     "host_network", "Whether to use the address and ports of the pod's host.")
   static let addressType = ProviderOption<AddressType>.addressType(default: "the primary address of the pod")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let selection = try PodSelection(options)
-    let (cluster, origin) = try await Cluster.credentialChain(kubeconfig: options[kubeconfig]).resolve(in: context)
+    let labelSelector: String? = try selection.filter.labelSelector(and: options[labelSelector])
+    var (cluster, origin) = try await Cluster.credentialChain(kubeconfig: options[kubeconfig]).resolve(in: context)
+    let context: DiscoveryContext = try await tls.apply(options, over: cluster.tls, to: context, report: report)
+    cluster.tls = context.tls ?? cluster.tls
     if let service = options[service] {
       var search = ObjectSearch<EndpointSlice>(
         options, selection, labelSelector: "\(EndpointSlice.serviceLabel)=\(service)", in: cluster, origin: origin,
         context: context)
       try await search.run(report: report)
     } else {
-      let labelSelector = selection.filter.labelSelector(and: options[labelSelector])
       var search = ObjectSearch<Pod>(
         options, selection, labelSelector: labelSelector, in: cluster, origin: origin, context: context)
       try await search.run(report: report)

@@ -167,12 +167,12 @@ struct ObjectSearch<Object: KubernetesObject> {
 
   /// Returns a remedy that names the setting of the kubeconfig to correct; nil if the usual remedy applies.
   private func remedy(for error: HTTPTransportError) -> String? {
-    switch error.code {
-    case .tls where cluster.tls.rootsPEM != nil:
-      "check that certificate-authority belongs to this cluster; if the server's certificate does not contain the host "
-        + "name in 'server', set 'tls-server-name' to a name in the certificate"
-    case .tls: "add certificate-authority to the cluster in the kubeconfig"
-    case .proxy where cluster.proxy != nil: "correct the cluster's proxy-url in the kubeconfig"
+    switch (error.code, error.cause) {
+    case (_, .untrustedIssuer) where cluster.tls.rootsPEM != nil:
+      "check that certificate-authority in the kubeconfig, or cacert=, belongs to this cluster"
+    case (_, .untrustedIssuer): "add certificate-authority to the cluster in the kubeconfig, or set cacert="
+    case (_, .otherHostName): "set tls-server-name in the kubeconfig, or tls_server_name=, to a name in the certificate"
+    case (.proxy, _) where cluster.proxy != nil: "correct the cluster's proxy-url in the kubeconfig"
     default: nil
     }
   }

@@ -17,7 +17,8 @@ enum FileList: DiscoveryProvider {
     let file = try NamedFile(
       try options.require(file), setting: "the option file", provider: declaration.name, in: context)
     let list = try HostList(
-      try file.bytes(limit: CloudClient.pageLimit), isYAML: [".yaml", ".yml"].contains(where: file.path.hasSuffix),
+      try file.bytes(limit: CloudClient.pageLimit),
+      isYAML: [".yaml", ".yml"].contains(where: file.path.lowercased().hasSuffix),
       source: file.path, path: options[HostList.path], provider: declaration.name)
     try await list.report(to: report)
   }

@@ -6,27 +6,34 @@ import JoinPrimitives
 enum HTTPList: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "http", title: "Web server", summary: "Finds the hosts in a list that a web server returns.",
-    options: [url.spec, HostList.path.spec, token.spec, user.spec, password.spec],
-    rules: [.together(["user", "password"]), .incompatible("token", with: ["user"])],
+    options: [url.spec, HostList.path.spec, token.spec, user.spec, password.spec] + tls.specs,
+    rules: [.together(["user", "password"]), .incompatible("token", with: ["user"]), TLSSettings.rule],
     example: "provider=http url=https://inventory.example/members.json", rowNoun: "host")
 
   static let url = ProviderOption<URLParts>(
     OptionSpec(
       key: "url", summary: "The URL of the list.", placeholder: "URL", expecting: "an http or https URL without a user")
-  ) { $0.contains("@") ? nil : URLParts($0) }.required
+  ) { text in
+    // Like curl, accept letters such as ó. A user is before the first slash.
+    let url: URLParts? = URLParts(PercentEncoding.encode(text, except: URLParts.specialCharacters))
+    return text.contains(/^\w+:\/\/[^\/?]*@/) ? nil : url
+  }.required
   static let token = ProviderOption.secret("token", "A bearer token for the web server.")
   static let user = ProviderOption.text("user", "The user name for the web server.")
   static let password = ProviderOption.secret("password", "The password of the user.")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let url = try options.require(url)
     let authorization = authorization(options)
     if authorization != nil, url.scheme != "https", !ServiceEndpoint.isThisMachine(url.host) {
       throw options.error("the URL would send the credentials without encryption", remedy: "use an https URL")
     }
-    let bytes = try await CloudClient(context, provider: declaration.name).perform { () throws(DiscoveryError) in
+    let (bytes, link) = try await CloudClient(context, provider: declaration.name).perform {
+      () throws(DiscoveryError) in
       // The query may contain a token.
       try CloudRequest(
         url: url.origin + url.target, headers: [("Accept", "application/json, text/plain")],
@@ -35,10 +42,15 @@ enum HTTPList: DiscoveryProvider {
     } classify: {
       classify($0)
     } read: { response in
-      try await response.body.collect(limit: CloudClient.pageLimit)
+      (try await response.body.collect(limit: CloudClient.pageLimit), response.header("Link") ?? "")
     }
     let list = try HostList(
       bytes, source: url.originAndPath, path: options[HostList.path], provider: declaration.name)
+    if list.hasNextPage || link.contains(/rel="?next/) {
+      let warning: String =
+        "the list has more pages, which are not read; ask for all hosts in url=, for example with limit=0"
+      try await report(SeedPage(warnings: [warning]))
+    }
     try await list.report(to: report)
   }
 

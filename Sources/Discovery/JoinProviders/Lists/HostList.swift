@@ -5,14 +5,16 @@ import YAMLTree
 
 /// A list of hosts from a program, a web server or a file.
 ///
-/// In plain text, white space or commas separate the hosts, and `#` begins a comment. In JSON and YAML, a host is a
-/// string, or an object with `host` or `address`, and perhaps `port` and `name`. The format of Prometheus
+/// It is plain text (`HostsInText`), an inventory of Ansible, JSON or YAML. In the last two, a host is a string, or an
+/// object with `host` or `address`, and perhaps `port` and `name`. The format of Prometheus
 /// (https://prometheus.io/docs/prometheus/latest/http_sd/) is also valid.
 struct HostList: Sendable {
   /// The option for the position of the hosts in JSON or YAML.
   static let path = ProviderOption<[String]>(
     OptionSpec(
-      key: "path", summary: "The keys that lead to the hosts in JSON or a YAML file, for example data.nodes.address.",
+      key: "path",
+      summary:
+        "The keys that lead to the hosts in JSON or YAML, for example data.nodes.address, or a group of Ansible.",
       placeholder: "KEYS", expecting: "a list of keys with dots between them, such as data.nodes.address")
   ) { text in
     let keys = text.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
@@ -20,7 +22,7 @@ struct HostList: Sendable {
   }
 
   /// The maximum number of hosts, including invalid ones.
-  private static let hostLimit = JSONLimits.elements
+  static let hostLimit = JSONLimits.elements
   /// The number of hosts after which the lookup can end, because of its deadline or its option `max`.
   private static let pageSize = 10_000
   private static let sizeRemedy = "list only the members of one cluster"
@@ -28,64 +30,95 @@ struct HostList: Sendable {
   private let source: String
   private let provider: String
   private let path: [String]?
-  private var content = Content.text("")
+  private var content: Content = .hosts([])
 
   private enum Content {
-    case text(Substring)
+    case text(String)
     case document(JSONValue)
+    case hosts([ListedHost])
   }
 
-  /// Reads a list. `source` is its name in messages, for example the path of the file. With a `path`, the list must be
-  /// JSON or YAML.
+  /// Whether the list names a next page, as those of NetBox and Django do.
+  var hasNextPage: Bool {
+    if case .document(let value) = content { value["next"]?.text?.contains("/") == true } else { false }
+  }
+
+  /// Reads a list in the one format that its name and its start show. `source` is its name in messages, for example the
+  /// path of the file.
   init(
     _ bytes: [UInt8], isYAML: Bool = false, source: String, path: [String]?, provider: String
   ) throws(DiscoveryError) {
     self.source = source
     self.provider = provider
     self.path = path
-    // A text may begin with a byte order mark.
-    let text = String(decoding: bytes, as: UTF8.self).unicodeScalars.drop { $0 == "\u{FEFF}" }
-    let start = Substring(text.drop(while: \.separatesWords).prefix(100))
     // The usual cause is a failure, for example of a command in a script.
-    if start.isEmpty { throw error("\(source) is empty", remedy: "write [] if there are no hosts") }
-    if start.hasPrefix("<") {
+    if String(decoding: SavedText.utf8(bytes), as: UTF8.self).unicodeScalars.allSatisfy(\.separatesWords) {
+      throw error("\(source) is empty", remedy: "write [] if there are no hosts")
+    }
+    let plain: [UInt8] = SavedText.withoutComments(bytes)
+    let text: String = String(decoding: plain, as: UTF8.self)
+    let start: [Substring] = TextLine.Reader(text).prefix(2).map { $0.content.prefix(300) }
+    if start.first?.hasPrefix("<") == true {
       throw error("\(source) is a web page or XML", remedy: "use a list of hosts as plain text or JSON")
     }
-    content = isYAML || path != nil || Self.isJSON(start) ? .document(try document(bytes)) : .text(Substring(text))
+    if !isYAML, start.count == 1, start[0] != "[null]", AnsibleInventory.section(start[0]) != nil {
+      throw error(
+        "\(source) is a group without hosts, or a list without quotes",
+        remedy: "put a host in double quotes, or write []")
+    }
+    var document: JSONValue?
+    if Self.beginsWithBracket(start) {
+      // Without double quotes, it can only be YAML, or what Python prints.
+      document = try json(plain, orYAML: isYAML || !plain.contains(UInt8(ascii: "\"")) ? bytes : nil)
+    } else if !isYAML, let inventory = AnsibleInventory(ini: text) {
+      content = try hosts(of: inventory, group: path?.joined(separator: "."))
+    } else if isYAML || path != nil || Self.looksLikeYAML(start) {
+      document = try yaml(bytes)
+    } else {
+      content = .text(text)
+    }
+    guard let document else { return }
+    content = .document(document)
+    // A path can name a group, or lead to values as in any other document.
+    if path?.count ?? 1 == 1, let inventory = AnsibleInventory(document), inventory.hosts(in: path?.first) != nil {
+      content = try hosts(of: inventory, group: path?.first)
+    }
   }
 
   /// Reports the valid hosts, page by page. Then throws an error if a host is invalid, or if all hosts lack an address.
   func report(to report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {
-    var hosts: any IteratorProtocol<ListedHost> =
-      switch content {
-      case .text(let text): HostsInText(text)
-      case .document(let value): HostsInDocument(value, path: path ?? [])
-      }
+    var hosts: any IteratorProtocol<ListedHost>
     var page = SeedPage(rowCount: 0, origin: source)
+    switch content {
+    case .text(let text):
+      let reader: HostsInText = HostsInText(text)
+      (hosts, page.warnings) = (reader, reader.warnings.map { "\(source), \($0)" })
+    case .document(let value): hosts = HostsInDocument(value, path: path ?? [])
+    case .hosts(let list): hosts = list.makeIterator()
+    }
     var count = 0
     var hasAddress = false
-    var mistake: String?
+    var mistake: DiscoveryError?
     while let host = hosts.next() {
       if page.rowCount == Self.pageSize {
         try await report(page)
         page = SeedPage(rowCount: 0, origin: source)
       }
       count += 1
-      if count > Self.hostLimit {
-        throw error("\(source) has more than \(Self.hostLimit) hosts", remedy: Self.sizeRemedy)
-      }
+      if count > Self.hostLimit { throw tooLong }
       page.rowCount += 1
-      do throws(HostPortError) {
-        page.add(try Self.result(for: host))
+      do throws(ListedHost.Mistake) {
+        page.add(try host.result())
         hasAddress = hasAddress || !page.seeds.isEmpty || !page.hosts.isEmpty
       } catch {
         page.skip("with an invalid address")
         let position = host.line.map { "line \($0)" } ?? "host \(count)"
-        mistake = mistake ?? "\(position): \(UntrustedText.excerpt(error.description))"
+        mistake =
+          mistake ?? self.error("\(source), \(position): \(UntrustedText.excerpt(error.message))", remedy: error.remedy)
       }
     }
     try await report(page)
-    if let mistake { throw error("\(source), \(mistake)", remedy: "correct the host, or remove it from the list") }
+    if let mistake { throw mistake }
     if count > 0, !hasAddress {
       let place = path.map { " at path=\(UntrustedText.excerpt($0.joined(separator: ".")))" } ?? ""
       throw error(
@@ -94,56 +127,66 @@ struct HostList: Sendable {
     }
   }
 
-  private static func result(for item: ListedHost) throws(HostPortError) -> RowResult {
-    // The program jq prints `null` for a missing value.
-    guard let text = item.host, !text.isEmpty, text != "null" else { return .skipped("without an address") }
-    var host = try HostPort(parsing: text)
-    if let port = item.port { host = HostPort(host: host.host, port: try HostPort(parsing: "host:\(port)").port) }
-    switch host.host {
-    case .address(let address) where address.isUnassignable: return .skipped("without an address")
-    case .address(let address): return .seed(Seed(address, port: host.port, name: item.name))
-    case .name: return .host(host)
-    }
+  private var tooLong: DiscoveryError {
+    error("\(source) has more than \(Self.hostLimit) hosts", remedy: Self.sizeRemedy)
   }
 
   private func error(_ message: String, remedy: String) -> DiscoveryError {
     DiscoveryError(.badResponse, in: provider, message, remedy: remedy)
   }
+}
 
-  /// Returns whether a list is JSON. An address such as `[2001:db8::1]:8946` also begins with a bracket.
-  private static func isJSON(_ start: Substring) -> Bool {
-    start.prefixMatch(of: /\{|\[\s*[^\s0-9A-Fa-f:]/) != nil
+// MARK: - Formats
+
+extension HostList {
+  /// Returns whether the first lines begin a list or object, and not `[2001:db8::1]:8946` or a group of Ansible.
+  private static func beginsWithBracket(_ start: [Substring]) -> Bool {
+    guard let first = start.first, first.hasPrefix("[") else { return start.first?.hasPrefix("{") == true }
+    return IPAddress(first.dropFirst().prefix { $0 != "]" }) == nil
+      && (start.count == 1 || AnsibleInventory.section(first) == nil)
   }
 
-  /// Reads JSON or YAML. JSON with a syntax error is read as YAML, because that error has a position.
-  private func document(_ bytes: [UInt8]) throws(DiscoveryError) -> JSONValue {
+  /// Returns whether the first lines have an item of a list, or a key within a key.
+  private static func looksLikeYAML(_ start: [Substring]) -> Bool {
+    guard let first = start.first else { return false }
+    return first.hasPrefix("- ")
+      || start.count > 1 && first.hasSuffix(":") && !first.hasSuffix("::")
+        && (start[1].hasPrefix("- ") || start[1].hasSuffix(":"))
+  }
+
+  private func hosts(of inventory: AnsibleInventory, group: String?) throws(DiscoveryError) -> Content {
+    if inventory.isTooLong { throw tooLong }
+    if let hosts = inventory.hosts(in: group) { return .hosts(hosts) }
+    throw error(
+      "\(source) has no group '\(UntrustedText.excerpt(group ?? ""))'",
+      remedy: "correct path=, or remove it for all hosts")
+  }
+
+  /// Reads JSON without comments. `yamlBytes` is the same list if it may be YAML, of which JSON is a part.
+  private func json(_ bytes: [UInt8], orYAML yamlBytes: [UInt8]?) throws(DiscoveryError) -> JSONValue {
     do {
       return try JSONValue(bytes)
     } catch let limit as JSONLimitError {
       throw error("\(source) \(limit)", remedy: Self.sizeRemedy)
-    } catch is CancellationError {
-      throw DiscoveryError(.cancelled, in: provider, "reading \(source) was cancelled", remedy: "no action needed")
     } catch {
-      return try yamlDocument(bytes)
+      if let yamlBytes { return try yaml(yamlBytes) }
+      // The decoder is faster, but only this reader knows the position of a mistake.
+      return try document { () throws(YAMLError) in try JSONReader.read(bytes, valueLimit: JSONLimits.values) }
     }
   }
 
-  private func yamlDocument(_ bytes: [UInt8]) throws(DiscoveryError) -> JSONValue {
+  private func yaml(_ bytes: [UInt8]) throws(DiscoveryError) -> JSONValue {
+    try document { () throws(YAMLError) in try YAMLReader.read(bytes, valueLimit: JSONLimits.values) }
+  }
+
+  private func document(_ read: () throws(YAMLError) -> YAMLNode?) throws(DiscoveryError) -> JSONValue {
     do throws(YAMLError) {
-      return try YAMLReader.read(bytes).map(JSONValue.init) ?? .array([])
+      if !Task.isCancelled { return try read().map(JSONValue.init) ?? .array([]) }
     } catch {
-      throw self.error("\(source), line \(error.position.line): \(error.message)", remedy: error.remedy)
+      if !Task.isCancelled {
+        throw self.error("\(source), line \(error.position.line): \(error.message)", remedy: error.remedy)
+      }
     }
-  }
-}
-
-extension JSONValue {
-  fileprivate init(_ node: YAMLNode) {
-    switch node.content {
-    case .null: self = .null
-    case .scalar(let text): self = .string(text)
-    case .sequence(let items): self = .array(items.map(JSONValue.init))
-    case .mapping(let fields): self = .object(fields.map { ($0.key, JSONValue($0.value)) })
-    }
+    throw DiscoveryError(.cancelled, in: provider, "reading \(source) was cancelled", remedy: "no action needed")
   }
 }

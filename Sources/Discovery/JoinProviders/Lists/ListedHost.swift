@@ -1,3 +1,4 @@
+import JoinDiscovery
 import JoinPrimitives
 
 /// A host in a `HostList` that has not been checked.
@@ -11,10 +12,12 @@ struct ListedHost: Sendable {
   let name: String?
   /// The number of the line in plain text.
   let line: Int?
+  /// The mistake in the text around the host, if there is one.
+  var mistake: Mistake?
 
   init(host: String?, port: String? = nil, name: String? = nil, line: Int? = nil) {
     func shortened(_ text: String?) -> String? {
-      text.map { $0.utf8.count <= Self.lengthLimit ? $0 : String($0.unicodeScalars.prefix(Self.lengthLimit)) }
+      text.map { String(Substring($0.unicodeScalars.prefix(Self.lengthLimit).trimming(while: \.separatesWords))) }
     }
     self.host = shortened(host)
     self.port = shortened(port)
@@ -23,70 +26,37 @@ struct ListedHost: Sendable {
   }
 }
 
-/// Reads the hosts in plain text, one at a time.
-struct HostsInText: IteratorProtocol {
-  private var rest: Substring.UnicodeScalarView
-  private var line = 1
-
-  init(_ text: Substring) {
-    rest = text.unicodeScalars
+extension ListedHost {
+  /// Why a host is invalid, and what to do.
+  struct Mistake: Error {
+    let message: String
+    var remedy: String = "correct the host, or remove it from the list"
   }
 
-  mutating func next() -> ListedHost? {
-    while let first = rest.first {
-      if first == "#" {
-        rest = rest.drop { !$0.endsLine }
-      } else if first == "," || first.separatesWords {
-        rest = rest.dropFirst()
-        if first.endsLine, first != "\r" || rest.first != "\n" { line += 1 }
-      } else {
-        let word = rest.prefix { $0 != "#" && $0 != "," && !$0.separatesWords }
-        rest = rest[word.endIndex...]
-        return ListedHost(host: String(Substring(word.trimming { $0 == "\"" })), line: line)
-      }
+  /// Returns the seed or the host name, or why the host is skipped.
+  func result() throws(Mistake) -> RowResult {
+    if let mistake { throw mistake }
+    // The program jq prints `null` for a missing value.
+    guard var text = host, !text.isEmpty, text != "null" else { return .skipped("without an address") }
+    if text.contains("/"), let subnet = Subnet(text) {
+      guard let address = subnet.hostAddress else { throw Mistake(message: "'\(text)' is a network, not a host") }
+      text = "\(address)"
     }
-    return nil
-  }
-}
-
-/// Reads the hosts in JSON or YAML, one at a time.
-struct HostsInDocument: IteratorProtocol {
-  /// The values that are still to be read, the next one last, each with the keys that lead to its hosts.
-  private var pending: [(value: JSONValue, path: ArraySlice<String>)]
-
-  /// Starts to read the values to which a list of keys leads. `*` means every key of an object or every element of an
-  /// array. An array without `*` also means every element. A missing value is a host without an address.
-  init(_ document: JSONValue, path: [String]) {
-    pending = [(document, path[...])]
-  }
-
-  mutating func next() -> ListedHost? {
-    while let (value, path) = pending.popLast() {
-      let rest = path.dropFirst()
-      switch (value, path.first) {
-      case (.array(let elements), let key): pending += elements.reversed().map { ($0, key == "*" ? rest : path) }
-      case (.object(let fields), "*"): pending += fields.reversed().map { ($0.value, rest) }
-      case (_, let key?): pending.append((value[key] ?? .null, rest))
-      case (.object, nil):
-        // Prometheus groups hosts with the same labels.
-        guard let targets = value["targets"] else {
-          let host = value["host"] ?? value["address"]
-          return ListedHost(host: host?.text, port: value["port"]?.text, name: value["name"]?.text)
-        }
-        pending.append((targets, []))
-      case (_, nil): return ListedHost(host: value.text)
+    var parsed: HostPort
+    do throws(HostPortError) {
+      parsed = try HostPort(parsing: text)
+      // Spreadsheets write `8946.0`.
+      if let port, !port.isEmpty {
+        parsed = HostPort(
+          host: parsed.host, port: try HostPort(parsing: "host:\(port.replacing(/\.0+$/, with: ""))").port)
       }
+    } catch {
+      throw Mistake(message: error.description)
     }
-    return nil
-  }
-}
-
-extension JSONValue {
-  /// The text of a string, number or Boolean; nil for any other value.
-  fileprivate var text: String? {
-    switch self {
-    case .string(let text), .literal(let text): text
-    case .null, .array, .object: nil
+    switch parsed.host {
+    case .address(let address) where address.isUnassignable: return .skipped("without an address")
+    case .address(let address): return .seed(Seed(address, port: parsed.port, name: name))
+    case .name: return .host(parsed)
     }
   }
 }
@@ -94,8 +64,4 @@ extension JSONValue {
 extension Unicode.Scalar {
   /// Whether this is white space. For ASCII, it is faster than `properties.isWhitespace`.
   var separatesWords: Bool { isASCII ? self == " " || ("\t"..."\r").contains(self) : properties.isWhitespace }
-
-  fileprivate var endsLine: Bool {
-    ("\n"..."\r").contains(self) || self == "\u{85}" || self == "\u{2028}" || self == "\u{2029}"
-  }
 }

@@ -11,17 +11,18 @@ enum OCI: DiscoveryProvider {
     options: [
       region.spec, compartmentID.spec, tagKey.spec, tagValue.spec, addressType.spec, profile.spec, configFile.spec,
       tenancy.spec, user.spec, fingerprint.spec, keyFile.spec, endpoint.spec,
-    ] + MachineFilter.options,
+    ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_key", anyOf: ["tag."]), .together(["tag_key", "tag_value"]),
       .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."),
-      .together(["tenancy", "user", "fingerprint", "key_file"]),
+      .together(["tenancy", "user", "fingerprint", "key_file"]), TLSSettings.rule,
     ],
     example: "provider=oci compartment_id=ocid1.compartment.oc1..example tag_key=dkron tag_value=server",
     rowNoun: "instance")
 
   static let region = ProviderOption.region(
-    "The region, for example us-ashburn-1. Default: that of the profile or of this instance.", example: "us-ashburn-1")
+    "The region, for example us-ashburn-1. Default: that of the profile or of this instance, or OCI_REGION.",
+    example: "us-ashburn-1")
   static let compartmentID = ocid(
     "compartment_id", "The OCID of the compartment. Default: that of this instance, if its own identity is used.")
   static let tagKey = ProviderOption.text(
@@ -40,7 +41,9 @@ enum OCI: DiscoveryProvider {
   ) { $0.wholeMatch(of: /([0-9A-Fa-f]{2}:)+[0-9A-Fa-f]{2}/) == nil ? nil : $0 }
   static let keyFile = ProviderOption.file("key_file", "The PEM file with the private API key.")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
-    "endpoint", "The base URL of the Core Services API. Default: that of the region.")
+    "endpoint", "The base URL of the Core Services API. Default: that of the region."
+  ).apiPath("20160918")
+  static let tls: TLSSettings = TLSSettings(additionalRoots: "OCI_CLI_CERT_BUNDLE")
 
   /// Creates an option for an Oracle Cloud ID.
   private static func ocid(_ key: String, _ summary: String) -> ProviderOption<String> {
@@ -52,6 +55,7 @@ enum OCI: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     var filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     // Only the keys of defined tags contain a dot.
     filter.tags = filter.tags.map { ($0.key.contains(".") ? $0.key.lowercased() : $0.key, $0.values) }

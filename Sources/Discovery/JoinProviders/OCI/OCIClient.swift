@@ -18,14 +18,19 @@ struct OCIClient: Sendable {
     http = CloudClient(context, provider: OCI.declaration.name)
     clockSkew = .of(OCI.declaration.name, service: "Oracle Cloud", in: context)
     (credentials, credentialsOrigin) = try await OCICredentials.chain(options).resolve(in: context)
-    guard let region = options[OCI.region] ?? credentials.region, region.isDNSLabel else {
+    let name: String? = options[OCI.region] ?? credentials.region ?? context.environment["OCI_REGION"]
+    guard let region = name.flatMap(OCI.region.parse) else {
       throw options.error("the region is missing", remedy: "add region=, for example region=us-ashburn-1")
     }
+    if region.count == 3, options[OCI.endpoint] == nil {
+      throw options.error("the region \(region) is a short name", remedy: "write its full name, such as us-ashburn-1")
+    }
+    let domain: String = credentials.domain ?? OCIRealm.domain(of: region, in: context.environment)
     guard let compartment = options[OCI.compartmentID] ?? credentials.compartment else {
       throw options.error("the compartment is missing", remedy: "add compartment_id= with the OCID of the compartment")
     }
     self.compartment = compartment
-    baseURL = "\(options[OCI.endpoint]?.base ?? "https://iaas.\(region).\(credentials.domain)/")20160918/"
+    baseURL = "\(options[OCI.endpoint]?.base ?? "https://iaas.\(region).\(domain)/")20160918/"
     origin = "region \(region), credentials from \(credentialsOrigin)"
   }
 
@@ -64,7 +69,9 @@ struct OCIClient: Sendable {
         return (content, response.header("opc-next-page"))
       }
     } recover: { error in
-      clockSkew.adjust(after: error)
+      if clockSkew.adjust(after: error) { return true }
+      if credentials.token != nil { OCIInstancePrincipal(in: http.context).discardToken() }
+      return false
     }
   }
 

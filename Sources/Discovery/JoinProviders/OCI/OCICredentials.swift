@@ -13,8 +13,8 @@ struct OCICredentials: Sendable {
   var region: String?
   /// The OCID of the compartment.
   var compartment: String?
-  /// The domain of the cloud. Government clouds have their own.
-  var domain = "oraclecloud.com"
+  /// The domain of the realm; nil if it follows from the region.
+  var domain: String?
   /// The secret in `keyID`; nil for an API key.
   var token: Secret?
 
@@ -107,6 +107,11 @@ extension OCICredentials {
         return .absent(reason: "\(error)")
       }
       let profile = try OCIProfile(name ?? "DEFAULT", in: text, path: file.path)
+      if profile.settings["security_token_file"] != nil, profile.settings["user"] == nil {
+        throw OCI.error(
+          .configuration, "\(profile) has a session token, which is not supported",
+          remedy: "create a profile with an API key: oci setup config")
+      }
       var credentials = try OCICredentials(
         tenancy: try profile.require("tenancy"), user: try profile.require("user"),
         fingerprint: try profile.require("fingerprint"), keyFile: try profile.require("key_file"),

@@ -17,7 +17,7 @@ struct OCIInstancePrincipal: Sendable {
 
     let canonicalRegionName: String
     let compartmentId: String
-    let tenantId: String
+    let tenantId: String?
     let regionInfo: Region?
   }
 
@@ -52,13 +52,18 @@ struct OCIInstancePrincipal: Sendable {
     }
   }
 
+  /// Removes the token after a service has refused it, so that the next lookup gets a new one.
+  func discardToken() { cachedCredentials.invalidate() }
+
   private func requestCredentials() async throws(DiscoveryError) -> OCICredentials {
     let instance = try CloudJSON.decode(
       Instance.self, from: Array(try await metadata("instance/").utf8), provider: OCI.declaration.name)
     let certificates = try await metadata("identity/cert.pem")
     let intermediateCertificates = try await metadata("identity/intermediate.pem")
     let privateKey = Secret(try await metadata("identity/key.pem"))
-    let domain = instance.regionInfo?.realmDomainComponent ?? "oraclecloud.com"
+    let domain: String =
+      instance.regionInfo?.realmDomainComponent
+      ?? OCIRealm.domain(of: instance.canonicalRegionName, in: context.environment)
     do {
       let certificate = try Certificate.all(in: certificates)[0]
       let fingerprint = Digest.sha256(certificate.der).map { Hex.encode([$0]) }.joined(separator: ":")
@@ -67,8 +72,11 @@ struct OCIInstancePrincipal: Sendable {
         certificate: Base64.encode(certificate.der),
         intermediateCertificates: try Certificate.all(in: intermediateCertificates).map { Base64.encode($0.der) },
         publicKey: Base64.encode(publicKey))
+      let named: Substring? = certificate.subject.compactMap { $0.wholeMatch(of: /opc-(?:tenant|identity):(.+)/)?.1 }
+        .first
       let instanceCredentials = OCICredentials(
-        keyID: "\(instance.tenantId)/fed-x509-sha256/\(fingerprint)", key: try PrivateKey(pem: privateKey))
+        keyID: "\(named.map(String.init) ?? instance.tenantId ?? "")/fed-x509-sha256/\(fingerprint)",
+        key: try PrivateKey(pem: privateKey))
       let token = try await token(
         for: request, from: "https://auth.\(instance.canonicalRegionName).\(domain)/v1/x509",
         signedBy: instanceCredentials)

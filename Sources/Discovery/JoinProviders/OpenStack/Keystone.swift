@@ -175,7 +175,7 @@ struct Keystone: Sendable {
   ) throws(DiscoveryError) -> CloudRequest {
     var request = CloudRequest(
       method: method, url: url, headers: [("Accept", "application/json")], body: body,
-      secrets: [settings.credentials.secret], tls: settings.tls)
+      secrets: [settings.credentials.secret])
     if !body.isEmpty { request.headers.append(("Content-Type", "application/json")) }
     guard let token else { return request }
     return try request.authorized(by: .token(token, in: "X-Auth-Token"), provider: OpenStack.declaration.name)

@@ -8,6 +8,8 @@ import JoinPrimitives
 struct Nova: Sendable {
   /// The maximum number of servers in a response. A cloud may have a lower limit.
   private static let pageSize = 500
+  private static let invalidURL: DiscoveryError = OpenStack.error(
+    .badResponse, "the catalog contains an invalid URL for the compute service", remedy: "add compute_endpoint=")
 
   private let settings: OpenStackSettings
   private let keystone: Keystone
@@ -26,13 +28,13 @@ struct Nova: Sendable {
       let token = try await keystone.token()
       let endpoint = try endpoint(in: token.computeEndpoints)
       let query = [("status", "ACTIVE"), ("limit", "\(Self.pageSize)")] + (marker.map { [("marker", $0)] } ?? [])
-      let page = try await client.json(Page.self) { () throws(DiscoveryError) in
-        try CloudRequest(
-          url: "\(endpoint.url)/servers/detail?\(PercentEncoding.query(query))",
-          headers: [("Accept", "application/json")], tls: settings.tls
-        ).authorized(by: .token(token.secret, in: "X-Auth-Token"), provider: OpenStack.declaration.name)
-      } classify: {
-        ErrorClassification(nova: $0, settings)
+      guard let base = ServiceEndpoint(endpoint.url, allowsHTTP: true) else { throw Self.invalidURL }
+      let page: Page = try await base.trying(apiPath: "v2.1") { base throws(DiscoveryError) in
+        try await client.json(
+          Page.self,
+          from: CloudRequest(url: base.url("servers/detail", query: query), headers: [("Accept", "application/json")]),
+          authorizedBy: .token(token.secret, in: "X-Auth-Token")
+        ) { ErrorClassification(nova: $0, settings) }
       }
       return (page, endpoint)
     } recover: { _ in
@@ -65,10 +67,7 @@ struct Nova: Sendable {
     } else if settings.region != nil {
       throw unknownRegion(region, known: endpoints.compactMap(\.region))
     }
-    guard let url = URLParts(endpoint.url), url.query == nil else {
-      throw OpenStack.error(
-        .badResponse, "the catalog contains an invalid URL for the compute service", remedy: "add compute_endpoint=")
-    }
+    guard let url = URLParts(endpoint.url), url.query == nil else { throw Self.invalidURL }
     endpoint.url = url.base
     return endpoint
   }

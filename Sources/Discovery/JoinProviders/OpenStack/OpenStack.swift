@@ -11,12 +11,11 @@ enum OpenStack: DiscoveryProvider {
       userID.spec, password.spec, token.spec, applicationCredentialID.spec, applicationCredentialName.spec,
       applicationCredentialSecret.spec, domainID.spec, domainName.spec, userDomainID.spec, userDomainName.spec,
       projectDomainID.spec, projectDomainName.spec, defaultDomain.spec, cloud.spec, interface.spec,
-      computeEndpoint.spec, network.spec, addressType.spec, insecure.spec, rootsFile.spec, certificateFile.spec,
-      keyFile.spec,
-    ] + MachineFilter.options,
+      computeEndpoint.spec, network.spec, addressType.spec,
+    ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_key", anyOf: ["tag."]), .together(["tag_key", "tag_value"]),
-      .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."), .together(["cert", "key"]),
+      .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."), TLSSettings.rule,
     ],
     example: "provider=os tag_key=dkron tag_value=server auth_url=https://keystone.example:5000/v3 username=dkron "
       + "password=@env:OS_PASSWORD project_name=jobs",
@@ -77,22 +76,12 @@ enum OpenStack: DiscoveryProvider {
     .alias("compute_endpoint_override").environment("OS_COMPUTE_ENDPOINT_OVERRIDE")
   static let network = ProviderOption.text("network", "The name of the network whose addresses are used. Default: all.")
   static let addressType = ProviderOption<AddressType>.addressType
-  static let insecure = ProviderOption(
-    OptionSpec(key: "insecure", summary: "Whether to accept any certificate: true or false.")
-  ) { text in
-    // Values from env files may contain quotes or a carriage return.
-    switch text.lowercased().filter({ $0.isLetter || $0.isNumber }) {
-    case "true", "t", "yes", "y", "on", "1": true
-    case "false", "f", "no", "n", "off", "0": false
-    default: nil
-    }
-  }.environment("OS_INSECURE").expecting("true or false")
-  static let rootsFile = ProviderOption.file("cacert", "A PEM file with root certificates, instead of the system's.")
-    .environment("OS_CACERT")
-  static let certificateFile = ProviderOption.file("cert", "A PEM file with a client certificate.")
-    .environment("OS_CERT")
-  static let keyFile = ProviderOption.file("key", "A PEM file with the key of the client certificate.")
-    .environment("OS_KEY")
+  static let tls: TLSSettings = TLSSettings { tls in
+    tls.roots.spec.environment = ["OS_CACERT"]
+    tls.certificate.spec.environment = ["OS_CERT"]
+    tls.key.spec.environment = ["OS_KEY"]
+    tls.insecure.spec.environment = ["OS_INSECURE"]
+  }
 
   private static func url(_ key: String, _ summary: String) -> ProviderOption<String> {
     var spec = OptionSpec(key: key, summary: summary)
@@ -110,6 +99,7 @@ enum OpenStack: DiscoveryProvider {
     let settings = try OpenStackSettings(options, in: context)
     // These warnings also help if the lookup then fails.
     if !settings.warnings.isEmpty { try await report(SeedPage(warnings: settings.warnings)) }
+    let context: DiscoveryContext = try await tls.apply(options, over: settings.tls, to: context, report: report)
     let nova = try await Nova(settings, in: context)
 
     try await PaginationGuard.forEachPage(provider: declaration.name) { marker throws(DiscoveryError) in

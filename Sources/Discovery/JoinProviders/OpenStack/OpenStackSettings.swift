@@ -16,6 +16,7 @@ struct OpenStackSettings: Sendable {
   let interface: String
   /// The URL of Nova without a final slash; nil to use the catalog.
   let computeEndpoint: String?
+  /// The TLS settings in `clouds.yaml`.
   let tls: TLSOptions
   /// Warnings about insecure settings.
   let warnings: [String]
@@ -43,9 +44,8 @@ struct OpenStackSettings: Sendable {
 
     tls = try sources.tls(in: context)
     var warnings: [String] = []
-    if tls.isInsecure {
-      warnings.append(
-        "certificates are not verified, because of insecure=true or verify: false; use cacert instead")
+    if tls.isInsecure, options[OpenStack.tls.roots] == nil {
+      warnings.append("clouds.yaml: the certificate of the service is not checked; use cacert instead")
     }
     if authURL.lowercased().hasPrefix("http://") {
       warnings.append("auth_url uses http, so the credentials are sent unencrypted; use https")
@@ -117,18 +117,21 @@ private struct OpenStackSources {
       remedy: "add it there, or choose another region with region= or OS_REGION_NAME")
   }
 
+  /// Returns the TLS settings in `clouds.yaml` that no option replaces.
   func tls(in context: DiscoveryContext) throws(DiscoveryError) -> TLSOptions {
     func pem(_ option: ProviderOption<String>) throws(DiscoveryError) -> String? {
-      guard let path = try text(option) else { return nil }
+      guard options[option] == nil, let path = try cloud?.text(option.spec) else { return nil }
       return try NamedFile(path, setting: option.spec.key, provider: OpenStack.declaration.name, in: context).text()
     }
     let insecure = try cloud?.flag("insecure")
     let verify = try cloud?.flag("verify")
+    let settings: TLSSettings = OpenStack.tls
+    let hasOption: Bool = options.origin(of: settings.insecure) != .defaultValue
     var tls = TLSOptions()
-    tls.isInsecure = options[OpenStack.insecure] ?? insecure ?? (verify == false)
-    if !tls.isInsecure { tls.rootsPEM = try pem(OpenStack.rootsFile) }
-    tls.certificatePEM = try pem(OpenStack.certificateFile)
-    tls.privateKeyPEM = try pem(OpenStack.keyFile)
+    tls.isInsecure = !hasOption && insecure ?? (verify == false)
+    if !tls.isInsecure, options[settings.insecure] != true { tls.rootsPEM = try pem(settings.roots) }
+    tls.certificatePEM = try pem(settings.certificate)
+    tls.privateKeyPEM = try pem(settings.key)
     return tls
   }
 

@@ -10,8 +10,8 @@ enum Scaleway: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "scaleway", title: "Scaleway", summary: "Finds running Instances by region and tag.",
     options: [region.spec, tagName.spec, organization.spec, token.spec, project.spec, addressType.spec, url.spec]
-      + MachineFilter.options,
-    rules: [.requiredUnless("tag_name", anyOf: ["tag."])],
+      + MachineFilter.options + tls.specs,
+    rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=scaleway organization=4a2c1e3d-0000-4000-8000-1f2e3d4c5b6a tag_name=dkron-server "
       + "token=@env:SCW_SECRET_KEY region=fr-par",
     rowNoun: "Instance")
@@ -26,18 +26,20 @@ enum Scaleway: DiscoveryProvider {
   static let organization = ProviderOption.text(
     "organization",
     "The UUID of the organization. Any other value, such as the access key that older manuals ask for, is ignored."
-  ).required.environment("SCW_DEFAULT_ORGANIZATION_ID", "SCW_ORGANIZATION", "SCALEWAY_ORGANIZATION")
+  ).environment("SCW_DEFAULT_ORGANIZATION_ID", "SCW_ORGANIZATION", "SCALEWAY_ORGANIZATION")
   static let token = ProviderOption.secret("token", "The secret key of an API key.")
     .required.environment("SCW_SECRET_KEY", "SCW_TOKEN", "SCALEWAY_TOKEN")
   static let project = ProviderOption.text("project", "The UUID of a project. Default: all projects.")
     .environment("SCW_DEFAULT_PROJECT_ID")
   static let addressType = ProviderOption<AddressType>.addressType
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", default: "https://api.scaleway.com/")
-    .environment("SCW_API_URL")
+    .apiPath("instance/v1").environment("SCW_API_URL")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let region = try options.require(region)
     let filter = try MachineFilter(options, addressType: addressType)
     let api = try ScalewayAPI(options, addressFamily: filter.addressType?.family, in: context)
@@ -98,13 +100,14 @@ enum Scaleway: DiscoveryProvider {
 
 /// The value of `region=`.
 struct ScalewayRegion: Sendable, Equatable {
-  /// The value as the user wrote it.
+  /// The value in lower case.
   let text: String
   /// The zones to search, for example `fr-par-1`.
   let zones: [String]
 
   /// Parses a region, a zone, `all`, or one of the zone names of the first Scaleway API, `par1` and `ams1`.
   init?(_ text: String) {
+    let text: String = text.lowercased()
     self.text = text
     switch text {
     case "all": zones = ["fr-par", "nl-ams", "pl-waw", "it-mil"].flatMap(Self.zones)

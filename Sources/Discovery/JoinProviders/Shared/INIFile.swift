@@ -24,28 +24,58 @@ struct INIFile: Sendable {
         remedy: "write a setting as key = value, and a section as [name]")
     }
 
-    // A setting without a value. The settings below it that have more indentation are nested in it.
-    var parent: (key: String, indentation: Int)?
+    // The last setting that is not nested. Lines with more indentation are nested in it, or continue its value.
+    var parent: (key: String, value: Substring, indentation: Int)?
     for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
       let content = line.trimming(while: \.isWhitespace)
       if content.isEmpty || content.hasPrefix("#") || content.hasPrefix(";") { continue }
-      if content.hasPrefix("[") {
+      let indentation = line.prefix(while: \.isWhitespace).count
+      let isIndented: Bool = indentation > parent?.indentation ?? .max
+      if isIndented, let (key, value, _) = parent, !value.isEmpty, Self.continues(key, with: content) {
+        parent?.value += "\n\(content)"
+        set(key, to: "\(value)\n\(content)")
+      } else if content.hasPrefix("[") {
         guard let end = content.firstIndex(of: "]") else { throw error("']' is missing", line: index + 1) }
         sections.append(Section(name: String(content[..<end].dropFirst().trimming(while: \.isWhitespace))))
         parent = nil
-        continue
-      }
-      guard let equals = content.firstIndex(of: "=") else { throw error("'=' is missing", line: index + 1) }
-      var key = content[..<equals].trimming(while: \.isWhitespace).lowercased()
-      let value = content[equals...].dropFirst().trimming(while: \.isWhitespace)
-      let indentation = line.prefix(while: \.isWhitespace).count
-      if let parent, indentation > parent.indentation {
-        key = "\(parent.key).\(key)"
+      } else if let separator = content.firstIndex(where: { $0 == "=" || $0 == ":" }) {
+        let key = content[..<separator].trimming(while: \.isWhitespace).lowercased()
+        let value = content[separator...].dropFirst().trimming(while: \.isWhitespace)
+        if isIndented, let parent, parent.value.isEmpty {
+          set("\(parent.key).\(key)", to: value)
+        } else {
+          parent = (key, value, indentation)
+          set(key, to: value)
+        }
+      } else if isIndented, let (key, _, _) = parent {
+        parent?.value = content
+        set(key, to: content)
       } else {
-        parent = value.isEmpty ? (key, indentation) : nil
+        throw error("'=' is missing", line: index + 1)
       }
-      // Settings above the first section are ignored.
-      if !value.isEmpty, !sections.isEmpty { sections[sections.count - 1].settings[key] = Secret(String(value)) }
     }
+  }
+
+  /// Returns whether an indented line continues the value of a key, as it always does for botocore. The SDK for Go
+  /// reads an indented setting as a setting, and so does this type. After a command line, it must be a usual one.
+  private static func continues(_ key: String, with line: Substring) -> Bool {
+    if line.hasPrefix("[") { return false }
+    let setting: Regex<Substring> =
+      key == "credential_process" ? /(?:region|output|(?:aws|sso|role)_\w+)\s*=/ : /\w+\s*(?:=|:\s)/
+    return line.prefixMatch(of: setting) == nil
+  }
+
+  /// Stores a setting. Empty ones, and those above the first section, are ignored.
+  ///
+  /// As in the SDK for Go, a single word loses its quotes and the comment after it. Commands and passphrases are exact.
+  private mutating func set(_ key: String, to value: Substring) {
+    var value: Substring = value
+    let word: Substring = value.prefix { !$0.isWhitespace }
+    let next: Character? = value[word.endIndex...].first { !$0.isWhitespace }
+    if !["credential_process", "pass_phrase"].contains(key), [nil, "#", ";"].contains(next) {
+      let isQuoted: Bool = word.count > 1 && word.first == word.last && ["\"", "'"].contains(word.first)
+      value = isQuoted ? word.dropFirst().dropLast() : word
+    }
+    if !value.isEmpty, !sections.isEmpty { sections[sections.count - 1].settings[key] = Secret(String(value)) }
   }
 }

@@ -20,11 +20,12 @@ extension ProviderOption where Value == AddressType {
 
 extension ProviderOption where Value == String {
   /// Returns an option for an ID that belongs to credentials, such as an access key ID or a tenant ID. A value of more
-  /// than `limit` characters is probably the secret itself, so it is refused before any request contains it.
-  static func credentialID(_ key: String, _ summary: String, limit: Int) -> Self {
+  /// than `limit` characters is probably the secret itself, so it is refused before any request contains it, unless it
+  /// begins with one of the vendor's `prefixes` for IDs.
+  static func credentialID(_ key: String, _ summary: String, limit: Int, prefixes: [String] = []) -> Self {
     ProviderOption(OptionSpec(key: key, summary: summary)) { text in
       let isValid = text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
-      return isValid && text.count <= limit ? text : nil
+      return isValid && text.count <= (prefixes.contains(where: text.hasPrefix) ? 128 : limit) ? text : nil
     }.expecting("an ID of up to \(limit) letters, digits, hyphens, dots and underscores")
       .markedAsCredentialID
   }
@@ -33,7 +34,7 @@ extension ProviderOption where Value == String {
   /// invalid. `example` is the name of a region.
   static func region(_ summary: String, example: String) -> Self {
     let spec = OptionSpec(key: "region", summary: summary, expecting: "a region such as \(example)")
-    return Self(spec) { $0.isDNSLabel ? $0 : nil }
+    return Self(spec) { $0.lowercased().isDNSLabel ? $0.lowercased() : nil }
   }
 }
 

@@ -20,7 +20,9 @@ struct TencentClient: Sendable {
 
   init(_ options: ResolvedOptions, in context: DiscoveryContext) throws(DiscoveryError) {
     region = try options.require(TencentCloud.region)
-    url = try options.require(TencentCloud.endpoint).base
+    // The finance regions have hosts of their own.
+    let hasOwnHost: Bool = region.hasSuffix("-fsi") && options.origin(of: TencentCloud.endpoint) == .defaultValue
+    url = hasOwnHost ? "https://cvm.\(region).tencentcloudapi.com/" : try options.require(TencentCloud.endpoint).base
     http = CloudClient(context, provider: TencentCloud.declaration.name)
     clockSkew = .of(TencentCloud.declaration.name, service: "Tencent Cloud", in: context)
     (key, keyOrigin) = try Self.accessKey(options, in: context.environment)
@@ -41,8 +43,8 @@ struct TencentClient: Sendable {
 
     let names = (id: "TENCENTCLOUD_SECRET_ID", secret: "TENCENTCLOUD_SECRET_KEY")
     let environmentKey = try AccessKey(
-      id: environment[names.id], secret: environment[names.secret].map { Secret($0) },
-      sessionToken: environment["TENCENTCLOUD_TOKEN"].map { Secret($0) }, names: names, provider: provider)
+      id: environment.credential(names.id), secret: environment.credential(names.secret).map { Secret($0) },
+      sessionToken: environment.credential("TENCENTCLOUD_TOKEN").map { Secret($0) }, names: names, provider: provider)
     if let environmentKey { return (environmentKey, "the environment") }
     throw TencentCloud.error(
       .noCredentials, "cannot find an access key",
@@ -170,7 +172,7 @@ struct TencentClient: Sendable {
         .invalidCredentials(
           ["AuthFailure"], remedy: "check that the access key exists and is enabled, and that its secret is complete"),
         .custom(
-          ["UnsupportedRegion"], .configuration, "region \(region) does not exist",
+          ["UnsupportedRegion", "InvalidRegion.NotFound"], .configuration, "region \(region) does not exist",
           remedy: "correct region=, for example to ap-guangzhou"),
         .invalid(
           ["InvalidParameter", "InvalidParameterValue", "InvalidFilter", "MissingParameter"],

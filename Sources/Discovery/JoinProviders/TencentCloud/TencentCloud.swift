@@ -10,10 +10,11 @@ enum TencentCloud: DiscoveryProvider {
     name: "tencentcloud", title: "Tencent Cloud", summary: "Finds running CVM instances by region and tag.",
     options: [
       region.spec, tagKey.spec, tagValue.spec, accessKeyID.spec, accessKeySecret.spec, addressType.spec, endpoint.spec,
-    ] + MachineFilter.options,
+    ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_key", anyOf: ["tag."]), .together(["tag_key", "tag_value"]),
       .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."), .together(["access_key_id", "access_key_secret"]),
+      TLSSettings.rule,
     ],
     example: "provider=tencentcloud region=ap-guangzhou tag_key=dkron tag_value=server",
     rowNoun: "instance")
@@ -29,10 +30,12 @@ enum TencentCloud: DiscoveryProvider {
   static let accessKeySecret = ProviderOption.secret("access_key_secret", "The SecretKey of the API key.")
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://cvm.tencentcloudapi.com/")
+  static let tls: TLSSettings = TLSSettings()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     let client = try TencentClient(options, in: context)
     var counter = RowCounter(pageSize: TencentClient.pageSize)
@@ -46,7 +49,8 @@ enum TencentCloud: DiscoveryProvider {
         return filter.result(
           name: instance.name,
           privateAddresses: IPAddress.all(in: instance.privateAddresses) + ipv6Addresses.filter(\.isPrivate),
-          publicAddresses: IPAddress.all(in: instance.publicAddresses) + ipv6Addresses.filter(\.isPublic))
+          publicAddresses: IPAddress.all(in: instance.publicAddresses) + IPAddress.all(in: instance.publicIPv6Addresses)
+            + ipv6Addresses.filter(\.isPublic))
       }
       if let warning = client.clockSkew.takeWarning() { seedPage.warnings.append(warning) }
       try await report(seedPage)
@@ -75,6 +79,7 @@ struct TencentPage: Decodable, Sendable {
       case privateAddresses = "PrivateIpAddresses"
       case publicAddresses = "PublicIpAddresses"
       case ipv6Addresses = "IPv6Addresses"
+      case publicIPv6Addresses = "PublicIPv6Addresses"
     }
 
     let name: String?
@@ -83,6 +88,7 @@ struct TencentPage: Decodable, Sendable {
     let privateAddresses: [String]?
     let publicAddresses: [String]?
     let ipv6Addresses: [String]?
+    let publicIPv6Addresses: [String]?
 
     /// The values of the tags by key.
     var tagValues: [String: String] {

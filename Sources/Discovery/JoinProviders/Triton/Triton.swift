@@ -11,9 +11,12 @@ enum Triton: DiscoveryProvider {
     name: "triton", title: "Joyent Triton", summary: "Finds running machines of an account by tag.",
     options: [
       account.spec, url.spec, keyID.spec, tagKey.spec, tagValue.spec, addressType.spec, user.spec, keyFile.spec,
-      keyMaterial.spec, insecure.spec,
-    ] + MachineFilter.options,
-    rules: [.option("tag_value", needs: "tag_key"), .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag.")],
+      keyMaterial.spec,
+    ] + MachineFilter.options + tls.specs,
+    rules: [
+      .option("tag_value", needs: "tag_key"), .distinct(valueOf: "tag_key", fromKeysWithPrefix: "tag."),
+      TLSSettings.rule,
+    ],
     example: "provider=triton account=example url=https://cloudapi.us-central-1.triton.zone "
       + "key_id=SHA256:ExiA/kCzfLSDlsIfB5h+g7Q3ym9F34KwQdv3jZWdxNI tag_key=dkron-role tag_value=server")
 
@@ -29,7 +32,7 @@ enum Triton: DiscoveryProvider {
   static let tagKey = ProviderOption.text("tag_key", "The name of a tag that the machines have. Default: all machines.")
   static let tagValue = ProviderOption.text("tag_value", "The value of the tag. Default: any.")
   static let addressType = ProviderOption<AddressType>.addressType(
-    default: "the primary address", name: "primary")
+    default: "the primary address, if the machine also has a private one", name: "primary")
   static let user = loginName("user", "The login name of a sub-user, if the key belongs to one.")
     .environment("TRITON_USER", "SDC_USER")
   static let keyFile = ProviderOption.file(
@@ -37,7 +40,9 @@ enum Triton: DiscoveryProvider {
   ).environment("TRITON_KEY_FILE", "SDC_KEY_FILE")
   static let keyMaterial = ProviderOption.secret("key_material", "The private key itself, as PEM.")
     .environment("TRITON_KEY_MATERIAL")
-  static let insecure = ProviderOption.flag("insecure", "Whether to accept any certificate.")
+  static let tls: TLSSettings = TLSSettings {
+    $0.insecure.spec.environment = ["TRITON_TLS_INSECURE", "SDC_TLS_INSECURE", "TRITON_SKIP_TLS_VERIFY"]
+  }
 
   /// Creates an option for a login name. The `Authorization` header contains it without encoding, so some characters
   /// are invalid.
@@ -49,10 +54,12 @@ enum Triton: DiscoveryProvider {
 
   /// The number of machines on a page, the maximum that CloudAPI allows.
   private static let pageSize = 1000
+  private static let onlyPublicReason: String = "without a private address"
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     let account = try options.require(account)
     let endpoint = try options.require(url)
@@ -61,39 +68,37 @@ enum Triton: DiscoveryProvider {
     let signer = TritonSigner(key: key, account: account, user: options[user])
     let client = CloudClient(context, provider: declaration.name)
     let clockSkew = ClockSkew.of(declaration.name, service: "the service", in: context)
-    var tls = TLSOptions()
-    tls.isInsecure = try options.require(insecure)
 
     // CloudAPI can search for a tag only together with a single value. `seedPage` checks all tags.
     let tags = filter.tags.filter { $0.values.count == 1 }.map { ("tag.\($0.key)", $0.values[0]) }
-    var counter = RowCounter(pageSize: pageSize)
+    var count: Int = 0
     try await PaginationGuard.forEachPage(provider: declaration.name) { offset throws(DiscoveryError) in
       let url = endpoint.url(
         "\(PercentEncoding.encode(account))/machines",
         query: [("state", "running")] + tags + [("limit", "\(pageSize)"), ("offset", offset ?? "0")])
-      let (machines, total) = try await retryingAfterRefusal { () throws(DiscoveryError) in
+      let (machines, limit) = try await retryingAfterRefusal { () throws(DiscoveryError) in
         try await client.perform { () throws(DiscoveryError) in
           // The version ~8 is any version 8 of CloudAPI.
           let headers = [(name: "Accept", value: "application/json"), (name: "Accept-Version", value: "~8")]
           return try await signer.sign(
-            CloudRequest(url: url, headers: headers, tls: tls), at: clockSkew.serviceDate(from: context.wallClock))
+            CloudRequest(url: url, headers: headers), at: clockSkew.serviceDate(from: context.wallClock))
         } classify: {
           classify($0, signer: signer.name)
         } read: { response in
           let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
           let machines = try CloudJSON.decode(LossyArray<TritonMachine>.self, from: bytes, provider: declaration.name)
-          let total = response.header("x-resource-count").flatMap { Int($0) }
-          return (machines, total)
+          return (machines, response.header("x-query-limit").flatMap { Int($0) } ?? pageSize)
         }
       } recover: { error in
         clockSkew.adjust(after: error)
       }
 
       var page = seedPage(of: machines, filter, origin: "\(signer.name), key from \(keyOrigin)")
-      if tls.isInsecure { page.warnings.append("insecure=true: the certificate of the service is not checked") }
       if let warning = clockSkew.takeWarning() { page.warnings.append(warning) }
       try await report(page)
-      return counter.hasMore(afterAdding: machines.countIncludingInvalid, of: total) ? "\(counter.count)" : nil
+      // CloudAPI has no total: `x-resource-count` is the length of this page.
+      count += machines.countIncludingInvalid
+      return machines.countIncludingInvalid >= max(limit, 1) ? "\(count)" : nil
     }
   }
 
@@ -105,7 +110,14 @@ enum Triton: DiscoveryProvider {
       guard filter.accepts(tags: machine.tags?.mapValues(\.text)) else { return .skipped("without the tag") }
       guard machine.state == "running" else { return .skipped("not running") }
       let addresses = IPAddress.all(in: [machine.primaryIp] + (machine.ips ?? []))
+      if filter.usesDefaultAddress, !addresses.isEmpty, !addresses.contains(where: \.isPrivate) {
+        return .skipped(onlyPublicReason)
+      }
       return filter.result(name: machine.name, addresses: addresses)
+    }
+    page.warnings += filter.warnings(forPublicAddressesIn: page, keeping: "primary")
+    if page.skipped[onlyPublicReason] != nil {
+      page.warnings.append("machines without a private address are skipped; to use them, add addr_type=primary")
     }
     if filter.tags.isEmpty {
       page.warnings.append("without tag_key or tag.NAME, every running machine of the account counts as a peer")

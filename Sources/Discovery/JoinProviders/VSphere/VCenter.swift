@@ -16,7 +16,6 @@ struct VCenter: Sendable {
   /// The host, the user and the source of the password, as lookup results show them.
   let origin: String
   private let context: DiscoveryContext
-  private let tls: TLSOptions
 
   init(_ options: ResolvedOptions, in context: DiscoveryContext) throws(DiscoveryError) {
     endpoint = try options.require(VSphere.host)
@@ -25,14 +24,6 @@ struct VCenter: Sendable {
     let url = endpoint.base.dropLast()  // The base URL ends in a slash.
     origin = "\(url), user \(user), password from \(options.origin(of: VSphere.password))"
     self.context = context
-    var tls = TLSOptions()
-    tls.isInsecure = try options.require(VSphere.insecureSSL)
-    self.tls = tls
-  }
-
-  /// Warnings about insecure settings.
-  var warnings: [String] {
-    tls.isInsecure ? ["insecure_ssl=true: the certificate of the vCenter is not checked"] : []
   }
 
   /// Sends a request, with retries.
@@ -40,16 +31,10 @@ struct VCenter: Sendable {
     _ request: CloudRequest, retries: RetryPolicy = .standard,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }, read: (HTTPResponse) async throws -> Value
   ) async throws(DiscoveryError) -> Value {
-    var request = request
-    request.tls = tls
-    return try await CloudClient(context, provider: VSphere.declaration.name, retries: retries).perform {
+    try await CloudClient(context, provider: VSphere.declaration.name, retries: retries).perform {
       request
     } classify: {
       classify($0)
-    } remedy: { error in
-      guard error.code == .tls else { return nil }
-      return "add the root certificate of this vCenter to the file in SSL_CERT_FILE, and set host to the name in its "
-        + "certificate; or, as a last resort, add insecure_ssl=true, which disables the check"
     } read: {
       try await read($0)
     }

@@ -7,8 +7,9 @@ enum VSphere: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "vsphere", title: "VMware vSphere", summary: "Finds running virtual machines in a vCenter by their tag.",
     options: [
-      tagName.spec, categoryName.spec, host.spec, user.spec, password.spec, insecureSSL.spec, addressType.spec,
-    ],
+      tagName.spec, categoryName.spec, host.spec, user.spec, password.spec, addressType.spec,
+    ] + tls.specs,
+    rules: [TLSSettings.rule],
     example: "provider=vsphere category_name=dkron-role tag_name=dkron-server host=vcenter.example "
       + "user=dkron@vsphere.local password=@env:VSPHERE_PASSWORD",
     defaultTimeout: .seconds(600))
@@ -22,15 +23,18 @@ enum VSphere: DiscoveryProvider {
     .environment("VSPHERE_USER")
   static let password = ProviderOption.secret("password", "The password of the user.").required
     .environment("VSPHERE_PASSWORD")
-  static let insecureSSL = ProviderOption.flag("insecure_ssl", "Whether to accept any certificate.")
-    .environment("VSPHERE_ALLOW_UNVERIFIED_SSL")
   static let addressType = ProviderOption<AddressType>.addressType(
     default: "a private IPv4 address, or else a public one, or else an IPv6 address", name: "any")
+  static let tls: TLSSettings = TLSSettings { tls in
+    tls.insecure.spec.key = "insecure_ssl"
+    tls.insecure = tls.insecure.alias("insecure").environment("VSPHERE_ALLOW_UNVERIFIED_SSL")
+  }
 
   /// Returns the endpoint for a host, or for a URL such as `https://vcenter.example/sdk`; nil if it is invalid.
   private static func endpoint(_ text: String) -> ServiceEndpoint? {
     guard let parts = URLParts(text.contains("://") ? text : "https://\(text)"),
-      ["/", "/sdk", "/sdk/"].contains(parts.path), parts.query == nil, !text.contains("@"), !text.contains("#")
+      ["", "sdk", "api", "rest", "ui"].contains(parts.path.trimming { $0 == "/" }), parts.query == nil,
+      !text.contains("@"), !text.contains("#")
     else { return nil }
     return ServiceEndpoint(parts.origin)
   }
@@ -38,6 +42,7 @@ enum VSphere: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
+    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     // The API needs several requests for each tag, so there is no option `tag.`.
     let filter = try MachineFilter(options, addressType: addressType, hasTags: false)
     let center = try VCenter(options, in: context)
@@ -48,7 +53,7 @@ enum VSphere: DiscoveryProvider {
     // Hosts, folders and other objects can have the tag, too.
     let otherCount = objects.count - machineIDs.count
     if otherCount > 0 || machineIDs.isEmpty {
-      var page = SeedPage(rowCount: otherCount, origin: center.origin, warnings: center.warnings)
+      var page = SeedPage(rowCount: otherCount, origin: center.origin)
       if otherCount > 0 { page.skip("not a virtual machine", count: otherCount) }
       try await report(page)
     }
@@ -56,12 +61,13 @@ enum VSphere: DiscoveryProvider {
 
     var unreadIDs = Set(machineIDs)
     try await PropertySession.readMachines(machineIDs, at: center) { machines throws(DiscoveryError) in
-      var page = SeedPage(rowCount: machines.count, origin: center.origin, warnings: center.warnings)
+      var page = SeedPage(rowCount: machines.count, origin: center.origin)
       for machine in machines {
         // Only machines with the tag were requested. Any other machine in the response is skipped.
         let isExpected = unreadIDs.remove(machine.id) != nil
         page.add(isExpected ? machine.result(for: filter) : .skipped("without the tag"))
       }
+      page.warnings = filter.warnings(forPublicAddressesIn: page, keeping: "any")
       try await report(page)
     }
     if !unreadIDs.isEmpty {

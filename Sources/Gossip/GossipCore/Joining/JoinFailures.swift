@@ -3,7 +3,10 @@ internal import JoinMembership
 /// The results of failed joins.
 extension SeedOutcome.Result {
   static let silent = failed(
-    reason: "connected, but no answer in time; check the port, or restart the node there if it hangs")
+    reason: """
+      connected, but no answer in time; check the port, restart the node there if it hangs, or check the MTU: the \
+      network may lose large packets
+      """)
 
   /// The seed has closed the connection without an answer.
   static func closed(port: UInt16) -> Self {
@@ -12,7 +15,8 @@ extension SeedOutcome.Result {
       case 6868: ": port 6868 is usually Dkron's gRPC port; use the gossip port, usually 8946"
       case 7373: ": port 7373 is usually Serf's RPC port; use the gossip port, usually 7946"
       case 8080: ": port 8080 is usually Dkron's HTTP port; use the gossip port, usually 8946"
-      default: "; if this persists, check the port, and set the same encrypt and cluster-label on all members"
+      default:
+        "; if this persists, check the port and the MTU, and set the same encrypt and cluster-label on all members"
       }
     return .failed(reason: "connection closed without an answer\(explanation)")
   }

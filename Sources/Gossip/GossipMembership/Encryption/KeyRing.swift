@@ -76,9 +76,9 @@ package struct GossipKey: Sendable {
   /// A short name for the key, which does not reveal it: the first eight hexadecimal digits of its SHA-256 digest.
   package var id: String { String(Hex.encode(Digest.sha256(Array(base64.reveal().utf8))).prefix(8)) }
 
-  /// Reads a key of 16, 24 or 32 bytes in base64.
+  /// Reads a key of 16, 24 or 32 bytes in base64. White space around it does not matter.
   package init(_ base64: Secret) throws(GossipKeyError) {
-    guard let bytes = Base64.decode(base64.reveal()) else { throw .notBase64 }
+    guard let bytes = Base64.decode(String(base64.reveal().trimming(while: \.isWhitespace))) else { throw .notBase64 }
     try self.init(bytes: bytes)
   }
 

@@ -31,7 +31,7 @@ package struct KeyRingFile: Sendable {
 
   /// Returns the key ring in the content of the file.
   package func decode(_ bytes: [UInt8]) throws(KeyRingFileError) -> KeyRing {
-    guard let texts = try? JSONDecoder().decode([String].self, from: Data(bytes)) else {
+    guard let texts = try? JSONDecoder().decode([String].self, from: Data(SavedText.withoutComments(bytes))) else {
       throw error("it is not a JSON array of keys")
     }
     var keys: [GossipKey] = []

@@ -92,7 +92,9 @@ final class StreamMessageHandler: ChannelInboundHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    finish(with: .failed(.failed(reason: SocketFailure.reason(of: error))))
+    // If the message does not arrive, the other side resets the connection when its own time is up.
+    let remedy: String = "if this persists, check the firewalls and the MTU: the network may lose large packets"
+    finish(with: .failed(.failed(reason: "\(SocketFailure.reason(of: error)); \(remedy)")))
     context.close(promise: nil)
   }
 

@@ -13,20 +13,7 @@ extension FileSystem {
   /// Reads a text file, and returns its UTF-8 bytes without the byte order mark. Converts UTF-16, which PowerShell
   /// writes. Does not validate UTF-8.
   package func readUTF8(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    let bytes = try read(path, limit: limit)
-    // The byte order mark shows the encoding.
-    if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
-    if bytes.starts(with: [0xFF, 0xFE]) { return Self.utf8(fromUTF16: bytes.dropFirst(2), isBigEndian: false) }
-    if bytes.starts(with: [0xFE, 0xFF]) { return Self.utf8(fromUTF16: bytes.dropFirst(2), isBigEndian: true) }
-    return bytes
-  }
-
-  private static func utf8(fromUTF16 bytes: ArraySlice<UInt8>, isBigEndian: Bool) -> [UInt8] {
-    let units = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { index in
-      let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
-      return isBigEndian ? first << 8 | second : second << 8 | first
-    }
-    return Array(String(decoding: units, as: UTF16.self).utf8)
+    SavedText.utf8(try read(path, limit: limit))
   }
 }
 

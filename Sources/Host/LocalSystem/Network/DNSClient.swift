@@ -27,19 +27,26 @@ package protocol DNSClient: Sendable {
 package struct DNSName: Hashable, Sendable {
   /// The labels, without the empty one of the root.
   package let labels: [String]
+  /// Whether the name was written with a dot at its end, so that search domains do not apply. Comparisons ignore this.
+  package let isAbsolute: Bool
 
   /// Creates a name from its labels.
-  package init(labels: [String]) {
+  package init(labels: [String], isAbsolute: Bool = false) {
+    self.isAbsolute = isAbsolute
     self.labels = labels.map { label in label.map { $0.isASCII ? $0.lowercased() : String($0) }.joined() }
   }
 
   /// Parses a name with or without the dot at its end. Returns nil if a label is empty or the name is too long.
   package init?(_ text: String) {
-    let name = text.hasSuffix(".") ? text.dropLast() : text[...]
+    let name: String = text.withoutFinalDot
     let labels = name.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     guard labels.allSatisfy({ (1...63).contains($0.utf8.count) }), name.utf8.count <= 253 else { return nil }
-    self.init(labels: labels)
+    self.init(labels: labels, isAbsolute: text.hasSuffix("."))
   }
+
+  package static func == (left: Self, right: Self) -> Bool { left.labels == right.labels }
+
+  package func hash(into hasher: inout Hasher) { hasher.combine(labels) }
 }
 
 extension DNSName: CustomStringConvertible {

@@ -1,7 +1,7 @@
 /// Decodes JSON strings.
-enum JSONString {
+package enum JSONString {
   /// Returns the text between the quotes with its escapes replaced. Returns nil if an escape is invalid.
-  static func decode(_ bytes: ArraySlice<UInt8>) -> String? {
+  package static func decode(_ bytes: ArraySlice<UInt8>) -> String? {
     var decoded: [UInt8] = []
     decoded.reserveCapacity(bytes.count)
     var rest = bytes

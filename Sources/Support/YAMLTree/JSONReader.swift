@@ -1,7 +1,7 @@
-import YAMLTree
+import JoinPrimitives
 
-/// Reads JSON (RFC 8259). libyaml reads JSON too, but it also accepts invalid JSON.
-struct JSONReader {
+/// Reads JSON (RFC 8259) with comments. libyaml reads JSON too, but it gives invalid JSON another meaning.
+package struct JSONReader {
   private static let delimiters = Set(" \t\r\n,:[]{}\"".utf8)
   private static let commaRemedy = "check for an extra comma or a missing quote before it"
   private static let quoteRemedy = "add a double quote at the end of the string, and write \\n for a line break"
@@ -10,22 +10,21 @@ struct JSONReader {
   private var index = 0
   private var line = 1
   private var column = 1
-  private var tree = YAMLTreeBuilder()
+  private var tree: YAMLTreeBuilder
 
   /// Returns the root of a JSON text.
-  static func read(_ bytes: [UInt8]) throws(YAMLError) -> YAMLNode {
-    var reader = JSONReader(bytes: bytes)
+  package static func read(_ bytes: [UInt8], valueLimit: Int = YAMLReader.valueLimit) throws(YAMLError) -> YAMLNode {
+    var reader = JSONReader(bytes: SavedText.withoutComments(bytes), valueLimit: valueLimit)
     return try reader.read()
   }
 
-  private init(bytes: [UInt8]) {
+  private init(bytes: [UInt8], valueLimit: Int) {
     self.bytes = bytes
+    tree = YAMLTreeBuilder(valueLimit: valueLimit)
   }
 
   private mutating func read() throws(YAMLError) -> YAMLNode {
     try TextEncoding.validate(bytes)
-    // Skip the byte order mark.
-    if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { index = 3 }
     skipWhitespace()
     if index == bytes.count { throw error("the file is empty", remedy: "write at least {}") }
     try readValue()
@@ -105,14 +104,11 @@ struct JSONReader {
       try tree.add(YAMLNode(.null, at: position), keyText: nil)
     } else if text == "true" || text == "false" || JSONNumber.isValid(text) {
       try tree.add(YAMLNode(.scalar(text), at: position), keyText: nil)
-    } else if text.hasPrefix("#") || text.hasPrefix("//") {
-      throw YAMLError("JSON does not allow comments", at: position, remedy: "remove the comment")
-    } else if text.hasPrefix("'") {
-      throw YAMLError("JSON does not allow single quotes", at: position, remedy: "use double quotes")
     } else {
-      throw YAMLError(
-        text.isEmpty ? "missing value" : "invalid value", at: position,
-        remedy: "write a string in double quotes, a number, true, false, null, a list or an object")
+      throw Self.knownMistake(in: bytes[start...], at: position)
+        ?? YAMLError(
+          text.isEmpty ? "missing value" : "invalid value", at: position,
+          remedy: "write a string in double quotes, a number, true, false, null, a list or an object")
     }
   }
 
@@ -160,6 +156,15 @@ struct JSONReader {
   }
 
   private func error(_ message: String, remedy: String) -> YAMLError {
-    YAMLError(message, at: position, remedy: remedy)
+    Self.knownMistake(in: bytes[index...], at: position) ?? YAMLError(message, at: position, remedy: remedy)
+  }
+
+  /// Returns the error for a text that begins with something that people often write in JSON.
+  private static func knownMistake(in rest: ArraySlice<UInt8>, at position: FilePosition) -> YAMLError? {
+    if rest.starts(with: "/*".utf8) { return YAMLError("the comment has no end", at: position, remedy: "add */") }
+    guard let quote = ["'", "“", "”", "„", "‘"].first(where: { rest.starts(with: $0.utf8) }) else { return nil }
+    return YAMLError(
+      "JSON does not allow \(quote == "'" ? "single" : "typographic") quotes", at: position,
+      remedy: "use double quotes: \"")
   }
 }

@@ -1,0 +1,115 @@
+/// Removes from a text what editors, shells and web pages add to it. Lines and columns keep their numbers.
+package enum SavedText {
+  private static let space: UInt8 = UInt8(ascii: " ")
+
+  /// Returns the text in UTF-8 without a byte order mark. Converts UTF-16, which PowerShell writes. Does not validate
+  /// UTF-8.
+  package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
+    if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
+    if bytes.starts(with: [0xFF, 0xFE]) { return utf8(fromUTF16: bytes.dropFirst(2), isBigEndian: false) }
+    if bytes.starts(with: [0xFE, 0xFF]) { return utf8(fromUTF16: bytes.dropFirst(2), isBigEndian: true) }
+    // Without a byte order mark, every second byte of ASCII characters is zero.
+    let zeros: [Bool] = bytes.prefix(4).map { $0 == 0 }
+    guard zeros == [false, true, false, true] || zeros == [true, false, true, false] else { return bytes }
+    return utf8(fromUTF16: bytes[...], isBigEndian: zeros[0])
+  }
+
+  /// Returns a text such as JSON or YAML in UTF-8, without a code fence around it.
+  ///
+  /// If a no-break space stands where only an ordinary one can, the text is from a web page, and all of them become
+  /// ordinary spaces. Otherwise, they belong to its values.
+  package static func document(_ bytes: [UInt8]) -> [UInt8] {
+    let bytes: [UInt8] = withoutFence(utf8(bytes))
+    guard bytes.contains(where: { $0 == 0xC2 || $0 == 0xE2 }), let text = String(validating: bytes, as: UTF8.self),
+      hasSpecialSpaceInSyntax(text.unicodeScalars)
+    else { return bytes }
+    return Array(String(String.UnicodeScalarView(text.unicodeScalars.lazy.map { isSpecialSpace($0) ? " " : $0 })).utf8)
+  }
+
+  /// Returns a `document` with spaces instead of its comments: from `//` or `#` to the end of the line, and from `/*`
+  /// to `*/`. Double quotes protect these characters.
+  package static func withoutComments(_ bytes: [UInt8]) -> [UInt8] {
+    let bytes: [UInt8] = document(bytes)
+    guard bytes.contains(where: { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "#") }) else { return bytes }
+    var result: [UInt8] = []
+    result.reserveCapacity(bytes.count)
+    var rest: ArraySlice<UInt8> = bytes[...]
+    while let first = rest.first {
+      var end: Int = rest.startIndex + 1
+      var isComment: Bool = false
+      if first == UInt8(ascii: "\"") {
+        end = endOfString(rest)
+      } else if first == UInt8(ascii: "#") || rest.starts(with: "//".utf8) {
+        (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, true)
+      } else if rest.starts(with: "/*".utf8) {
+        // Without its end, the comment stays and causes an error.
+        let last: Int? = rest.dropFirst(2).firstRange(of: "*/".utf8)?.upperBound
+        (end, isComment) = (last ?? rest.endIndex, last != nil)
+      } else if rest.starts(with: "://".utf8), result.last != UInt8(ascii: "\"") {
+        end += 2
+      }
+      if isComment {
+        // Only the first byte of a Unicode scalar counts as a column.
+        result += rest[..<end].lazy.filter { $0 & 0xC0 != 0x80 }.map { endsLine($0) ? $0 : space }
+      } else {
+        result += rest[..<end]
+      }
+      rest = rest[end...]
+    }
+    return result
+  }
+
+  /// Empties the first and the last line if they are the fence of a code block in Markdown.
+  private static func withoutFence(_ bytes: [UInt8]) -> [UInt8] {
+    let fence: [UInt8] = Array("```".utf8)
+    let content: ArraySlice<UInt8> = bytes.trimming { $0 <= space }
+    guard content.starts(with: fence), content.suffix(3).elementsEqual(fence),
+      let start = content.firstIndex(where: endsLine)
+    else { return bytes }
+    return Array(bytes[..<content.startIndex] + content[start...].dropLast(3))
+  }
+
+  /// Returns the index after the closing quote, or the end of the line if there is none.
+  private static func endOfString(_ text: ArraySlice<UInt8>) -> Int {
+    var index: Int = text.startIndex + 1
+    while index < text.endIndex, !endsLine(text[index]) {
+      if text[index] == UInt8(ascii: "\"") { return index + 1 }
+      index += text[index] == UInt8(ascii: "\\") ? 2 : 1
+    }
+    return min(index, text.endIndex)
+  }
+
+  private static func endsLine(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") }
+
+  private static func utf8(fromUTF16 bytes: ArraySlice<UInt8>, isBigEndian: Bool) -> [UInt8] {
+    let units = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { index in
+      let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
+      return isBigEndian ? first << 8 | second : second << 8 | first
+    }
+    return Array(String(decoding: units, as: UTF16.self).utf8)
+  }
+
+  /// Returns whether a special space is outside of quotes and comments, and not between two words.
+  private static func hasSpecialSpaceInSyntax(_ text: String.UnicodeScalarView) -> Bool {
+    let punctuation: Set<Unicode.Scalar> = Set(" \t\r\n:-,[]{}#\"'".unicodeScalars)
+    var previous: Unicode.Scalar = "\n"
+    /// The character that ends the current quote or comment.
+    var terminator: Unicode.Scalar?
+    for scalar in text {
+      defer { previous = scalar }
+      if let end = terminator {
+        if scalar == "\n" || scalar == end && previous != "\\" { terminator = nil }
+      } else if isSpecialSpace(scalar) || isSpecialSpace(previous) {
+        if punctuation.contains(scalar) || punctuation.contains(previous) { return true }
+      } else if punctuation.contains(previous) {
+        if scalar == "\"" || scalar == "'" { terminator = scalar }
+        if scalar == "#" { terminator = "\n" }
+      }
+    }
+    return terminator == nil && isSpecialSpace(previous)
+  }
+
+  private static func isSpecialSpace(_ scalar: Unicode.Scalar) -> Bool {
+    scalar == "\u{A0}" || scalar == "\u{202F}" || ("\u{2000}"..."\u{200A}").contains(scalar)
+  }
+}
