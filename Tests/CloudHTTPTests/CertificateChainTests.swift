@@ -17,9 +17,11 @@ struct CertificateChainTests {
   }
 
   /// Lets `issuing` issue the server's certificate. `other` is a second issuer below the same root.
-  private func addIssuers(_ authority: TestAuthority, isAuthority: Bool = true) async throws {
+  private func addIssuers(_ authority: TestAuthority, extensions: [String] = ["basicConstraints=critical,CA:true"])
+    async throws
+  {
     for name in ["issuing", "other"] {
-      try await authority.issue(name, by: "ca", extensions: ["basicConstraints=critical,CA:\(isAuthority)"])
+      try await authority.issue(name, by: "ca", extensions: extensions)
     }
     try await authority.issue("server", by: "issuing", extensions: ["subjectAltName=IP:127.0.0.1"])
   }
@@ -45,11 +47,28 @@ struct CertificateChainTests {
     }
   }
 
-  @Test("A trusted certificate that is not an authority cannot issue others")
-  func noAuthority() async throws {
-    try await withTLSServer(preparing: { try await addIssuers($0, isAuthority: false) }) { server in
+  @Test(
+    "A trusted certificate that is not an authority for servers cannot end a chain",
+    arguments: [
+      ["basicConstraints=critical,CA:false"], ["basicConstraints=critical,CA:true", "extendedKeyUsage=clientAuth"],
+    ])
+  func noAuthority(extensions: [String]) async throws {
+    try await withTLSServer(preparing: { try await addIssuers($0, extensions: extensions) }) { server in
       let error = try await failure(server) { $0.rootsPEM = try server.authority.text("issuing.pem") }
       #expect(error?.contains("is not trusted") == true)
+    }
+  }
+
+  @Test("A certificate for the address of the connection is not enough for another name")
+  func addressInsteadOfName() async throws {
+    try await withTLSServer(names: "IP:127.0.0.1,DNS:*.example.test") { server in
+      for (name, isValid) in [("a.example.test", true), ("localhost", true), ("other.test", false)] {
+        let error = try await failure(server) {
+          ($0.rootsPEM, $0.serverName) = (try server.authority.text("ca.pem"), name)
+        }
+        #expect(
+          isValid ? error == nil : error?.contains("for another host name: *.example.test") == true, "\(error ?? name)")
+      }
     }
   }
 
@@ -69,7 +88,7 @@ struct CertificateChainTests {
         for (name, certificate, key, expected) in [
           (
             nil, own, own,
-            "name: a.example, b.example; use a name from the certificate in the URL, or set tls_server_name="
+            "name: a.example, b.example; use a name that it is valid for in the URL, or set tls_server_name="
           ),
           ("a.example", nil, nil, "requires a client certificate; add cert= and key="),
           ("a.example", other, other, "the client certificate; use a client certificate that"),
@@ -92,7 +111,9 @@ struct CertificateChainTests {
       try files.createDirectory(atPath: authority.path("sub"), withIntermediateDirectories: false)
       try files.moveItem(atPath: authority.path("ca.pem"), toPath: authority.path("sub/ca.pem"))
       try files.createSymbolicLink(atPath: authority.path("loop"), withDestinationPath: ".")
-      let pem = CertificateFolder(authority.folder).pem(in: LocalFileSystem())
+      let pem = CertificateFolder(authority.folder).pem(in: LocalFileSystem(), withSubfolders: true)
+      #expect(
+        try !CertificateFolder(authority.folder).pem(in: LocalFileSystem()).contains(authority.text("sub/ca.pem")))
       #expect(try pem.contains(authority.text("sub/ca.pem")) && !pem.contains("PRIVATE"))
     }
   }

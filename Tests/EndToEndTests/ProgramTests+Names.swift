@@ -31,6 +31,7 @@ extension ProgramTests {
                 ("listed.example.", "10.77.0.1"), ("provider=dns name=db.example.", "10.77.0.1"),
                 ("provider=srv service=a domain=example.", "10.77.0.1"), ("exec=/bin/cat list", "10.77.0.1"),
                 ("provider=http url=http://db.example.:8000/list", "10.77.0.1"),
+                ("provider=http url=http://listed.example.:8000/list", "10.77.0.1"),
               ] {
                 let result = try await program.run(
                   ["discover", "--format", "ip", entry], under: Self.withNames, on: me)

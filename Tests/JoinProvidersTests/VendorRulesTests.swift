@@ -147,6 +147,12 @@ import Testing
     #expect(requests[0] == requests[1])
   }
 
+  @Test("A token with a slash before the host is not mistaken for a host with a path")
+  func tokenInURL() async throws {
+    let error = try #require(await ProviderLookup().failure("provider=http url=https://canary/b@a.example/list"))
+    #expect(error.code == .configuration && !"\(error)".contains("canary"))
+  }
+
   @Test("If a password with a space at its end is refused, the remedy names the space")
   func password() async throws {
     let context = DiscoveryContext.test(

@@ -131,16 +131,18 @@ extension HTTPTransportError.Cause {
   fileprivate func remedy(hasTLSOptions: Bool) -> String {
     switch self {
     case .untrustedIssuer:
-      hasTLSOptions
-        ? "set cacert= to a file with the certificate of the issuer, or add it to the file in SSL_CERT_FILE"
-        : "add the certificate of the issuer to the file in SSL_CERT_FILE"
+      (hasTLSOptions
+        ? "set cacert= to a file with the certificate of the issuer"
+        : "add the certificate of the issuer to the file in SSL_CERT_FILE")
+        + "; if it is there already, check that it has not expired, and that both certificates are meant for servers"
     case .expired: "renew the certificate of the server, or set the clock of this machine"
     case .otherHostName:
-      "use a name from the certificate in the URL" + (hasTLSOptions ? ", or set tls_server_name= to it" : "")
+      "use a name that it is valid for in the URL" + (hasTLSOptions ? ", or set tls_server_name= to it" : "")
     case .clientCertificateMissing: hasTLSOptions ? "add cert= and key=" : "use a port that does not require one"
     case .clientCertificateRefused:
-      "use a client certificate that has not expired, from an issuer that the server trusts"
+      "use a client certificate that has not expired, from an issuer that the server trusts, with its intermediate certificates"
     case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
+    case .socket: "check the path of the socket, its permissions, and that the service runs"
     case .stalled: "check the load of the service, any proxy, and the MTU: the network may lose large packets"
     }
   }

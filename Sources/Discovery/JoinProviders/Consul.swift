@@ -32,7 +32,7 @@ enum Consul: DiscoveryProvider {
     .environment("CONSUL_HTTP_SSL")
   static let token = ProviderOption.secret("token", "An ACL token with service:read and node:read.")
     .environment("CONSUL_HTTP_TOKEN")
-  static let tls: TLSSettings = .hashiCorp("CONSUL", verification: "CONSUL_HTTP_SSL_VERIFY")
+  static let tls: TLSSettings = .hashiCorp("CONSUL", insecureIf: "CONSUL_HTTP_SSL_VERIFY", is: false)
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

@@ -25,7 +25,7 @@ enum Nomad: DiscoveryProvider {
   ).environment("NOMAD_ADDR")
   static let token = ProviderOption.secret("token", "An ACL token with the capability read-job for the namespace.")
     .environment("NOMAD_TOKEN")
-  static let tls: TLSSettings = .hashiCorp("NOMAD", insecure: ["NOMAD_SKIP_VERIFY"])
+  static let tls: TLSSettings = .hashiCorp("NOMAD", insecureIf: "NOMAD_SKIP_VERIFY", is: true)
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

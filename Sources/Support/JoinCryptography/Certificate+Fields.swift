@@ -24,14 +24,18 @@ extension Certificate {
     } ?? []
   }
 
-  /// Whether the certificate may issue others, and is not a root.
+  /// Whether the certificate may issue those of servers, and is not a root.
   package var isIntermediate: Bool {
     // libcrypto is slow to parse the hundreds of roots in a bundle, so their names are compared first.
     let content: ArraySlice<UInt8> = DER.contents(of: DER.contents(of: der[...]).first ?? []).first ?? []
     // The fields of version 3 are: version, serial number, algorithm, issuer, validity, subject.
     let fields: [ArraySlice<UInt8>] = DER.contents(of: content)
-    return fields.count > 5 && fields[3] != fields[5] && read { X509_check_ca($0) == 1 } == true
+    return fields.count > 5 && fields[3] != fields[5]
+      && read { X509_check_purpose($0, X509_PURPOSE_SSL_SERVER, 1) == 1 } == true
   }
+
+  /// Returns whether the certificate is valid for a host name, also by a wildcard.
+  package func isValid(forHost name: String) -> Bool { read { X509_check_host($0, name, 0, 0, nil) == 1 } ?? false }
 
   private func read<Value>(_ body: (OpaquePointer) -> Value) -> Value? {
     defer { ERR_clear_error() }

@@ -28,7 +28,10 @@ package enum SavedText {
 
   /// Returns a `document` with spaces instead of its comments: from `//` or `#` to the end of the line, and from `/*`
   /// to `*/`. Double quotes protect these characters.
-  package static func withoutComments(_ bytes: [UInt8]) -> [UInt8] {
+  ///
+  /// In plain text, which has values without quotes, a comment begins only after white space. The rest of a line after
+  /// `#`, and a line that begins with `;`, stay as they are: their meaning depends on the format.
+  package static func withoutComments(_ bytes: [UInt8], isPlainText: Bool = false) -> [UInt8] {
     let bytes: [UInt8] = document(bytes)
     guard bytes.contains(where: { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "#") }) else { return bytes }
     var result: [UInt8] = []
@@ -37,16 +40,19 @@ package enum SavedText {
     while let first = rest.first {
       var end: Int = rest.startIndex + 1
       var isComment: Bool = false
+      let previous: UInt8 = result.last ?? UInt8(ascii: "\n")
       if first == UInt8(ascii: "\"") {
         end = endOfString(rest)
-      } else if first == UInt8(ascii: "#") || rest.starts(with: "//".utf8) {
+      } else if first == UInt8(ascii: "#") || first == UInt8(ascii: ";") && isPlainText && endsLine(previous) {
+        (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, !isPlainText)
+      } else if first != UInt8(ascii: "/") || isPlainText && previous > space {
+        // An ordinary character.
+      } else if rest.starts(with: "//".utf8) {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, true)
       } else if rest.starts(with: "/*".utf8) {
         // Without its end, the comment stays and causes an error.
         let last: Int? = rest.dropFirst(2).firstRange(of: "*/".utf8)?.upperBound
         (end, isComment) = (last ?? rest.endIndex, last != nil)
-      } else if rest.starts(with: "://".utf8), result.last != UInt8(ascii: "\"") {
-        end += 2
       }
       if isComment {
         // Only the first byte of a Unicode scalar counts as a column.

@@ -123,10 +123,10 @@ extension YAMLError {
     } else {
       position = FilePosition(parser.problem_mark)
     }
-    if position.isTab(in: input) {
-      self.init("YAML does not allow a tab here", at: position, remedy: "indent with spaces only")
-    } else {
-      self.init("invalid YAML: \(problem)", at: position, remedy: remedy)
+    switch position.character(in: input) {
+    case "\t": self.init("YAML does not allow a tab here", at: position, remedy: "indent with spaces only")
+    case "@": self.init("in YAML, a value cannot begin with '@'", at: position, remedy: "put the value in quotes")
+    default: self.init("invalid YAML: \(problem)", at: position, remedy: remedy)
     }
   }
 }
@@ -144,9 +144,9 @@ extension FilePosition {
     self.init(line: lines.count, column: lastLine.unicodeScalars.count + 1)
   }
 
-  fileprivate func isTab(in input: UnsafeBufferPointer<UInt8>) -> Bool {
+  fileprivate func character(in input: UnsafeBufferPointer<UInt8>) -> Unicode.Scalar? {
     let lines = input.split(separator: UInt8(ascii: "\n"), maxSplits: line, omittingEmptySubsequences: false)
-    guard lines.indices.contains(line - 1) else { return false }
-    return String(decoding: lines[line - 1], as: UTF8.self).unicodeScalars.dropFirst(column - 1).first == "\t"
+    guard lines.indices.contains(line - 1) else { return nil }
+    return String(decoding: lines[line - 1], as: UTF8.self).unicodeScalars.dropFirst(column - 1).first
   }
 }

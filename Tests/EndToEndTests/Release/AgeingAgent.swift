@@ -52,7 +52,7 @@ struct AgeingAgent: Sendable {
     #"provider=exec command="cat www/hosts""#, "provider=http url=https://127.0.0.1:8443/missing",
     "provider=http url=https://127.0.0.1:8443/denied", "provider=http url=https://127.0.0.1:1/",
     "provider=hcloud api_token=@file:./token endpoint=https://127.0.0.1:8443", "provider=file file=./missing",
-    "provider=dns name=missing.invalid",
+    "provider=dns name=missing.invalid", "provider=http url=https://127.0.0.1:8443/hosts tls_server_name=other.test",
   ].map { "\($0) timeout=3s" }
   /// Serves the folder `www` over TLS, and asks for a client certificate.
   private static let server = """

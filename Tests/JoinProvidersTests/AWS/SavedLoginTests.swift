@@ -68,6 +68,7 @@ struct SavedLoginTests {
     "Without a valid login, the remedy is the command that creates one",
     arguments: [
       (session, [:], 200, "has no saved login", "aws sso login --profile ops"),
+      (role + portal + "aws_access_key_id = A\naws_secret_access_key = canary", [:], 200, "no saved login", "aws sso"),
       (session, [sessionFile: "canary"], 200, "is damaged", "aws sso login --profile ops"),
       (session, [sessionFile: token(until: "2026-11-23T09:00:00UTC")], 200, "has expired", "aws sso login"),
       (session, [sessionFile: token()], 401, "answered 401", "aws sso login"),

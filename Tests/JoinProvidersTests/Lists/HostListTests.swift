@@ -89,6 +89,13 @@ import Testing
       "Cluster hosts\n10.0.0.1 one\n10.0.0.2 two", "10.0.0.1 ansible_user=root\n10.0.0.2", "[dkron]\n10.0.0.[1:2]",
       "// hosts\n[\"10.0.0.1\", # one\n/* \"a\", */ \" 10.0.0.2/16 \"]", "[\u{A0}\"10.0.0.1\",\u{A0}\"10.0.0.2\",]",
       #"[{"Host":"10.0.0.1"},{"IP":"10.0.0.2","Port":""}]"#, "['10.0.0.1', '10.0.0.2']", "[10.0.0.1, 10.0.0.2]",
+      "[a] ; b\none logs=/a/* p=a#b n='c #d' ansible_host=10.0.0.1\n10.0.0.2 data=/b/*/db # ansible_host=x",
+      "; from /a /*.conf\n10.0.0.1\n; and /b/*/c\n10.0.0.2", "one 10.0.0.1\ntwo 10.0.0.2", "10.0.0.1 ip6-a\n10.0.0.2 b",
+      "Name,IPv4Address\none,10.0.0.1\ntwo,10.0.0.2",
+      "Node name  Private IP  Gateway\na  10.0.0.1  10.0.0.9 (first)\nb  10.0.0.2  x",
+      "NAME  SPOT  RESTARTS    IP\na           2 (3h ago)  10.0.0.1\nb     true  0           10.0.0.2\nc     true  0           <none>",
+      #"[{"Host":"a","address":"10.0.0.1"},{"address":"10.0.0.2","Targets":["10.0.0.9"]}]"#,
+      #"{"_meta":{"hostvars":{"a":{"ansible_host":"10.0.0.1"}}},"web":{"hosts":["a","10.0.0.2"]}}"#,
       "---\n- 10.0.0.1\n- 10.0.0.2\n---\n",
     ])
   func asSaved(content: String) async {
@@ -100,7 +107,9 @@ import Testing
   @Test(
     "A port is read in any letter case, after a comment, and from a table",
     arguments: [
-      #"[{"Host": "10.0.0.1", /* serf */ "Port": 7946}]"#, "Port,Server\n7946,10.0.0.1", "host port\n10.0.0.1 7946.0",
+      #"[{"Host": "10.0.0.1", /* serf */ "Port": 7946}]"#, "Port,Server\n7946,10.0.0.1",
+      "ip,note,gossip_port\n10.0.0.1,rack #3,7946 # a", "[a]\nb:7946 ansible_host=10.0.0.1",
+      "host port\n10.0.0.1 7946.0",
     ], ["/hosts", "/hosts.json"])
   func port(content: String, name: String) async {
     #expect(await lookUp(content, name: name).found == ["10.0.0.1:7946"])
@@ -117,6 +126,8 @@ import Testing
     arguments: [
       ("one two\nthree", "one two three", 0), ("servers\nagents", "servers agents", 0),
       ("server,agent", "server agent", 0),
+      ("host, node2", "host node2", 0), ("name,role\nweb1,app", "web1", 0), ("name,address,port", "", 0),
+      ("10.0.0.1:1 a\n10.0.0.2:2 b", "10.0.0.1:1 10.0.0.2:2", 0),
       ("one\n10.0.0.1", "10.0.0.1 one", 0), ("10.0.0.1, one\n10.0.0.2", "10.0.0.1 10.0.0.2 one", 0),
       ("[a]\nweb[08:10].example.\ndb-[a:b]", "web08.example. web09.example. web10.example. db-a db-b", 0),
       ("10.0.0.1 one", "10.0.0.1 one", 1), ("10.0.0.1\tone", "10.0.0.1", 0), ("Production\n10.0.0.1", "10.0.0.1", 1),
@@ -173,6 +184,7 @@ import Testing
     arguments: [
       ("10.0.0.1\n10.0.0.300 10.0.0.2", "/hosts, line 2: '10.0.0.300' is not a valid IP address"),
       ("10.0.0.1 # a\r\n\r10.0.0.300\u{A0}10.0.0.2", "/hosts, line 3: '10.0.0.300' is not a valid IP address"),
+      ("10.0.0.1 8946\n10.0.0.2", "/hosts, line 1: '8946' is not a valid IP address"),
       (#"["10.0.0.1",{"host":"a","port":0},"10.0.0.2"]"#, "/hosts, host 2: '0' is not a port from 1 to 65535"),
     ])
   func invalidHost(content: String, message: String) async {
@@ -195,7 +207,10 @@ import Testing
       ("[dkron]\n", nil, "/hosts is a group without hosts"), ("[web]\na\n", "db", "/hosts has no group 'db'"),
       ("10.0.0.0/24", nil, "/hosts, line 1: '10.0.0.0/24' is a network, not a host"),
       ("this is no list!", nil, "/hosts, line 1: 'list!' is not a valid host name"),
-      ("NAME  STATE  IP\na  10.0.0.1", nil, "/hosts, line 2: the row has fewer cells"),
+      ("NAME  STATE  IP\na  10.0.0.1", nil, "/hosts, line 2: the row does not fit"),
+      (#"{"a":{"hosts":{"b":"10.0.0.1"}}}"#, nil, "/hosts contains no address"),
+      (#"{"a":{"hosts":{"b":{"addr":"10.0.0.1"}}}}"#, nil, "/hosts contains no address"),
+      ("[a]\nb" + String(repeating: "[0:9]", count: 5), nil, "/hosts, line 2: "),
       (#"{"nodes":["10.0.0.1"]}"#, nil, "/hosts contains no address"),
       (#"{"nodes":["10.0.0.1"]}"#, "node", "/hosts contains no address"),
       ("[]", "a[0].b", "path=a[0].b is not a list of keys"),

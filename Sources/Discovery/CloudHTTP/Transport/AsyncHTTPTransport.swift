@@ -56,7 +56,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
     }
   }
 
-  /// Sends a request. If no connection is established in time, tries again at an address from `resolver`.
+  /// Sends a request. If the host is not found or reached in time, tries again at an address from `resolver`.
   private func sendToAnyAddress(
     _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
@@ -72,9 +72,9 @@ public final class AsyncHTTPTransport: HTTPTransport {
       // The host may have another address by now.
       addresses.withLock { $0[host] = nil }
       // Without a connection nothing was sent, so another attempt is safe.
-      guard error == TransportErrorTranslator(request, url: url, settings: settings).connectTimeoutError else {
-        throw error
-      }
+      let isTimeout: Bool = error == TransportErrorTranslator(request, url: url, settings: settings).connectTimeoutError
+      // Only `resolver` finds a name with a final dot in /etc/hosts.
+      guard isTimeout || error.code == .unresolvable && host != url.host else { throw error }
       let address = await Self.address(of: host, from: resolver, timeout: request.connectTimeout)
       addresses.withLock { addresses in
         if addresses.count >= Self.addressLimit { addresses = [:] }

@@ -26,8 +26,8 @@ package struct CertificateFolder {
 
   var isIndexed: Bool { Self.names(in: path).contains(where: Self.isLink) }
 
-  /// Returns the content of all readable files with certificates, also in subfolders.
-  package func pem(in files: any FileSystem, onlyIndexed: Bool = false) -> String {
+  /// Returns the content of all readable files with certificates.
+  package func pem(in files: any FileSystem, onlyIndexed: Bool = false, withSubfolders: Bool = false) -> String {
     var paths: [String] = Self.names(in: path).filter { !onlyIndexed || Self.isLink($0) }.map { "\(path)/\($0)" }
     var pem: String = ""
     for index in 0..<Self.countLimit where index < paths.count {
@@ -37,7 +37,9 @@ package struct CertificateFolder {
         if text.contains("CERTIFICATE-----") { pem += text + "\n" }
       } catch {
         if error.reason == .timedOut { break }
-        if paths.count < Self.countLimit { paths += Self.names(in: paths[index]).map { "\(paths[index])/\($0)" } }
+        if withSubfolders, paths.count < Self.countLimit {
+          paths += Self.names(in: paths[index]).map { "\(paths[index])/\($0)" }
+        }
       }
       if pem.utf8.count >= Self.sizeLimit { break }
     }

@@ -104,6 +104,11 @@ extension ClientSettings {
       decompression: .enabled(limit: .size(decompressionLimit)))
     configuration.httpVersion = .http1Only
     if let override { configuration.dnsOverride = [override.name: override.target] }
+    if tls?.isInsecure == false {
+      configuration.http1_1ConnectionDebugInitializer = { [override] in
+        HostNameHandler.install(on: $0, name: override?.name)
+      }
+    }
     switch route {
     case .direct: break
     case .tunnel(let proxy) where proxy.kind == .socks5:
@@ -125,7 +130,7 @@ extension ClientSettings {
   ) throws(HTTPTransportError) -> TLSConfiguration {
     var configuration = TLSConfiguration.makeClientConfiguration()
     if let pem = tls.rootsPEM {
-      configuration.trustRoots = .certificates(try Self.trustAnchors(pem, name: "the root certificates"))
+      configuration.trustRoots = .certificates(try Self.trustAnchors(pem, name: "the root certificates, as in cacert"))
     } else if !readsAllRoots, let indexedFolder = trusted.indexedFolder {
       // `file` also accepts a folder. If the server is not trusted, the next attempt also uses `additionalRootsPEM`.
       configuration.trustRoots = .file(indexedFolder)
@@ -139,7 +144,8 @@ extension ClientSettings {
     }
     if let pem = tls.certificatePEM {
       guard let chain = try? NIOSSLCertificate.fromPEMBytes(Self.normalized(pem)) else {
-        throw HTTPTransportError(.misconfigured, "cannot read the client certificate: the PEM data is invalid")
+        throw HTTPTransportError(
+          .misconfigured, "cannot read the client certificate, as in cert: the PEM data is invalid")
       }
       configuration.certificateChain = chain.map { .certificate($0) }
     }

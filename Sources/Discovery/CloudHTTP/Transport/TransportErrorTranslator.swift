@@ -100,7 +100,8 @@ struct TransportErrorTranslator: Sendable {
 
   private func translate(errno code: CInt, didReceiveHead: Bool) -> HTTPTransportError {
     if usesSocket, code == ENOENT || code == EACCES {
-      return HTTPTransportError(.refused, "\(host) \(code == ENOENT ? "does not exist" : "is not open to this user")")
+      return HTTPTransportError(
+        .refused, "\(host) \(code == ENOENT ? "does not exist" : "is not open to this user")", cause: .socket)
     }
     guard !didReceiveHead, let reason = Self.reason(forConnectErrno: code) else {
       return closed(didReceiveHead: didReceiveHead)

@@ -113,6 +113,8 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case clientCertificateRefused
     /// The server and this machine have no version or cipher in common.
     case incompatibleTLS
+    /// The Unix socket is missing, or not open to this user.
+    case socket
     /// The connection was established, and then nothing more arrived.
     case stalled
   }

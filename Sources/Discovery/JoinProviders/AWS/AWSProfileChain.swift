@@ -12,8 +12,9 @@ struct AWSProfileChain: Sendable, Equatable {
     case credentialSource(CredentialSource)
     case webIdentity(WebIdentity)
     case process(CredentialProcess)
-    /// `otherwise` is used if the login is missing or has expired.
-    indirect case login(SavedLogin, otherwise: Base?)
+    /// `otherwise` runs if the login is missing or has expired: tools for logins write both into a profile. An access
+    /// key is no such replacement, because it may belong to another account.
+    case login(SavedLogin, otherwise: CredentialProcess?)
   }
 
   /// A value of `credential_source`.
@@ -96,13 +97,14 @@ struct AWSProfileChain: Sendable, Equatable {
       return .webIdentity(
         WebIdentity(role: role, tokenFile: file, setting: "web_identity_token_file in \(profile)"))
     }
-    var base: Base? = try profile.accessKey.map(Base.accessKey)
-    if !profile.hasKeyInCredentialsFile {
-      if let process = try CredentialProcess(profile) { base = .process(process) }
-      if let session = profile["login_session"] { base = .login(.console(session: session), otherwise: base) }
+    let key: Base? = try profile.accessKey.map(Base.accessKey)
+    let process: CredentialProcess? = profile.hasKeyInCredentialsFile ? nil : try CredentialProcess(profile)
+    var base: Base? = process.map(Base.process) ?? key
+    if !profile.hasKeyInCredentialsFile, let session = profile["login_session"] {
+      base = .login(.console(session: session), otherwise: process)
     }
     do {
-      return try SavedLogin(identityCenterOf: profile).map { .login($0, otherwise: base) } ?? base
+      return try SavedLogin(identityCenterOf: profile).map { .login($0, otherwise: process) } ?? base
     } catch {
       // Tools that renew the other credentials keep some of these settings for themselves.
       if let base { return base }
@@ -118,7 +120,7 @@ struct AWSProfileChain: Sendable, Equatable {
 
   /// Returns the credentials of the last role, or of the base if there are no roles.
   func credentials(in aws: AWSContext) async throws(DiscoveryError) -> AccessKeyCredentials {
-    guard let role = roles.last else { return try await credentials(of: base, in: aws) }
+    guard let role = roles.last else { return try await baseCredentials(in: aws) }
     let previousChain = AWSProfileChain(
       profile: profile, baseProfile: baseProfile, base: base, roles: roles.dropLast())
     let source = "\(profile), roles \(roles.map(\.arn).joined(separator: ", ")), region \(aws.region)"
@@ -129,7 +131,7 @@ struct AWSProfileChain: Sendable, Equatable {
     }
   }
 
-  private func credentials(of base: Base, in aws: AWSContext) async throws(DiscoveryError) -> AccessKeyCredentials {
+  private func baseCredentials(in aws: AWSContext) async throws(DiscoveryError) -> AccessKeyCredentials {
     switch base {
     case .accessKey(let key): return AccessKeyCredentials(key: key, origin: baseProfile)
     case .webIdentity(let identity): return try await identity.credentials(origin: baseProfile, in: aws)
@@ -139,7 +141,7 @@ struct AWSProfileChain: Sendable, Equatable {
         return try await login.credentials(origin: baseProfile, in: aws)
       } catch {
         guard error.code == .noCredentials, let otherwise else { throw error }
-        return try await credentials(of: otherwise, in: aws)
+        return try await otherwise.credentials(origin: baseProfile, in: aws)
       }
     case .credentialSource(let credentialSource):
       let source =

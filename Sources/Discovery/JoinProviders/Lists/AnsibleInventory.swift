@@ -18,11 +18,12 @@ struct AnsibleInventory: Sendable {
   /// The number of hosts in all groups together.
   private var count: Int = 0
 
-  /// Reads an INI file without comments; nil if it has neither a group nor a variable of Ansible.
+  /// Reads an INI file; nil if it has neither a group nor a variable of Ansible.
   init?(ini text: String) {
     let lines: TextLine.Reader = TextLine.Reader(text)
     let isInventory: Bool = lines.prefix(HostsInText.sampleSize).contains { line in
-      Self.section(line.content) != nil || line.text.contains("=") && line.text.prefix(4096).contains(/\sansible_\w+=/)
+      Self.section(line.content) != nil
+        || line.whole.utf8.contains(UInt8(ascii: "=")) && line.whole.prefix(4096).contains(/\sansible_\w+=/)
     }
     guard isInventory else { return nil }
     var section: (group: String, kind: Substring?) = ("ungrouped", nil)
@@ -32,9 +33,8 @@ struct AnsibleInventory: Sendable {
         if groups[next.group] == nil { (groups[next.group], count) = (Group(), count + 1) }
         continue
       }
-      let words: [Substring] = line.content.prefix(4096).splitOutsideQuotes(where: \.isWhitespace).filter {
-        !$0.isEmpty
-      }
+      let words: [Substring] = line.whole.prefix(4096).splitOutsideQuotes(where: \.isWhitespace)
+        .filter { !$0.isEmpty }.prefix { !$0.hasPrefix("#") }
       guard section.kind != "vars", let first = words.first.map(String.init) else { continue }
       if section.kind == "children" {
         groups[section.group, default: Group()].children.append(first)
@@ -46,21 +46,41 @@ struct AnsibleInventory: Sendable {
     }
   }
 
-  /// Reads a document; nil unless all of its keys are groups, and one has hosts or children.
+  /// Reads YAML, or the output of `ansible-inventory --list`; nil for any other document.
   init?(_ document: JSONValue) {
-    func hasMembers(_ group: JSONValue) -> Bool { !(group["hosts"] ?? group["children"] ?? .null).fields.isEmpty }
-    guard document.fields.contains(where: { hasMembers($0.value) }),
-      document.fields.allSatisfy({ $0.value.text == nil })
-    else { return nil }
+    guard Self.isInventory(document) else { return nil }
+    func members(_ list: JSONValue?) -> [(key: String, value: JSONValue)] {
+      if case .array(let names)? = list { names.compactMap(\.text).map { ($0, .null) } } else { list?.fields ?? [] }
+    }
+    func address(in variables: JSONValue) -> String? {
+      (variables["ansible_host"] ?? variables["ansible_ssh_host"])?.text
+    }
     var pending: [(key: String, value: JSONValue)] = document.fields.reversed()
     while let (group, content) = pending.popLast() {
-      for (name, variables) in content["hosts"]?.fields ?? [] {
-        add(name, at: (variables["ansible_host"] ?? variables["ansible_ssh_host"])?.text, to: group, line: nil)
-      }
-      let children: [(key: String, value: JSONValue)] = content["children"]?.fields ?? []
+      for (name, variables) in members(content["hosts"]) { add(name, at: address(in: variables), to: group, line: nil) }
+      let children: [(key: String, value: JSONValue)] = members(content["children"])
       groups[group, default: Group()].children += children.map(\.key)
       pending += children.reversed()
     }
+    for (name, variables) in document["_meta"]?["hostvars"]?.fields ?? [] {
+      addresses[name] = address(in: variables) ?? addresses[name]
+    }
+  }
+
+  /// Returns whether a document has groups, and not only a key `hosts` with some other content.
+  private static func isInventory(_ document: JSONValue) -> Bool {
+    if document["_meta"]?["hostvars"] != nil { return true }
+    return document.fields.allSatisfy { $0.value.text == nil }
+      && document.fields.contains { name, group in
+        let hosts: [JSONValue] = (group["hosts"]?.fields ?? []).map(\.value)
+        if hosts.isEmpty { return group["children"]?.fields.isEmpty == false }
+        return hosts.contains { $0.fields.contains { $0.key.hasPrefix("ansible_") } }
+          || hosts.allSatisfy { host in
+            host.text == nil
+              && (host.fields.isEmpty
+                || name == "all" && !host.fields.contains { $0.value.text.map(TextLine.isAddress) == true })
+          }
+      }
   }
 
   /// Whether the inventory has more hosts and groups than a list may have. The rest of it was not read.
@@ -82,13 +102,16 @@ struct AnsibleInventory: Sendable {
     // Inventories list the machine that runs Ansible as `localhost`.
     return hosts.filter { selected.contains($0.name) && (addresses[$0.name] ?? $0.name) != "localhost" }.map {
       name, line in
-      ListedHost(host: addresses[name] ?? name, name: addresses[name] == nil ? nil : name, line: line)
+      guard let address = addresses[name] else { return ListedHost(host: name, line: line) }
+      let parts: [String] = name.split(separator: ":").map(String.init)
+      return ListedHost(host: address, port: parts.count == 2 ? parts[1] : nil, name: parts.first, line: line)
     }
   }
 
   /// Returns the group and the kind of a line such as `[web]` or `[web:vars]`; nil for any other line.
   static func section(_ line: Substring) -> (group: String, kind: Substring?)? {
-    guard line.hasPrefix("["), let match = line.prefix(300).wholeMatch(of: /\[([\w.-]+)(?::(vars|children))?\]/),
+    guard line.hasPrefix("["),
+      let match = line.prefix(300).wholeMatch(of: /\[([\w.-]+)(?::(vars|children))?\]\s*(?:;.*)?/),
       IPAddress(match.1) == nil
     else { return nil }
     return (String(match.1), match.2)
@@ -96,7 +119,7 @@ struct AnsibleInventory: Sendable {
 
   /// Adds the hosts that a pattern such as `web[01:20].example` or `db-[a:f]` stands for.
   private mutating func add(_ pattern: String, at address: String?, to group: String, line: Int?) {
-    guard count <= HostList.hostLimit else { return }
+    guard count <= HostList.hostLimit, !Task.isCancelled else { return }
     if let (range, values) = Self.firstRange(in: pattern) {
       for value in values where count <= HostList.hostLimit {
         add(
@@ -111,7 +134,7 @@ struct AnsibleInventory: Sendable {
   }
 
   private static func firstRange(in pattern: String) -> (Range<String.Index>, [String])? {
-    guard pattern.utf8.count <= 300, pattern.contains("["),
+    guard pattern.utf8.count <= 300, (1...4).contains(pattern.count { $0 == "[" }),
       let match = pattern.firstMatch(of: /\[([0-9]{1,5}|[a-z]):([0-9]{1,5}|[a-z])(?::([1-9][0-9]?))?\]/)
     else { return nil }
     let step: Int = match.3.flatMap { Int($0) } ?? 1

@@ -14,9 +14,11 @@ enum HTTPList: DiscoveryProvider {
     OptionSpec(
       key: "url", summary: "The URL of the list.", placeholder: "URL", expecting: "an http or https URL without a user")
   ) { text in
-    // Like curl, accept letters such as ó. A user is before the first slash.
-    let url: URLParts? = URLParts(PercentEncoding.encode(text, except: URLParts.specialCharacters))
-    return text.contains(/^\w+:\/\/[^\/?]*@/) ? nil : url
+    // Like curl, accept letters such as ó.
+    guard let url = URLParts(PercentEncoding.encode(text, except: URLParts.specialCharacters)) else { return nil }
+    // A path can have an `@`, but so can a token with a slash before the host. Its start must not reach a name server.
+    let isHost: Bool = url.host.contains { $0 == "." || $0 == ":" } || url.host == "localhost"
+    return !text.contains("@") || isHost && !text.contains(/^\w+:\/\/[^\/?#]*@/) ? url : nil
   }.required
   static let token = ProviderOption.secret("token", "A bearer token for the web server.")
   static let user = ProviderOption.text("user", "The user name for the web server.")

@@ -55,8 +55,7 @@ struct HostList: Sendable {
     if String(decoding: SavedText.utf8(bytes), as: UTF8.self).unicodeScalars.allSatisfy(\.separatesWords) {
       throw error("\(source) is empty", remedy: "write [] if there are no hosts")
     }
-    let plain: [UInt8] = SavedText.withoutComments(bytes)
-    let text: String = String(decoding: plain, as: UTF8.self)
+    let text: String = String(decoding: SavedText.withoutComments(bytes, isPlainText: true), as: UTF8.self)
     let start: [Substring] = TextLine.Reader(text).prefix(2).map { $0.content.prefix(300) }
     if start.first?.hasPrefix("<") == true {
       throw error("\(source) is a web page or XML", remedy: "use a list of hosts as plain text or JSON")
@@ -68,9 +67,11 @@ struct HostList: Sendable {
     }
     var document: JSONValue?
     if Self.beginsWithBracket(start) {
+      let plain: [UInt8] = SavedText.withoutComments(bytes)
       // Without double quotes, it can only be YAML, or what Python prints.
       document = try json(plain, orYAML: isYAML || !plain.contains(UInt8(ascii: "\"")) ? bytes : nil)
-    } else if !isYAML, let inventory = AnsibleInventory(ini: text) {
+    } else if !isYAML, let inventory = AnsibleInventory(ini: String(decoding: SavedText.document(bytes), as: UTF8.self))
+    {
       content = try hosts(of: inventory, group: path?.joined(separator: "."))
     } else if isYAML || path != nil || Self.looksLikeYAML(start) {
       document = try yaml(bytes)
@@ -127,6 +128,10 @@ struct HostList: Sendable {
     }
   }
 
+  private var cancelled: DiscoveryError {
+    DiscoveryError(.cancelled, in: provider, "reading \(source) was cancelled", remedy: "no action needed")
+  }
+
   private var tooLong: DiscoveryError {
     error("\(source) has more than \(Self.hostLimit) hosts", remedy: Self.sizeRemedy)
   }
@@ -151,10 +156,11 @@ extension HostList {
     guard let first = start.first else { return false }
     return first.hasPrefix("- ")
       || start.count > 1 && first.hasSuffix(":") && !first.hasSuffix("::")
-        && (start[1].hasPrefix("- ") || start[1].hasSuffix(":"))
+        && (start[1].hasPrefix("- ") || start[1].hasSuffix(":") || start[1].contains(": "))
   }
 
   private func hosts(of inventory: AnsibleInventory, group: String?) throws(DiscoveryError) -> Content {
+    if Task.isCancelled { throw cancelled }
     if inventory.isTooLong { throw tooLong }
     if let hosts = inventory.hosts(in: group) { return .hosts(hosts) }
     throw error(
@@ -187,6 +193,6 @@ extension HostList {
         throw self.error("\(source), line \(error.position.line): \(error.message)", remedy: error.remedy)
       }
     }
-    throw DiscoveryError(.cancelled, in: provider, "reading \(source) was cancelled", remedy: "no action needed")
+    throw cancelled
   }
 }

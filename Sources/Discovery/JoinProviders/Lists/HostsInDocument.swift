@@ -21,8 +21,10 @@ struct HostsInDocument: IteratorProtocol {
       case (_, let key?): pending.append((value[anyCaseOf: key] ?? .null, rest))
       case (.object, nil):
         // Prometheus groups hosts with the same labels.
-        guard let targets = value[anyCaseOf: "targets"] else {
-          let host: String? = ["host", "address", "ip"].lazy.compactMap { value[anyCaseOf: $0]?.text }.first
+        let host: String? =
+          (value["host"] ?? value["address"])?.text
+          ?? ["host", "address", "ip"].lazy.compactMap { value[anyCaseOf: $0]?.text }.first
+        guard let targets = host == nil ? value[anyCaseOf: "targets"] : value["targets"] else {
           return ListedHost(host: host, port: value[anyCaseOf: "port"]?.text, name: value[anyCaseOf: "name"]?.text)
         }
         pending.append((targets, []))
@@ -47,7 +49,11 @@ extension JSONValue {
 
   /// The value for a key, or else for the same key in another letter case or with spaces around it.
   fileprivate subscript(anyCaseOf key: String) -> JSONValue? {
-    self[key] ?? fields.first { $0.key.trimming(while: \.isWhitespace).lowercased() == key.lowercased() }?.value
+    self[key]
+      ?? fields.first {
+        $0.key.utf8.count <= key.utf8.count + 8
+          && $0.key.trimming(while: \.isWhitespace).lowercased() == key.lowercased()
+      }?.value
   }
 
   /// Converts YAML. Throws if it has the syntax of another format, which YAML reads as a part of a key or value.
@@ -59,14 +65,16 @@ extension JSONValue {
     switch node.content {
     case .null: self = .null
     case .scalar(let text):
-      if node.isPlain, text.contains(" ") { try checkForComment(text, at: node.position) }
+      if node.isPlain, text.hasPrefix("/"), text.prefix(500).contains(" ") {
+        try checkForComment(text, at: node.position)
+      }
       self = .string(text)
     case .sequence(let items): self = .array(try items.map(JSONValue.init))
     case .mapping(let fields):
       self = .object(
         try fields.map { field throws(YAMLError) in
           try checkForComment(field.key, at: field.position)
-          if field.value.content == .null, field.key.lowercased().hasPrefix("port:") {
+          if field.value.content == .null, field.key.prefix(5).lowercased() == "port:" {
             throw YAMLError("the space after 'port:' is missing", at: field.position, remedy: "add it")
           }
           return (field.key, try JSONValue(field.value))

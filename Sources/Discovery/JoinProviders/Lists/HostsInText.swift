@@ -5,7 +5,7 @@ import JoinPrimitives
 struct HostsInText: IteratorProtocol {
   private enum Layout {
     case list
-    /// Each line has an address and its names, as in `/etc/hosts`.
+    /// Each line has one address and its names, as in `/etc/hosts`.
     case hostsFile
     case table(HostTable)
   }
@@ -24,64 +24,69 @@ struct HostsInText: IteratorProtocol {
   private var layout: Layout = .list
   private var lines: TextLine.Reader
   /// The remaining hosts of the current line.
-  private var pending: ArraySlice<ListedHost> = []
+  private var pending: any IteratorProtocol<ListedHost> = [].makeIterator()
 
   init(_ text: String) {
     lines = TextLine.Reader(text)
     let sample: [TextLine] = Array(lines.prefix(Self.sampleSize))
     let top: ArraySlice<TextLine> = sample.prefix(Self.titleLimit + 1).prefix { !Self.hasAddress($0) }
     var skipped: Int = 0
-    if let (index, table) = top.enumerated().lazy.compactMap({ i, line in HostTable(header: line).map { (i, $0) } })
-      .first
-    {
+    if let (index, table) = top.enumerated().lazy.compactMap({ i, line in
+      HostTable(header: line, hasRows: i + 1 < sample.count).map { (i, $0) }
+    })
+    .first {
       (layout, skipped) = (.table(table), index + 1)
     } else {
       skipped = Self.titleCount(in: top, before: sample)
       if skipped > 0 {
-        warnings.append("line \(sample[0].number) is read as a title, not as hosts; write # before it")
+        let lines: String = "the text before line \(sample[skipped].number)"
+        warnings.append("\(lines) is read as a title; write # before it, or move it down if it names hosts")
       }
       detectHostsFile(sample.dropFirst(skipped))
     }
     for _ in 0..<skipped { _ = lines.next() }
-    if case .table(let table) = layout { lines.hasSemicolonColumns = table.separator == ";" }
+    if case .table(let table) = layout { lines.hasSemicolonColumns = table.hasSemicolons }
   }
 
   mutating func next() -> ListedHost? {
-    while pending.isEmpty, let line = lines.next() {
+    while true {
+      if let host = pending.next() { return host }
+      guard let line = lines.next() else { return nil }
       switch layout {
-      case .list: pending = Self.hosts(in: line)[...]
-      case .hostsFile: pending = Self.host(inHostsFile: line)[...]
-      case .table(let table): pending = [table.host(in: line)]
+      // A very long line is not a sentence, and is read piece by piece.
+      case .list where line.whole.utf8.count > 4096:
+        pending = line.words.lazy.map { ListedHost(host: $0, line: line.number) }.makeIterator()
+      case .list: pending = Self.hosts(in: line).makeIterator()
+      case .hostsFile: pending = Self.host(inHostsFile: line).makeIterator()
+      case .table(let table): return table.host(in: line)
       }
     }
-    return pending.popFirst()
   }
 
   // MARK: - Layout
 
   private static func hasAddress(_ line: TextLine) -> Bool {
-    line.words.prefix(100).contains(where: TextLine.isAddress)
+    line.firstWords.contains(where: TextLine.isAddress)
   }
 
   /// Returns the number of title lines. A line after them must begin with something that is hardly a word.
   private static func titleCount(in top: ArraySlice<TextLine>, before sample: [TextLine]) -> Int {
     let titles: ArraySlice<TextLine> = top.prefix { line in
-      let words: [String] = Array(line.words.prefix(100))
+      let words: [String] = line.firstWords
       let isCapitalized: Bool = words.first.map { $0.first?.isUppercase == true && $0.allSatisfy(\.isLetter) } ?? false
       return isCapitalized || line.content.hasSuffix(":") || words.contains { titleWords.contains($0.lowercased()) }
     }
-    let next: String = sample.dropFirst(titles.count).first?.words.first ?? ""
+    let next: String = sample.dropFirst(titles.count).first?.firstWords.first ?? ""
     return next.contains { $0.isNumber || $0 == "." || $0 == ":" } ? titles.count : 0
   }
 
   private mutating func detectHostsFile(_ lines: ArraySlice<TextLine>) {
     var linesWithNames: [TextLine] = []
     for line in lines {
-      let words: [String] = line.words
-      let hasOnlyNames: Bool = !words.dropFirst().contains { $0.contains(":") || TextLine.isAddress($0) }
-      guard let first = words.first, first.utf8.count < 100, IPAddress(first) != nil || Subnet(first) != nil,
-        hasOnlyNames, !line.text.contains(where: { $0 == "," || $0 == ";" })
-      else { return }
+      let words: [String] = line.firstWords
+      guard Self.addressAndNames(words) != nil, !line.content.contains(where: { $0 == "," || $0 == ";" }) else {
+        return
+      }
       if words.count > 1 { linesWithNames.append(line) }
     }
     guard let first = linesWithNames.first else { return }
@@ -98,28 +103,44 @@ struct HostsInText: IteratorProtocol {
   // MARK: - Lines
 
   private static func hosts(in line: TextLine) -> [ListedHost] {
-    let words: [String] = line.words
+    let words: [String] = Array(line.words)
     let hosts: [ListedHost] = words.map { ListedHost(host: $0, line: line.number) }
     // Words without a dot are valid hosts, but in a sentence or a comment they are not meant as such.
     func isWord(_ text: String?) -> Bool { text?.allSatisfy { $0.isLetter || $0 == "-" } ?? false }
     guard line.content.hasSuffix(":") || words.contains(where: isWord) else { return hosts }
     if line.content.hasSuffix(":"), isWord(words.last.map { String($0.dropLast()) }), !hasAddress(line) { return [] }
-    if let comment = line.text.firstRange(of: " ;") {
+    if let comment = line.content.firstRange(of: " ;") {
       var host: ListedHost = ListedHost(host: nil, line: line.number)
       host.mistake = ListedHost.Mistake(
         message: "';' may begin a comment or separate hosts", remedy: "write # for a comment, or a comma")
-      return Self.hosts(in: TextLine(number: line.number, text: line.text[..<comment.lowerBound])) + [host]
+      return Self.hosts(in: TextLine(number: line.number, whole: line.whole[..<comment.lowerBound])) + [host]
     }
     let isValid: Bool = hosts.allSatisfy { (try? $0.result()) != nil }
     return isValid ? hosts : hosts.filter { !isWord($0.host) || (try? $0.result()) == nil }
   }
 
+  /// Returns the parts of a line with one address, before its names or after its only one; nil for any other line.
+  private static func addressAndNames(_ words: [String]) -> (address: String, names: [String])? {
+    let index: Int = words.count == 2 && !TextLine.isAddress(words[0]) ? 1 : 0
+    guard (1..<TextLine.wordLimit).contains(words.count), TextLine.isAddress(words[index]) else { return nil }
+    var names: [String] = words
+    let address: String = names.remove(at: index)
+    let hasOnlyNames: Bool = !names.contains {
+      $0.contains(":") || $0.allSatisfy { $0.isNumber || $0 == "." || $0 == "/" }
+    }
+    return hasOnlyNames ? (address, names) : nil
+  }
+
   /// Returns the address of a line with its first name, unless it is a line that every machine has for itself.
   private static func host(inHostsFile line: TextLine) -> [ListedHost] {
-    let words: [String] = line.words
+    // Only the first lines have decided the layout.
+    guard let (address, names) = addressAndNames(line.firstWords) else { return hosts(in: line) }
     let isOwn: Bool =
-      words.first == "127.0.1.1"
-      || words.contains { $0.lowercased().prefixMatch(of: /localhost[46]?(\.|$)|ip6-|broadcasthost$/) != nil }
-    return isOwn ? [] : [ListedHost(host: words.first, name: words.dropFirst().first, line: line.number)]
+      address == "127.0.1.1"
+      || names.contains { name in
+        name.hasPrefix("ip6-") && address.contains("::")
+          || name.lowercased().prefixMatch(of: /localhost[46]?(\.|$)|broadcasthost$/) != nil
+      }
+    return isOwn ? [] : [ListedHost(host: address, name: names.first, line: line.number)]
   }
 }

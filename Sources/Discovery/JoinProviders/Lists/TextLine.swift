@@ -2,7 +2,7 @@ import JoinPrimitives
 
 /// A line with content in a list of hosts.
 struct TextLine: Sendable {
-  /// Reads the lines of a text. Leaves out empty ones, comments after `;`, and rules such as `---`.
+  /// Reads the lines of a text. Leaves out empty ones, those that begin with `#` or `;`, and rules such as `---`.
   struct Reader: Sequence, IteratorProtocol {
     private var rest: Substring.UnicodeScalarView
     private var number: Int = 0
@@ -19,10 +19,12 @@ struct TextLine: Sendable {
         number += 1
         let content: Substring.UnicodeScalarView = line.drop(while: \.separatesWords)
         // A row of a table may begin with an empty cell.
-        let isComment: Bool = content.first == ";" && !(hasSemicolonColumns && content.startIndex == line.startIndex)
+        let isComment: Bool =
+          content.first == "#"
+          || content.first == ";" && !(hasSemicolonColumns && content.startIndex == line.startIndex)
         let isRule: Bool = content.allSatisfy { $0.separatesWords || "-=,;|+\"".unicodeScalars.contains($0) }
         if isComment || isRule { continue }
-        return TextLine(number: number, text: Substring(line))
+        return TextLine(number: number, whole: Substring(line))
       }
       return nil
     }
@@ -31,18 +33,28 @@ struct TextLine: Sendable {
     var hasSemicolonColumns: Bool = false
   }
 
+  /// The number of words in `firstWords`.
+  static let wordLimit: Int = 100
+
   let number: Int
-  let text: Substring
+  /// The line with a comment at its end, if it has one.
+  let whole: Substring
 
-  /// The text without the white space around it.
-  var content: Substring { Substring(text.unicodeScalars.trimming(while: \.separatesWords)) }
+  /// The text before `#`, without the white space around it.
+  var content: Substring { Substring(whole.unicodeScalars.prefix { $0 != "#" }.trimming(while: \.separatesWords)) }
 
-  /// The words between white space, commas and semicolons, without double quotes. There is one more at most than a
-  /// list can have.
-  var words: [String] {
-    text.unicodeScalars.split(maxSplits: HostList.hostLimit) { $0.separatesWords || $0 == "," || $0 == ";" }
-      .map { String(Substring($0.trimming { $0 == "\"" })) }
+  /// The words of `content` between white space, commas and semicolons, without double quotes.
+  var words: some Sequence<String> {
+    func separates(_ scalar: Unicode.Scalar) -> Bool { scalar.separatesWords || scalar == "," || scalar == ";" }
+    return sequence(state: whole.unicodeScalars) { rest in
+      let word: Substring.UnicodeScalarView = rest.drop(while: separates).prefix { !separates($0) && $0 != "#" }
+      rest = rest[word.endIndex...]
+      return word.isEmpty ? nil : String(Substring(word.trimming { $0 == "\"" }))
+    }
   }
+
+  /// Enough words to see what kind of line this is.
+  var firstWords: [String] { Array(words.prefix(Self.wordLimit)) }
 
   /// Returns whether a word is an IP address, with or without a port or a prefix length.
   static func isAddress(_ word: String) -> Bool {

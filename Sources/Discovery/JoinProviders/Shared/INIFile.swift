@@ -12,6 +12,9 @@ struct INIFile: Sendable {
     fileprivate(set) var settings: [String: Secret] = [:]
   }
 
+  /// The length in bytes from which a value cannot continue on another line.
+  private static let continuedLimit: Int = 16 << 10
+
   /// The sections in the order of the file. A name can occur several times.
   private(set) var sections: [Section] = []
 
@@ -32,6 +35,7 @@ struct INIFile: Sendable {
       let indentation = line.prefix(while: \.isWhitespace).count
       let isIndented: Bool = indentation > parent?.indentation ?? .max
       if isIndented, let (key, value, _) = parent, !value.isEmpty, Self.continues(key, with: content) {
+        if value.utf8.count > Self.continuedLimit { throw error("the continued value is too long", line: index + 1) }
         parent?.value += "\n\(content)"
         set(key, to: "\(value)\n\(content)")
       } else if content.hasPrefix("[") {

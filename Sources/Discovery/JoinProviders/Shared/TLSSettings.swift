@@ -25,8 +25,8 @@ struct TLSSettings: Sendable {
       key: "insecure", summary: "Whether to accept any certificate.", placeholder: "BOOL", default: "false",
       expecting: "true or false"),
     parse: parseFlag)
-  /// The variable that turns the check off if it is false.
-  private var verificationVariable: String?
+  /// A variable that turns the check off only with this value, in a spelling that Go accepts.
+  private var insecureVariable: (name: String, value: Bool)?
   /// The variable with a file of certificates that are trusted in addition to the system's.
   private var additionalRootsVariable: String?
 
@@ -38,16 +38,15 @@ struct TLSSettings: Sendable {
   }
 
   /// Creates the options with the variables of Consul or Nomad, for example `CONSUL_CACERT` for the prefix `CONSUL`.
-  static func hashiCorp(_ prefix: String, insecure: [String] = [], verification: String? = nil) -> TLSSettings {
+  static func hashiCorp(_ prefix: String, insecureIf variable: String, is value: Bool) -> TLSSettings {
     TLSSettings { tls in
       tls.roots.spec.environment = ["\(prefix)_CACERT"]
       tls.rootsFolder.spec.environment = ["\(prefix)_CAPATH"]
       tls.certificate.spec.environment = ["\(prefix)_CLIENT_CERT"]
       tls.key.spec.environment = ["\(prefix)_CLIENT_KEY"]
       tls.serverName.spec.environment = ["\(prefix)_TLS_SERVER_NAME"]
-      tls.insecure.spec.environment = insecure
-      tls.verificationVariable = verification
-      if let verification { tls.insecure.spec.summary += " \(verification)=false has the same effect." }
+      tls.insecureVariable = (variable, value)
+      tls.insecure.spec.summary += " \(variable)=\(value) has the same effect."
     }
   }
 
@@ -105,10 +104,8 @@ struct TLSSettings: Sendable {
     if origin != .defaultValue, let value = options[insecure] {
       return (value, "\(origin.isFromEntry ? insecure.spec.key : "\(origin)")=true")
     }
-    guard let variable = verificationVariable, let verifies = environment[variable].flatMap(Self.parseFlag) else {
-      return nil
-    }
-    return (!verifies, "\(variable)=false")
+    guard let (name, value) = insecureVariable, environment[name].flatMap(GoBool.parse) == value else { return nil }
+    return (true, "\(name)=\(value)")
   }
 
   /// Returns the content of `cacert` and `capath`; nil if neither is given.
@@ -122,7 +119,7 @@ struct TLSSettings: Sendable {
     }
     let setting: String = Self.setting(rootsFolder, options)
     let folder: NamedFile = try NamedFile(path, setting: setting, provider: options.provider, in: context)
-    let pem: String = CertificateFolder(folder.path).pem(in: context.files)
+    let pem: String = CertificateFolder(folder.path).pem(in: context.files, withSubfolders: true)
     if pem.isEmpty {
       throw options.error(
         "\(setting): \(FileError.shownPath(folder.path)) is not a readable folder with PEM certificates",
