@@ -20,7 +20,7 @@ package enum SavedText {
   /// ordinary spaces. Otherwise, they belong to its values.
   package static func document(_ bytes: [UInt8]) -> [UInt8] {
     let bytes: [UInt8] = withoutFence(utf8(bytes))
-    guard bytes.contains(where: { $0 == 0xC2 || $0 == 0xE2 }), let text = String(validating: bytes, as: UTF8.self),
+    guard contains(0xC2, or: 0xE2, in: bytes), let text = String(validating: bytes, as: UTF8.self),
       hasSpecialSpaceInSyntax(text.unicodeScalars)
     else { return bytes }
     return Array(String(String.UnicodeScalarView(text.unicodeScalars.lazy.map { isSpecialSpace($0) ? " " : $0 })).utf8)
@@ -33,7 +33,7 @@ package enum SavedText {
   /// `#`, and a line that begins with `;`, stay as they are: their meaning depends on the format.
   package static func withoutComments(_ bytes: [UInt8], isPlainText: Bool = false) -> [UInt8] {
     let bytes: [UInt8] = document(bytes)
-    guard bytes.contains(where: { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "#") }) else { return bytes }
+    guard contains(UInt8(ascii: "/"), or: UInt8(ascii: "#"), in: bytes) else { return bytes }
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
     var rest: ArraySlice<UInt8> = bytes[...]
@@ -46,7 +46,7 @@ package enum SavedText {
       } else if first == UInt8(ascii: "#") || first == UInt8(ascii: ";") && isPlainText && endsLine(previous) {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, !isPlainText)
       } else if first != UInt8(ascii: "/") || isPlainText && previous > space {
-        // An ordinary character.
+        end = endOfOrdinaryText(in: bytes, from: end)
       } else if rest.starts(with: "//".utf8) {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, true)
       } else if rest.starts(with: "/*".utf8) {
@@ -75,6 +75,18 @@ package enum SavedText {
     return Array(bytes[..<content.startIndex] + content[start...].dropLast(3))
   }
 
+  /// Returns the index of the next byte that may begin a string or a comment, or the end of the text.
+  private static func endOfOrdinaryText(in bytes: [UInt8], from start: Int) -> Int {
+    var index: Int = start
+    while index < bytes.count {
+      switch bytes[index] {
+      case 0x22, 0x23, 0x2F, 0x3B: return index  // " # / ;
+      default: index += 1
+      }
+    }
+    return index
+  }
+
   /// Returns the index after the closing quote, or the end of the line if there is none.
   private static func endOfString(_ text: ArraySlice<UInt8>) -> Int {
     var index: Int = text.startIndex + 1
@@ -83,6 +95,18 @@ package enum SavedText {
       index += text[index] == UInt8(ascii: "\\") ? 2 : 1
     }
     return min(index, text.endIndex)
+  }
+
+  /// A plain loop, because `contains(where:)` takes seconds for a long list of hosts in a debug build.
+  private static func contains(_ first: UInt8, or second: UInt8, in bytes: [UInt8]) -> Bool {
+    let count: Int = bytes.count
+    var index: Int = 0
+    while index < count {
+      let byte: UInt8 = bytes[index]
+      if byte == first || byte == second { return true }
+      index += 1
+    }
+    return false
   }
 
   private static func endsLine(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") }

@@ -234,4 +234,22 @@ import Testing
     #expect(
       try await lookup.run("provider=file file=/hosts", ScriptedTransport()).map(\.rowCount) == [10_000, 10_000, 1])
   }
+
+  @Test("A cancelled lookup reads no further line, and does not pass the lines so far off as the whole list")
+  func cancelled() async throws {
+    let lookup = ProviderLookup(files: InMemoryFiles(["/hosts": String(repeating: "10.0.0.1\n", count: 20_001)]))
+    let query = try lookup.resolve("provider=file file=/hosts")
+    let task = Task {
+      var pages = 0
+      let error = await #expect(throws: DiscoveryError.self) {
+        try await query.provider.discover(query.options, in: lookup.context(ScriptedTransport())) { _ in
+          pages += 1
+          withUnsafeCurrentTask { $0?.cancel() }
+        }
+      }
+      #expect(error?.code == .cancelled)
+      #expect(pages == 1)
+    }
+    await task.value
+  }
 }

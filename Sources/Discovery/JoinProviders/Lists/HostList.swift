@@ -118,6 +118,7 @@ struct HostList: Sendable {
           mistake ?? self.error("\(source), \(position): \(UntrustedText.excerpt(error.message))", remedy: error.remedy)
       }
     }
+    if Task.isCancelled { throw cancelled }
     try await report(page)
     if let mistake { throw mistake }
     if count > 0, !hasAddress {

@@ -3,6 +3,7 @@ import JoinPrimitives
 /// A line with content in a list of hosts.
 struct TextLine: Sendable {
   /// Reads the lines of a text. Leaves out empty ones, those that begin with `#` or `;`, and rules such as `---`.
+  /// Ends early if the task is cancelled, so the caller must check for that.
   struct Reader: Sequence, IteratorProtocol {
     private var rest: Substring.UnicodeScalarView
     private var number: Int = 0
@@ -12,7 +13,7 @@ struct TextLine: Sendable {
     }
 
     mutating func next() -> TextLine? {
-      while !rest.isEmpty {
+      while !rest.isEmpty, !Task.isCancelled {
         let line: Substring.UnicodeScalarView = rest.prefix { !$0.endsLine }
         rest = rest[line.endIndex...]
         rest = rest.dropFirst(rest.starts(with: "\r\n".unicodeScalars) ? 2 : 1)
