@@ -39,7 +39,9 @@ struct VSphereAgainstVCSimTests {
       "provider=vsphere host=\(center.host) category_name=\(category) tag_name=\(tag) "
       + "user=\(center.inventory.user) password=@env:CANARY \(options)"
     let (result, calls) = try await center.calls {
-      try await transport.lookUp(entry, environment: ["CANARY": password ?? center.inventory.password], log: log)
+      try await transport.lookUp(
+        entry, environment: ["CANARY": password ?? center.inventory.password],
+        files: ["/ca.pem": center.authority.text("ca.pem")], log: log)
     }
     return (result.report, result.seeds.map { "\($0.address) \($0.name ?? "")" }.sorted(), calls)
   }
@@ -96,9 +98,11 @@ struct VSphereAgainstVCSimTests {
         let untrusted = try await lookUp(at: center, transport, options: "", log: log)
         #expect(untrusted.report.error?.code == .unreachable)
         #expect(untrusted.report.error?.message.contains("certificate") == true)
-        #expect(untrusted.report.error?.remedy.contains("SSL_CERT_FILE") == true)
-        #expect(untrusted.report.error?.remedy.contains("insecure_ssl=true") == true)
+        #expect(untrusted.report.error?.remedy.hasPrefix("set cacert=") == true)
         #expect(untrusted.calls == [])
+
+        let trusted = try await lookUp(at: center, transport, tag: "dkron-agent", options: "cacert=/ca.pem", log: log)
+        #expect(trusted.found == ["10.0.0.11 other tag"])
 
         let password = try await lookUp(at: center, transport, password: "canary", log: log)
         #expect(password.report.error?.code == .denied)
