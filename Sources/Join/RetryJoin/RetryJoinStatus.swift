@@ -68,7 +68,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   public let entries: [Entry]
   /// The time until the next attempt; nil if none is planned.
   public let nextAttempt: Duration?
-  /// The number of other live members.
+  /// The number of other live members. Right after a join, it is 0 until the driver lists the peer.
   public let liveMembers: Int
   /// The results of the seeds in the last report.
   package let seedCounts: SeedCounts

@@ -62,6 +62,9 @@ while !service.status.hasGivenUp { try await Task.sleep(for: .milliseconds(10)) 
 print(service.status.entries.map(\.text), service.status.nextTry == nil)
 service.reload([PortSource(port: 2)])
 service.wake()
-while service.status.phase != .joined { try await Task.sleep(for: .milliseconds(10)) }
+// The outcome of the join and the list of members reach the loop in any order.
+while service.status.phase != .joined || service.status.liveMembers == 0 {
+  try await Task.sleep(for: .milliseconds(10))
+}
 print(service.status.entries.map(\.text), service.status.liveMembers)
 loop.cancel()
