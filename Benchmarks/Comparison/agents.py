@@ -1,0 +1,152 @@
+"""Starts agents of dkron or Serf, and follows their logs to learn which members they see."""
+
+import json
+import os
+import re
+import selectors
+import subprocess
+import tempfile
+import time
+from collections import deque
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Self
+
+from harness import Settings, run
+from results import BenchmarkError
+
+PORT = 8946
+
+
+class Dkron:
+    name = "dkron"
+    joined = re.compile(r" member joined name=(\S+)")
+    gone = re.compile(r" member (?:failed|left) name=(\S+)")
+
+    def __init__(self, settings: Settings) -> None:
+        self._program = str(settings.dkron)
+
+    def agent_command(self, address: str, seeds: Sequence[str]) -> list[str]:
+        options = [f"--node-name={address}", f"--bind-addr={address}:{PORT}", f"--http-addr={address}:8080"]
+        return [self._program, "agent", *options, f"--data-dir={address}", *(f"--retry-join={s}" for s in seeds)]
+
+    def members_command(self, address: str) -> list[str]:
+        return [self._program, "members", f"--data-dir={address}", "--json"]
+
+    def live_members(self, output: str) -> set[str]:
+        return {member["Name"] for member in json.loads(output) if member["statusText"] == "alive"}
+
+
+class Serf:
+    name = "Serf"
+    joined = re.compile(r" EventMemberJoin: (\S+)")
+    gone = re.compile(r" EventMember(?:Failed|Leave): (\S+)")
+
+    def __init__(self, *options: str) -> None:
+        self._options = options
+
+    def agent_command(self, address: str, seeds: Sequence[str]) -> list[str]:
+        options = [f"-node={address}", f"-bind={address}:{PORT}", f"-rpc-addr={address}:7373", *self._options]
+        return ["serf", "agent", *options, *(f"-retry-join={seed}" for seed in seeds)]
+
+    def members_command(self, address: str) -> list[str]:
+        return ["serf", "members", f"-rpc-addr={address}:7373", "-format=json"]
+
+    def live_members(self, output: str) -> set[str]:
+        return {member["name"] for member in json.loads(output)["members"] if member["status"] == "alive"}
+
+
+Program = Dkron | Serf
+
+
+class Agent:
+    """A running agent. Its name is its address."""
+
+    def __init__(self, program: Program, address: str, process: subprocess.Popen[bytes]) -> None:
+        self.address, self.process = address, process
+        # The other live members, each with the time at which the log named it.
+        self.members: dict[str, float] = {}
+        self.last_lines: deque[str] = deque(maxlen=20)
+        self._program = program
+        self._unfinished_line = b""
+
+    def take_log(self, data: bytes) -> None:
+        *lines, self._unfinished_line = (self._unfinished_line + data).split(b"\n")
+        for line in map(bytes.decode, lines):
+            self.last_lines.append(line)
+            if (match := self._program.joined.search(line)) and match[1] != self.address:
+                self.members[match[1]] = time.monotonic()
+            elif match := self._program.gone.search(line):
+                self.members.pop(match[1], None)
+
+    def cpu_seconds(self) -> float:
+        # The clock that clock_getcpuclockid returns on Linux. Unlike schedstat, it includes threads that have ended.
+        return time.clock_gettime(~self.process.pid << 3 | 2)
+
+    def megabytes(self, field: str) -> float:
+        """Returns a size from the status of the process, such as VmRSS."""
+        status = Path(f"/proc/{self.process.pid}/status").read_text()
+        return int(status.partition(f"\n{field}:")[2].split()[0]) / 1024
+
+
+class Agents:
+    """Agents of one program, which end with the `with` block."""
+
+    def __init__(self, settings: Settings, program: Program) -> None:
+        self._program = program
+        self._environment = settings.environment
+        self._folder = Path(tempfile.mkdtemp(dir=settings.scratch))
+        self._selector = selectors.DefaultSelector()
+        self._agents: list[Agent] = []
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for agent in self._agents:
+            agent.process.kill()
+        for agent in self._agents:
+            agent.process.communicate(timeout=30)
+        self._selector.close()
+
+    def start(self, address: str, seeds: Sequence[str] = (), gate: int | None = None) -> Agent:
+        """Starts an agent: at once, or when the pipe `gate` is closed."""
+        command = self._program.agent_command(address, seeds)
+        process = subprocess.Popen(
+            command if gate is None else ["sh", "-c", 'read -r line; exec "$@"', "sh", *command],
+            cwd=self._folder,
+            env=self._environment,
+            stdin=subprocess.DEVNULL if gate is None else gate,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
+        assert process.stdout
+        self._agents.append(Agent(self._program, address, process))
+        self._selector.register(process.stdout, selectors.EVENT_READ, self._agents[-1])
+        return self._agents[-1]
+
+    def watch(self, deadline: float, until: Callable[[], object] = lambda: False) -> bool:
+        """Reads the logs until a condition holds, or until a monotonic time. Returns whether the condition holds."""
+        while not until():
+            if time.monotonic() >= deadline:
+                return False
+            for key, _ in self._selector.select(min(deadline - time.monotonic(), 1)):
+                agent: Agent = key.data
+                if not (data := os.read(key.fd, 1 << 16)):
+                    raise self.failure(agent, "has ended")
+                agent.take_log(data)
+        return True
+
+    def expect(self, agent: Agent, event: str, seconds: float, condition: Callable[[], object]) -> None:
+        """Reads the logs until a condition holds. Fails after some seconds."""
+        if not self.watch(time.monotonic() + seconds, condition):
+            raise self.failure(agent, f"has not {event} after {seconds:g} s")
+
+    def ask_for_members(self, agent: Agent) -> set[str]:
+        """Returns the live members that the `members` command prints, including the agent itself."""
+        command = self._program.members_command(agent.address)
+        return self._program.live_members(run(*command, folder=self._folder, environment=self._environment))
+
+    def failure(self, agent: Agent, problem: str) -> BenchmarkError:
+        message = f"cannot measure {self._program.name}: the agent {agent.address} {problem}; its log ends with:"
+        return BenchmarkError("\n".join([message, *agent.last_lines]))

@@ -1,0 +1,101 @@
+"""The group `cluster`: many agents start at once, form a cluster, and are then idle."""
+
+import os
+import time
+from statistics import median
+
+from agents import Agent, Agents, Dkron, Program, Serf
+from harness import Settings, say
+from network import addresses, private_network, transferred_bytes
+from results import Report, Row, Target, number
+
+SIZE = 100
+SEED_COUNT = 3
+ROUNDS = 3
+START_SECONDS = 30
+IDLE_SECONDS = 15
+# The least time between the forming of the cluster and the idle period, for the last broadcasts.
+SETTLING_SECONDS = 5
+FORMING_LIMIT = 180
+
+# The work, unit and target of each figure of a round.
+FIGURES = {
+    "forming": (f"{SIZE} agents start at once: until all see all", "s", Target(1.0, 0.5, is_ratio=True)),
+    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", Target(1.0, 0.5, is_ratio=True)),
+    "forming_traffic": ("traffic of all until all see all", "MB", None),
+    "idle_cpu": ("idle member, CPU", "ms/s", Target(0.8, 0.5, is_ratio=True)),
+    "resident": ("idle member, resident memory", "MB", Target(must=37, goal=25)),
+    "private": ("idle member, private memory", "MB", Target(must=4.8, goal=4)),
+    "idle_traffic": ("idle member, sent traffic", "B/s", None),
+}
+
+
+def start_at_once(agents: Agents) -> tuple[list[Agent], float]:
+    """Returns the agents, and the time of their start."""
+    hosts = addresses("10.1.0.1", SIZE)
+    gate, opener = os.pipe()
+    members = [agents.start(host, hosts[:SEED_COUNT], gate) for host in hosts]
+    agents.watch(time.monotonic() + 0.5)
+    os.close(gate)
+    start = time.monotonic()
+    os.close(opener)
+    return members, start
+
+
+def measure_start(agents: Agents, members: list[Agent], start: float, bytes_before: int) -> dict[str, float]:
+    figures: dict[str, float] = {}
+
+    def is_formed() -> bool:
+        if "forming" not in figures and all(len(member.members) == SIZE - 1 for member in members):
+            figures["forming"] = time.monotonic() - start
+            figures["forming_traffic"] = (transferred_bytes() - bytes_before) / 2**20
+        return "forming" in figures
+
+    agents.watch(start + START_SECONDS, is_formed)
+    agents.watch(start + START_SECONDS)
+    figures["start_cpu"] = sum(member.cpu_seconds() for member in members)
+    if not agents.watch(start + FORMING_LIMIT, is_formed):
+        last = min(members, key=lambda member: len(member.members))
+        raise agents.failure(last, f"sees only {len(last.members)} other members after {FORMING_LIMIT} s")
+    agents.watch(start + figures["forming"] + SETTLING_SECONDS)
+    return figures
+
+
+def measure_idle(agents: Agents, members: list[Agent]) -> dict[str, float]:
+    start, bytes_before = time.monotonic(), transferred_bytes()
+    cpu_before = [member.cpu_seconds() for member in members]
+    agents.watch(start + IDLE_SECONDS)
+    seconds = time.monotonic() - start
+    return {
+        "idle_cpu": median(member.cpu_seconds() - cpu for member, cpu in zip(members, cpu_before)) * 1000 / seconds,
+        "idle_traffic": (transferred_bytes() - bytes_before) / SIZE / seconds,
+        "resident": median(member.megabytes("VmRSS") for member in members),
+        "private": median(member.megabytes("RssAnon") for member in members),
+    }
+
+
+def run_round(settings: Settings, program: Program) -> dict[str, float]:
+    with Agents(settings, program) as agents:
+        bytes_before = transferred_bytes()
+        members, start = start_at_once(agents)
+        figures = measure_start(agents, members, start, bytes_before) | measure_idle(agents, members)
+        # The agents answer these commands only now, so that this work is not in the figures.
+        for member in members:
+            if wrong := agents.ask_for_members(member) ^ {other.address for other in members}:
+                raise agents.failure(member, f"has a wrong list of members: it differs in {sorted(wrong)}")
+    say(f"cluster: {program.name}: " + " ".join(f"{name}={number(value)}" for name, value in figures.items()))
+    return figures
+
+
+def measure(settings: Settings) -> Report:
+    programs: list[Program] = [Dkron(settings), Serf("-retry-interval=1s")]
+    count = settings.runs or ROUNDS
+    with private_network():
+        rounds = [[run_round(settings, program) for program in programs] for _ in range(count)]
+    commands = [" ".join(["dkron", *programs[0].agent_command("IP", ["SEED"])[1:], "..."])]
+    commands.append(" ".join([*programs[1].agent_command("IP", ["SEED"]), "..."]))
+    report = Report("Serf", commands, runs=[f"{count} for each program"])
+    for name, (work, unit, target) in FIGURES.items():
+        own, peer = (median(figures[name] for figures in side) for side in zip(*rounds))
+        report.rows.append(Row(work, unit, own, peer, target))
+    return report

@@ -1,0 +1,123 @@
+"""The group `joins`: one agent joins through seeds that start late, never answer, or refuse connections."""
+
+import socket
+import time
+from statistics import median
+
+from agents import PORT, Agent, Agents, Dkron, Program, Serf
+from harness import Settings, say
+from network import addresses, private_network, silenced
+from results import Report, Row, Target
+
+LATE_PAIRS = 10
+SILENT_RUNS = 5
+SILENT_SEEDS = 999
+REFUSING_SEEDS = 100_000
+
+LATE_JOIN = Target(must=1.5, goal=1)
+SILENT_JOIN = Target(must=1, goal=0.3)
+
+
+def spread(first: float, last: float, count: int) -> list[float]:
+    """Returns evenly spaced values that include both ends. A single value is in the middle."""
+    return [first + (last - first) * (index / (count - 1) if count > 1 else 0.5) for index in range(count)]
+
+
+def host_list(settings: Settings, hosts: list[str]) -> str:
+    """Writes a host list, and returns the entry that reads it."""
+    path = settings.scratch / "seeds.txt"
+    path.write_text("\n".join(hosts) + "\n")
+    return f"provider=file file={path}"
+
+
+def start_seed(agents: Agents, address: str) -> float:
+    """Starts an agent without seeds, and returns the last time at which it was not known to listen."""
+    moment = time.monotonic()
+    seed = agents.start(address)
+    deadline = moment + 30
+    while (now := time.monotonic()) < deadline:
+        with socket.socket() as probe:
+            probe.settimeout(1)
+            if probe.connect_ex((address, PORT)) == 0:
+                return moment
+        moment = now
+        agents.watch(now + 0.005)
+    raise agents.failure(seed, "does not listen after 30 s")
+
+
+def wait_for_join(agents: Agents, agent: Agent, seed: str) -> float:
+    """Returns the time at which an agent has logged its seed as a member."""
+    agents.expect(agent, "joined", 90, lambda: seed in agent.members)
+    return agent.members[seed]
+
+
+def late_joins(settings: Settings, program: Program, count: int) -> list[float]:
+    """Returns for each pair of agents the seconds from when the seed listens until the other one has joined."""
+    say(f"joins: {program.name} with late seeds")
+    seeds = addresses("10.2.0.1", count)
+    with Agents(settings, program) as agents:
+        waiting, due = [], []
+        for host, seed, delay in zip(addresses("10.1.0.1", count), seeds, spread(3, 12, count)):
+            due.append(time.monotonic() + delay)
+            waiting.append(agents.start(host, [seed]))
+        listening = []
+        for seed, moment in zip(seeds, due):
+            agents.watch(moment)
+            listening.append(start_seed(agents, seed))
+        return [wait_for_join(agents, agent, seed) - since for agent, seed, since in zip(waiting, seeds, listening)]
+
+
+def silent_join(settings: Settings, program: Program, silent_count: int, position: int) -> float:
+    """Returns the seconds from the start of an agent until its join, if only the seed at one position answers."""
+    say(f"joins: {program.name} with the live seed at position {position + 1} of {silent_count + 1}")
+    seeds = addresses("10.2.0.1", silent_count + 1)
+    live = seeds[position]
+    entries = [host_list(settings, seeds)] if isinstance(program, Dkron) else seeds
+    with silenced([seed for seed in seeds if seed != live]), Agents(settings, program) as agents:
+        agents.watch(start_seed(agents, live) + 0.5)
+        start = time.monotonic()
+        return wait_for_join(agents, agents.start("10.1.0.1", entries), live) - start
+
+
+def refused_attempt(settings: Settings) -> tuple[float, float]:
+    """Returns the CPU seconds and the peak megabytes of an agent at the end of its first attempt."""
+    say(f"joins: dkron with {REFUSING_SEEDS:,} seeds that refuse")
+    with Agents(settings, Dkron(settings)) as agents:
+        agent = agents.start("10.1.0.1", [host_list(settings, addresses("10.16.0.1", REFUSING_SEEDS))])
+
+        def results() -> list[str]:
+            return [line for line in agent.last_lines if " join failed attempt=1 " in line]
+
+        agents.expect(agent, "ended its first attempt", 300, results)
+        if f" {REFUSING_SEEDS} refused" not in results()[0].replace(",", ""):
+            raise agents.failure(agent, "was not refused by all seeds")
+        return agent.cpu_seconds(), agent.megabytes("VmHWM")
+
+
+def measure(settings: Settings) -> Report:
+    dkron, serf = Dkron(settings), Serf()
+    commands = [["dkron", *dkron.agent_command("IP", ["ENTRY"])[1:]], serf.agent_command("IP", ["SEED"])]
+    report = Report("Serf", [" ".join(command) for command in commands])
+    with private_network():
+        if settings.includes("joins/late"):
+            count = settings.runs or LATE_PAIRS
+            own, peer = late_joins(settings, dkron, count), late_joins(settings, serf, count)
+            work = "a seed starts 3 to 12 s late: from then until the join"
+            report.rows.append(Row(f"{work}, median", "s", median(own), median(peer)))
+            report.rows.append(Row(f"{work}, maximum", "s", max(own), max(peer), LATE_JOIN))
+            report.runs.append(f"{count} with a late seed")
+
+        if settings.includes("joins/silent"):
+            count = settings.runs or SILENT_RUNS
+            times = [silent_join(settings, dkron, SILENT_SEEDS, round(at)) for at in spread(0, SILENT_SEEDS, count)]
+            work = f"one live seed among {SILENT_SEEDS} silent ones (Serf: behind one)"
+            report.rows.append(Row(work, "s", median(times), silent_join(settings, serf, 1, 1), SILENT_JOIN))
+            report.runs.append(f"{count} with silent seeds (Serf: 1)")
+
+        if settings.includes("joins/refused"):
+            count = settings.runs or 1
+            cpu, memory = zip(*(refused_attempt(settings) for _ in range(count)))
+            work = f"first attempt with {REFUSING_SEEDS:,} seeds that refuse"
+            report.rows += [Row(f"{work}, CPU", "s", median(cpu)), Row(f"{work}, peak memory", "MB", median(memory))]
+            report.runs.append(f"{count} with seeds that refuse")
+    return report

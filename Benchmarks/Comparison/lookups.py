@@ -1,0 +1,122 @@
+"""The group `lookups`: `dkron discover` and go-discover read the same fleets from the local server."""
+
+import sys
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass
+from statistics import median
+
+from cloud import local_cloud
+from fleets import private_address
+from harness import SOURCES, Settings, run, say
+from plot import Panel, log_log_plot
+from results import BenchmarkError, Report, Row, Target
+
+PEER = "go-discover"
+EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
+PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
+CREDENTIALS = {"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "example", "PACKET_AUTH_TOKEN": "example"}
+
+# The runs of dkron and of the peer, by the size of the fleet.
+RUNS = {10: (21, 21), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
+
+SMALL_CPU = Target(must=1.0, goal=0.5, is_ratio=True)
+BUNDLE_CPU = Target(must=1.1, goal=1.0, is_ratio=True)
+LARGE_CPU = Target(must=0.15, goal=0.07, is_ratio=True)
+LARGE_MEMORY = Target(must=45, goal=30)
+PACKET_CPU = Target(must=0.25, goal=0.1, is_ratio=True)
+
+
+@dataclass(frozen=True)
+class Cost:
+    cpu_ms: float
+    peak_mb: float
+
+
+def check_machines(program: str, addresses: list[str], size: int) -> None:
+    """Fails unless the addresses are those of the fleet, each of them once."""
+    found, expected = Counter(addresses), Counter(map(private_address, range(size)))
+    if found != expected:
+        missing, surplus = list(expected - found), list(found - expected)
+        raise BenchmarkError(
+            f"cannot compare the lookups: of {size:,} machines, {program} misses {len(missing):,} {missing[:3]}, "
+            f"and prints {len(surplus):,} others or duplicates {surplus[:3]}"
+        )
+
+
+def look_up(settings: Settings, command: list[str], size: int, variables: Mapping[str, str]) -> Cost:
+    output = run(
+        *(sys.executable, "-I", "-S", str(SOURCES / "usage.py"), *command),
+        folder=settings.scratch,
+        environment={**settings.environment, **CREDENTIALS, **variables},
+        limit=900,
+    )
+    *addresses, seconds, kilobytes = output.split()
+    check_machines(command[0], addresses, size)
+    return Cost(float(seconds) * 1000, int(kilobytes) / 1024)
+
+
+def compare(settings: Settings, query: str, size: int, variables: Mapping[str, str]) -> tuple[Cost, Cost]:
+    """Returns the median costs of dkron and of the peer, which run in turns."""
+    query = query.format(size)
+    say(" ".join(["lookups:", query, *variables]))
+    commands = [str(settings.dkron), "discover", query], [str(settings.discover), "-q", "addrs", *query.split()]
+    runs = [settings.runs or count for count in RUNS[size]]
+    samples: tuple[list[Cost], list[Cost]] = ([], [])
+    for turn in range(max(runs)):
+        for command, count, costs in zip(commands, runs, samples):
+            if turn < count:
+                costs.append(look_up(settings, command, size, variables))
+    own, peer = (Cost(median(c.cpu_ms for c in costs), median(c.peak_mb for c in costs)) for costs in samples)
+    return own, peer
+
+
+def cpu_row(work: str, costs: tuple[Cost, Cost], target: Target | None) -> Row:
+    return Row(f"{work}, CPU", "ms", costs[0].cpu_ms, costs[1].cpu_ms, target)
+
+
+def ec2_rows(size: int, costs: tuple[Cost, Cost]) -> list[Row]:
+    work, is_large = f"{size:,} EC2 instances", size >= 10_000
+    return [
+        cpu_row(work, costs, LARGE_CPU if is_large else SMALL_CPU if size == 10 else None),
+        Row(f"{work}, peak memory", "MB", costs[0].peak_mb, costs[1].peak_mb, LARGE_MEMORY if is_large else None),
+    ]
+
+
+def plot(costs: Mapping[int, tuple[Cost, Cost]]) -> str:
+    names = list(enumerate(["dkron", PEER]))
+    cpu = {name: [(size, pair[side].cpu_ms) for size, pair in costs.items()] for side, name in names}
+    memory = {name: [(size, pair[side].peak_mb) for size, pair in costs.items()] for side, name in names}
+    return log_log_plot("EC2 instances", [Panel("CPU of one lookup (ms)", cpu), Panel("Peak memory (MB)", memory)])
+
+
+def measure(settings: Settings) -> Report:
+    query = EC2_QUERY.format("SIZE")
+    commands = [f"query='{query}'", f"query='{PACKET_QUERY.replace('{:012}', 'SIZE')}'"]
+    report = Report(PEER, [*commands, 'dkron discover "$query"', "discover -q addrs $query"])
+    for size, counts in RUNS.items():
+        own, peer = (settings.runs or count for count in counts)
+        report.runs.append(f"{own} for {size:,} machines" + ("" if own == peer else f" ({PEER}: {peer})"))
+
+    with local_cloud(settings.scratch) as certificates:
+        with certificates.installed():
+            sizes = [size for size in RUNS if settings.includes(f"lookups/{size}")]
+            costs = {size: compare(settings, EC2_QUERY, size, {}) for size in sizes}
+            report.rows += [row for size in sizes for row in ec2_rows(size, costs[size])]
+            if len(sizes) == len(RUNS):
+                report.plots["performance-lookups.svg"] = plot(costs)
+            if settings.includes("lookups/packet"):
+                devices = compare(settings, PACKET_QUERY, 10_000, {})
+                report.rows.append(cpu_row("10,000 Packet devices", devices, PACKET_CPU))
+
+        if settings.includes("lookups/bundle"):
+            roots = f"{certificates.root_count} roots"
+            # Without AWS_SDK_LOAD_CONFIG, go-discover ignores AWS_CA_BUNDLE.
+            together = {"AWS_CA_BUNDLE": str(certificates.roots_and_ca), "AWS_SDK_LOAD_CONFIG": "1"}
+            apart = {"AWS_CA_BUNDLE": str(certificates.roots), "SSL_CERT_FILE": str(certificates.ca)}
+            for work, variables in [
+                (f"10 instances, {roots} and the CA in `AWS_CA_BUNDLE`", together),
+                (f"10 instances, {roots} there, the CA in `SSL_CERT_FILE`", apart),
+            ]:
+                report.rows.append(cpu_row(work, compare(settings, EC2_QUERY, 10, variables), BUNDLE_CPU))
+    return report

@@ -1,0 +1,79 @@
+"""The rows of the benchmark, their targets, and the table that shows them."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+
+class BenchmarkError(Exception):
+    """A measurement has failed, so there is no figure."""
+
+
+@dataclass(frozen=True)
+class Target:
+    """Upper limits for a figure of dkron: in the unit of its row, or as multiples of the peer's figure."""
+
+    must: float
+    goal: float
+    is_ratio: bool = False
+
+
+@dataclass(frozen=True)
+class Row:
+    work: str
+    unit: str
+    dkron: float
+    peer: float | None = None
+    target: Target | None = None
+
+    @property
+    def ratio(self) -> float | None:
+        return self.dkron / self.peer if self.peer else None
+
+    @property
+    def misses_must(self) -> bool:
+        return self.target is not None and not self._is_within(self.target.must)
+
+    def cells(self) -> list[str]:
+        peer = "" if self.peer is None else f"{number(self.peer)} {self.unit}"
+        ratio = "" if self.ratio is None else f"{number(self.ratio)}x"
+        limits = [self._verdict(self.target.must), self._verdict(self.target.goal)] if self.target else ["", ""]
+        return [self.work, f"{number(self.dkron)} {self.unit}", peer, ratio, *limits]
+
+    def _is_within(self, limit: float) -> bool:
+        figure = self.ratio if self.target and self.target.is_ratio else self.dkron
+        return figure is not None and figure <= limit
+
+    def _verdict(self, limit: float) -> str:
+        unit = "x" if self.target and self.target.is_ratio else f" {self.unit}"
+        return f"{limit:g}{unit}: {'yes' if self._is_within(limit) else 'NO'}"
+
+
+@dataclass
+class Report:
+    """What one group has measured."""
+
+    peer: str
+    commands: list[str]
+    rows: list[Row] = field(default_factory=list)
+    # Phrases that say how many runs are behind the rows.
+    runs: list[str] = field(default_factory=list)
+    # The text of each plot, by the name of its file.
+    plots: dict[str, str] = field(default_factory=dict)
+
+    def table(self) -> list[list[str]]:
+        return [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in self.rows)]
+
+
+def number(value: float) -> str:
+    """Returns a figure with three significant digits, or more before the point."""
+    return f"{value:,.0f}" if value >= 99.95 else f"{value:#.3g}"
+
+
+def aligned(table: Sequence[Sequence[str]]) -> str:
+    widths = [max(map(len, column)) for column in zip(*table)]
+    return "\n".join("  ".join(map(str.ljust, cells, widths)).rstrip() for cells in table)
+
+
+def markdown(table: Sequence[Sequence[str]]) -> str:
+    lines = ["|" + "".join(f" {cell} |" if cell else " |" for cell in cells) for cells in table]
+    return "\n".join([lines[0], "|---" * len(table[0]) + "|", *lines[1:]])
