@@ -2,6 +2,7 @@
 
 import os
 import time
+from pathlib import Path
 from statistics import median
 
 from agents import Agent, Agents, Dkron, Program, Serf
@@ -17,6 +18,8 @@ IDLE_SECONDS = 15
 # The least time between the forming of the cluster and the idle period, for the last broadcasts.
 SETTLING_SECONDS = 5
 FORMING_LIMIT = 180
+# The CPU seconds that other programs may take during the start without a warning.
+FOREIGN_CPU_LIMIT = 3
 
 # The work, unit and target of each figure of a round.
 FIGURES = {
@@ -28,6 +31,12 @@ FIGURES = {
     "private": ("idle member, private memory", "MB", Target(must=4.8, goal=4)),
     "idle_traffic": ("idle member, sent traffic", "B/s", None),
 }
+
+
+def machine_cpu_seconds() -> float:
+    """Returns the CPU time of all programs so far, including the time that a hypervisor has withheld."""
+    user, nice, system, _, _, *interrupts_and_steal = map(int, Path("/proc/stat").read_text().split()[1:9])
+    return (user + nice + system + sum(interrupts_and_steal)) / os.sysconf("SC_CLK_TCK")
 
 
 def start_at_once(agents: Agents) -> tuple[list[Agent], float]:
@@ -44,6 +53,7 @@ def start_at_once(agents: Agents) -> tuple[list[Agent], float]:
 
 def measure_start(agents: Agents, members: list[Agent], start: float, bytes_before: int) -> dict[str, float]:
     figures: dict[str, float] = {}
+    machine_before = machine_cpu_seconds()
 
     def is_formed() -> bool:
         if "forming" not in figures and all(len(member.members) == SIZE - 1 for member in members):
@@ -54,6 +64,8 @@ def measure_start(agents: Agents, members: list[Agent], start: float, bytes_befo
     agents.watch(start + START_SECONDS, is_formed)
     agents.watch(start + START_SECONDS)
     figures["start_cpu"] = sum(member.cpu_seconds() for member in members)
+    if (foreign := machine_cpu_seconds() - machine_before - figures["start_cpu"]) > FOREIGN_CPU_LIMIT:
+        say(f"warning: other programs took {foreign:.0f} s of CPU in this round; repeat it on an idle machine")
     if not agents.watch(start + FORMING_LIMIT, is_formed):
         last = min(members, key=lambda member: len(member.members))
         raise agents.failure(last, f"sees only {len(last.members)} other members after {FORMING_LIMIT} s")
@@ -82,7 +94,7 @@ def run_round(settings: Settings, program: Program) -> dict[str, float]:
         # The agents answer these commands only now, so that this work is not in the figures.
         for member in members:
             if wrong := agents.ask_for_members(member) ^ {other.address for other in members}:
-                raise agents.failure(member, f"has a wrong list of members: it differs in {sorted(wrong)}")
+                raise agents.failure(member, f"is wrong about {sorted(wrong)}, as can happen on a busy machine")
     say(f"cluster: {program.name}: " + " ".join(f"{name}={number(value)}" for name, value in figures.items()))
     return figures
 
