@@ -1,9 +1,10 @@
-import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinTestKit
 import LocalSystem
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("Chains of certificates, and the remedy for each failure", .realTime, .needs("openssl"))
 struct CertificateChainTests {
@@ -24,6 +25,17 @@ struct CertificateChainTests {
       try await authority.issue(name, by: "ca", extensions: extensions)
     }
     try await authority.issue("server", by: "issuing", extensions: ["subjectAltName=IP:127.0.0.1"])
+  }
+
+  @Test("A certificate is parsed once, however many bundles have it")
+  func parsedOnce() async throws {
+    try await withTestAuthority { authority in
+      try await addIssuers(authority)
+      let (root, issuing, anchors) = (try authority.text("ca.pem"), try authority.text("issuing.pem"), TrustAnchors())
+      let first = anchors.all(in: root + issuing + root)
+      let second = anchors.all(in: (issuing + root).replacing("\n", with: "\r"))
+      #expect(first.count == 2 && first.elementsEqual(second.reversed(), by: ===))
+    }
   }
 
   @Test("An intermediate certificate ends a chain, wherever it is trusted")

@@ -21,16 +21,15 @@ package enum JSONLimits {
     var total = 0
     // The number of values so far in each open array or object.
     var counts: [Int] = []
-    var isInString = false
-    var isEscaped = false
-    for byte in bytes {
-      if isInString {
-        isInString = isEscaped || byte != UInt8(ascii: "\"")
-        isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
-        continue
-      }
-      switch byte {
-      case UInt8(ascii: "\""): isInString = true
+    var index: Int = 0
+    while index < bytes.count {
+      defer { index += 1 }
+      switch bytes[index] {
+      case UInt8(ascii: "\""):
+        index += 1
+        while index < bytes.count, bytes[index] != UInt8(ascii: "\"") {
+          index += bytes[index] == UInt8(ascii: "\\") ? 2 : 1
+        }
       case UInt8(ascii: "]"), UInt8(ascii: "}"): _ = counts.popLast()
       case UInt8(ascii: "["), UInt8(ascii: "{"):
         total += 1
@@ -57,7 +56,9 @@ extension JSONDecoder {
       throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "The text is not UTF-8."))
     }
     try JSONLimits.check(bytes)
-    return try decode(type, from: Data(String(decoding: Self.withoutLoneSurrogates(bytes), as: UTF8.self).utf8))
+    let text: [UInt8] = Self.withoutLoneSurrogates(bytes)
+    let isASCII: Bool = text.reduce(0, |) < 0x80
+    return try decode(type, from: isASCII ? Data(text) : Data(String(decoding: text, as: UTF8.self).utf8))
   }
 
   /// Replaces escapes for one half of a character, which remain if a service cuts off a name in an emoji. The decoder

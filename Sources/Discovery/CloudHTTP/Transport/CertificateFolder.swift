@@ -51,5 +51,9 @@ package struct CertificateFolder {
     return listing.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }.sorted()
   }
 
-  private static func isLink(_ name: String) -> Bool { name.wholeMatch(of: /[0-9A-Fa-f]{8}\.[0-9]+/) != nil }
+  /// Returns whether a name has eight hexadecimal digits, a dot and a number. A `Regex` is slow to load.
+  private static func isLink(_ name: String) -> Bool {
+    let parts: [Substring] = name.split(separator: ".", omittingEmptySubsequences: false)
+    return parts.count == 2 && parts[0].utf8.count == 8 && UInt32(parts[0], radix: 16) != nil && UInt(parts[1]) != nil
+  }
 }

@@ -130,15 +130,17 @@ extension ClientSettings {
   ) throws(HTTPTransportError) -> TLSConfiguration {
     var configuration = TLSConfiguration.makeClientConfiguration()
     if let pem = tls.rootsPEM {
-      configuration.trustRoots = .certificates(try Self.trustAnchors(pem, name: "the root certificates, as in cacert"))
+      configuration.trustRoots = .certificates(
+        try Self.trustAnchors(pem, in: trusted, name: "the root certificates, as in cacert"))
     } else if !readsAllRoots, let indexedFolder = trusted.indexedFolder {
-      // `file` also accepts a folder. If the server is not trusted, the next attempt also uses `additionalRootsPEM`.
+      // `file` also accepts a folder. Invalid additional roots are reported only if the server is not trusted.
       configuration.trustRoots = .file(indexedFolder)
+      configuration.additionalTrustRoots = [.certificates(trusted.anchors.all(in: tls.additionalRootsPEM ?? ""))]
     } else {
       configuration.trustRoots = try trusted.all().map { .certificates($0) } ?? .default
       if let pem = tls.additionalRootsPEM {
         configuration.additionalTrustRoots = [
-          .certificates(try Self.trustAnchors(pem, name: "the additional root certificates"))
+          .certificates(try Self.trustAnchors(pem, in: trusted, name: "the additional root certificates"))
         ]
       }
     }
@@ -166,8 +168,10 @@ extension ClientSettings {
     return configuration
   }
 
-  private static func trustAnchors(_ pem: String, name: String) throws(HTTPTransportError) -> [NIOSSLCertificate] {
-    let certificates: [NIOSSLCertificate] = TrustedCertificates.trustAnchors(in: pem)
+  private static func trustAnchors(_ pem: String, in trusted: TrustedCertificates, name: String)
+    throws(HTTPTransportError) -> [NIOSSLCertificate]
+  {
+    let certificates: [NIOSSLCertificate] = trusted.anchors.all(in: pem)
     if certificates.isEmpty { throw HTTPTransportError(.misconfigured, "cannot read \(name): the PEM data is invalid") }
     return certificates
   }
