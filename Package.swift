@@ -90,9 +90,9 @@ let package = Package(
     .executableTarget(
       name: "dkron",
       dependencies: [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinCryptography", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress", "PeerDiscovery",
-        "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging,
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CMalloc", "DkronAgent", "JoinCryptography",
+        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress",
+        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging,
       ],
       path: "\(Folder.agent.rawValue)/dkron",
       swiftSettings: strict,
@@ -118,8 +118,8 @@ let package = Package(
     Folder.agent.library(
       "StatusServer",
       [
-        "AgentAPI", "JoinMembership", "JoinPrimitives", "LocalSystem", hummingbird, hummingbirdCore, lifecycle, logging,
-        nioCore, nioHTTPTypes,
+        "AgentAPI", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", hummingbird,
+        hummingbirdCore, lifecycle, logging, nioCore, nioHTTPTypes, nioPosix,
       ],
       resources: [.embedInCode("Page/index.html")]),
 
@@ -133,9 +133,10 @@ let package = Package(
     Folder.join.library(
       "RetryJoin",
       [
-        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", lifecycle, logging,
+        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", hashTree, lifecycle,
+        logging,
       ]),
-    Folder.join.library("JoinMembership", ["JoinPrimitives"]),
+    Folder.join.library("JoinMembership", ["JoinPrimitives", hashTree]),
     Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", nioCore, nioPosix]),
     Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "NodeAddress", "SeedDialing", logging]),
     Folder.join.library(
@@ -171,8 +172,8 @@ let package = Package(
     Folder.gossip.library(
       "GossipMembership",
       [
-        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem", "SeedDialing", logging,
-        nioCore, nioPosix,
+        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem", "SeedDialing", hashTree,
+        logging, nioCore, nioPosix,
       ]
     ),
     Folder.gossip.library(
@@ -194,6 +195,7 @@ let package = Package(
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
     Folder.support.library("YAMLTree", ["CLibYAML", "JoinPrimitives"]),
+    .systemLibrary(name: "CMalloc", path: "\(Folder.support.rawValue)/CMalloc"),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
@@ -251,14 +253,14 @@ let package = Package(
       "GossipMembership",
       [
         "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "JoinTestKit",
-        logging, nioCore, nioPosix,
+        "LocalSystem", hashTree, logging, nioCore, nioPosix,
       ]
     ),
     tests(
       "RetryJoin",
       [
         "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NameResolution",
-        "RetryJoin", "SimulationKit", lifecycle, logging,
+        "RetryJoin", "SimulationKit", hashTree, lifecycle, logging,
       ]
     ),
     tests(
@@ -306,9 +308,6 @@ if tools != nil {
   package.targets += [
     .executableTarget(
       name: "simulate", dependencies: ["GossipCore", "SimulationKit"], path: "Benchmarks/Simulate",
-      swiftSettings: strict),
-    .executableTarget(
-      name: "cluster", dependencies: ["GossipCore", "JoinMembership", "JoinPrimitives"], path: "Benchmarks/Cluster",
       swiftSettings: strict),
     .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
     .executableTarget(

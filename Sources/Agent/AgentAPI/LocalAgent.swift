@@ -67,7 +67,9 @@ package struct LocalAgent: Sendable {
 
   /// Returns whether an agent answers at the socket in the data folder.
   package func isRunning() async -> Bool {
-    (try? await send(.GET, "/health", to: socket)) != nil
+    // Each start asks this, and the first HTTP request of a process takes milliseconds.
+    guard await BlockingExecutor.run({ access(socket, F_OK) == 0 }) else { return false }
+    return (try? await send(.GET, "/health", to: socket)) != nil
   }
 
   /// Sends a GET request. This also works if the agent cannot write to its data folder.

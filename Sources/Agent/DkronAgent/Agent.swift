@@ -45,19 +45,24 @@ package enum Agent {
     let reload = ReloadService(
       signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
     let expectExit: @Sendable () -> Void = { watchdog.expectExit(within: stopTime) }
-    // The services stop one after the other, from last to first.
+    // The services stop one after the other, from last to first. Without a name, each would be described by reflection,
+    // which takes milliseconds.
     var services: [ServiceGroupConfiguration.ServiceConfiguration] = [
-      .init(service: ForcedExitService(onFirstSignal: expectExit)),
-      .init(service: StatusService(serve: status.serveSocket)),
+      .init(service: ForcedExitService(onFirstSignal: expectExit), serviceName: "exit"),
+      .init(service: StatusService(serve: status.serveSocket), serviceName: "socket"),
       // If the HTTP server cannot start, the node leaves the cluster before the agent ends.
-      .init(service: StatusService(serve: serveHTTP), failureTerminationBehavior: .gracefullyShutdownGroup),
-      .init(service: node),
-      .init(service: reload),
+      .init(
+        service: StatusService(serve: serveHTTP), failureTerminationBehavior: .gracefullyShutdownGroup,
+        serviceName: "http"),
+      .init(service: node, serviceName: "node"),
+      .init(service: reload, serviceName: "reload"),
       .init(
         service: LeaveRequestService(requests: node.leaveRequests.stream, onRequest: expectExit),
-        successTerminationBehavior: .gracefullyShutdownGroup),
+        successTerminationBehavior: .gracefullyShutdownGroup, serviceName: "leave"),
     ]
-    if let systemd { services.insert(.init(service: SystemdService(notifier: systemd, node: node)), at: 0) }
+    if let systemd {
+      services.insert(.init(service: SystemdService(notifier: systemd, node: node), serviceName: "systemd"), at: 0)
+    }
     let quiet = Logger(label: "lifecycle") { _ in SwiftLogNoOpLogHandler() }
     do {
       try await ServiceGroup(

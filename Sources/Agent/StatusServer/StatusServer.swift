@@ -1,12 +1,16 @@
 internal import AgentAPI
+internal import CloudHTTP
 internal import FoundationEssentials
 internal import Hummingbird
 internal import HummingbirdCore
+internal import JoinDiscovery
 internal import JoinMembership
 package import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import NIOCore
+internal import NIOPosix
+internal import ServiceLifecycle
 
 /// The agent's HTTP server for the status page, health checks, metrics and commands, on a TCP address or a Unix socket.
 ///
@@ -80,15 +84,24 @@ package struct StatusServer: Sendable {
       }
     // The caller logs errors, so the log lines of Hummingbird are not needed.
     let quiet = Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
-    let application = Application(
-      router: routes(),
-      server: .http1(configuration: .init(additionalChannelHandlers: [IdleConnectionHandler(table: connections)])),
-      configuration: ApplicationConfiguration(
-        address: bind, serverName: nil,
-        availableConnectionsDelegate: MaximumAvailableConnections(connections.limit, logger: quiet)),
-      onServerRunning: { [onListening] channel in await onListening(channel.localAddress?.port) }, logger: quiet)
+    let responder: RouterResponder<StatusContext> = routes().buildResponder()
+    let limit: MaximumAvailableConnections = MaximumAvailableConnections(connections.limit, logger: quiet)
     do {
-      try await application.run()
+      // An `Application` would wake up every second to format the date, which is much of an idle agent's work.
+      try await HTTPServerBuilder.http1(
+        configuration: .init(additionalChannelHandlers: [IdleConnectionHandler(table: connections)])
+      ).buildServer(
+        configuration: ServerConfiguration(address: bind, availableConnectionsDelegate: limit),
+        eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quiet
+      ) { (request, writer: consuming ResponseWriter, channel) in
+        let context: StatusContext = StatusContext(source: .init(channel: channel, logger: quiet))
+        var response: Response =
+          (try? await responder.respond(to: request, context: context)) ?? Response(status: .internalServerError)
+        response.headers[.date] = HTTPDate.format(SystemWallClock().now)
+        try await writer.write(response: response.head, body: response.body)
+      } onServerRunning: { [onListening] channel in
+        await onListening(channel.localAddress?.port)
+      }.run()
     } catch {
       throw ListenFailure(error)
     }

@@ -3,6 +3,8 @@ import JoinPrimitives
 import LocalSystem
 
 /// The command `dkron` with its subcommands.
+///
+/// Each of them states its `commandName`, because deriving it from the type would slow down every start.
 struct Dkron: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: ProgramName.current,

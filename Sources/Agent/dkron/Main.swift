@@ -1,6 +1,7 @@
 import AgentAPI
 import AgentConfiguration
 import ArgumentParser
+import CMalloc
 import DkronAgent
 import Glibc
 import LocalSystem
@@ -14,6 +15,8 @@ enum Main {
     // A parent process may have ignored this signal. The system would then discard the exit codes of credential
     // programs.
     signal(SIGCHLD, SIG_DFL)
+    // A heap for each thread would take more memory and system calls, and the threads seldom work at the same time.
+    mallopt(M_ARENA_MAX, 1)
     reserveStandardStreams()
     let arguments = GoFlagSyntax.normalize(Array(ProcessArguments.all.dropFirst()))
     let isAgent = arguments.first == AgentCommand._commandName

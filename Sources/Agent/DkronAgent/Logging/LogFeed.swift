@@ -41,7 +41,8 @@ package final class LogFeed: Sendable {
     state.withLock { state in
       if !isLogged, state.readers.isEmpty { return }
       let line = Line(level: line.level, text: line.formatted(as: .text))
-      if isLogged { state.latest = state.latest.suffix(Self.latestCount - 1) + [line] }
+      if isLogged { state.latest.append(line) }
+      if state.latest.count > Self.latestCount { state.latest.removeFirst() }
       for (number, reader) in state.readers where reader.level <= line.level {
         state.readers[number] = Self.send(line.text, to: reader)
       }

@@ -51,7 +51,11 @@ struct LogLine {
   /// A line such as `WARN  event key=value | explanation`.
   private var text: String {
     let level = level.name.uppercased()
-    let parts = Self.singleLine(message).split(separator: " | ", maxSplits: 1, omittingEmptySubsequences: false)
+    // Most messages are a few plain words, and splitting them would take half of the time.
+    let parts: [Substring] =
+      message.utf8.allSatisfy { (0x20..<UInt8(ascii: "|")).contains($0) }
+      ? [message[...]]
+      : Self.singleLine(message).split(separator: " | ", maxSplits: 1, omittingEmptySubsequences: false)
     var event = "\(level)\(String(repeating: " ", count: max(0, 6 - level.count)))\(parts[0])"
     let explanations = parts.dropFirst().map(String.init)
     for (key, value) in Self.sorted(fields) {

@@ -4,7 +4,7 @@ import DkronAgent
 
 struct Completion: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Print a completion script for a shell.",
+    commandName: "completion", abstract: "Print a completion script for a shell.",
     discussion: "For bash: dkron completion bash > /etc/bash_completion.d/dkron")
 
   @Argument(help: "bash, zsh or fish.", completion: .list(["bash", "zsh", "fish"])) var shell: String

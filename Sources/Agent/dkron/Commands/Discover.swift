@@ -11,7 +11,7 @@ import PeerDiscovery
 
 struct Discover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Look up entries and print the addresses that they return, one per line.",
+    commandName: "discover", abstract: "Look up entries and print the addresses that they return, one per line.",
     discussion: """
       Without arguments, this looks up the entries in the configuration. Exit code 0: the lookup succeeded, even if it \
       found nothing; 69: a lookup failed and nothing was found, or no address answers (--probe). The exit code \

@@ -8,7 +8,7 @@ import LocalSystem
 
 struct ForceLeave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Mark a failed member as left.",
+    commandName: "force-leave", abstract: "Mark a failed member as left.",
     discussion: "Otherwise, the other members try to reach it for 24 hours (serf-reconnect-timeout).")
 
   @OptionGroup var local: LocalAgentOptions

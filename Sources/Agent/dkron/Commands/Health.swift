@@ -4,6 +4,7 @@ import DkronAgent
 
 struct Health: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
+    commandName: "health",
     abstract: "Exit with code 0 if the agent on this machine answers, for health checks of containers.")
 
   @OptionGroup var local: LocalAgentOptions

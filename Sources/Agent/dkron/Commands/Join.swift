@@ -7,7 +7,7 @@ import JoinPrimitives
 
 struct Join: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Look up entries and join the members that they return, once.",
+    commandName: "join", abstract: "Look up entries and join the members that they return, once.",
     discussion: """
       The agent on this machine does this, with its own files and variables for @file: and @env: references. If it has \
       given up joining, it also tries its configured entries again. Exit code 0: joined at least one member; 1: joined \

@@ -6,7 +6,7 @@ import JoinDiscovery
 
 struct Keygen: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Print a new gossip key for --encrypt, in base64.")
+    commandName: "keygen", abstract: "Print a new gossip key for --encrypt, in base64.")
 
   @Option(help: "The length of the key in bytes: 16, 24 or 32.") var bytes = "32"
 

@@ -7,7 +7,7 @@ import LocalSystem
 
 struct Keys: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "List or change the gossip keys of all members.",
+    commandName: "keys", abstract: "List or change the gossip keys of all members.",
     discussion: """
       To replace the key while the cluster runs, create a new one with 'dkron keygen'. Then run 'dkron keys install' \
       and 'dkron keys use' with the new key, and 'dkron keys remove' with the ID of the old one. This also changes the \
@@ -29,7 +29,7 @@ struct Keys: ParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Show the keys of each member by their IDs.",
+      commandName: "list", abstract: "Show the keys of each member by their IDs.",
       discussion: "The first key of a member encrypts. The ID of a key does not reveal it.")
 
     @OptionGroup var options: Options
@@ -40,7 +40,8 @@ struct Keys: ParsableCommand {
   }
 
   struct Install: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Add a key, which does not encrypt yet.")
+    static let configuration = CommandConfiguration(
+      commandName: "install", abstract: "Add a key, which does not encrypt yet.")
 
     @OptionGroup var options: Options
     @Argument(help: "The key, or a reference to it: @file:/path or @env:NAME.") var key: String
@@ -51,7 +52,7 @@ struct Keys: ParsableCommand {
   }
 
   struct Use: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Encrypt with an installed key.")
+    static let configuration = CommandConfiguration(commandName: "use", abstract: "Encrypt with an installed key.")
 
     @OptionGroup var options: Options
     @OptionGroup var safety: ForceOption
@@ -65,7 +66,8 @@ struct Keys: ParsableCommand {
   }
 
   struct Remove: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Remove a key that no longer encrypts.")
+    static let configuration = CommandConfiguration(
+      commandName: "remove", abstract: "Remove a key that no longer encrypts.")
 
     @OptionGroup var options: Options
     @OptionGroup var safety: ForceOption

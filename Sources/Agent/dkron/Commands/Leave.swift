@@ -5,7 +5,7 @@ import DkronAgent
 
 struct Leave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Leave the cluster and stop the agent on this machine.",
+    commandName: "leave", abstract: "Leave the cluster and stop the agent on this machine.",
     discussion: "SIGTERM has the same effect. The command ends when the agent has ended. A sidecar only stops.")
 
   @OptionGroup var local: LocalAgentOptions

@@ -4,7 +4,7 @@ import DkronAgent
 import JoinMembership
 
 struct Members: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(abstract: "List the members of the cluster.")
+  static let configuration = CommandConfiguration(commandName: "members", abstract: "List the members of the cluster.")
 
   @OptionGroup var local: LocalAgentOptions
   @Flag(help: "Print one JSON array.") var json = false

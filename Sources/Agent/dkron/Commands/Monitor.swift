@@ -6,7 +6,7 @@ import JoinPrimitives
 
 struct Monitor: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Show the log of the agent on this machine until the agent stops.",
+    commandName: "monitor", abstract: "Show the log of the agent on this machine until the agent stops.",
     discussion: "It begins with up to 100 earlier lines. The agent's own log does not change.")
 
   @OptionGroup var local: LocalAgentOptions

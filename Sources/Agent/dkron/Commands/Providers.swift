@@ -7,7 +7,7 @@ import LocalSystem
 
 struct Providers: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "List the providers for cloud queries, or show the options of one.")
+    commandName: "providers", abstract: "List the providers for cloud queries, or show the options of one.")
 
   @Argument(help: "The name of a provider, for example aws.", completion: .list(BuiltinProviders.registry.names))
   var name: String?

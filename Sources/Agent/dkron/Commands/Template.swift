@@ -6,7 +6,7 @@ import LocalSystem
 
 struct Template: ParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Print the result of an address template on this machine.",
+    commandName: "template", abstract: "Print the result of an address template on this machine.",
     discussion: "For example: dkron template '{{ GetPrivateIP }}'")
 
   @Argument(help: "The template, in single quotes.") var template: String

@@ -7,7 +7,7 @@ import NodeAddress
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    abstract: "Check the configuration or entries without using the network.",
+    commandName: "validate", abstract: "Check the configuration or entries without using the network.",
     discussion: "With entries, this checks only them, unless you also give --config.")
 
   @OptionGroup var config: ConfigFileOption

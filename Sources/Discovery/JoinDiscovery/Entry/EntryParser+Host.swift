@@ -67,7 +67,7 @@ extension EntryParser {
         remedy: "give only the host and its gossip port")
     }
     // For example `${SEED}`, `$(SEED)`, `$SEED`, `%SEED%` or `<address>`.
-    if text.contains(/\$[\w{(]|%\w+%|<[^>]+>/) {
+    if text.utf8.contains(where: "$%<".utf8.contains), text.contains(/\$[\w{(]|%\w+%|<[^>]+>/) {
       return error(
         "the placeholder in \(UntrustedText.excerpt(text, limit: 60)) was not filled in", at: 0,
         remedy: "write the host itself, or check the tool that should fill it in")

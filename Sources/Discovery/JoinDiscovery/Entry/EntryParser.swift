@@ -22,7 +22,7 @@ struct EntryParser {
     if let error = typographicCharacterError() { throw error }
     if text.hasPrefix(EntrySyntax.commandPrefix) { return try parseCommand() }
     // A command may contain `{{.Name}}`, for example as a format for Docker.
-    if !text.contains(/\bprovider["']?\s*=\s*["']?exec\b/), let placeholder = EntrySyntax.placeholder(in: text) {
+    if let placeholder = EntrySyntax.placeholder(in: text), !text.contains(/\bprovider["']?\s*=\s*["']?exec\b/) {
       throw error(
         "the placeholder \(placeholder) was not filled in", code: .badTemplate,
         remedy: "check the tool that fills in the template, or write the value yourself")

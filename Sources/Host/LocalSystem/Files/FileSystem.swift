@@ -93,7 +93,9 @@ extension FileError {
     let text = text.drop { $0.isWhitespace || $0 == "\"" || $0 == "'" }
     if text.contains(where: \.isNewline) && text.split(whereSeparator: \.isNewline).count > 1 { return true }
     if ["{", "[", "-----BEGIN"].contains(where: text.hasPrefix) { return true }
-    guard text.wholeMatch(of: /[A-Za-z0-9+\/=_.-]{100,}/) != nil, !hasExtension(text) else { return false }
+    guard text.utf8.count >= 100, text.wholeMatch(of: /[A-Za-z0-9+\/=_.-]+/) != nil, !hasExtension(text) else {
+      return false
+    }
     // Real paths seldom contain a name of 100 characters.
     return text.split(separator: "/").contains { $0.utf8.count >= 100 }
       || (!startsWithFolder(text) && hasRandomWord(text))

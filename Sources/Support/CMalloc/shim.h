@@ -1,0 +1,2 @@
+// The module Glibc lacks this header.
+#include <malloc.h>
