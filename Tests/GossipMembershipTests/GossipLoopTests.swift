@@ -27,7 +27,7 @@ struct GossipLoopTests {
   func cancelledJoin() async throws {
     let node = try TestNode()
     let (outcomes, answer) = AsyncStream.makeStream(of: SeedOutcome.Result.self)
-    node.driver.inputs.post(.join(JoinID(1), PeerAddress(.loopbackV4, port: 1), answer))
+    node.driver.inputs.post(.join(JoinID(1), PeerAddress(.loopbackV4, port: 1), nil, answer))
     node.driver.inputs.post(.cancelJoin(JoinID(1)))
     try await node.run { _ in
       let outcome = await outcomes.first { _ in true }

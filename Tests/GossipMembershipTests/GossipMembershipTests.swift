@@ -2,6 +2,7 @@ import GossipMembership
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Gossip driver", .realTime)
@@ -43,6 +44,18 @@ struct GossipMembershipTests {
         await b.driver.leave()
         try await waitFor(a, "b") { $0.status == .left }
       }
+    }
+  }
+
+  @Test("A join reads the state of a seed over the connection that found it")
+  func oneConnection() async throws {
+    let (node, seed) = (try TestNode(), try LoopbackListener())
+    try await node.run { _ in
+      // Only the first connection is answered.
+      async let _ = DetachedThread.result { seed.respondOnce("HTTP/1.1 400 Bad Request\r\n\r\n") }
+      let outcome = await node.driver.join([seed.seed]).first { _ in true }
+      let result = String(describing: outcome)
+      #expect(result.contains("it answers HTTP"))
     }
   }
 

@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 import Testing

@@ -1,4 +1,5 @@
 import Foundation
+import HashTreeCollections
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -104,16 +105,16 @@ struct PeersFileTests {
     #expect(digests[0].earlier == digests[1].earlier && digests[0].current != digests[1].current)
   }
 
-  @Test("Of a large cluster, 64 to 128 peers are stored")
+  @Test("Of a large cluster, 128 peers are stored")
   func peerLimit() throws {
     try withFolder {
-      let peers = Set((0..<200).map { HostPort(Seed.host(UInt8($0)).address, port: 8946) })
-      try file().store(peers)
+      let peers = TreeSet((0..<200).map { HostPort(Seed.host(UInt8($0)).address, port: 8946) })
+      try file().store(PeersFile.selection(of: peers))
       guard case .peers(let seeds) = file().load() else {
         Issue.record("the file was discarded")
         return
       }
-      #expect((64...128).contains(seeds.count))
+      #expect(seeds.count == 128)
     }
   }
 

@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 import Testing
@@ -8,8 +9,8 @@ import Testing
 struct RejoinTests {
   private static let port: UInt16 = 8946
 
-  private func endpoints(_ hosts: ClosedRange<UInt8>) -> Set<HostPort> {
-    Set(hosts.map { HostPort(Seed.host($0).address, port: Self.port) })
+  private func endpoints(_ hosts: ClosedRange<UInt8>) -> TreeSet<HostPort> {
+    TreeSet(hosts.map { HostPort(Seed.host($0).address, port: Self.port) })
   }
 
   /// Returns a node that has joined 10.0.0.2 in a cluster with these other members.

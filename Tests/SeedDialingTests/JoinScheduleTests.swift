@@ -27,7 +27,7 @@ struct JoinScheduleTests {
     return seeds
   }
 
-  @Test("16 connects start at once, and their number doubles while no seed answers")
+  @Test("16 connects start at once, and their number grows while no seed answers")
   func ramp() {
     var schedule = schedule(1000, connects: 200)
     var started = [startConnects(&schedule).count]
@@ -35,10 +35,22 @@ struct JoinScheduleTests {
       schedule.widen()
       started.append(startConnects(&schedule).count)
     }
-    #expect(started == [16, 16, 32, 64, 72])
+    #expect(started == [16, 48, 136])
   }
 
-  @Test("A thousand silent seeds are all dialed within half a second")
+  @Test("The number of connects does not grow while seeds refuse at once", arguments: [(7, 64), (8, 16)])
+  func quickRefusals(rounds: Int, window: Int) {
+    var schedule = schedule(1000)
+    let isTimerSet = schedule.startRampTimer()
+    for _ in 0..<rounds {
+      for seed in startConnects(&schedule) { _ = schedule.endConnect(to: seed, isAccepted: false) }
+    }
+    schedule.widen()
+    let next = startConnects(&schedule)
+    #expect(isTimerSet && next.count == window)
+  }
+
+  @Test("A thousand silent seeds are all dialed within 150 ms")
   func thousand() {
     var schedule = schedule(1000)
     var count = startConnects(&schedule).count
@@ -49,7 +61,7 @@ struct JoinScheduleTests {
       count += startConnects(&schedule).count
     }
     #expect(count == 1000)
-    #expect(time < .milliseconds(500))
+    #expect(time <= .milliseconds(150))
   }
 
   @Test("The number of connects does not grow while an exchange runs")

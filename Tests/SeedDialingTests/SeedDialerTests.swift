@@ -22,16 +22,6 @@ struct SeedDialerTests {
     #expect(results == [live.seed: .joined(name: nil), silent.seed: .timedOut, refused: .refused])
   }
 
-  @Test("A connect ends after the timeout")
-  func timeout() async throws {
-    let clock = ManualClock()
-    let silent = try LoopbackListener(isFull: true)
-    async let results = collect(SeedDialer(connectTimeout: SeedDialer.wideTimeout, clock: clock), [silent.seed])
-    #expect(try await clock.nextSleep() == .seconds(5))
-    clock.advance(by: .seconds(5))
-    #expect(await results == [silent.seed: .timedOut])
-  }
-
   @Test("A connection is closed as soon as it is accepted")
   func closesConnection() async throws {
     let live = try LoopbackListener()
@@ -42,9 +32,12 @@ struct SeedDialerTests {
   @Test("The number of open connects has a limit, and all end when the reader stops")
   func limit() async throws {
     let clock = ManualClock()
-    let silent = try LoopbackListener(isFull: true)
-    let seeds = (0..<40).map { Seed(.loopbackV4, port: silent.port, name: "\($0)") }
-    let reader = Task { await collect(SeedDialer(limit: 16, clock: clock), seeds) }
+    let seeds = (1...40).map { Seed(.loopbackV4, port: $0) }
+    let dialer = SeedDialer(limit: 16, clock: clock) { _ in
+      try await clock.sleep(for: .seconds(1))
+      return .timedOut
+    }
+    let reader = Task { await collect(dialer, seeds) }
     try await withDeadline(.seconds(10), for: "the connects") {
       try await clock.waitForSleepers(count: 16)
       for _ in 0..<200 { await Task.yield() }

@@ -29,7 +29,7 @@ struct SeedJoinTests {
   ) async {
     let join = SeedJoin(
       dialer: SeedDialer(clock: clock) { _ in nil }, exchangeLimit: 64, knownResult: { _ in nil },
-      exchange: { [clock, state] seed in
+      exchange: { [clock, state] seed, _ in
         let port = seed.port ?? 0
         state.change { state in
           state.exchanges.append(port)

@@ -1,12 +1,15 @@
 internal import GossipCore
 internal import JoinMembership
 internal import NIOCore
+internal import SeedDialing
 internal import Synchronization
 
 /// An input for the task that runs the node.
 enum GossipLoopInput: Sendable {
   /// An input that goes to the node unchanged: a packet, or a command without a response.
   case node(GossipInput)
+  /// A deadline may have passed.
+  case alarm
   /// Another node has connected.
   case accepted(StreamID, from: PeerAddress, any Channel)
   /// A connection that the node has requested is open.
@@ -25,8 +28,8 @@ enum GossipLoopInput: Sendable {
   case latencies(AsyncStream<[String: MemberLatency]>.Continuation)
   /// Yield the protocol versions of each member, then finish this async stream.
   case versions(AsyncStream<[String: MemberVersions]>.Continuation)
-  /// Join the cluster of a seed. The async stream yields the result and finishes.
-  case join(JoinID, PeerAddress, AsyncStream<SeedOutcome.Result>.Continuation)
+  /// Join the cluster of a seed, first over this connection. The async stream yields the result and finishes.
+  case join(JoinID, PeerAddress, SeedConnection?, AsyncStream<SeedOutcome.Result>.Continuation)
   /// End a join without a result.
   case cancelJoin(JoinID)
   /// Use these sockets, or keep the current ones if nil, and announce this address.
@@ -38,13 +41,13 @@ enum GossipLoopInput: Sendable {
   func discard() async {
     switch self {
     case .accepted(_, from: _, let channel), .opened(_, let channel): channel.close(promise: nil)
-    case .join(_, _, let answer): answer.finish()
+    case .join(_, _, _, let answer): answer.finish()
     case .requestKeys(_, let answer): answer.finish()
     case .latencies(let answer): answer.finish()
     case .versions(let answer): answer.finish()
     case .leave(let completion), .ready(let completion): completion.finish()
     case .changeAddress(let sockets, _): await sockets?.close()
-    case .node, .stream, .ended, .keyRingResponse, .cancelJoin: break
+    case .node, .alarm, .stream, .ended, .keyRingResponse, .cancelJoin: break
     }
   }
 }
@@ -82,7 +85,8 @@ final class GossipInputQueue: Sendable {
       case .node(.packet(let packet, let sender)) where packet.isProbe: state.probes.append(packet, from: sender)
       case .node(.packet(let packet, let sender)): state.gossip.append(packet, from: sender)
       case .accepted, .opened, .stream, .ended: state.streams.append(input)
-      case .node, .keyRingResponse, .requestKeys, .ready, .latencies, .versions, .join, .cancelJoin, .changeAddress,
+      case .node, .alarm, .keyRingResponse, .requestKeys, .ready, .latencies, .versions, .join, .cancelJoin,
+        .changeAddress,
         .leave:
         state.requests.append(input)
       }

@@ -2,6 +2,7 @@ internal import GossipCore
 internal import JoinMembership
 internal import LocalSystem
 internal import Logging
+internal import SeedDialing
 
 /// The objects that the channel handlers share with the task that runs the node.
 struct GossipContext: Sendable {
@@ -29,6 +30,10 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
   /// The async streams to finish after the node has left.
   var leaveContinuations: [AsyncStream<Never>.Continuation] = []
   var hasLeft = false
+  /// The ends of the running sleeps.
+  var alarms: [GossipInstant] = []
+  /// The open connection of the join that begins in the current step.
+  var seedConnection: (peer: PeerAddress, connection: SeedConnection)?
 
   /// Runs until the node has left or the task is cancelled. Then it closes everything.
   mutating func run() async {
@@ -46,7 +51,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       group.addTask { [sockets, clock] in await sockets.keepOpen(clock: clock) }
       while !Task.isCancelled, !hasLeft {
         snapshot.updateStatistics(from: node)
-        await waitForWork()
+        setAlarm(&group)
+        await context.inputs.wait()
         for input in context.inputs.take() {
           if hasLeft { await input.discard() } else { handle(input, &group) }
         }
@@ -59,17 +65,19 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
 
   private var now: GossipInstant { GossipInstant(offset: start.duration(to: clock.now)) }
 
-  /// Waits for an input or the next deadline.
-  private func waitForWork() async {
-    let deadline = [node.nextDeadline, streams.nextDeadline].compactMap { $0 }.min()
-    await withTaskGroup(of: Void.self) { race in
-      race.addTask { [context] in await context.inputs.wait() }
-      if let deadline {
-        let instant = start.advanced(by: deadline.offset)
-        race.addTask { [clock] in try? await clock.sleep(until: instant, tolerance: nil) }
-      }
-      await race.next()
-      race.cancelAll()
+  /// Makes sure that an input arrives by the next deadline.
+  ///
+  /// A cancelled sleep costs as much as one that ends, so a sleep is begun only if no earlier one is running.
+  private mutating func setAlarm(_ group: inout DiscardingTaskGroup) {
+    let now: GossipInstant = now
+    alarms.removeAll { $0 <= now }
+    guard let deadline = [node.nextDeadline, streams.nextDeadline].compactMap({ $0 }).min(),
+      alarms.allSatisfy({ deadline < $0 })
+    else { return }
+    alarms.append(deadline)
+    group.addImmediateTask { [clock, context, instant = start.advanced(by: deadline.offset)] in
+      try? await clock.sleep(until: instant, tolerance: nil)
+      context.inputs.post(.alarm)
     }
   }
 
@@ -93,6 +101,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       keyResponses?.finish()
       keyResponses = answer
       step(.requestKeys(request), &group)
+    case .alarm: break
     case .ready(let completion): completion.finish()
     case .latencies(let answer):
       answer.yield(node.latencies)
@@ -100,9 +109,11 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .versions(let answer):
       answer.yield(node.memberVersions)
       answer.finish()
-    case .join(let id, let seed, let answer):
+    case .join(let id, let seed, let connection, let answer):
       joins[id] = answer
+      seedConnection = connection.map { (seed, $0) }
       step(.join(id, seed), &group)
+      seedConnection = nil
     case .cancelJoin(let id):
       joins.removeValue(forKey: id)?.finish()
       step(.cancelJoin(id), &group)
@@ -124,8 +135,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     let effects = node.step(input, now: now)
     // Update the snapshot first, because receivers of an event or a join result read it.
     let isNewlyAccepted = node.isAccepted && !wasAccepted
-    let hasChanges = effects.contains { if case .membersChanged = $0 { true } else { false } }
-    if hasChanges || isNewlyAccepted { snapshot.update(from: node) }
+    let changes: [MemberChange] = if case .membersChanged(let changes)? = effects.first { changes } else { [] }
+    if !changes.isEmpty || isNewlyAccepted { snapshot.update(from: node, after: changes) }
     // An event without members makes its receivers check `isAccepted`.
     if isNewlyAccepted { snapshot.send(.changed([])) }
     for effect in effects { perform(effect, &group) }
@@ -139,7 +150,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       streams.add(id, envelope: envelope)
       let limit = now.duration(to: deadline)
       let connector = StreamConnector(context: context, clock: clock)
-      group.addTask { await connector.connect(id, to: peer, in: envelope, within: limit) }
+      let open: SeedConnection? = seedConnection?.peer == peer ? seedConnection?.connection : nil
+      group.addTask { await connector.connect(id, to: peer, reusing: open, in: envelope, within: limit) }
     case .sendOnStream(let id, let message): send(message, on: id)
     case .sendEmptyLine(let id): streams.write(Array("\r\n\r\n".utf8), on: id)
     case .closeStream(let id): close(id)

@@ -8,7 +8,7 @@ internal import Synchronization
 /// A node of the cluster that implements the protocols of memberlist and Serf.
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
-package final class GossipMembership: MembershipDriver {
+package final class GossipMembership: MembershipDriver, DialingDriver, LiveMemberSource {
   /// The most exchanges of one join that run at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"
@@ -50,6 +50,10 @@ package final class GossipMembership: MembershipDriver {
   package func members() -> [Member] { snapshot.members }
 
   package var isAccepted: Bool { snapshot.isAccepted }
+
+  package var liveMembers: LiveMembers { snapshot.liveMembers }
+
+  package var prober: any SeedProber { dialer }
 
   /// The statistics of the node and its sockets; nil before the node runs.
   package var statistics: GossipStatistics? {
@@ -105,7 +109,7 @@ package final class GossipMembership: MembershipDriver {
       }
       let join = SeedJoin(
         dialer: dialer, exchangeLimit: Self.exchangeLimit, knownResult: { self.knownResult(of: $0) },
-        exchange: { await self.exchange(with: $0) })
+        exchange: { await self.exchange(with: $0, over: $1) })
       await join.run(seeds, report: report)
     }
   }
@@ -118,7 +122,7 @@ package final class GossipMembership: MembershipDriver {
   }
 
   package func forceLeave(_ name: String, prune: Bool) async throws {
-    guard let member = snapshot.members.first(where: { $0.name == name }) else {
+    guard let member = snapshot.member(name) else {
       throw MembershipError(.rejected, "unknown member '\(name)'", remedy: "use a name from the list of members")
     }
     guard name != configuration.name else {
@@ -144,23 +148,24 @@ package final class GossipMembership: MembershipDriver {
   /// Returns the result of a seed that needs no exchange: this node, or a live member.
   private func knownResult(of seed: Seed) -> SeedOutcome.Result? {
     if seed.endpoint == snapshot.local?.endpoint { return .thisNode }
-    let member = snapshot.joinedMembers.first { $0.endpoint == seed.endpoint && $0.status == .alive }
-    return member.map { .joined(name: $0.name) }
+    return snapshot.joinedName(at: seed.endpoint).map { .joined(name: $0) }
   }
 
   /// Joins through one seed.
-  private func exchange(with seed: Seed) async -> SeedOutcome.Result {
+  private func exchange(with seed: Seed, over connection: SeedConnection?) async -> SeedOutcome.Result {
     let peer = PeerAddress(seed.address, port: seed.port ?? configuration.port)
     if let keys, keys.beginTrial(with: peer) {
-      let result = await exchangeOnce(with: peer, isKeyTrial: true)
+      let result = await exchangeOnce(with: peer, over: connection, isKeyTrial: true)
       keys.endTrial(with: peer)
       // The cluster may still use a stored key. If so, the next exchange succeeds.
       guard case .otherCluster = result else { return result }
     }
-    return await exchangeOnce(with: peer, isKeyTrial: false)
+    return await exchangeOnce(with: peer, over: connection, isKeyTrial: false)
   }
 
-  private func exchangeOnce(with peer: PeerAddress, isKeyTrial: Bool) async -> SeedOutcome.Result {
+  private func exchangeOnce(with peer: PeerAddress, over connection: SeedConnection?, isKeyTrial: Bool) async
+    -> SeedOutcome.Result
+  {
     let id = state.withLock { state in
       state.lastJoin += 1
       return JoinID(state.lastJoin, isKeyTrial: isKeyTrial)
@@ -169,7 +174,7 @@ package final class GossipMembership: MembershipDriver {
     answer.onTermination = { [inputs] end in
       if case .cancelled = end { inputs.post(.cancelJoin(id)) }
     }
-    guard inputs.post(.join(id, peer, answer)) else { return .failed(reason: Self.hasLeftReason) }
+    guard inputs.post(.join(id, peer, connection, answer)) else { return .failed(reason: Self.hasLeftReason) }
     return await results.first { _ in true } ?? .failed(reason: Self.hasLeftReason)
   }
 }

@@ -1,14 +1,34 @@
 internal import GossipCore
+internal import HashTreeCollections
 internal import JoinMembership
+internal import JoinPrimitives
 internal import Synchronization
 
 /// The latest state of the node, which all tasks can read, and the stream of membership events.
+///
+/// An update takes the same time in a cluster of any size. Only `members` lists them all.
 final class MembershipSnapshot: Sendable {
   private struct State {
     var local: Member?
-    var members: [Member] = []
+    var members: MemberDirectory = MemberDirectory()
+    var live: LiveMembers = LiveMembers()
+    /// The names of the other live members. A node with a new name can have the address of one that has not failed yet.
+    var liveNames: [HostPort: [String]] = [:]
     var isAccepted = false
     var statistics: GossipStatistics?
+
+    mutating func removeLive(_ member: Member) {
+      let rest: [String] = liveNames[member.endpoint, default: []].filter { $0 != member.name }
+      liveNames[member.endpoint] = rest.isEmpty ? nil : rest
+      if rest.isEmpty { live.endpoints.remove(member.endpoint) }
+      live.count -= 1
+    }
+
+    mutating func addLive(_ member: Member) {
+      liveNames[member.endpoint, default: []].append(member.name)
+      live.endpoints.insert(member.endpoint)
+      live.count += 1
+    }
   }
 
   let events: AsyncStream<MembershipEvent>
@@ -22,17 +42,30 @@ final class MembershipSnapshot: Sendable {
   /// This node; nil before it runs.
   var local: Member? { state.withLock { $0.local } }
   /// All members, sorted by name, including this node; empty before it runs.
-  var members: [Member] { state.withLock { $0.members } }
-  /// All members, but none before a member has accepted this node.
-  var joinedMembers: [Member] { state.withLock { $0.isAccepted ? $0.members : [] } }
+  var members: [Member] { state.withLock { $0.members }.sorted }
+  var liveMembers: LiveMembers { state.withLock { $0.isAccepted ? $0.live : LiveMembers() } }
   /// Whether another member has accepted this node.
   var isAccepted: Bool { state.withLock { $0.isAccepted } }
   /// The statistics of the node; nil before it runs.
   var statistics: GossipStatistics? { state.withLock { $0.statistics } }
 
-  func update(from node: GossipNode) {
-    let (local, members) = (node.localMember, node.members)
+  func member(_ name: String) -> Member? { state.withLock { $0.members[name] } }
+
+  /// Returns the name of the other member that is alive at an address; nil before a member has accepted this node.
+  func joinedName(at endpoint: HostPort) -> String? {
     state.withLock { state in
+      state.isAccepted ? state.liveNames[endpoint]?.filter { state.members[$0]?.status == .alive }.min() : nil
+    }
+  }
+
+  /// Stores the state of the node. `changes` are all changes of other members since the last update.
+  func update(from node: GossipNode, after changes: [MemberChange] = []) {
+    let (local, members): (Member, MemberDirectory) = (node.localMember, node.directory)
+    state.withLock { state in
+      for name in Set(changes.map(\.member.name)) where name != local.name {
+        if let old = state.members[name], old.isLive { state.removeLive(old) }
+        if let new = members[name], new.isLive { state.addLive(new) }
+      }
       state.local = local
       state.members = members
       state.isAccepted = node.isAccepted

@@ -109,7 +109,9 @@ public final class GossipDriver: MembershipDriver {
   }
 }
 
-extension GossipDriver: AddressOwner {
+extension GossipDriver: AddressOwner, DialingDriver, LiveMemberSource {
+  package var prober: any SeedProber { node.prober }
+  package var liveMembers: LiveMembers { node.liveMembers }
   package var addressMonitor: AddressMonitor? { monitor }
 }
 

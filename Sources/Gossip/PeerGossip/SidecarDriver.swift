@@ -114,6 +114,8 @@ public final class SidecarDriver: MembershipDriver {
   }
 }
 
-extension SidecarDriver: MemberVersionSource, RecoveryReporter {
+extension SidecarDriver: MemberVersionSource, RecoveryReporter, DialingDriver {
+  package var prober: any SeedProber { sidecar.dialer }
+
   package func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
 }

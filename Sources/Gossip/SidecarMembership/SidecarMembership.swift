@@ -16,7 +16,7 @@ package actor SidecarMembership {
   nonisolated let configuration: SidecarConfiguration
   nonisolated let clock: any Clock<Duration>
   nonisolated let logger: Logger
-  private nonisolated let dialer: SeedDialer
+  package nonisolated let dialer: SeedDialer
   private nonisolated let transport: @Sendable (StreamRequest) async throws -> StreamMessage
   /// Reads of the program take turns, so that an older state never replaces a newer one.
   nonisolated let reads: Turns = Turns()
@@ -67,8 +67,9 @@ package actor SidecarMembership {
   package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     let join: SeedJoin = SeedJoin(dialer: dialer, exchangeLimit: Self.exchangeLimit) { _ in
       nil
-    } exchange: {
-      await self.introduce(PeerAddress($0.address, port: $0.port ?? 0))
+    } exchange: { seed, connection in
+      connection?.close()
+      return await self.introduce(PeerAddress(seed.address, port: seed.port ?? 0))
     }
     return .reported { report in
       do {

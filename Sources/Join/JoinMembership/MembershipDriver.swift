@@ -78,10 +78,6 @@ extension MembershipDriver {
   }
 }
 
-/// A driver that sends ``MembershipEvent/available`` again only if a failed join may succeed now. Other
-/// drivers may repeat that event without a reason.
-package protocol RecoveryReporter {}
-
 /// An event of a membership layer.
 ///
 /// The cases are final: no release adds one, so a `switch` needs no `default`.

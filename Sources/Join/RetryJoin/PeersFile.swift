@@ -1,4 +1,5 @@
 import FoundationEssentials
+import HashTreeCollections
 import JoinCryptography
 package import JoinDiscovery
 import JoinMembership
@@ -107,12 +108,13 @@ public struct PeersFile: Sendable {
     return .peers(document.peers.prefix(Self.peerLimit).compactMap(Self.seed))
   }
 
+  /// Returns the peers to store. The order of a tree is random and stable, so they are from many subnets, and most
+  /// changes of a large cluster do not affect them.
+  static func selection(of endpoints: TreeSet<HostPort>) -> Set<HostPort> { Set(endpoints.prefix(peerLimit)) }
+
   /// Replaces the file.
   func store(_ endpoints: Set<HostPort>) throws(PrivateFile.Failure) {
-    let all = endpoints.map { "\($0)" }.sorted()
-    // The selection is spread over the sorted list, so that it contains members of as many subnets as possible.
-    let step = max(1, (all.count + Self.peerLimit - 1) / Self.peerLimit)
-    let peers = stride(from: 0, to: all.count, by: step).map { all[$0] }
+    let peers: [String] = endpoints.map { "\($0)" }.sorted()
     let document = Document(
       fingerprint: fingerprint().current, written: Int64(wallClock.now.timeIntervalSince1970), peers: peers)
     guard let bytes = try? JSONEncoder().encode(document) else { return }

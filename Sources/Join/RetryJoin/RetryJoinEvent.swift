@@ -1,3 +1,4 @@
+package import HashTreeCollections
 package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
@@ -16,8 +17,10 @@ package enum RetryJoinEvent: Sendable, Equatable {
   case savedPeers([Seed])
   /// A dialed seed has a result.
   case seedOutcome(SeedOutcome)
+  /// A probed seed has a result. It counts as joined if it accepts connections.
+  case probeOutcome(SeedOutcome)
   /// The number of other live members, and their addresses.
-  case members(live: Int, at: Set<HostPort> = [])
+  case members(live: Int, at: TreeSet<HostPort> = [])
   /// The membership layer does not list members at the moment.
   case membersUnknown
   /// The membership layer is available again, or an obstacle to joining has gone.
@@ -64,6 +67,8 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case isolation
   /// The next rejoin check is due.
   case rejoinCheck
+  /// Seeds that were down in the last attempt are probed.
+  case probe
 }
 
 /// An action that the retry loop takes.
@@ -76,6 +81,8 @@ package enum RetryJoinAction: Sendable, Equatable {
   case readSavedPeers
   /// Dial these seeds.
   case dial([Seed])
+  /// Find out whether these seeds accept connections.
+  case probe([Seed])
   /// Log the result of an attempt.
   case report(AttemptReport)
   /// Log a warning.

@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -84,6 +85,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
         await self.report(.savedPeers(peers))
       }
     case .dial(let seeds): dial(seeds)
+    case .probe(let seeds): probe(seeds)
     case .report(let report):
       log.write(report)
       service.onResult()
@@ -155,6 +157,11 @@ extension RetryJoinLoop {
     }
   }
 
+  private func probe(_ seeds: [Seed]) {
+    guard let prober = (service.driver as? any DialingDriver)?.prober else { return }
+    start { for await outcome in prober.probe(seeds) { await self.report(.probeOutcome(outcome)) } }
+  }
+
   private func setTimer(to next: (timer: RetryJoinTimer, at: C.Instant)?) {
     if timer?.time == next?.at { return }
     timer?.task.cancel()
@@ -195,25 +202,23 @@ extension RetryJoinLoop {
           report(.membersUnknown)
           continue
         }
-        let liveEndpoints = Set(live.map(\.endpoint))
-        save.yield(liveEndpoints)
-        report(.members(live: live.count, at: liveEndpoints))
+        save.yield(PeersFile.selection(of: live.endpoints))
+        report(.members(live: live.count, at: live.endpoints))
       }
     }
   }
 
-  /// Returns the other live members: none before one has accepted this node, and nil if the driver cannot list them at
-  /// the moment. A leaving member counts until it has left, so that this node does not lose its cluster early and dial
-  /// that member again.
-  private func liveMembers() async -> [Member]? {
+  /// Returns the other live members; nil if the driver cannot list them at the moment.
+  private func liveMembers() async -> LiveMembers? {
     let driver = service.driver
+    if let source = driver as? any LiveMemberSource { return source.liveMembers }
     guard let members = try? await driver.members() else { return nil }
-    guard await driver.isAccepted else { return [] }
+    guard await driver.isAccepted else { return LiveMembers() }
     let localName = await driver.localMember?.name
     let local = await service.localNode().addresses
-    return members.filter { member in
-      let isLocal = localName.map { $0 == member.name } ?? local.contains(member.address, port: member.port)
-      return [.alive, .leaving].contains(member.status) && !isLocal
-    }
+    return LiveMembers(
+      among: members.filter { member in
+        localName.map { $0 != member.name } ?? !local.contains(member.address, port: member.port)
+      })
   }
 }

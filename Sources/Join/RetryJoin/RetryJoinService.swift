@@ -115,7 +115,9 @@ public final class RetryJoinService: Service {
   }
 
   func makeMachine<Instant>(startingAt now: Instant) -> RetryJoinStateMachine<Instant> {
-    RetryJoinStateMachine(entries: sources.map(\.entry), configuration: configuration, seed: seed, now: now)
+    RetryJoinStateMachine(
+      entries: sources.map(\.entry), configuration: configuration, canProbe: driver is any DialingDriver, seed: seed,
+      now: now)
   }
 
   private func firstStatus(on clock: some Clock<Duration>) -> RetryJoinStatus {

@@ -4,6 +4,7 @@ import JoinPrimitives
 extension RetryJoinStateMachine {
   /// Looks up every entry that is neither held nor still running.
   mutating func beginAttempt(_ now: Instant) {
+    downSeeds? = DownSeeds()
     if let wait = remainingHold(at: now) { return waitForHold(wait, now) }
     attempt = Attempt(number: attempt.number + 1, startedAt: now)
     phase = .attempting(isLastChance: false)
@@ -105,6 +106,7 @@ extension RetryJoinStateMachine {
     let until = now.advanced(by: wait)
     phase = .waiting(until: until)
     timers[.wait] = until
+    scheduleProbe(now)
   }
 
   private mutating func nextWait(_ now: Instant) -> Duration {

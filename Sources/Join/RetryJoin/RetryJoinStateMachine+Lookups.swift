@@ -104,6 +104,7 @@ extension RetryJoinStateMachine {
     counters.count(outcome.result)
     let origins = seeds.finish(outcome)
     recordForRejoinChecks(outcome, now)
+    recordForProbes(outcome, from: origins, now)
     if case .joined = outcome.result {
       if isJoined, origins.contains(where: lackedPeer) { removeUnwantedSeeds() }
       recordJoin(now)

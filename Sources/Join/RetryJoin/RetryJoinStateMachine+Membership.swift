@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JoinPrimitives
 
 // A node that has joined, and that may lose its cluster again.
@@ -33,7 +34,7 @@ extension RetryJoinStateMachine {
     report(.joined(after: elapsed), nextAttempt: nil, now)
   }
 
-  mutating func updateMembers(_ live: Int, at endpoints: Set<HostPort>, _ now: Instant) {
+  mutating func updateMembers(_ live: Int, at endpoints: TreeSet<HostPort>, _ now: Instant) {
     reportMerger(live, now)
     knowsMembers = true
     liveMembers = live

@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
@@ -75,11 +76,13 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// Holds for throttling at the last reload, by identity. An entry that is removed and comes back is still held.
   private var throttled: [String: Hold<Instant>] = [:]
   var seeds = SeedQueue()
+  /// The seeds to probe until the next attempt; nil if the driver cannot probe.
+  var downSeeds: DownSeeds?
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
 
   var liveMembers = 0
-  var memberEndpoints: Set<HostPort> = []
+  var memberEndpoints: TreeSet<HostPort> = []
   /// Whether the membership layer lists members at the moment.
   var knowsMembers = true
 
@@ -90,7 +93,10 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   private var actions: [RetryJoinAction] = []
 
   /// Creates a loop that has not started.
-  package init(entries: [LoopEntry], configuration: RetryJoinConfiguration, seed: UInt64, now: Instant) {
+  package init(
+    entries: [LoopEntry], configuration: RetryJoinConfiguration, canProbe: Bool = false, seed: UInt64, now: Instant
+  ) {
+    downSeeds = canProbe ? DownSeeds() : nil
     self.configuration = configuration
     self.entries = entries.map(EntryState.init)
     random = SeededGenerator(seed: seed)
@@ -119,6 +125,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .lookupFinished(let index, let report): finishLookup(of: index, with: report, now)
     case .savedPeers(let peers): dialSavedPeers(peers, now)
     case .seedOutcome(let outcome): handle(outcome, now)
+    case .probeOutcome(let outcome): handleProbe(outcome, now)
     case .members(let live, let endpoints): updateMembers(live, at: endpoints, now)
     case .membersUnknown:
       knowsMembers = false
@@ -152,6 +159,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .deadline: handleDeadline(now)
     case .isolation: loseCluster(now)
     case .rejoinCheck: beginRejoinCheck(now)
+    case .probe: probeSeeds(now)
     }
   }
 
@@ -166,6 +174,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     for index in entries.indices { entries[index].hold = throttled[entries[index].entry.identity] ?? Hold() }
     throttled = throttled.filter { $0.value.remaining(at: now) != nil }
     seeds = SeedQueue(local: seeds.local)
+    downSeeds? = DownSeeds()
     lastReport = nil
     recentResults = [:]
     resetLimits(now)
@@ -197,7 +206,7 @@ extension RetryJoinStateMachine {
     switch (timer, phase) {
     case (_, .stopped): false
     case (.gather, _), (.localPoll, _): true
-    case (.attemptEnd, .attempting), (.wait, .waiting): true
+    case (.attemptEnd, .attempting), (.wait, .waiting), (.probe, .waiting): true
     case (.deadline, .idle), (.deadline, .attempting), (.deadline, .waiting): true
     case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined): true
     default: false

@@ -140,6 +140,17 @@ struct SeedQueue: Sendable {
     enqueue(endpoint)
   }
 
+  /// Adds a seed that had a result in this attempt. The results of its entries begin anew, so that it counts once.
+  mutating func addAgain(_ seed: Seed, from origins: [SeedOrigin]) {
+    if case .finished? = records[seed.endpoint]?.state { records[seed.endpoint] = nil }
+    for origin in origins {
+      var counts: SeedCounts = SeedCounts()
+      counts.open = results[origin]?.open ?? 0
+      results[origin] = counts
+      add(seed, from: origin)
+    }
+  }
+
   private mutating func enqueue(_ endpoint: HostPort) {
     queue.append(endpoint)
     newCount += 1

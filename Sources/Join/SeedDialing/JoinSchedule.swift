@@ -3,9 +3,9 @@ internal import JoinPrimitives
 /// Decides when the seeds of a join are dialed, and which of those that answer exchange their state with this node.
 ///
 /// 16 connects start at once, so that a new node does not dial a whole healthy cluster. While no exchange runs, their
-/// number doubles every 50 ms, so that one live seed among a thousand silent ones is found within a second.
+/// number grows fourfold every 50 ms, so that one live seed among a thousand silent ones is found soon.
 struct JoinSchedule: Sendable {
-  /// The time without an exchange after which the number of connects doubles.
+  /// The time without an exchange after which the number of connects grows.
   static let rampInterval = Duration.milliseconds(50)
 
   private let connectLimit: Int
@@ -13,6 +13,8 @@ struct JoinSchedule: Sendable {
   /// The number of connects that may run now.
   private var window: Int
   private var isRampTimerSet = false
+  /// The number of connects that have ended since the ramp timer was set.
+  private var recentConnects: Int = 0
 
   /// The seeds without an outcome.
   private(set) var openSeeds: Set<Seed> = []
@@ -61,6 +63,7 @@ struct JoinSchedule: Sendable {
   mutating func endConnect(to seed: Seed, isAccepted: Bool) -> Bool {
     guard openSeeds.contains(seed) else { return false }
     connectCount -= 1
+    recentConnects += 1
     if isAccepted {
       answerCount += 1
       answered.append(seed)
@@ -101,12 +104,14 @@ struct JoinSchedule: Sendable {
   mutating func startRampTimer() -> Bool {
     guard !isRampTimerSet, isRamping, !undialed.isEmpty, window < connectLimit else { return false }
     isRampTimerSet = true
+    recentConnects = 0
     return true
   }
 
-  /// Allows twice as many connects, unless an exchange has begun in the meantime.
+  /// Allows more connects, unless an exchange has begun in the meantime. If seeds refuse within milliseconds, more
+  /// connects would only take more memory.
   mutating func widen() {
     isRampTimerSet = false
-    if isRamping { window = min(connectLimit, window * 2) }
+    if isRamping, recentConnects < window * 8 { window = min(connectLimit, window * 4) }
   }
 }

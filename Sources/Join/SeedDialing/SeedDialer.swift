@@ -4,7 +4,12 @@ package import JoinPrimitives
 internal import NIOCore
 
 /// Opens TCP connections to seeds to find out which of them answer.
-package struct SeedDialer: Sendable {
+package struct SeedDialer: SeedProber {
+  enum ConnectResult: Sendable {
+    case accepted(SeedConnection?)
+    case failed(SeedOutcome.Result)
+  }
+
   /// The time that one connect may take in a local network.
   package static let localTimeout = Duration.milliseconds(1500)
   /// The time that one connect may take between distant networks.
@@ -13,20 +18,20 @@ package struct SeedDialer: Sendable {
   let connectTimeout: Duration
   let limit: Int
   let clock: any Clock<Duration>
-  private let open: @Sendable (Seed) async throws -> SeedOutcome.Result?
+  private let open: @Sendable (Seed) async throws -> ConnectResult
 
   /// Creates a dialer whose joins and probes have at most `limit` connects open each.
   package init(
     connectTimeout: Duration = localTimeout, limit: Int = defaultLimit, clock: any Clock<Duration> = ContinuousClock()
   ) {
-    self.init(connectTimeout: connectTimeout, limit: limit, clock: clock) { seed in
-      let channel = try await withTimeLimit(connectTimeout, clock: clock) {
-        try await TCPConnector.connect(to: .address(seed.address), port: seed.port ?? 0)
-      } discard: {
-        $0.close(promise: nil)
-      }
-      channel?.close(promise: nil)
-      return channel == nil ? .timedOut : nil
+    self.connectTimeout = connectTimeout
+    self.limit = limit
+    self.clock = clock
+    open = { seed in
+      let channel: any Channel = try await TCPConnector.connect(
+        to: .address(seed.address), port: seed.port ?? 0, timeout: connectTimeout
+      ) { try $0.syncOptions?.setOption(.autoRead, value: false) }
+      return .accepted(SeedConnection(channel))
     }
   }
 
@@ -38,7 +43,7 @@ package struct SeedDialer: Sendable {
     self.connectTimeout = connectTimeout
     self.limit = limit
     self.clock = clock
-    self.open = open
+    self.open = { try await open($0).map { .failed($0) } ?? .accepted(nil) }
   }
 
   /// A quarter of the process's file limit, and 4,096 at most.
@@ -48,12 +53,11 @@ package struct SeedDialer: Sendable {
     return max(1, Int(min(files.rlim_cur / 4, 4096)))
   }
 
-  /// Returns nil if the seed accepts a connection, which is closed at once.
-  func connect(to seed: Seed) async -> SeedOutcome.Result? {
+  func connect(to seed: Seed) async -> ConnectResult {
     do {
       return try await open(seed)
     } catch {
-      return SocketFailure.result(of: error)
+      return .failed(SocketFailure.result(of: error))
     }
   }
 
@@ -63,7 +67,12 @@ package struct SeedDialer: Sendable {
       await withTaskGroup(of: SeedOutcome.self) { group in
         for (index, seed) in seeds.enumerated() {
           if index >= limit, let outcome = await group.next() { report(outcome) }
-          group.addTask { SeedOutcome(seed: seed, result: await connect(to: seed) ?? .joined(name: nil)) }
+          group.addTask {
+            guard case .failed(let result) = await connect(to: seed) else {
+              return SeedOutcome(seed: seed, result: .joined(name: nil))
+            }
+            return SeedOutcome(seed: seed, result: result)
+          }
         }
         for await outcome in group { report(outcome) }
       }

@@ -6,7 +6,7 @@ package struct SeedJoin: Sendable {
   private enum Event: Sendable {
     case added([Seed])
     case inputEnded
-    case connectEnded(Seed, failure: SeedOutcome.Result?)
+    case connectEnded(Seed, SeedDialer.ConnectResult)
     case exchangeIsLate(Seed)
     case exchangeEnded(Seed, SeedOutcome.Result)
     case rampIntervalPassed
@@ -15,7 +15,7 @@ package struct SeedJoin: Sendable {
   private let dialer: SeedDialer
   private let exchangeLimit: Int
   private let knownResult: @Sendable (Seed) -> SeedOutcome.Result?
-  private let exchange: @Sendable (Seed) async -> SeedOutcome.Result
+  private let exchange: @Sendable (Seed, SeedConnection?) async -> SeedOutcome.Result
 
   /// Creates a join.
   ///
@@ -23,9 +23,10 @@ package struct SeedJoin: Sendable {
   ///   - exchangeLimit: the most exchanges that run at the same time.
   ///   - knownResult: returns the result of a seed that needs no exchange: this node, or a live member.
   ///   - exchange: joins through one seed that accepts connections. It ends soon after its task is cancelled.
+  ///     Unless the seed had to wait for its turn, it gets the open connection, which it uses or closes.
   package init(
     dialer: SeedDialer, exchangeLimit: Int, knownResult: @escaping @Sendable (Seed) -> SeedOutcome.Result?,
-    exchange: @escaping @Sendable (Seed) async -> SeedOutcome.Result
+    exchange: @escaping @Sendable (Seed, SeedConnection?) async -> SeedOutcome.Result
   ) {
     self.dialer = dialer
     self.exchangeLimit = exchangeLimit
@@ -53,7 +54,7 @@ package struct SeedJoin: Sendable {
           {
             if case .inputEnded = event { hasAllSeeds = true }
             handle(event, &schedule, report)
-            startNext(&schedule, in: &dials, input, report)
+            startNext(&schedule, after: event, in: &dials, input, report)
           }
           dials.cancelAll()
         }
@@ -77,9 +78,9 @@ package struct SeedJoin: Sendable {
           return false
         })
     case .inputEnded: break
-    case .connectEnded(let seed, let failure):
-      guard schedule.endConnect(to: seed, isAccepted: failure == nil), let failure else { return }
-      report(SeedOutcome(seed: seed, result: failure))
+    case .connectEnded(let seed, .accepted): _ = schedule.endConnect(to: seed, isAccepted: true)
+    case .connectEnded(let seed, .failed(let result)):
+      if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed: seed, result: result)) }
     case .exchangeIsLate(let seed): schedule.markLate(seed)
     case .exchangeEnded(let seed, let result):
       let hasJoined = if case .joined = result { true } else { false }
@@ -89,11 +90,11 @@ package struct SeedJoin: Sendable {
   }
 
   private func startNext(
-    _ schedule: inout JoinSchedule, in group: inout DiscardingTaskGroup, _ events: AsyncStream<Event>.Continuation,
-    _ report: (SeedOutcome) -> Void
+    _ schedule: inout JoinSchedule, after event: Event, in group: inout DiscardingTaskGroup,
+    _ events: AsyncStream<Event>.Continuation, _ report: (SeedOutcome) -> Void
   ) {
     while let seed = schedule.nextConnect() {
-      group.addTask { events.yield(.connectEnded(seed, failure: await dialer.connect(to: seed))) }
+      group.addTask { events.yield(.connectEnded(seed, await dialer.connect(to: seed))) }
     }
     if schedule.startRampTimer() {
       group.addTask { await send(.rampIntervalPassed, after: JoinSchedule.rampInterval, to: events) }
@@ -104,9 +105,11 @@ package struct SeedJoin: Sendable {
         report(SeedOutcome(seed: seed, result: result))
         continue
       }
+      // Seeds that wait keep no connection, because they accept only a limited number.
+      let connection: SeedConnection? = if case .connectEnded(seed, .accepted(let open)) = event { open } else { nil }
       group.addTask {
         async let _: Void = send(.exchangeIsLate(seed), after: dialer.connectTimeout, to: events)
-        events.yield(.exchangeEnded(seed, await exchange(seed)))
+        events.yield(.exchangeEnded(seed, await exchange(seed, connection)))
       }
     }
   }

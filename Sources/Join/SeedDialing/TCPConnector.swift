@@ -6,17 +6,18 @@ internal import Synchronization
 /// Opens TCP connections. A connect can be cancelled at any time, also while a name is being resolved.
 package enum TCPConnector {
   /// Opens a connection. `configure` runs on the channel's event loop before the connect. If the task is cancelled, the
-  /// function throws `CancellationError` at once, and closes the channel.
+  /// function throws `CancellationError` at once, and closes the channel. After `timeout`, it throws
+  /// `ChannelError.connectTimeout`.
   package static func connect(
-    to host: HostPort.Host, port: UInt16, configure: @escaping @Sendable (any Channel) throws -> Void = { _ in }
+    to host: HostPort.Host, port: UInt16, timeout: Duration = .seconds(60),
+    configure: @escaping @Sendable (any Channel) throws -> Void = { _ in }
   ) async throws -> any Channel {
     let attempt = ConnectAttempt()
     return try await withTaskCancellationHandler {
       try await withCheckedThrowingContinuation { continuation in
         guard attempt.begin(continuation) else { return }
         let bootstrap = ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-          // Each caller has a shorter limit of its own.
-          .connectTimeout(.minutes(1))
+          .connectTimeout(TimeAmount(timeout))
           .channelInitializer { channel in
             attempt.adopt(channel)
             return channel.eventLoop.makeCompletedFuture { try configure(channel) }

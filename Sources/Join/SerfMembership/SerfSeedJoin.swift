@@ -35,7 +35,8 @@ struct SerfSeedJoin: Sendable {
           let member = members.withLock { SerfJoinResult.liveMember(at: seed, in: $0, localName: local.name) }
           return member.map { .joined(name: $0.name) }
         },
-        exchange: { seed in
+        exchange: { seed, connection in
+          connection?.close()
           let before = members.withLock { $0 }
           let (result, after) = await exchange(with: seed, session, local, before)
           members.withLock { $0 = after }

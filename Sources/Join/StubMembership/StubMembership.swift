@@ -8,7 +8,7 @@ package import SeedDialing
 /// TCP port accepts connections. Every member has the tag `driver=stub`, and every log line says `stub`.
 ///
 /// It notices a failed member only when it dials that member again.
-package actor StubMembership: MembershipDriver, AddressOwner {
+package actor StubMembership: MembershipDriver, AddressOwner, DialingDriver {
   private static let mark = ["driver": "stub"]
 
   package nonisolated let events: AsyncStream<MembershipEvent>
@@ -63,6 +63,8 @@ package actor StubMembership: MembershipDriver, AddressOwner {
       }
     }
   }
+
+  package nonisolated var prober: any SeedProber { dialer }
 
   package func setTags(_ tags: [String: String]) {
     local = Member(name: local.name, address: local.address, port: local.port, tags: tags.merging(Self.mark) { $1 })

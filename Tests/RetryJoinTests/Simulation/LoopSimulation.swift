@@ -1,3 +1,4 @@
+import HashTreeCollections
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -53,7 +54,7 @@ struct LoopSimulation {
   /// The nodes of each cluster.
   private var clusters: [[Int]]
   /// The addresses of the nodes in each cluster, cached because all of its nodes need them.
-  private var endpoints: [Int: Set<HostPort>] = [:]
+  private var endpoints: [Int: TreeSet<HostPort>] = [:]
   /// The node at each address.
   private var owners: [HostPort: Int] = [:]
   private var events = EventQueue<Instant, Event>()
@@ -160,7 +161,7 @@ extension LoopSimulation {
     nodes[node].isUpdateQueued = false
     let cluster = nodes[node].cluster
     // The set also contains the node's own address, which has no effect.
-    let members = endpoints[cluster] ?? Set(clusters[cluster].map { Seed.node($0).endpoint })
+    let members = endpoints[cluster] ?? TreeSet(clusters[cluster].map { Seed.node($0).endpoint })
     endpoints[cluster] = members
     handle(.members(live: clusters[cluster].count - 1, at: members), at: node)
   }
@@ -188,7 +189,7 @@ extension LoopSimulation {
     case .dial(let seeds): dial(seeds, from: node)
     case .warn(let text): nodes[node].warnings.append(text)
     case .readSavedPeers: send(.savedPeers([]), to: node)
-    case .report, .giveUp: break
+    case .report, .giveUp, .probe: break
     }
   }
 

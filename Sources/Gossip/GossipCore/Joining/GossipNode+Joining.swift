@@ -151,12 +151,14 @@ extension GossipNode {
     if let conflict = merge(state, from: join.seed, isOwnJoin: true) {
       return finishJoin(id, .otherCluster(reason: conflict))
     }
-    announceJoin()
+    // Every member passes each intent on, so the seeds of one attempt share one.
+    if !broadcasts[.intents].contains(lastJoinIntent) { announceJoin() }
+    scheduleCatchUp(after: configuration.timing.probeInterval)
     joins[id]?.isAwaitingAcceptance = true
     awaitAcceptance(of: id)
     checkAcceptance(of: id, in: state)
     guard let record = state.nodes.first(where: { $0.name == configuration.name }), record.state != .left else {
-      return
+      return pingSeed(of: id)
     }
     let oldAddress = address(of: record)
     guard acceptance.isFormer(oldAddress) else { return }
@@ -186,6 +188,13 @@ extension GossipNode {
     let interval = configuration.timing.probeInterval
     timers.schedule(.joinRecheck(id), at: now + interval)
     timers.schedule(.joinTimeout(id), at: now + interval * 2)
+  }
+
+  /// Pings the seed. Its ack carries its newest gossip, and so shows at once whether it has accepted this node.
+  private mutating func pingSeed(of id: JoinID) {
+    guard departure.isRunning, let join = joins[id], let name = join.seedName(in: peers) else { return }
+    // No probe has the number 0.
+    send([.ping(ping(name, 0))], to: join.seed, named: name)
   }
 
   /// Reads the seed's state again.

@@ -6,37 +6,37 @@ struct BroadcastQueue: Sendable {
   /// The identifier of a message that was not queued.
   static let notQueued: MessageID = 0
 
-  /// The position of an entry in the queue; the lowest comes first.
+  /// The position of a message in the queue; the lowest comes first.
   private struct Rank: Comparable {
     var transmits = 0
     let size: Int
     let id: MessageID
+    let minimumTransmits: Int
 
     static func < (left: Rank, right: Rank) -> Bool {
       (left.transmits, right.size, right.id) < (right.transmits, left.size, left.id)
     }
   }
 
-  private struct Entry {
-    var rank: Rank
+  private struct Message {
     /// The node that the message is about. A newer message about the same node replaces this one.
     let subject: String?
     let bytes: [UInt8]
-    let minimumTransmits: Int
   }
 
-  /// Sorted by rank.
-  private var entries: [Entry] = []
-  private var ranksBySubject: [String: Rank] = [:]
+  /// Sorted. Each packet changes their order, so they are plain numbers, which are cheap to move.
+  private var ranks: [Rank] = []
+  private var messages: [MessageID: Message] = [:]
+  private var idsBySubject: [String: MessageID] = [:]
   private var lastID: MessageID = 0
   private let limit: Int
 
   init(limit: Int) { self.limit = limit }
 
-  var isEmpty: Bool { entries.isEmpty }
-  var count: Int { entries.count }
+  var isEmpty: Bool { ranks.isEmpty }
+  var count: Int { ranks.count }
 
-  func contains(_ id: MessageID) -> Bool { entries.contains { $0.rank.id == id } }
+  func contains(_ id: MessageID) -> Bool { messages[id] != nil }
 
   /// Adds a message. If the queue is full, the message with the most transmits is dropped.
   ///
@@ -44,61 +44,49 @@ struct BroadcastQueue: Sendable {
   mutating func add(
     _ bytes: [UInt8], about subject: String? = nil, minimumTransmits: Int = 0
   ) -> (id: MessageID, dropped: Int) {
-    if let subject, let rank = ranksBySubject[subject] { remove(at: index(of: rank)) }
-    let isFull = entries.count == limit
-    if isFull { remove(at: entries.count - 1) }
+    if let subject, let old = idsBySubject[subject], let index = ranks.firstIndex(where: { $0.id == old }) {
+      forget(ranks.remove(at: index).id)
+    }
+    let isFull = ranks.count == limit
+    if isFull { forget(ranks.removeLast().id) }
     lastID += 1
-    insert(
-      Entry(
-        rank: Rank(size: bytes.count, id: lastID), subject: subject, bytes: bytes, minimumTransmits: minimumTransmits))
+    messages[lastID] = Message(subject: subject, bytes: bytes)
+    if let subject { idsBySubject[subject] = lastID }
+    let rank: Rank = Rank(size: bytes.count, id: lastID, minimumTransmits: minimumTransmits)
+    ranks.insert(rank, at: ranks.firstIndex { rank < $0 } ?? ranks.count)
     return (lastID, isFull ? 1 : 0)
   }
 
   /// Returns the next messages that fit into `room`, each with its overhead in a compound, and counts them as sent.
   /// Messages that were sent often enough are removed.
   mutating func take(room: inout Int, maximumCount: Int, transmitLimit: Int) -> [[UInt8]] {
-    var taken: [Int] = []
-    for (index, entry) in entries.enumerated() where taken.count < maximumCount {
-      let cost = entry.bytes.count + Packet.partOverhead
-      guard cost <= room else { continue }
-      room -= cost
-      taken.append(index)
+    var taken: [[UInt8]] = []
+    var (waiting, sent): ([Rank], [Rank]) = ([], [])
+    waiting.reserveCapacity(ranks.count)
+    for var rank in ranks {
+      let cost: Int = rank.size + Packet.partOverhead
+      let fits: Bool = cost <= room && taken.count < maximumCount
+      if fits, let message = messages[rank.id] {
+        room -= cost
+        rank.transmits += 1
+        taken.append(message.bytes)
+      }
+      if rank.transmits >= max(transmitLimit, rank.minimumTransmits) {
+        forget(rank.id)
+      } else if fits {
+        sent.append(rank)
+      } else {
+        waiting.append(rank)
+      }
     }
-    let sent = taken.map { entries[$0] }
-    for index in taken.reversed() { remove(at: index) }
-    for var entry in sent {
-      entry.rank.transmits += 1
-      insert(entry)
-    }
-    removeFinished(transmitLimit)
-    return sent.map(\.bytes)
+    // Both parts are sorted, so this only merges them.
+    ranks = waiting + sent
+    ranks.sort()
+    return taken
   }
 
-  private mutating func removeFinished(_ transmitLimit: Int) {
-    // The last entry has the most transmits. It is usually below the limit.
-    guard let last = entries.last, last.rank.transmits >= transmitLimit else { return }
-    let isFinished = { (entry: Entry) in entry.rank.transmits >= max(transmitLimit, entry.minimumTransmits) }
-    for entry in entries where isFinished(entry) { if let subject = entry.subject { ranksBySubject[subject] = nil } }
-    entries.removeAll(where: isFinished)
-  }
-
-  private mutating func insert(_ entry: Entry) {
-    if let subject = entry.subject { ranksBySubject[subject] = entry.rank }
-    entries.insert(entry, at: index(of: entry.rank))
-  }
-
-  private mutating func remove(at index: Int) {
-    if let subject = entries.remove(at: index).subject { ranksBySubject[subject] = nil }
-  }
-
-  /// The index of the entry with this rank, or the index at which to insert it.
-  private func index(of rank: Rank) -> Int {
-    var (low, high) = (0, entries.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].rank < rank { low = middle + 1 } else { high = middle }
-    }
-    return low
+  private mutating func forget(_ id: MessageID) {
+    if let subject = messages.removeValue(forKey: id)?.subject { idsBySubject[subject] = nil }
   }
 }
 

@@ -1,7 +1,29 @@
 extension GossipNode {
-  /// Exchanges the full state with a random live member.
   mutating func beginPushPull() {
     timers.schedule(.pushPull, at: now + configuration.timing.pushPullInterval(for: peers.count))
+    exchangeState()
+  }
+
+  /// Schedules a push/pull for the case that more nodes join in the meantime.
+  ///
+  /// If many nodes start together, some miss the gossip about others, which does not go to nodes that the sender has
+  /// not heard of. The next regular push/pull would tell them only a minute later.
+  mutating func scheduleCatchUp(after wait: Duration) {
+    guard wait < configuration.timing.pushPullInterval, !timers.isScheduled(.catchUp) else { return }
+    lastCatchUp = (peers.count, wait)
+    timers.schedule(.catchUp, at: now + wait)
+  }
+
+  mutating func catchUp() {
+    // Among fewer than ten nodes, a message is sent so few times that a new member may miss the only other new one.
+    let isFirstAmongFew: Bool = peers.count < 10 && lastCatchUp.wait == configuration.timing.probeInterval
+    guard peers.count > lastCatchUp.size || isFirstAmongFew else { return }
+    exchangeState()
+    scheduleCatchUp(after: lastCatchUp.wait * 1.5)
+  }
+
+  /// Exchanges the full state with a random live member.
+  private mutating func exchangeState() {
     guard departure.isRunning, let peer = peers.sample(1, random: &random, where: { $0.state == .alive }).first else {
       return
     }
@@ -55,7 +77,11 @@ extension GossipNode {
   /// The reason why the protocol versions of this cluster and of another state are incompatible; nil if they are
   /// compatible. As in memberlist, each node must use a version that all live nodes support.
   func versionConflict(with nodes: [NodeState]) -> String? {
-    let known = peers.all.map(\.record) + nodes
+    // Most nodes are alive and have the same versions. Of several in a row, the first one stands for all.
+    var known: [NodeState] = []
+    for node in peers.all.map(\.record) + nodes {
+      if known.last?.versions != node.versions || known.last?.state != node.state { known.append(node) }
+    }
     for (protocolName, range) in [("memberlist", \ProtocolVersions.memberlist), ("Serf", \ProtocolVersions.serf)] {
       let alive = known.lazy.filter { $0.state == .alive }.map { $0.versions[keyPath: range] }
       let lowest = alive.map(\.min).max() ?? 0

@@ -26,6 +26,9 @@ package struct GossipNode: Sendable {
   // Joining and leaving.
   var joins: [JoinID: JoinProgress] = [:]
   var acceptance: Acceptance = Acceptance()
+  /// The number of known nodes when the timer `catchUp` was set, and the length of its wait.
+  var lastCatchUp: (size: Int, wait: Duration) = (0, .zero)
+  var lastJoinIntent: BroadcastQueue.MessageID = BroadcastQueue.notQueued
   var departure: Departure = Departure()
 
   // The Serf layer.
@@ -57,7 +60,7 @@ package struct GossipNode: Sendable {
     }
   }
 
-  /// Handles an input and returns the effects in order.
+  /// Handles an input and returns the effects in order. If members have changed, the first effect says so.
   package mutating func step(_ input: GossipInput, now: GossipInstant) -> [GossipEffect] {
     guard departure.phase != .left else { return [] }
     self.now = max(now, self.now)
@@ -89,7 +92,10 @@ package struct GossipNode: Sendable {
   package var nextDeadline: GossipInstant? { timers.next }
 
   /// All members, sorted by name, including this node and those that have left or failed.
-  package var members: [Member] { roster.members.sorted { $0.name < $1.name } }
+  package var members: [Member] { directory.sorted }
+
+  /// The same members, by name.
+  package var directory: MemberDirectory { roster.directory }
 
   /// Returns the member with this name.
   package func member(_ name: String) -> Member? { roster[name]?.member }
@@ -112,6 +118,7 @@ package struct GossipNode: Sendable {
       case .probe: beginProbe()
       case .gossip: gossip()
       case .pushPull: beginPushPull()
+      case .catchUp: catchUp()
       case .reap: reap()
       case .reconnect: reconnect()
       case .probeTimeout: probeIndirectly()

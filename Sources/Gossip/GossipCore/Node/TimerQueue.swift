@@ -8,6 +8,8 @@ enum GossipTimer: Sendable, Hashable {
   case gossip
   /// Begin a push/pull.
   case pushPull
+  /// Begin an early push/pull if the cluster has grown since this node joined it.
+  case catchUp
   /// Remove members that have left or failed long ago.
   case reap
   /// Try to reach a failed member.

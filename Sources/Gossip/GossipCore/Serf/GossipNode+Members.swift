@@ -17,7 +17,7 @@ extension GossipNode {
   /// Broadcasts a join intent, which cancels older intents to leave.
   mutating func announceJoin() {
     let intent = JoinIntent(time: roster.advanceLocalTime(), node: configuration.name)
-    broadcast(SerfMessage.join(intent).encoded, in: .intents)
+    lastJoinIntent = broadcast(SerfMessage.join(intent).encoded, in: .intents)
   }
 
   mutating func forceLeave(_ name: String, prune: Bool) {
@@ -50,7 +50,7 @@ extension GossipNode {
   mutating func reconnect() {
     timers.schedule(.reconnect, at: now + GossipTiming.reconnectInterval)
     guard departure.isRunning else { return }
-    let failed = members.filter { $0.status == .failed }
+    let failed: [Member] = roster.failed
     guard !failed.isEmpty, random.fraction() * Double(roster.liveCount) < Double(failed.count) else { return }
     let member = failed[random.index(below: failed.count)]
     open(.pushPull(isJoin: true), to: PeerAddress(member.address, port: member.port))

@@ -1,5 +1,5 @@
 internal import HashTreeCollections
-internal import JoinMembership
+package import JoinMembership
 
 /// A member, and the times that the Serf layer records for it.
 struct MemberRecord: Sendable {
@@ -15,6 +15,19 @@ struct MemberRecord: Sendable {
     member = Member(peer)
     versions = peer.versions
   }
+}
+
+/// The members of a node at one moment. It shares its memory with the node, so creating it copies nothing.
+package struct MemberDirectory: Sendable {
+  var records: TreeDictionary<String, MemberRecord> = [:]
+
+  /// Creates a directory without members.
+  package init() {}
+
+  package subscript(name: String) -> Member? { records[name]?.member }
+
+  /// All members, sorted by name.
+  package var sorted: [Member] { records.values.map(\.member).sorted { $0.name < $1.name } }
 }
 
 /// The members of the Serf layer with their tags and status, and the intents to join and to leave.
@@ -34,7 +47,16 @@ struct MemberTable: Sendable {
 
   subscript(name: String) -> MemberRecord? { records[name] }
 
-  var members: [Member] { records.values.map(\.member) }
+  var directory: MemberDirectory {
+    var directory: MemberDirectory = MemberDirectory()
+    directory.records = records
+    return directory
+  }
+
+  /// The failed members, sorted by name.
+  var failed: [Member] {
+    records.values.filter { $0.member.status == .failed }.map(\.member).sorted { $0.name < $1.name }
+  }
 
   /// The number of live members, including this node.
   var liveCount: Int { records.values.count { $0.member.status == .alive } }

@@ -114,7 +114,7 @@ enum LZW {
       writer.write(end)
       return writer.finish()
     }
-    var table: [Int: Int] = [:]
+    var table: CodeTable = CodeTable(forInputOf: bytes.count)
     var code = Int(start)
     for byte in bytes.dropFirst() {
       let key = code << 8 | Int(byte)
@@ -124,13 +124,40 @@ enum LZW {
       }
       writer.write(code)
       code = Int(byte)
-      if let newCode = writer.addCode() { table[key] = newCode } else { table = [:] }
+      if let newCode = writer.addCode() { table.insert(newCode, for: key) } else { table.removeAll() }
     }
     writer.write(code)
     // The decoder adds a code here, too, which can change the width of the end code.
     _ = writer.addCode()
     writer.write(end)
     return writer.finish()
+  }
+
+  /// A hash table of codes, with keys of 20 bits. With a `Dictionary`, hashing would take most of the time.
+  private struct CodeTable {
+    /// Each is a key and its code, or 0. At least half of them are free.
+    private var slots: [UInt32]
+
+    init(forInputOf count: Int) {
+      slots = Array(repeating: 0, count: 2 << (Int.bitWidth - min(count, maximumCode).leadingZeroBitCount))
+    }
+
+    subscript(key: Int) -> Int? {
+      let slot: Int = Int(slots[index(of: key)])
+      return slot == 0 ? nil : slot & maximumCode
+    }
+
+    mutating func insert(_ code: Int, for key: Int) { slots[index(of: key)] = UInt32(key << maximumWidth | code) }
+
+    mutating func removeAll() { slots = Array(repeating: 0, count: slots.count) }
+
+    /// Returns the slot that has the key, or the free one for it.
+    private func index(of key: Int) -> Int {
+      let mask: Int = slots.count - 1
+      var index: Int = (key &* 0x9E37_79B1) >> 16 & mask
+      while slots[index] != 0, Int(slots[index]) >> maximumWidth != key { index = (index + 1) & mask }
+      return index
+    }
   }
 
   /// Writes codes of the current width.

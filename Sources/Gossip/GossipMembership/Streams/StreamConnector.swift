@@ -10,15 +10,20 @@ struct StreamConnector: Sendable {
   let clock: any Clock<Duration>
 
   /// Connects within `limit`, and decodes the response with `envelope`. Cancellation closes the connection.
+  ///
+  /// - Parameter connection: takes the place of a new connection, if it is still open.
   func connect(
-    _ id: StreamID, to peer: PeerAddress, in envelope: StreamEnvelope, within limit: Duration
+    _ id: StreamID, to peer: PeerAddress, reusing connection: SeedConnection?, in envelope: StreamEnvelope,
+    within limit: Duration
   ) async {
+    let addHandler: @Sendable (any Channel) throws -> Void = { channel in
+      try channel.pipeline.syncOperations.addHandler(
+        StreamMessageHandler(id, peer: peer.address, envelope: envelope, context: context))
+    }
     do {
       let channel = try await withTimeLimit(limit, clock: clock) {
-        try await TCPConnector.connect(to: .address(peer.address), port: peer.port) { channel in
-          try channel.pipeline.syncOperations.addHandler(
-            StreamMessageHandler(id, peer: peer.address, envelope: envelope, context: context))
-        }
+        if let channel = await connection?.resume(after: addHandler) { return channel }
+        return try await TCPConnector.connect(to: .address(peer.address), port: peer.port, configure: addHandler)
       } discard: {
         $0.close(promise: nil)
       }

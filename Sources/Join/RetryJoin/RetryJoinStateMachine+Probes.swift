@@ -1,0 +1,76 @@
+import JoinMembership
+import JoinPrimitives
+
+// The back-off protects the APIs behind the entries, but a connect costs almost nothing. So between two attempts, the
+// loop probes the seeds that were down, and dials one as soon as it is up. Probes are neither logged nor counted.
+extension RetryJoinStateMachine {
+  private static var probeInterval: Duration { .milliseconds(750) }
+
+  mutating func recordForProbes(_ outcome: SeedOutcome, from origins: [SeedOrigin], _ now: Instant) {
+    guard !isJoined, !origins.isEmpty else { return }
+    downSeeds?.add(outcome, from: origins)
+    scheduleProbe(now)
+  }
+
+  mutating func scheduleProbe(_ now: Instant) {
+    guard case .waiting = phase, downSeeds?.isEmpty == false, timers[.probe] == nil else { return }
+    timers[.probe] = now.advanced(by: Backoff.spread(Self.probeInterval, using: &random))
+  }
+
+  mutating func probeSeeds(_ now: Instant) {
+    if let next = downSeeds?.next(), !next.isEmpty { send(.probe(next)) }
+    scheduleProbe(now)
+  }
+
+  mutating func handleProbe(_ outcome: SeedOutcome, _ now: Instant) {
+    guard let origins = downSeeds?.finish(outcome), case .waiting = phase else { return }
+    seeds.addAgain(outcome.seed, from: origins)
+    gatherSeeds(now)
+  }
+}
+
+/// The seeds of an attempt that may not have started yet, or were too busy. They are probed in turns.
+struct DownSeeds: Sendable {
+  private struct Record: Sendable {
+    let seed: Seed
+    let origins: [SeedOrigin]
+  }
+
+  /// The most seeds. Further ones wait for the next attempt.
+  static let limit: Int = 1024
+  /// The most probes at the same time.
+  static let probeLimit: Int = 16
+
+  private var waiting: [Record] = []
+  private var probing: [HostPort: Record] = [:]
+  /// Each seed is added once. One that accepts connections and still fails is thus dialed only one more time.
+  private var added: Set<HostPort> = []
+
+  var isEmpty: Bool { waiting.isEmpty && probing.isEmpty }
+
+  /// Adds a seed whose dial has failed, unless it belongs to another cluster.
+  mutating func add(_ outcome: SeedOutcome, from origins: [SeedOrigin]) {
+    switch outcome.result {
+    case .refused, .timedOut, .failed:
+      guard added.count < Self.limit, added.insert(outcome.seed.endpoint).inserted else { return }
+      waiting.append(Record(seed: outcome.seed, origins: origins))
+    case .joined, .notNeeded, .thisNode, .otherCluster: break
+    }
+  }
+
+  /// Returns the seeds to probe now.
+  mutating func next() -> [Seed] {
+    let next: [Record] = Array(waiting.prefix(Self.probeLimit - probing.count))
+    waiting.removeFirst(next.count)
+    for record in next { probing[record.seed.endpoint] = record }
+    return next.map(\.seed)
+  }
+
+  /// Records the result of a probe. If the seed is up, returns its origins.
+  mutating func finish(_ outcome: SeedOutcome) -> [SeedOrigin]? {
+    guard let record = probing.removeValue(forKey: outcome.seed.endpoint) else { return nil }
+    if case .joined = outcome.result { return record.origins }
+    waiting.append(record)
+    return nil
+  }
+}

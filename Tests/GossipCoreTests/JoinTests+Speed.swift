@@ -1,0 +1,56 @@
+import JoinMembership
+import SimulationKit
+import Testing
+
+@testable import GossipCore
+
+extension JoinTests {
+  @Test("A join is confirmed by the answer to a ping, before the first round of gossip")
+  func quickConfirmation() {
+    var network = SimulatedNetwork()
+    network.delay = Duration.milliseconds(1)...Duration.milliseconds(1)
+    var simulation = GossipSimulation(seed: 1, network: network)
+    let (seed, node) = (simulation.start("seed", at: 1), simulation.start("node", at: 2))
+    simulation.join(node, to: seed)
+    simulation.run(for: .milliseconds(30))
+    #expect(simulation.machines[node].joins == [.joined(name: "seed")])
+  }
+
+  @Test("Joins through several seeds at the same time share one intent")
+  func oneIntent() {
+    var simulation = GossipSimulation(seed: 1)
+    simulation.startCluster(of: 3)
+    let node = simulation.start("node", at: 4)
+    for seed in 0..<3 { simulation.join(node, to: seed) }
+    simulation.run(for: .milliseconds(100))
+    #expect(simulation.machines[node].node.statistics.merges == 3)
+    #expect(simulation.machines[node].node.statistics.queuedIntents == 1)
+  }
+
+  @Test("After a join, early push/pulls go on only while the cluster grows", arguments: [(0, 1), (2, 2), (100, 9)])
+  func catchUp(newMembers: UInt8, exchanges: Int) throws {
+    var test = try announceNode()
+    test.node.timers.cancel(.pushPull)
+    test.node.timers.cancel(.probe)
+    test.node.timers.cancel(.joinRecheck(Self.id))
+    test.effects = []
+    for number in 0..<100 as Range<UInt8> {
+      if number < newMembers { test.addMembers(10 + number) }
+      test.advance(by: .seconds(1))
+    }
+    #expect(test.openedStreams.count == exchanges)
+  }
+
+  @Test("Nodes that start together know each other within seconds, even if gossip misses some", arguments: 1...3)
+  func burst(seed: Int) async {
+    var timing = GossipTiming.lan
+    timing.retransmitFactor = 2
+    var simulation = GossipSimulation(seed: UInt64(seed), timing: timing)
+    for index in 0..<40 {
+      let machine = simulation.start("n\(index)", at: index + 1)
+      if machine > 0 { simulation.join(machine, to: 0) }
+      simulation.run(for: .milliseconds(10))
+    }
+    #expect(await simulation.run(atMost: .seconds(5)) { $0.hasConverged })
+  }
+}
