@@ -1,12 +1,14 @@
 """The group `cluster`: many agents start at once, form a cluster, and are then idle."""
 
 import os
+import shutil
 import time
 from pathlib import Path
 from statistics import median
 
 from agents import Agent, Agents, Dkron, Program, Serf
 from harness import Settings, say
+from joins import start_seed
 from network import addresses, private_network, transferred_bytes
 from results import Report, Row, Target, number
 
@@ -99,10 +101,21 @@ def run_round(settings: Settings, program: Program) -> dict[str, float]:
     return figures
 
 
+def read_from_disk(settings: Settings, program: Program, path: str) -> None:
+    """Caches a program file as after a reboot. If it was just written, up to 4 MB more of it would be resident."""
+    with open(path, "rb") as file:
+        os.fsync(file)
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    with Agents(settings, program) as agents:
+        start_seed(agents, "10.1.0.1")
+
+
 def measure(settings: Settings) -> Report:
     programs: list[Program] = [Dkron(settings), Serf("-retry-interval=1s")]
     count = settings.runs or ROUNDS
     with private_network():
+        for program, path in zip(programs, [str(settings.dkron), shutil.which("serf") or "serf"]):
+            read_from_disk(settings, program, path)
         rounds = [[run_round(settings, program) for program in programs] for _ in range(count)]
     commands = [" ".join(["dkron", *programs[0].agent_command("IP", ["SEED"])[1:], "..."])]
     commands.append(" ".join([*programs[1].agent_command("IP", ["SEED"]), "..."]))

@@ -30,8 +30,8 @@ def host_list(settings: Settings, hosts: list[str]) -> str:
     return f"provider=file file={path}"
 
 
-def start_seed(agents: Agents, address: str) -> float:
-    """Starts an agent without seeds, and returns the last time at which it was not known to listen."""
+def start_seed(agents: Agents, address: str) -> tuple[Agent, float]:
+    """Starts an agent without seeds. Also returns the last time at which it was not known to listen."""
     moment = time.monotonic()
     seed = agents.start(address)
     deadline = moment + 30
@@ -39,7 +39,7 @@ def start_seed(agents: Agents, address: str) -> float:
         with socket.socket() as probe:
             probe.settimeout(1)
             if probe.connect_ex((address, PORT)) == 0:
-                return moment
+                return seed, moment
         moment = now
         agents.watch(now + 0.005)
     raise agents.failure(seed, "does not listen after 30 s")
@@ -63,7 +63,7 @@ def late_joins(settings: Settings, program: Program, count: int) -> list[float]:
         listening = []
         for seed, moment in zip(seeds, due):
             agents.watch(moment)
-            listening.append(start_seed(agents, seed))
+            listening.append(start_seed(agents, seed)[1])
         return [wait_for_join(agents, agent, seed) - since for agent, seed, since in zip(waiting, seeds, listening)]
 
 
@@ -74,7 +74,7 @@ def silent_join(settings: Settings, program: Program, silent_count: int, positio
     live = seeds[position]
     entries = [host_list(settings, seeds)] if isinstance(program, Dkron) else seeds
     with silenced([seed for seed in seeds if seed != live]), Agents(settings, program) as agents:
-        agents.watch(start_seed(agents, live) + 0.5)
+        agents.watch(start_seed(agents, live)[1] + 0.5)
         start = time.monotonic()
         return wait_for_join(agents, agents.start("10.1.0.1", entries), live) - start
 

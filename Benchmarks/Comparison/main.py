@@ -10,10 +10,17 @@ import cluster
 import joins
 import lookups
 import page
+import scale
 from harness import Settings, mounted, run, say
 from results import BenchmarkError, Row, aligned
 
-GROUPS = {"lookups": lookups.measure, "cluster": cluster.measure, "joins": joins.measure, "tests": clean_clone.measure}
+GROUPS = {
+    "lookups": lookups.measure,
+    "cluster": cluster.measure,
+    "joins": joins.measure,
+    "scale": scale.measure,
+    "tests": clean_clone.measure,
+}
 SYSTEM_CONFIGURATION = "/etc/dkron"
 
 

@@ -61,7 +61,9 @@ class Report:
     plots: dict[str, str] = field(default_factory=dict)
 
     def table(self) -> list[list[str]]:
-        return [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in self.rows)]
+        """Returns the heading and the rows, without the columns that are empty."""
+        table = [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in self.rows)]
+        return [list(cells) for cells in zip(*(column for column in zip(*table) if any(column[1:])))]
 
 
 def number(value: float) -> str:
