@@ -27,6 +27,20 @@ extension JoinTests {
     #expect(simulation.machines[node].node.statistics.queuedIntents == 1)
   }
 
+  @Test("A second seed that remembers a later intent about this node gets a newer one", arguments: [0, 7 as UInt64])
+  func outdatedIntent(time: UInt64) throws {
+    var test = try announceNode()
+    test.step(.join(JoinID(2), TestNode.peerAddress(3)))
+    let serf = SerfMessage.state(SerfState(time: time + 1, statusTimes: ["local": time], eventTime: 1, queryTime: 1))
+    let state = PushPull(isJoin: true, nodes: [TestNode.record(3)], userState: serf.encoded)
+    for _ in 1...2 {
+      let stream = try #require(test.openedStreams.last)
+      test.step(.stream(stream.id, .opened))
+      test.step(.stream(stream.id, .message(.pushPull(state))))
+    }
+    #expect(test.node.statistics.queuedIntents == (time == 0 ? 1 : 2) && test.node.lastJoinIntent.time > time)
+  }
+
   @Test("After a join, early push/pulls go on only while the cluster grows", arguments: [(0, 1), (2, 2), (100, 9)])
   func catchUp(newMembers: UInt8, exchanges: Int) throws {
     var test = try announceNode()

@@ -152,7 +152,7 @@ extension GossipNode {
       return finishJoin(id, .otherCluster(reason: conflict))
     }
     // Every member passes each intent on, so the seeds of one attempt share one.
-    if !broadcasts[.intents].contains(lastJoinIntent) { announceJoin() }
+    if !isAnnouncingJoin { announceJoin() }
     scheduleCatchUp(after: configuration.timing.probeInterval)
     joins[id]?.isAwaitingAcceptance = true
     awaitAcceptance(of: id)

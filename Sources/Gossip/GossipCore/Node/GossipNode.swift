@@ -28,7 +28,7 @@ package struct GossipNode: Sendable {
   var acceptance: Acceptance = Acceptance()
   /// The number of known nodes when the timer `catchUp` was set, and the length of its wait.
   var lastCatchUp: (size: Int, wait: Duration) = (0, .zero)
-  var lastJoinIntent: BroadcastQueue.MessageID = BroadcastQueue.notQueued
+  var lastJoinIntent: (id: BroadcastQueue.MessageID, time: UInt64) = (BroadcastQueue.notQueued, 0)
   var departure: Departure = Departure()
 
   // The Serf layer.

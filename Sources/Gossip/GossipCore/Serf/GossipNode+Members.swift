@@ -17,7 +17,12 @@ extension GossipNode {
   /// Broadcasts a join intent, which cancels older intents to leave.
   mutating func announceJoin() {
     let intent = JoinIntent(time: roster.advanceLocalTime(), node: configuration.name)
-    lastJoinIntent = broadcast(SerfMessage.join(intent).encoded, in: .intents)
+    lastJoinIntent = (broadcast(SerfMessage.join(intent).encoded, in: .intents), intent.time)
+  }
+
+  /// Whether a join intent is being sent that is newer than all that members are known to have heard about this node.
+  var isAnnouncingJoin: Bool {
+    broadcasts[.intents].contains(lastJoinIntent.id) && roster[configuration.name]?.statusTime == lastJoinIntent.time
   }
 
   mutating func forceLeave(_ name: String, prune: Bool) {
