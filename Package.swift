@@ -119,7 +119,7 @@ let package = Package(
       "StatusServer",
       [
         "AgentAPI", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", hummingbird,
-        hummingbirdCore, lifecycle, logging, nioCore, nioHTTPTypes, nioPosix,
+        hummingbirdCore, lifecycle, logging, nioCore, nioHTTP1, nioHTTPTypes, nioPosix,
       ],
       resources: [.embedInCode("Page/index.html")]),
 

@@ -33,6 +33,25 @@ extension ProgramTests {
       }
     }
 
+    @Test("A request whose body is not valid HTTP gets status 400")
+    func malformedBody() async throws {
+      try await NetworkNamespaces.with("me") { network in
+        try await GossipAgent.run(on: network["me"]) { agent in
+          let script = """
+            import socket
+            client = socket.socket(socket.AF_UNIX)
+            client.connect("\(agent.program.folder)/data/dkron.sock")
+            client.sendall(b"POST /v1/join HTTP/1.1\\r\\nHost: localhost\\r\\nTransfer-Encoding: chunked\\r\\n\\r\\nZZ\\r\\n")
+            print(client.recv(1000))
+            """
+          try await withProcess("python3", ["-c", script], on: agent.host) { client in
+            let response = try await client.waitForLine(containing: "HTTP/1.1 ")
+            #expect(response.contains("HTTP/1.1 400 "))
+          }
+        }
+      }
+    }
+
     @Test("Without free descriptors, the agent does not report a lost address")
     func noDescriptors() async throws {
       try await NetworkNamespaces.with("me") { network in

@@ -9,6 +9,7 @@ package import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import NIOCore
+internal import NIOHTTP1
 internal import NIOPosix
 internal import ServiceLifecycle
 
@@ -95,15 +96,33 @@ package struct StatusServer: Sendable {
         eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quiet
       ) { (request, writer: consuming ResponseWriter, channel) in
         let context: StatusContext = StatusContext(source: .init(channel: channel, logger: quiet))
-        var response: Response =
-          (try? await responder.respond(to: request, context: context)) ?? Response(status: .internalServerError)
-        response.headers[.date] = HTTPDate.format(SystemWallClock().now)
-        try await writer.write(response: response.head, body: response.body)
+        try await Self.respond(to: request, in: context, with: responder, writer: writer)
       } onServerRunning: { [onListening] channel in
         await onListening(channel.localAddress?.port)
       }.run()
     } catch {
       throw ListenFailure(error)
+    }
+  }
+
+  /// Writes the response to a request. If this throws `HTTPParserError`, the server answers with status 400.
+  private static func respond(
+    to request: Request, in context: StatusContext, with responder: RouterResponder<StatusContext>,
+    writer: consuming ResponseWriter
+  ) async throws {
+    var response: Response
+    do {
+      response = try await responder.respond(to: request, context: context)
+    } catch {
+      if error is HTTPParserError { throw error }
+      response = Response(status: .internalServerError)
+    }
+    response.headers[.date] = HTTPDate.format(SystemWallClock().now)
+    do {
+      try await writer.write(response: response.head, body: response.body)
+    } catch is HTTPParserError {
+      // The response has begun, so the connection must end without a second one.
+      throw ChannelError.inputClosed
     }
   }
 
