@@ -73,6 +73,15 @@ struct ProbeTests {
     #expect(loop.dials.count == 1 && loop.reports.isEmpty && loop.remaining(.probe) == nil)
   }
 
+  @Test("If a late seed rejects this node, the status stays that of the last attempt")
+  func lateRejection() {
+    var loop = waiting()
+    let before = loop.status
+    probe(&loop, .joined(name: nil))
+    loop.finish([Self.seed], .otherCluster(reason: "key"))
+    #expect(loop.status.entries == before.entries && loop.status.hint == before.hint)
+  }
+
   @Test("There are no probes of another cluster or of this node, or with a driver that cannot probe")
   func noProbes() {
     #expect(waiting([Self.seed], .otherCluster(reason: "key")).remaining(.probe) == nil)

@@ -37,6 +37,8 @@ struct SeedQueue: Sendable {
   private var waiting: [Seed: Set<SeedOrigin>] = [:]
   /// The queued seeds. The last one is dialed first.
   private var queue: [HostPort] = []
+  /// The seeds of `addAgain`.
+  private var repeated: Set<HostPort> = []
   /// The number of seeds at the end of the queue that have no random order yet.
   private var newCount = 0
   private let dialLimit: Int
@@ -140,15 +142,11 @@ struct SeedQueue: Sendable {
     enqueue(endpoint)
   }
 
-  /// Adds a seed that had a result in this attempt. The results of its entries begin anew, so that it counts once.
+  /// Queues a seed that has failed in this attempt. If it fails again, the results of its entries stay as reported.
   mutating func addAgain(_ seed: Seed, from origins: [SeedOrigin]) {
-    if case .finished? = records[seed.endpoint]?.state { records[seed.endpoint] = nil }
-    for origin in origins {
-      var counts: SeedCounts = SeedCounts()
-      counts.open = results[origin]?.open ?? 0
-      results[origin] = counts
-      add(seed, from: origin)
-    }
+    records[seed.endpoint] = Record(seed: seed, origins: origins, isAtOwnPort: false)
+    repeated.insert(seed.endpoint)
+    enqueue(seed.endpoint)
   }
 
   private mutating func enqueue(_ endpoint: HostPort) {
@@ -235,6 +233,13 @@ struct SeedQueue: Sendable {
   }
 
   private mutating func count(_ result: SeedOutcome.Result, of record: Record, for origin: SeedOrigin) {
+    if repeated.contains(record.seed.endpoint) {
+      guard case .joined = result else { return }
+      // The earlier results count this seed as failed, so only those that are open or joined stay.
+      var counts: SeedCounts = SeedCounts()
+      (counts.open, counts.joined) = ((results[origin]?.open ?? 0) + 1, results[origin]?.joined ?? 0)
+      results[origin] = counts
+    }
     results[origin, default: SeedCounts()].close(result, of: record.seed.endpoint, isAtOwnPort: record.isAtOwnPort)
   }
 
@@ -252,6 +257,7 @@ struct SeedQueue: Sendable {
   /// Begins an attempt. Only seeds without a result stay.
   mutating func beginAttempt() {
     removeFinishedSeeds()
+    repeated = []
     lastResults = results
     results = [:]
     for origin in records.values.flatMap(\.origins) { results[origin, default: SeedCounts()].open += 1 }
