@@ -6,7 +6,7 @@ import re
 import textwrap
 from pathlib import Path
 
-from harness import REPOSITORY, run
+from harness import REPOSITORY, run, say
 from results import BenchmarkError, Report, markdown
 
 PAGE = REPOSITORY / "docs" / "performance.md"
@@ -50,5 +50,6 @@ def split_page(group: str) -> tuple[str, str]:
 def write(group: str, report: Report) -> None:
     before, after = split_page(group)
     PAGE.write_text(f"{before}\n\n{section(report)}\n\n{after}")
+    say(f"wrote the figures of {group} into docs/{PAGE.name}")
     for name, image in report.plots.items():
         PAGE.with_name(name).write_text(image)

@@ -55,13 +55,6 @@ def run_round(settings: Settings, size: int) -> list[Row]:
         packets.sendto(PING + packed({"SeqNo": 1, "SourceNode": known[0].encode()}), (AGENT, PORT))
         agents.watch(time.monotonic() + 3)
 
-        before = agent.cpu_seconds()
-        for address in new:
-            packets.sendto(ALIVE + member("Node", address), (AGENT, PORT))
-            agents.watch(time.monotonic() + 0.02)
-        agents.expect(agent, "logged all new members", 60, lambda: set(new) <= agent.members.keys())
-        change = (agent.cpu_seconds() - before) / CHANGES
-
         reads = []
         for _ in range(READS):
             before = agent.cpu_seconds()
@@ -70,6 +63,13 @@ def run_round(settings: Settings, size: int) -> list[Row]:
         memory = agent.megabytes("RssAnon")
         if state_bytes < size:
             raise agents.failure(agent, f"has sent only {state_bytes} bytes for {size:,} members")
+
+        before = agent.cpu_seconds()
+        for address in new:
+            packets.sendto(ALIVE + member("Node", address), (AGENT, PORT))
+            agents.watch(time.monotonic() + 0.02)
+        agents.expect(agent, "logged all new members", 60, lambda: set(new) <= agent.members.keys())
+        change = (agent.cpu_seconds() - before) / CHANGES
     return [
         Row(f"{size:,} members: one more joins, CPU", "ms", change * 1000),
         Row(f"{size:,} members: send the full state, CPU", "ms", state_seconds * 1000),

@@ -65,7 +65,9 @@ struct EC2Search: Sendable {
 
   private var filterFields: [FormField] {
     // EC2 treats filter values as patterns. Tag values must match exactly, so their wildcards are escaped.
-    func escape(_ value: String) -> String { value.replacing(/[\\*?]/) { "\\\($0.output)" } }
+    func escape(_ value: String) -> String {
+      value.unicodeScalars.map { "\\*?".unicodeScalars.contains($0) ? "\\\($0)" : String($0) }.joined()
+    }
     let tagFilters = machineFilter.tags.map { Filter(name: "tag:\($0.key)", values: $0.values.map(escape)) }
     let allFilters = tagFilters + filters + [(name: "instance-state-name", values: ["running"])]
     var fields: [FormField] = []
