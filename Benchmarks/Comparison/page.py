@@ -30,7 +30,7 @@ def section(report: Report) -> str:
         markdown(report.table()),
         *(f"![The costs in the table, on logarithmic axes]({name})" for name in report.plots),
         "\n".join(["```sh", *report.commands, "```"]),
-        "\n".join(textwrap.fill(f"- {fact}", 120, subsequent_indent="  ") for fact in facts),
+        "\n".join(textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts),
     ]
     return "\n\n".join(parts)
 
