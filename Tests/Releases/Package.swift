@@ -44,5 +44,11 @@ let package = Package(
       name: "Guides_5d91a85",
       dependencies: ["PeerDiscovery", "PeerGossip"].map { .product(name: $0, package: "dkron") } + [logging],
       path: "5d91a85/programs/Guides", swiftSettings: quiet),
+
+    // The guides of this release are those of the one before.
+    program("FindPeers", of: "ee3f8fd", ["PeerDiscovery"]),
+    program("JoinCluster", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
+    program("PeerList", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"], [hummingbird]),
+    program("Sidecar", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"]),
   ]
 )

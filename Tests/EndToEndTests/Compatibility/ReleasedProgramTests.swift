@@ -36,6 +36,8 @@ struct ReleasedProgramTests {
     ),
     ("BesideHummingbird_5d91a85", [], "[10.0.0.5:1]\n"),
     ("FindPeers_5d91a85", [], "10.0.0.5:8946\n"),
+    ("FindPeers_ee3f8fd", ["10.0.0.5:1"], "10.0.0.5:1\n"),
+    ("Sidecar_ee3f8fd", [], "true true 0\n"),
   ]
 
   private func path(_ program: String) throws -> String { "\(try #require(programs))/\(program)" }
@@ -61,11 +63,12 @@ struct ReleasedProgramTests {
     }
   }
 
-  @Test("JoinCluster joins an agent, and leaves")
-  func joinCluster() async throws {
+  @Test("JoinCluster joins an agent, and leaves", arguments: ["5d91a85", "ee3f8fd"])
+  func joinCluster(release: String) async throws {
     try await NetworkNamespaces.with("agent", "library") { network in
       try await GossipAgent.run(on: network["agent"]) { agent in
-        try await withProcess(path("JoinCluster_5d91a85"), ["\(agent.host.address)"], on: network["library"]) { node in
+        try await withProcess(path("JoinCluster_\(release)"), ["\(agent.host.address)"], on: network["library"]) {
+          node in
           let line = try await agent.process.waitForLine(containing: "address=\(network["library"].address):8946")
           #expect(line.contains("member joined"))
           node.send(SIGTERM)
