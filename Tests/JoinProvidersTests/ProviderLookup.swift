@@ -13,6 +13,7 @@ struct ProviderLookup {
   var files = InMemoryFiles()
   var commands = ScriptedCommandRunner()
   var dns = ScriptedDNSClient()
+  var joinPort: UInt16?
   /// Starts on 2026-11-23 at 10:00 UTC.
   let wallClock = ManualWallClock(Date(timeIntervalSince1970: 1_795_428_000))
   let clock = ImmediateClock()
@@ -24,9 +25,11 @@ struct ProviderLookup {
   }
 
   func context(_ transport: any HTTPTransport) -> DiscoveryContext {
-    .test(
+    var context = DiscoveryContext.test(
       clock: clock, dns: dns, transport: transport, files: files, commands: commands, environment: environment,
       wallClock: wallClock, cache: cache, logger: log.logger)
+    context.joinPort = { [joinPort] in joinPort }
+    return context
   }
 
   /// Validates an entry, and returns its provider and options.

@@ -47,7 +47,10 @@ struct MonitoredSource: LoopSource {
 
 extension Discovery {
   /// Returns the sources with which the retry loop or a manual join looks up these entries.
-  func sources(of entries: [JoinEntry], _ monitor: AddressMonitor?) -> [any LoopSource] {
-    entries.map { MonitoredSource(source: EntrySource($0, session: session), monitor: monitor) }
+  func sources(
+    of entries: [JoinEntry], _ monitor: AddressMonitor?, _ localNode: @escaping @Sendable () async -> LocalNode
+  ) -> [any LoopSource] {
+    let session: DiscoverySession = session.with { await localNode().joinPort }
+    return entries.map { MonitoredSource(source: EntrySource($0, session: session), monitor: monitor) }
   }
 }

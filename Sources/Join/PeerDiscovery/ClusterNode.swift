@@ -90,7 +90,7 @@ public final class ClusterNode: Service {
     }
     let jitterSeed = UInt64.random(in: .min ... .max)
     loop = RetryJoinService(
-      sources: discovery.sources(of: entries, monitor), driver: driver, configuration: configuration.loop,
+      sources: discovery.sources(of: entries, monitor, localNode), driver: driver, configuration: configuration.loop,
       seed: jitterSeed, logger: discovery.logger, localNode: localNode, peersFile: peersFile,
       observe: { [memberList] event in observer?.driverDidSend(event) ?? memberList.invalidate() },
       onResult: { observer?.attemptDidEnd() }, onFailure: { observer?.nodeWillEnd(after: $0) })
@@ -183,7 +183,7 @@ extension ClusterNode {
   /// Replaces the entries, and the intervals and limits of joining. All credentials are read again.
   package func reload(_ entries: [JoinEntry], configuration: Configuration) {
     addressMonitor?.replaceSeeds(with: KnownSeeds(entries))
-    loop.reload(discovery.renewed().sources(of: entries, addressMonitor), configuration: configuration.loop)
+    loop.reload(discovery.renewed().sources(of: entries, addressMonitor, localNode), configuration: configuration.loop)
   }
 
   /// Joins through other entries once, and starts the loop again if it has given up.
@@ -191,8 +191,8 @@ extension ClusterNode {
     loop.resume()
     let orderSeed: UInt64 = .random(in: .min ... .max)
     return await ManualJoin(
-      discovery.renewed().sources(of: entries, addressMonitor), driver: driver, seed: orderSeed, dialLimit: dialLimit,
-      localNode: localNode
+      discovery.renewed().sources(of: entries, addressMonitor, localNode), driver: driver, seed: orderSeed,
+      dialLimit: dialLimit, localNode: localNode
     ).run(within: limit)
   }
 }

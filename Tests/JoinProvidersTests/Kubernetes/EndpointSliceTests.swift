@@ -36,6 +36,20 @@ struct EndpointSliceTests {
     #expect(pages.skipped.values.reduce(0, +) == 4 - expected.count)
   }
 
+  @Test(
+    "Of several ports for gossip, the join port wins, and otherwise the lowest",
+    arguments: [(8301, 8301), (8302, 8302), (8946, 8301), (8500, 8301), (nil, 8301)] as [(UInt16?, UInt16)])
+  func severalPorts(joinPort: UInt16?, expected: UInt16) async throws {
+    let slices = """
+      {"items":[{"ports":[{"name":"serfwan-udp","port":8302},{"name":"http","port":8500},
+      {"name":"serflan-tcp","port":8301}],"endpoints":[{"addresses":["10.42.0.1"]}]}]}
+      """
+    var lookup = FakeKubernetes.lookupInPod
+    lookup.joinPort = joinPort
+    #expect(
+      try await lookup.run(Self.entry, ScriptedTransport(.text(200, slices))).addresses == ["10.42.0.1:\(expected)"])
+  }
+
   @Test("The error for a missing permission names the resource")
   func forbidden() async throws {
     let transport = ScriptedTransport(FakeKubernetes.error(403, "Forbidden"))

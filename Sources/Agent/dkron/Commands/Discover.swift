@@ -65,7 +65,7 @@ struct Discover: AsyncParsableCommand {
     let targetPort = outputFormat == .fileSD ? flagPort : nil
     let discovery: Discovery = Discovery(logger: logger)
     let run = DiscoverRun(
-      parsedEntries, session: discovery.session, timeout: limit,
+      parsedEntries, session: discovery.session.with { probePort }, timeout: limit,
       port: probe ? probePort : targetPort, isProbing: probe,
       profile: flagProfile ?? configuration?[Settings.profile] ?? .lan,
       output: DiscoverOutput(format: outputFormat, showsProgress: showsProgress))

@@ -41,6 +41,8 @@ public struct DiscoveryContext: Sendable {
   package var tls: TLSOptions?
   /// The Unix socket that receives the requests; nil for TCP.
   package var socketPath: String?
+  /// Returns the port of seeds that name none; nil if it is unknown. It decides between several ports of one machine.
+  package var joinPort: @Sendable () async -> UInt16? = { nil }
 
   /// Creates a context.
   package init(

@@ -12,7 +12,7 @@ public struct DiscoverySession: Sendable {
 
   /// The providers for cloud queries.
   public let registry: ProviderRegistry
-  let context: DiscoveryContext
+  private(set) var context: DiscoveryContext
   let files: DetachedFileSystem
   let expandTemplate: @Sendable (String) throws -> String
 
@@ -34,6 +34,13 @@ public struct DiscoverySession: Sendable {
 
   /// The variables to which entries refer.
   package var environment: Environment { context.environment }
+
+  /// Returns this session for a node with a join port. Both share their tokens.
+  package func with(joinPort: @escaping @Sendable () async -> UInt16?) -> DiscoverySession {
+    var session: DiscoverySession = self
+    session.context.joinPort = joinPort
+    return session
+  }
 
   /// Looks up an entry. Calls `report` for each page of results, without seeds that earlier pages contained.
   ///

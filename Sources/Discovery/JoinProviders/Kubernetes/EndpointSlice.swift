@@ -41,7 +41,7 @@ struct EndpointSlice: KubernetesObject {
   let ports: [Port]?
 
   func results(for selection: PodSelection) -> [RowResult] {
-    let port = gossipPort
+    let port = gossipPorts.first { $0 == selection.joinPort } ?? gossipPorts.min()
     return (endpoints ?? []).map { endpoint in
       if endpoint.conditions?.terminating == true { return .skipped("terminating") }
       return selection.result(
@@ -51,10 +51,10 @@ struct EndpointSlice: KubernetesObject {
     }
   }
 
-  /// The port whose name contains `serf` or `gossip`, for example `serf-tcp`. Gossip uses the same number for TCP and
-  /// UDP.
-  private var gossipPort: UInt16? {
+  /// The ports whose names contain `serf` or `gossip`, for example `serf-tcp`. Gossip uses the same number for TCP and
+  /// UDP. The order is not that of the service.
+  private var gossipPorts: [UInt16] {
     (ports ?? []).filter { $0.name?.contains(/serf|gossip/) == true }
-      .compactMap { $0.port.flatMap(UInt16.init(exactly:)) }.first { $0 > 0 }
+      .compactMap { $0.port.flatMap(UInt16.init(exactly:)) }.filter { $0 > 0 }
   }
 }

@@ -43,12 +43,13 @@ enum Kubernetes: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let selection = try PodSelection(options)
+    var selection = try PodSelection(options)
     let labelSelector: String? = try selection.filter.labelSelector(and: options[labelSelector])
     var (cluster, origin) = try await Cluster.credentialChain(kubeconfig: options[kubeconfig]).resolve(in: context)
     let context: DiscoveryContext = try await tls.apply(options, over: cluster.tls, to: context, report: report)
     cluster.tls = context.tls ?? cluster.tls
     if let service = options[service] {
+      selection.joinPort = await context.joinPort()
       var search = ObjectSearch<EndpointSlice>(
         options, selection, labelSelector: "\(EndpointSlice.serviceLabel)=\(service)", in: cluster, origin: origin,
         context: context)

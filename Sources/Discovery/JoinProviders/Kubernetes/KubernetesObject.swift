@@ -64,6 +64,8 @@ struct PodSelection: Sendable {
   let filter: MachineFilter
   /// Whether to use the address and ports of the pod's host.
   let usesHostAddress: Bool
+  /// The port to choose if a service has several for gossip.
+  var joinPort: UInt16?
   private let requiresReady: Bool
 
   init(_ options: ResolvedOptions) throws(DiscoveryError) {
