@@ -46,11 +46,13 @@ struct StoredDataTests {
   @Test("The saved peers open with the same entry, but not with another one", arguments: try Release.all())
   func peers(release: Release) throws {
     try withCopy(of: release) { folder in
+      let stored = try String(contentsOfFile: "\(folder)/join/stored.json", encoding: .utf8)
+      let written = try #require(stored.firstMatch(of: /"written":(\d+)/).flatMap { Double($0.1) })
       func load(_ entry: String) throws -> PeersFile.Content {
         let fingerprint = try fingerprint(entry)
         return PeersFile(
           dataDirectory: folder, nodeName: "stored", files: LocalFileSystem(), fingerprint: { fingerprint },
-          wallClock: ManualWallClock(Date(timeIntervalSince1970: 1_798_240_000))
+          wallClock: ManualWallClock(Date(timeIntervalSince1970: written + 3600))
         ).load()
       }
       let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
