@@ -36,6 +36,8 @@ extension RetryJoinStateMachine {
 
   mutating func updateMembers(_ live: Int, at endpoints: TreeSet<HostPort>, _ now: Instant) {
     reportMerger(live, now)
+    // The number stays the same if one member is lost while another one joins.
+    if live < liveMembers || !memberEndpoints.isSubset(of: endpoints) { scheduleChecksAfterLoss(now) }
     knowsMembers = true
     liveMembers = live
     memberEndpoints = endpoints
@@ -86,6 +88,7 @@ extension RetryJoinStateMachine {
       phase = .joined(joined)
       recentResults = [:]
       scheduleRejoinCheck(now)
+      retryFailedSeeds(now)
     case .idle, .exhausted, .stopped: break
     }
   }

@@ -45,6 +45,22 @@ struct RejoinSimulationTests {
     #expect(cluster.nodes[node].warnings == ["all other members lost | joining again"])
   }
 
+  @Test(
+    "Workers that still see each other find new servers within seconds after the old ones have failed",
+    arguments: [2, 12, 300], UInt64(0)..<3)
+  func newServers(workers: Int, seed: UInt64) {
+    let (old, new) = (workers..<(workers + 3), (workers + 3)..<(workers + 6))
+    var cluster = LoopSimulation(workers + 6, seed: seed) { _, time, _ in
+      .seeds((time < .seconds(3000) ? old : new).map(Seed.node))
+    }
+    cluster.formCluster(Array(0..<old.upperBound))
+    for node in 0..<old.upperBound { cluster.start(node) }
+    cluster.run(for: .seconds(3000))
+    for node in old { cluster.crash(node) }
+    for node in new { cluster.start(node) }
+    #expect(cluster.runUntilOneCluster(within: cluster.detectionTime + .seconds(7)) != nil)
+  }
+
   @Test("If a name gets another address, the node dials it, before and after the join", arguments: [true, false])
   func otherAddress(isJoined: Bool) {
     let (node, before, after) = (0, Seed.node(1), Seed.node(2))
