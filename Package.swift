@@ -104,8 +104,8 @@ let package = Package(
       [
         "AddressTemplate", "AgentAPI", "AgentConfiguration", "GossipCore", "GossipMembership", "JoinCryptography",
         "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NameResolution",
-        "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership", "StatusServer",
-        "StubMembership", lifecycle, logging, unixSignals,
+        "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
+        "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, unixSignals,
       ]
     ),
     Folder.agent.library(
@@ -179,8 +179,8 @@ let package = Package(
     Folder.gossip.library(
       "SidecarMembership",
       [
-        "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress",
-        "SeedDialing", logging,
+        "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem",
+        "NodeAddress", "SeedDialing", logging,
       ]),
     Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
     Folder.gossip.library("MessagePack"),

@@ -21,7 +21,7 @@ extension ProgramTests {
       .needsNetworkNamespaces, .needs("curl"))
     func besideDkron() async throws {
       try await NetworkNamespaces.with("a", "b") { network in
-        let options = ["-encrypt=\(Self.keys[0])", "-tag=role=dkron", "-tag=region=global", "-protocol=4"]
+        let options = ["-encrypt=\(Self.keys[0])", "-tag=role=dkron", "-tag=port=6868", "-protocol=4"]
         let a = try SerfAgent("a", on: network["a"], port: 8946, options: options)
         let b = try SerfAgent("b", on: network["b"], port: 8946, options: options)
         try await Program.with { installed in
@@ -45,13 +45,13 @@ extension ProgramTests {
               #expect(try await get("/ready").hasSuffix(" 200"))
               #expect(try await get("/metrics").contains(#"dkron_members{status="alive"} 2"#))
               #expect(try await get("/v1/members").contains(#""DelegateCur":4"#))
-              #expect(try await program.run("members").output.contains("alive   region=global,role=dkron"))
+              #expect(try await program.run("members").output.contains("alive   port=6868,role=dkron"))
               #expect(try await program.run("join-status").output.hasPrefix("a: joined, "))
               #expect(try await program.run("join", "\(b.address)").output.contains("joined b ("))
               for command in [["keys", "list"], ["force-leave", "b"]] {
-                #expect(try await program.run(command).errors.contains("use the program's own command"))
+                #expect(try await program.run(command).errors.contains("Dkron has no command for"))
               }
-              #expect(try await b.members()["a"]?.tags == ["role": "dkron", "region": "global"])
+              #expect(try await b.members()["a"]?.tags == ["role": "dkron", "port": "6868"])
               try await program.start(["members", "--watch"]) { watch in
                 try await watch.waitForLine(containing: "alive")
                 processes[1].send(SIGKILL)
@@ -127,7 +127,7 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without Serf's clocks, the program receives old events at its first exchange with a member")
+    @Test("The program receives the old events of the cluster, as with Serf's option -replay")
     func oldEvents() async throws {
       let a = try SerfAgent("a", options: ["-log-level=debug", "-event-handler=user=echo got $SERF_USER_EVENT"])
       let (b, c) = (try SerfAgent("b"), try SerfAgent("c"))
@@ -142,6 +142,26 @@ extension ProgramTests {
         }
         try await withSidecar(of: a, joining: b) { _, _ in
           _ = try await processes[0].waitForLine(containing: "got earlier", within: Program.convergence)
+        }
+      }
+    }
+
+    @Test(
+      "If the key is wrong or missing, the remedy says where the sidecar has looked",
+      arguments: [
+        ("encrypt: \(keys[1])", [], "the sidecar's key is from dkron.yml)"),
+        ("server: true", [], "(dkron.yml has no key)"),
+        ("encrypt: \(keys[0])", ["--encrypt", keys[1]], "the sidecar's key is from --encrypt)"),
+      ])
+    func keyOrigin(file: String, flags: [String], expected: String) async throws {
+      let serf = try SerfAgent("a", options: ["-encrypt=\(Self.keys[0])"])
+      let common = ["--membership", "sidecar", "--sidecar-addr", "\(serf.seed.endpoint)"]
+      try await serf.run { _ in
+        try await Program.with { program in
+          try program.write(file, to: "dkron.yml")
+          _ = try await program.withAgent(common + ["--sidecar-dkron-config", "dkron.yml"] + flags) {
+            try await $0.waitForLine(containing: expected)
+          }
         }
       }
     }

@@ -89,6 +89,14 @@ struct SerfAgent: Sendable {
     return Dictionary((list?["members"] ?? []).map { ($0.name, $0) }) { first, _ in first }
   }
 
+  /// Waits until the agent has passed on all intents and events, so that gossip brings them to no later member.
+  func waitForEmptyQueues() async throws {
+    try await eventually("the queues of \(name) are empty") {
+      let info = try await command("info").output
+      return info.contains("intent_queue = 0\n") && info.contains("event_queue = 0\n")
+    }
+  }
+
   /// Waits until the agent lists a member with this status and, if given, exactly these tags.
   func waitFor(_ name: String, _ status: String, tags: [String: String]? = nil) async throws {
     try await eventually("\(self.name) lists \(name) as \(status)", within: Program.convergence) {

@@ -120,6 +120,17 @@ struct HostileInputTests {
     }
   }
 
+  @Test("A lower limit of a decoder counts before and after decompression", arguments: [true, false])
+  func lowerLimit(isCompressed: Bool) throws {
+    let message = StreamMessage.user(Array(repeating: 1, count: 1000))
+    let size = message.encoded().count
+    var (enough, tooLow) = (StreamMessageDecoder(limit: size), StreamMessageDecoder(limit: size - 1))
+    #expect(try enough.append(message.encoded(isCompressed: isCompressed)) == message)
+    #expect(throws: WireError.tooLong(limit: size - 1)) {
+      try tooLow.append(message.encoded(isCompressed: isCompressed))
+    }
+  }
+
   @Test("Nested compounds, nested compression and deeply nested lists are rejected")
   func nesting() {
     let compound = Packet.encode(

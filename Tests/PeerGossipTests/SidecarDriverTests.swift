@@ -78,6 +78,15 @@ struct SidecarDriverTests {
     #expect(reason.contains(expected), "\(reason)")
   }
 
+  @Test("The limit of 20 MiB is for the whole state, also without encryption")
+  func largeState() async throws {
+    // A push/pull without nodes, whose user state alone has exactly 20 MiB.
+    let header = [6, 0x81, 0xAC] + Array("UserStateLen".utf8) + [0xCE, 1, 0x40, 0, 0]
+    let listener = try LoopbackListener()
+    async let _: Void = BlockingExecutor.run { listener.respondOnce(header + Array(repeating: 1, count: 20 << 20)) }
+    #expect(try await failure(.init(address: "\(listener.seed.endpoint)")).contains("its state has more than 20 MiB"))
+  }
+
   @Test(
     "An invalid configuration names its property",
     arguments: [

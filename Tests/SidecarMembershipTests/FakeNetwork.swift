@@ -33,8 +33,17 @@ struct FakeNode: Sendable {
   var refusesJoins = false
   /// The push/pulls with nodes or user state that it has received.
   var received: [PushPull] = []
+  /// The join intents that it has received.
+  var intents: [JoinIntent] = []
   var wrongPings = 0
   var requests = 0
+  var plainRequests = 0
+  var encryption = Encryption.noKey
+
+  /// The steps in which Consul turns encryption on.
+  enum Encryption: CaseIterable {
+    case noKey, sendsPlain, acceptsPlain, strict
+  }
 
   /// Creates the program with the first record, which also lists the others.
   init(_ own: NodeState, _ others: NodeState...) {
@@ -43,17 +52,38 @@ struct FakeNode: Sendable {
   }
 
   /// Gives the program the state of Serf, with all its nodes and with further names.
-  func withSerf(also names: [String] = [], left: [String] = []) -> FakeNode {
-    let times = Dictionary(uniqueKeysWithValues: (nodes.keys + names).map { ($0, UInt64(1)) })
+  func withSerf(also names: [String] = [], left: [String] = [], time: UInt64 = 1) -> FakeNode {
+    let times = Dictionary(uniqueKeysWithValues: (nodes.keys + names).map { ($0, time) })
     var node = self
     node.userState =
-      SerfMessage.state(SerfState(time: 1, statusTimes: times, leftMembers: left, eventTime: 1, queryTime: 1)).encoded
+      SerfMessage.state(SerfState(time: time, statusTimes: times, leftMembers: left, eventTime: 1, queryTime: 1))
+      .encoded
     return node
   }
 
-  mutating func answer(_ message: StreamMessage) throws -> StreamMessage {
+  /// Returns the answer, or throws the failure, that `StreamRequest.send` would.
+  mutating func answer(_ request: StreamRequest) throws -> StreamRequest.Answer {
+    let hasKey = request.encryption.ring != nil
+    let (isPlain, answersPlain) = (
+      !hasKey || request.encryption.sendsPlain, [.noKey, .sendsPlain].contains(encryption)
+    )
     requests += 1
+    plainRequests += isPlain ? 1 : 0
+    if !isPlain, encryption == .noKey { throw StreamRequest.Failure.notEncrypted }
+    if !hasKey, !answersPlain { throw StreamRequest.Failure.encrypted }
+    if isPlain, encryption == .strict {
+      throw StreamRequest.Failure.rejected("encryption is configured but remote state is not encrypted")
+    }
+    let message = try answer(request.message)
+    if hasKey, answersPlain, !request.encryption.acceptsPlain { throw StreamRequest.Failure.notEncrypted }
+    return (message, !answersPlain)
+  }
+
+  private mutating func answer(_ message: StreamMessage) throws -> StreamMessage {
     switch message {
+    case .user(let bytes):
+      if case .join(let intent) = try SerfMessage(decoding: bytes) { intents.append(intent) }
+      throw StreamRequest.Failure.closed
     case .ping(let ping) where ping.node == name || ping.node.isEmpty: return .ack(Ack(sequence: ping.sequence))
     case .pushPull(let state):
       let reply = PushPull(isJoin: state.isJoin, nodes: Array(nodes.values), userState: userState)
@@ -69,7 +99,9 @@ struct FakeNode: Sendable {
   private mutating func merge(_ new: NodeState) {
     guard let known = nodes[new.name] else { return nodes[new.name] = new.state == .alive ? new : nil }
     if new.name == name {
-      if new.incarnation >= known.incarnation, new != known { nodes[name]?.incarnation = new.incarnation + 1 }
+      guard new.incarnation >= known.incarnation, new != known, new.state != .alive || new.address == known.address
+      else { return }
+      nodes[name]?.incarnation = new.incarnation + 1
     } else if new.state == .alive {
       let isAccepted = new.address == known.address ? new.incarnation > known.incarnation : known.state == .left
       if isAccepted { nodes[new.name] = new }
@@ -84,16 +116,16 @@ struct FakeNetwork: Sendable {
   let log = LogCapture()
   let sidecar: SidecarMembership
 
-  init(_ nodes: [UInt8: FakeNode]) {
+  init(_ nodes: [UInt8: FakeNode], key: GossipKey? = nil) {
     let hosts = AwaitableValue(nodes)
     self.hosts = hosts
     let configuration = SidecarConfiguration(
-      address: ProgramAddress("10.0.0.1"), key: nil, keyRingFile: nil, label: .none)
+      address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
     sidecar = SidecarMembership(configuration, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger) {
       request in
       try hosts.change { hosts in
-        guard let answer = try hosts[request.receiver.bytes[3]]?.answer(request.message) else {
+        guard let answer = try hosts[request.receiver.bytes[3]]?.answer(request) else {
           throw StreamRequest.Failure.refused
         }
         return answer
@@ -127,6 +159,12 @@ struct FakeNetwork: Sendable {
     let wait = try await clock.advanceToNextDeadline()
     try await clock.waitForSleepers(count: 1)
     return wait
+  }
+
+  /// Returns how often the sidecar has asked for an attempt since it found the program. It sends no events afterwards.
+  func countRecoveries() async -> Int {
+    sidecar.eventInput.finish()
+    return await sidecar.events.reduce(-1) { $0 + ($1 == .available ? 1 : 0) }
   }
 }
 

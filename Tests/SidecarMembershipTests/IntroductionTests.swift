@@ -7,26 +7,39 @@ import Testing
 
 @Suite("A sidecar introduces its program to a seed", .timeLimit(.minutes(30)))
 struct IntroductionTests {
-  private static let me = NodeState("me", at: 1, tags: ["dc": "one"])
-  private static let seed = NodeState("seed", at: 2, tags: ["dc": "two"])
+  private static let me = NodeState("me", at: 1, tags: consul("one"))
+  private static let seed = NodeState("seed", at: 2, tags: consul("two"))
+  private static let dkron = ["role": "dkron", "port": "6868"]
 
-  @Test("The seed gets only the program's record, and the program only live members, unchanged and without user state")
-  func records() async {
+  private static func consul(_ dc: String, _ others: [String: String] = [:]) -> [String: String] {
+    ["role": "consul", "vsn": "2", "dc": dc].merging(others) { $1 }
+  }
+
+  @Test("Each side gets the whole state that the other had before, unchanged and as a join")
+  func wholeStates() async throws {
     var live = NodeState("live", at: 3, incarnation: 7)
     live.address = PeerAddress(bytes: [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 10, 0, 0, 3], port: 1) ?? live.address
-    let network = FakeNetwork([
-      1: FakeNode(Self.me, .init("friend", at: 9)).withSerf(),
-      2: FakeNode(Self.seed, live, .init("s", at: 4, .suspect), .init("d", at: 5, .dead), .init("l", at: 6, .left))
-        .withSerf(),
-    ])
+    var program = FakeNode(Self.me, .init("friend", at: 9), .init("lost", at: 10, .dead))
+    var seed = FakeNode(
+      Self.seed, live, .init("s", at: 4, .suspect), .init("d", at: 5, .dead), .init("l", at: 6, .left))
+    (program.userState, seed.userState) = (Array("own silences".utf8), Array("other silences".utf8))
+    let network = FakeNetwork([1: program, 2: seed])
     #expect(await network.join(2) == [.joined(name: "seed")])
-    #expect(network[2]?.received == [PushPull(isJoin: true, nodes: [Self.me])])
-    #expect(network[1]?.received.map { Set($0.nodes) } == [[Self.seed, live]])
-    #expect(network[1]?.received.allSatisfy { $0.isJoin && $0.userState.isEmpty } == true)
-    #expect(network[1]?.wrongPings == 0 && network[2]?.wrongPings == 0)
-    // Members that know each other need no message.
+    for (host, sender) in [(1, seed), (2, program)] as [(UInt8, FakeNode)] {
+      let receiver = try #require(network[host])
+      #expect(receiver.received.map { Set($0.nodes) } == [Set(sender.nodes.values)])
+      #expect(receiver.received.allSatisfy { $0.isJoin && $0.userState == sender.userState })
+      #expect(receiver.wrongPings == 0 && receiver.intents == [])
+    }
+  }
+
+  @Test(
+    "A program on Serf announces each join with its clock, also if the seed has its record", arguments: [true, false])
+  func joinIntent(isKnown: Bool) async {
+    let seed = isKnown ? FakeNode(Self.seed, Self.me) : FakeNode(Self.seed)
+    let network = FakeNetwork([1: FakeNode(Self.me).withSerf(time: 7), 2: seed.withSerf()])
     #expect(await network.join(2) == [.joined(name: "seed")])
-    #expect(network[1]?.received.count == 1 && network[2]?.received.count == 1)
+    #expect(network[1]?.intents == [JoinIntent(time: 7, node: "me")] && network[2]?.intents == [])
   }
 
   @Test("A side that does not list the other afterwards has refused", arguments: [(2, "the seed"), (1, "the program")])
@@ -35,7 +48,7 @@ struct IntroductionTests {
     network.hosts.change { $0[host]?.refusesJoins = true }
     let reason = "\(side) has refused the join: the seed is in the datacenter 'two'; use seeds in 'one'"
     #expect(await network.join(2) == [.otherCluster(reason: reason)])
-    #expect(network[1]?.nodes.count == 1)
+    #expect(network[1]?.nodes.count == 1 && network[1]?.intents == [])
   }
 
   @Test(
@@ -45,17 +58,51 @@ struct IntroductionTests {
     ])
   func otherProduct(tags: [String: String], isJoined: Bool) async {
     let network = FakeNetwork([
-      1: FakeNode(.init("me", at: 1, tags: ["role": "dkron"])).withSerf(),
+      1: FakeNode(.init("me", at: 1, tags: Self.dkron)).withSerf(),
       2: FakeNode(.init("seed", at: 2, tags: tags)).withSerf(),
     ])
     #expect(await network.join(2).reasons.contains(", not of Dkron; correct") != isJoined)
     #expect(network[2]?.received.isEmpty != isJoined)
   }
 
-  @Test("A seed that has restarted is not joined while the program lists its last run as failed")
-  func restartedSeed() async {
-    let network = FakeNetwork([1: FakeNode(Self.me, .init("seed", at: 2, .dead)), 2: FakeNode(Self.seed)])
-    #expect(await network.join(2).reasons.hasPrefix("'seed' at 10.0.0.2:8946 is not accepted yet, because it is still"))
+  @Test(
+    "Consul's LAN and WAN pools get no state of each other",
+    arguments: [
+      (NodeState("a", at: 1, tags: consul("east", ["wan_join_port": "8302"])), "b.east", [:], "usually 8301"),
+      (NodeState("a", at: 1, tags: consul("east", ["role": "node"])), "b.east", [:], "usually 8301"),
+      (NodeState("a.east", at: 1, tags: consul("east")), "b", [:], "usually 8302"),
+      (NodeState("a.east", at: 1, tags: consul("east")), "b.east", ["wan_join_port": "8302"], "usually 8302"),
+      (NodeState("a.west", at: 1, tags: consul("west")), "b.east", [:], ""),
+      (NodeState("a", at: 1, tags: consul("east")), "b.east", ["wan_join_port": "8302"], ""),
+    ] as [(NodeState, String, [String: String], String)])
+  func consulPools(program: NodeState, seed: String, tags: [String: String], remedy: String) async {
+    let network = FakeNetwork([
+      1: FakeNode(program).withSerf(), 2: FakeNode(.init(seed, at: 2, tags: Self.consul("east", tags))).withSerf(),
+    ])
+    let results = await network.join(2)
+    #expect(remedy.isEmpty ? results == [.joined(name: seed)] : results.reasons.hasSuffix(remedy))
+    #expect(network[2]?.received.isEmpty != remedy.isEmpty && network[1]?.received.isEmpty != remedy.isEmpty)
+  }
+
+  @Test("A Dkron without the tag port is neither introduced nor used as a seed", arguments: [1, 2] as [UInt8])
+  func startingDkron(host: UInt8) async {
+    func tags(_ number: UInt8) -> [String: String] { number == host ? ["role": "dkron"] : Self.dkron }
+    let network = FakeNetwork([
+      1: FakeNode(.init("me", at: 1, tags: tags(1))).withSerf(),
+      2: FakeNode(.init("seed", at: 2, tags: tags(2))).withSerf(),
+    ])
+    let reason = await network.join(2).reasons
+    #expect(reason.hasPrefix(host == 1 ? "the program at 10.0.0.1:8946 is a Dkron that" : "the seed is a Dkron that"))
+    #expect(reason.contains("remove Dkron's own retry-join"))
+    #expect(network[1]?.received == [] && network[2]?.received == [])
+  }
+
+  @Test("A restarted seed outranks the record of its last run", arguments: [PeerState.alive, .suspect, .dead, .left])
+  func restartedSeed(state: PeerState) async {
+    let old = NodeState("seed", at: 2, state, incarnation: 5)
+    let network = FakeNetwork([1: FakeNode(Self.me, old), 2: FakeNode(Self.seed)])
+    #expect(await network.join(2) == [.joined(name: "seed")])
+    #expect(network[1]?.nodes["seed"]?.state.isDeadOrLeft == false && network[2]?.nodes["seed"]?.incarnation == 6)
   }
 
   private static let duplicates: [(FakeNode, FakeNode)] = [
@@ -82,12 +129,14 @@ struct IntroductionTests {
     #expect([2, 3].count { network[$0]?.nodes["me"] != nil } == 1)
   }
 
-  @Test("The program never gets its name at a former address", arguments: [PeerState.dead, .left])
+  @Test(
+    "A program whose name had another address joins if that member has left, and otherwise learns of no member",
+    arguments: [PeerState.dead, .left])
   func formerAddress(state: PeerState) async {
     let network = FakeNetwork([1: FakeNode(Self.me), 2: FakeNode(Self.seed, .init("me", at: 7, state, incarnation: 5))])
     let results = await network.join(2)
     #expect(state == .left ? results == [.joined(name: "seed")] : results.reasons.contains("is not accepted yet"))
-    #expect(network[1]?.received.flatMap(\.nodes) == (state == .left ? [Self.seed] : []))
+    #expect(network[1]?.received.isEmpty == (state == .dead))
   }
 
   @Test(
@@ -135,24 +184,7 @@ struct IntroductionTests {
     }
     let network = FakeNetwork([1: program, 2: seed])
     #expect(await network.join(2) == [.joined(name: nil)])
-    #expect(network[2]?.received.flatMap(\.nodes) == [.init("me", at: 101)])
+    #expect(network[2]?.nodes["me"] == .init("me", at: 101))
     #expect(network[1]?.wrongPings == 20 && network[2]?.wrongPings == 8)
-  }
-
-  @Test("A Dkron server that expects more servers waits before each of its two messages")
-  func dkronServers() async throws {
-    let tags = ["role": "dkron", "server": "true", "expect": "2"]
-    let network = FakeNetwork([
-      1: FakeNode(.init("me", at: 1, tags: tags)).withSerf(), 2: FakeNode(.init("b", at: 2, tags: tags)).withSerf(),
-      3: FakeNode(.init("c", at: 3, tags: tags)).withSerf(),
-    ])
-    async let results = network.join(2)
-    for received in [0, 1] {
-      try await network.clock.waitForSleepers(count: 1)
-      #expect(network[2]?.received.count == received && network[1]?.received == [])
-      #expect(.milliseconds(100) ... .milliseconds(600) ~= (try await network.clock.advanceToNextDeadline()))
-    }
-    #expect(await results == [.joined(name: "b")])
-    #expect(await network.join(3) == [.joined(name: "c")])
   }
 }

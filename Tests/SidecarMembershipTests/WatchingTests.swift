@@ -1,10 +1,7 @@
-import GossipMembership
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Logging
-import NodeAddress
 import Testing
 
 @testable import GossipCore
@@ -38,12 +35,14 @@ struct WatchingTests {
   @Test(
     "A restart between two reads is noticed, and a member that fails is no restart",
     arguments: [
-      (FakeNode(me), true), (FakeNode(.init("me", at: 1), .init("b", at: 2)), true),
-      (FakeNode(.init("new", at: 1, incarnation: 2), me, .init("b", at: 2)), true),
-      (FakeNode(me, .init("b", at: 2, .dead)), false),
+      (FakeNode(me).withSerf(time: 2), true), (FakeNode(.init("me", at: 1), .init("b", at: 2)).withSerf(time: 2), true),
+      (FakeNode(.init("new", at: 1, incarnation: 2), me, .init("b", at: 2)).withSerf(time: 2), true),
+      (FakeNode(me, .init("b", at: 2)).withSerf(time: 1), true),
+      (FakeNode(me, .init("b", at: 2)).withSerf(time: 3), false),
+      (FakeNode(me, .init("b", at: 2, .dead)).withSerf(time: 2), false),
     ])
   func restart(later: FakeNode, isRestart: Bool) async throws {
-    let network = FakeNetwork([1: FakeNode(Self.me, .init("b", at: 2))])
+    let network = FakeNetwork([1: FakeNode(Self.me, .init("b", at: 2)).withSerf(time: 2)])
     try await network.watch { _ in
       try await network.readAgain { $0[1] = later }
       #expect(network.log.text.contains("program restarted") == isRestart)
@@ -92,47 +91,46 @@ struct WatchingTests {
   }
 
   @Test(
-    "When one side removes the former owner of a name, the sidecar asks for an attempt", arguments: [1, 2] as [UInt8])
-  func releasedName(host: UInt8) async throws {
-    let name = host == 1 ? "seed" : "me"
-    let network = FakeNetwork([1: FakeNode(Self.me), 2: FakeNode(.init("seed", at: 2))])
-    network.hosts.change { $0[host]?.nodes[name] = .init(name, at: 7, .dead) }
+    "A restarted program that members have reached first still joins one of them, unless it has no entries",
+    arguments: [true, false])
+  func reachedFirst(hasEntries: Bool) async throws {
+    let member = NodeState("b", at: 2)
+    let network = FakeNetwork([1: FakeNode(Self.me, member).withSerf(), 2: FakeNode(member, Self.me).withSerf()])
+    if hasEntries { #expect(await network.join(2) == [.joined(name: "b")]) }
     try await network.watch { _ in
-      #expect(await network.join(2).reasons.hasPrefix("name conflict: '\(name)' at "))
       try await network.readAgain()
-      network.sidecar.eventInput.yield(.unavailable(reason: "mark"))
-      try await network.readAgain { $0[host]?.nodes[name] = nil }
+      #expect(network[1]?.intents.count == (hasEntries ? 1 : 0))
+      try await network.readAgain { $0[1] = FakeNode(.init("me", at: 1), member).withSerf(time: 9) }
       try await network.readAgain()
+      #expect(network[1]?.intents == (hasEntries ? [JoinIntent(time: 9, node: "me")] : []))
     }
-    network.sidecar.eventInput.finish()
-    let events = await network.sidecar.events.reduce(into: [MembershipEvent]()) {
-      if case .changed = $1 {} else { $0.append($1) }
-    }
-    #expect(events == [MembershipEvent.available, .unavailable(reason: "mark"), .available])
-    #expect(await network.join(2) == [.joined(name: "seed")])
   }
 
-  private static let keys = ["MDEyMzQ1Njc4OWFiY2RlZg==", "YWJjZGVmMDEyMzQ1Njc4OQ=="]
+  @Test("That join is tried three times")
+  func silentMember() async throws {
+    var member = FakeNode(.init("b", at: 2))
+    member.encryption = .strict
+    let network = FakeNetwork([1: FakeNode(Self.me, .init("b", at: 2)), 2: member])
+    #expect(await network.join(3) == [.refused])
+    try await network.watch { _ in
+      for _ in 1...5 { try await network.readAgain() }
+      #expect(network[2]?.requests == 3)
+    }
+  }
 
   @Test(
-    "The keyring file replaces the key while it exists",
+    "The remedy for what only a member can do names only commands of the program",
     arguments: [
-      (#"["\#(keys[1])", "\#(keys[0])"]"#, true, "\(keys[1]) \(keys[0])"),
-      ("\u{FEFF}[\r\n\"\(keys[1])\"]", false, keys[1]),
-      (nil, true, keys[0]), (nil, false, "does not exist; start the program, or correct the path"),
-      (keys[1], true, "it is not a JSON array of keys; set sidecar-keyring-file to the program's keyring file"),
-    ] as [(String?, Bool, String)])
-  func keyRing(content: String?, hasKey: Bool, expected: String) async throws {
-    try await withTemporaryFolder { folder in
-      if let content { try PrivateFile.write(Array(content.utf8), to: "\(folder)/keyring") }
-      let configuration = SidecarConfiguration(
-        address: ProgramAddress(nil), key: hasKey ? try GossipKey(Secret(Self.keys[0])) : nil,
-        keyRingFile: "\(folder)/keyring", label: .none)
-      do {
-        #expect(try await configuration.readKeys()?.keys.map { $0.base64.reveal() }.joined(separator: " ") == expected)
-      } catch {
-        #expect("\(error)".hasSuffix(expected))
-      }
-    }
+      (["role": "dkron", "port": "6868"], "Dkron has no command for keys", "'raft remove-peer'"),
+      (["role": "node", "vsn": "2"], "'consul keyring'", "'consul force-leave'"),
+      (["role": "nomad", "vsn": "1"], "'nomad operator gossip keyring'", "'nomad server force-leave'"),
+      (["role": "web"], "'serf keys'", "'serf force-leave'"), (nil, "configuration", "by itself"),
+    ] as [([String: String]?, String, String)])
+  func commands(tags: [String: String]?, keys: String, forceLeave: String) async throws {
+    let program = FakeNode(.init("me", at: 1, tags: tags ?? [:]))
+    let network = FakeNetwork([1: tags == nil ? program : program.withSerf()])
+    _ = try await network.sidecar.readProgram()
+    #expect(network.sidecar.remedy(for: .changeKeys).contains(keys))
+    #expect(network.sidecar.remedy(for: .forceLeave).contains(forceLeave))
   }
 }

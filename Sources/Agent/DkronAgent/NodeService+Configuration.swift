@@ -7,6 +7,7 @@ internal import PeerDiscovery
 package import PeerGossip
 internal import SeedDialing
 internal import SerfMembership
+internal import SidecarMembership
 internal import StubMembership
 
 extension NodeService {
@@ -56,6 +57,13 @@ extension SidecarDriver.Configuration {
       address: agent[Settings.sidecarAddress], encryptionKey: agent[Settings.encrypt],
       keyRingFile: agent[Settings.sidecarKeyRingFile], clusterLabel: agent[Settings.clusterLabel],
       profile: agent[Settings.profile].gossip)
+    let origin: SettingOrigin = agent.origin(of: Settings.encrypt.key)
+    keyOrigin =
+      switch (origin, agent[Settings.sidecarDkronConfig]) {
+      case (.default, let file?): .dkronFile(file)
+      case (.file(let path, _), let file?) where path == file: .dkronFile(file)
+      default: .setting("\(origin)")
+      }
   }
 }
 

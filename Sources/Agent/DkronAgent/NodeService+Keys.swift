@@ -6,6 +6,7 @@ internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
 internal import PeerDiscovery
+internal import PeerGossip
 internal import StatusServer
 internal import Synchronization
 
@@ -16,9 +17,8 @@ extension NodeService {
     }
     guard let node = driver as? any KeyRingOwner else {
       let name = configuration[Settings.membership].rawValue
-      let command: String =
-        configuration.isSidecar ? "the program's own command for this" : "'serf keys'"
-      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; use \(command)")
+      let remedy: String = (driver as? SidecarDriver)?.keysRemedy ?? "use 'serf keys'"
+      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; \(remedy)")
     }
     // Otherwise, one change could remove a key that another one has just made the only one.
     let isFirst = state.withLock { !exchange(&$0.isChangingKeys, with: true) }

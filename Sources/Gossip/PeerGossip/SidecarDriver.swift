@@ -4,7 +4,7 @@ public import JoinPrimitives
 public import Logging
 import NodeAddress
 import SeedDialing
-import SidecarMembership
+package import SidecarMembership
 
 /// A membership driver that joins another running program to its cluster, without being a member itself.
 ///
@@ -36,6 +36,8 @@ public final class SidecarDriver: MembershipDriver {
     public var clusterLabel: String?
     /// The kind of network, which decides how long the driver waits for a seed.
     public var profile: GossipDriver.Profile
+    /// Where ``encryptionKey`` is set, for errors.
+    package var keyOrigin: KeyOrigin = .setting("encrypt")
 
     /// Creates a configuration from the values of its properties.
     public init(
@@ -55,6 +57,9 @@ public final class SidecarDriver: MembershipDriver {
   /// How often a join has found two live members with one name.
   package var nameConflicts: Int { sidecar.nameConflicts }
 
+  /// How to change the keys with the tools of the program.
+  package var keysRemedy: String { sidecar.remedy(for: .changeKeys) }
+
   /// Creates a driver. The program does not have to run yet.
   ///
   /// - Parameters:
@@ -67,7 +72,8 @@ public final class SidecarDriver: MembershipDriver {
     }
     let program: SidecarConfiguration = SidecarConfiguration(
       address: ProgramAddress(configuration.address), key: try GossipKey(configured: configuration.encryptionKey),
-      keyRingFile: configuration.keyRingFile, label: try ClusterLabel(configured: configuration.clusterLabel))
+      keyOrigin: configuration.keyOrigin, keyRingFile: configuration.keyRingFile,
+      label: try ClusterLabel(configured: configuration.clusterLabel))
     let limit: Duration = configuration.profile.connectTimeout
     let clock: ContinuousClock = ContinuousClock()
     let jitterSeed: UInt64 = .random(in: .min ... .max)
@@ -109,8 +115,7 @@ public final class SidecarDriver: MembershipDriver {
 
   /// Throws `MembershipError`, because only a member can do this.
   public func forceLeave(_ name: String, prune: Bool) throws {
-    throw MembershipError(
-      .rejected, "a sidecar is not a member", remedy: "use the program's own command for this")
+    throw MembershipError(.rejected, "a sidecar is not a member", remedy: sidecar.remedy(for: .forceLeave))
   }
 }
 

@@ -2,102 +2,108 @@ internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
 
-/// Makes the program and one seed know each other.
+/// Makes the join that the program would make through one seed.
 ///
-/// The seed comes first: the program learns of no member before the seed has accepted it. Otherwise, it would list a
-/// cluster to which it does not belong.
+/// The seed gets the whole state of the program, and the program gets the answer. Both then apply their own checks and
+/// rules. Unlike in the program's own join, it learns of no member if the seed has refused it.
 struct Introduction: Sendable {
-  /// A seed that a name keeps from being joined.
+  /// A seed that cannot be joined for now.
   struct Blocked: Error, Sendable {
-    let seed: PeerAddress
-    /// The names of the program and the seed.
-    let names: [String]
-    let conflict: NameConflict
+    /// The name of the seed; nil if it is unknown.
+    let name: String?
+    let obstacle: Obstacle
   }
 
   /// The most names that are tried on a seed, which logs a warning for each wrong one.
   private static let nameLimit: Int = 8
 
-  let seed: PeerAddress
-  let client: MemberlistClient
-  /// Reads the program. Throws `MembershipError`.
-  let readProgram: @Sendable () async throws -> ProgramState
-  /// Waits for a random time.
-  let pause: @Sendable () async throws -> Void
+  private let seed: PeerAddress
+  /// The name of the seed; nil if it is unknown.
+  private let name: String?
+  private let client: MemberlistClient
+  private let readProgram: @Sendable () async throws -> ProgramState
+  private var program: ProgramState
+  private var remote: RemoteState
 
-  /// Returns the result for the seed, whose state has been read before.
-  ///
-  /// - Throws: `Blocked`, `MembershipError` if the program fails, or `StreamRequest.Failure` if the seed does.
-  func run(with seedState: RemoteState) async throws -> SeedOutcome.Result {
-    var remote: RemoteState = seedState
-    var program: ProgramState = try await readProgram()
-    let name: String? = try await client.identify(
+  /// Reads both sides. Throws `MembershipError` if the program fails, or `StreamRequest.Failure` if the seed does.
+  init(to seed: PeerAddress, readProgram: @escaping @Sendable () async throws -> ProgramState) async throws {
+    self.seed = seed
+    self.readProgram = readProgram
+    program = try await readProgram()
+    (remote, client) = try await program.read(seed: seed)
+    name = try await client.identify(
       seed, among: remote.possibleSenders(at: seed, guess: program.record.name).prefix(Self.nameLimit))
+  }
+
+  /// Returns the result for the seed. Throws `Blocked`, or the same errors as the initializer.
+  mutating func run() async throws -> SeedOutcome.Result {
     if name == program.record.name, remote.lists(program.record) { return .thisNode }
-    if let name, remote.showsLeave(ofSender: name) { return Self.seedHasLeft }
-    if let own = program.state.product(of: program.record.name), let other = name.flatMap(remote.product), own != other
-    {
-      return .otherCluster(reason: "the seed is a node of \(other), not of \(own); correct the entry or its port")
+    if let reason = seedProducts.lazy.compactMap(program.product.mismatch).first {
+      return .otherCluster(reason: reason)
     }
-
-    // Dkron servers that learn of each other at the same instant may not elect a leader.
-    let isSpread: Bool = program.expectsDkronServers && !remote.lists(program.record)
-    if isSpread {
-      try await pause()
-      program = try await readProgram()
-    }
-    // The first state may be old, since introductions take turns.
-    if !remote.lists(program.record) { remote = try await client.read(seed) }
-    try refuseDuplicates(program, remote, name)
-    if let outdated = remote.outdatedRecord(of: program.record) {
-      try await send([outdated], to: program)
-      program = try await readProgram()
-    }
-    if remote.nodes[program.record.name] != program.record {
-      try await client.send([program.record], to: seed)
-      if isSpread { try await pause() }
+    // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
+    for _ in 1...2 {
+      if let name, remote.showsLeave(ofSender: name) {
+        return .failed(reason: "the seed has left its cluster; restart it, or remove it from the entries")
+      }
+      try refuseHarm(with: remote)
+      let answer: RemoteState = try await client.join(seed, with: program.state)
       remote = try await client.read(seed)
-      try refuseDuplicates(program, remote, name)
-      guard remote.lists(program.record) else { return try refusal(by: "the seed", program, remote, name) }
+      guard remote.nodes[program.record.name]?.address.hasSameEndpoint(as: program.record.address) == true else {
+        return try refusal(by: "the seed")
+      }
+      try refuseHarm(with: answer)
+      try await tellProgram { _ = try await $0.client.join($0.address, with: answer) }
+      program = try await readProgram()
+      if isListedBySeed, isListedByProgram { break }
     }
-
-    if let name, remote.showsLeave(ofSender: name) { return Self.seedHasLeft }
-    let members: [NodeState] = remote.nodes.values.filter { $0.state == .alive && $0.name != program.record.name }
-    if !members.allSatisfy(program.state.lists) {
-      try await send(members, to: program)
+    guard remote.lists(program.record) else { return try refusal(by: "the seed") }
+    guard isListedByProgram else { return try refusal(by: "the program") }
+    // Serf passes on an intent that is new to it. Only this cancels an earlier intent to leave at all members.
+    if let intent = program.state.message.joinIntent(of: program.record.name) {
+      try await tellProgram { try await $0.client.send(intent, to: $0.address) }
+      // A program that restarts before the next read shows this only by having forgotten the intent.
       program = try await readProgram()
     }
-    // Any member stands for a seed whose name is unknown.
-    let isListed: Bool = members.contains { (name == nil || $0.name == name) && program.state.lists($0) }
-    return isListed ? .joined(name: name) : try refusal(by: "the program", program, remote, name)
+    return .joined(name: name)
   }
 
-  private static let seedHasLeft: SeedOutcome.Result = .failed(
-    reason: "the seed has left its cluster; restart it, or remove it from the entries")
-
-  private func send(_ records: [NodeState], to program: ProgramState) async throws {
-    do {
-      try await client.send(records, to: program.address)
-    } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: program.address)
+  /// The seed itself. All its live members stand for a seed whose name is unknown.
+  private var seedRecords: [NodeState] {
+    remote.message.nodes.filter { node in
+      name.map { node.name == $0 } ?? (node.state == .alive && node.name != program.record.name)
     }
   }
 
-  private func blocked(_ program: ProgramState, _ remote: RemoteState, _ name: String?) -> Blocked? {
-    let names: [String] = [program.record.name, name].compactMap(\.self)
-    return NameConflict(program.state, remote, names: names).map { Blocked(seed: seed, names: names, conflict: $0) }
+  private var seedProducts: [Product] { seedRecords.map { Product(of: $0, in: remote) } }
+
+  private var isListedByProgram: Bool { seedRecords.contains(where: program.state.lists) }
+
+  /// Whether the seed has the current record of the program.
+  private var isListedBySeed: Bool {
+    remote.nodes[program.record.name].map { $0.state == .alive && $0.incarnation >= program.record.incarnation } == true
   }
 
-  private func refuseDuplicates(_ program: ProgramState, _ remote: RemoteState, _ name: String?) throws(Blocked) {
-    if let blocked = blocked(program, remote, name), blocked.conflict.isBetweenLiveMembers { throw blocked }
+  private func tellProgram(_ request: (ProgramState) async throws -> Void) async throws {
+    do {
+      try await request(program)
+    } catch let failure as StreamRequest.Failure {
+      throw failure.error(ofProgramAt: program.address, keys: program.client.keys)
+    }
+  }
+
+  /// Throws if the program and a seed with this state must not meet.
+  private func refuseHarm(with state: RemoteState) throws(Blocked) {
+    guard let obstacle = Obstacle(between: program, and: state, named: name), obstacle.forbidsJoin else { return }
+    throw Blocked(name: name, obstacle: obstacle)
   }
 
   /// Returns the result if one side does not list the other. Only its own log has the cause.
-  private func refusal(
-    by side: String, _ program: ProgramState, _ remote: RemoteState, _ name: String?
-  ) throws(Blocked) -> SeedOutcome.Result {
-    if let blocked = blocked(program, remote, name) { throw blocked }
-    guard let own = program.state.tags(of: program.record.name)["dc"], let name,
+  private func refusal(by side: String) throws(Blocked) -> SeedOutcome.Result {
+    if let obstacle = Obstacle(between: program, and: remote, named: name) {
+      throw Blocked(name: name, obstacle: obstacle)
+    }
+    guard program.product == .consulLAN, let own = program.state.tags(of: program.record.name)["dc"], let name,
       let other = remote.tags(of: name)["dc"], own != other
     else {
       return .otherCluster(reason: "\(side) has refused the join; see its log, and use seeds of the same program")

@@ -1,6 +1,5 @@
 internal import GossipCore
-internal import JoinMembership
-internal import JoinPrimitives
+internal import GossipMembership
 
 /// The program at one moment.
 struct ProgramState: Sendable {
@@ -9,66 +8,45 @@ struct ProgramState: Sendable {
   /// Its own record.
   let record: NodeState
   let state: RemoteState
+  /// The client that has read it.
+  let client: MemberlistClient
 
-  /// Whether it lists no other live member.
-  var isAlone: Bool { !state.nodes.values.contains { !$0.state.isDeadOrLeft && $0.name != record.name } }
+  var product: Product { Product(of: record, in: state) }
 
-  /// Whether it is a Dkron server that lists fewer servers than it needs to elect the first leader.
-  var expectsDkronServers: Bool {
-    let own: Member = Member(record, in: state)
-    guard own.isDkronServer, let count = own.tags["expect"].flatMap(Int.init) else { return false }
-    return state.nodes.values.count { !$0.state.isDeadOrLeft && Member($0, in: state).isDkronServer } < count
-  }
+  /// The other members that it lists as alive.
+  var otherMembers: [NodeState] { state.message.nodes.filter { $0.state == .alive && $0.name != record.name } }
+
+  /// The Lamport time of its latest intent to join or leave; 0 if it has none.
+  private var intentTime: UInt64 { state.serfMembers?.times[record.name] ?? 0 }
 
   /// Returns whether the program has restarted since an earlier moment. It then has another name or a lower
-  /// incarnation, or has forgotten most members without listing them as failed first.
+  /// incarnation, has forgotten its last intent, or has forgotten most members without listing them as failed first.
   func hasRestarted(since earlier: ProgramState) -> Bool {
-    let others: [NodeState] = earlier.state.nodes.values.filter { $0.state == .alive && $0.name != earlier.record.name }
+    let others: [NodeState] = earlier.otherMembers
     return record.name != earlier.record.name || record.incarnation < earlier.record.incarnation
-      || others.count { state.nodes[$0.name] == nil } * 2 > others.count
+      || intentTime < earlier.intentTime || others.count { state.nodes[$0.name] == nil } * 2 > others.count
   }
-}
 
-/// The members of the program's cluster, with the status that the program itself shows.
-struct ProgramMembers: Sendable {
-  private var entries: [String: (record: NodeState, member: Member)] = [:]
-
-  subscript(_ name: String) -> Member? { entries[name]?.member }
-
-  /// All members, sorted by name.
-  var all: [Member] { entries.values.map(\.member).sorted { $0.name < $1.name } }
-
-  var versions: [String: MemberVersions] { entries.mapValues { MemberVersions($0.record.versions.wire) } }
-
-  /// Stores a new state. Returns the members that have changed, or nil if the list is the same.
-  mutating func update(with state: RemoteState) -> [Member]? {
-    // Only memberlist sends addresses, so the last record stays for as long as Serf lists the member.
-    var records: [String: NodeState] = state.nodes
-    for (name, entry) in entries where records[name] == nil && state.serfMembers?.all.contains(name) == true {
-      records[name] = entry.record
-      records[name]?.state = .dead
+  /// Reads a seed with the encryption that the program itself would use, and also returns a client for that.
+  ///
+  /// While encryption is being turned on, a program has a key, but accepts unencrypted messages, and at first sends
+  /// them too. Throws `StreamRequest.Failure`.
+  func read(seed: PeerAddress) async throws -> (state: RemoteState, client: MemberlistClient) {
+    var seedClient: MemberlistClient = client
+    seedClient.encryption = StreamRequest.Encryption(ring: client.keys.ring, sendsPlain: !state.isEncrypted)
+    do {
+      return (try await seedClient.read(seed), seedClient)
+    } catch StreamRequest.Failure.notEncrypted {
+      // The program is only asked now, since it logs an error if it refuses.
+      guard await acceptsPlain() else { throw StreamRequest.Failure.notEncrypted }
+      seedClient.encryption.acceptsPlain = true
+      return (try await seedClient.read(seed), seedClient)
     }
-    let former: [String: (record: NodeState, member: Member)] = entries
-    entries = records.mapValues { record in
-      let known: [String: String]? = former[record.name].flatMap {
-        $0.record.meta == record.meta ? $0.member.tags : nil
-      }
-      return (record, Member(record, in: state, tags: known))
-    }
-    let changes: [Member] = entries.values.map(\.member).filter { former[$0.name]?.member != $0 }
-    return changes.isEmpty && entries.count == former.count ? nil : changes.sorted { $0.name < $1.name }
   }
-}
 
-extension Member {
-  /// Creates the member for a record. `tags` are its tags, if they have been decoded before.
-  init(_ record: NodeState, in state: RemoteState, tags: [String: String]? = nil) {
-    let hasLeft: Bool = state.serfMembers?.left.contains(record.name) ?? (record.state == .left)
-    // Other programs than Serf have their own use for these bytes.
-    let hasTags: Bool = state.serfMembers != nil && !record.meta.isEmpty
-    self.init(
-      name: record.name, address: record.address.address, port: record.address.port,
-      tags: tags ?? (hasTags ? MemberTags.decode(record.meta) : [:]),
-      status: !record.state.isDeadOrLeft ? .alive : hasLeft ? .left : .failed)
+  private func acceptsPlain() async -> Bool {
+    var plain: MemberlistClient = client
+    plain.encryption.sendsPlain = true
+    return (try? await plain.identify(address, among: [record.name])) != nil
   }
 }

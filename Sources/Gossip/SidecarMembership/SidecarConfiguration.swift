@@ -8,25 +8,23 @@ package struct SidecarConfiguration: Sendable {
   let address: ProgramAddress
   let label: ClusterLabel
   private let key: GossipKey?
+  private let keyOrigin: KeyOrigin
   private let keyRingFile: String?
 
   /// Creates a configuration. The keys in `keyRingFile` replace `key` while that file exists.
-  package init(address: ProgramAddress, key: GossipKey?, keyRingFile: String?, label: ClusterLabel) {
+  package init(
+    address: ProgramAddress, key: GossipKey?, keyOrigin: KeyOrigin, keyRingFile: String?, label: ClusterLabel
+  ) {
     self.address = address
     self.key = key
+    self.keyOrigin = keyOrigin
     self.keyRingFile = keyRingFile
     self.label = label
   }
 
-  /// What to do if the program has another key.
-  var keyRemedy: String {
-    guard let keyRingFile else { return "set encrypt to its current key, and restart the sidecar" }
-    return "check that \(FileError.shownPath(keyRingFile)) exists and is its keyring file"
-  }
-
-  /// Returns the current keys of the program; nil if it does not encrypt.
-  func readKeys() async throws(MembershipError) -> KeyRing? {
-    let configured: KeyRing? = key.map { KeyRing(primary: $0) }
+  /// Returns the current keys of the program.
+  func readKeys() async throws(MembershipError) -> ProgramKeys {
+    var configured = ProgramKeys(ring: key.map { KeyRing(primary: $0) }, origin: keyOrigin)
     guard let keyRingFile else { return configured }
     let bytes: [UInt8]
     do {
@@ -35,7 +33,8 @@ package struct SidecarConfiguration: Sendable {
       }
     } catch {
       // Some programs write the file only when the keys change.
-      if error.reason == .notFound, let configured { return configured }
+      configured.missingFile = keyRingFile
+      if error.reason == .notFound, key != nil { return configured }
       let remedy: String =
         switch error.reason {
         case .notFound: "start the program, or correct the path"
@@ -45,7 +44,7 @@ package struct SidecarConfiguration: Sendable {
       throw MembershipError(.denied, "cannot read sidecar-keyring-file: \(error)", remedy: remedy)
     }
     do {
-      return try KeyRingFile(path: keyRingFile).decode(bytes)
+      return ProgramKeys(ring: try KeyRingFile(path: keyRingFile).decode(bytes), origin: .keyRingFile(keyRingFile))
     } catch {
       throw MembershipError(.denied, error.problem, remedy: "set sidecar-keyring-file to the program's keyring file")
     }

@@ -4,6 +4,7 @@ internal import JoinMembership
 internal import LocalSystem
 internal import Logging
 internal import NodeAddress
+internal import Synchronization
 
 extension SidecarMembership {
   /// Reads the program again and again, until the task is cancelled.
@@ -12,7 +13,8 @@ extension SidecarMembership {
     repeat {
       do {
         let program: ProgramState = try await readProgram()
-        wait = max(program.state.readInterval, await checkBlockedSeed(program) ?? .zero)
+        await completeJoin(of: program)
+        wait = max(program.state.readInterval, await checkBlockedSeeds(program))
       } catch let error as MembershipError {
         // A program logs an error for each request with a wrong key or label.
         wait = .seconds(error.code == .unavailable ? 1 : 5)
@@ -40,7 +42,11 @@ extension SidecarMembership {
   }
 
   private func requestState() async throws -> ProgramState {
-    let client: MemberlistClient = try await makeClient()
+    let keys: ProgramKeys = try await configuration.readKeys()
+    // A program that answers without encryption still needs the key to read the requests.
+    let client = MemberlistClient(
+      label: configuration.label, keys: keys, encryption: StreamRequest.Encryption(ring: keys.ring, acceptsPlain: true),
+      transport: transport)
     let address: PeerAddress = try await programAddress()
     do {
       let state: RemoteState = try await client.read(address)
@@ -59,9 +65,14 @@ extension SidecarMembership {
         throw MembershipError(
           .unavailable, "the program at \(address) has left its cluster", remedy: "to join it again, restart it")
       }
-      return ProgramState(address: address, record: record, state: state)
+      if state.showsStartingDkron(named: name) {
+        throw MembershipError(
+          .unavailable, "the program at \(address) \(Obstacle.startingDkronCause)",
+          remedy: Obstacle.startingDkronRemedy)
+      }
+      return ProgramState(address: address, record: record, state: state, client: client)
     } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: address, keyRemedy: configuration.keyRemedy)
+      throw failure.error(ofProgramAt: address, keys: keys)
     }
   }
 
@@ -83,6 +94,8 @@ extension SidecarMembership {
     (program, failure) = (state, nil)
     let changes: [Member]? = table.update(with: state.state)
     if isNew {
+      joinsToTry = Self.memberJoinLimit
+      product.withLock { $0 = state.product }
       logger.info(
         hasRestarted ? "program restarted" : "program found",
         metadata: ["name": "\(state.record.name)", "address": "\(state.address)"])
@@ -96,19 +109,5 @@ extension SidecarMembership {
     guard failure?.message != error.message else { return }
     logger.warning("waiting for the program | \(error)")
     eventInput.yield(.unavailable(reason: error.description))
-  }
-
-  /// Asks for another attempt as soon as a name conflict has changed, since the retry loop may wait for a whole
-  /// interval. Returns the time until the seed may be read again; nil if no seed is blocked.
-  private func checkBlockedSeed(_ program: ProgramState) async -> Duration? {
-    guard let last = blocked.take(), program.isAlone, let state = try? await makeClient().read(last.seed) else {
-      return nil
-    }
-    if NameConflict(program.state, state, names: last.names) == last.conflict {
-      blocked = blocked ?? last
-    } else if failure == nil {
-      eventInput.yield(.available)
-    }
-    return state.readInterval
   }
 }

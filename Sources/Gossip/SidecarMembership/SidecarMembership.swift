@@ -1,4 +1,4 @@
-package import GossipCore
+internal import GossipCore
 package import GossipMembership
 package import JoinMembership
 package import JoinPrimitives
@@ -10,6 +10,8 @@ internal import Synchronization
 package actor SidecarMembership {
   /// The most seeds whose state is read at the same time.
   private static let exchangeLimit: Int = 32
+  /// The most members that `completeJoin` tries for one run of the program.
+  static let memberJoinLimit: Int = 3
 
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
@@ -17,27 +19,33 @@ package actor SidecarMembership {
   nonisolated let clock: any Clock<Duration>
   nonisolated let logger: Logger
   package nonisolated let dialer: SeedDialer
-  private nonisolated let transport: @Sendable (StreamRequest) async throws -> StreamMessage
+  nonisolated let transport: @Sendable (StreamRequest) async throws -> StreamRequest.Answer
   /// Reads of the program take turns, so that an older state never replaces a newer one.
   nonisolated let reads: Turns = Turns()
   /// Introductions take turns, so that each one checks the names that the last one has brought.
   private nonisolated let introductions: Turns = Turns()
   private nonisolated let duplicates: Atomic<Int> = Atomic(0)
+  /// The product that the program was when it was last found.
+  nonisolated let product: Mutex<Product?> = Mutex(nil)
 
   /// The result of the last read that has succeeded.
   var program: ProgramState?
   /// The error of the last read, if that has failed.
   var failure: MembershipError?
   var table: ProgramMembers = ProgramMembers()
-  /// The last seed that a name has kept from being joined.
-  var blocked: Introduction.Blocked?
+  var blockedSeeds: [PeerAddress: BlockedSeed] = [:]
+  /// The number of members that `completeJoin` may still try; 0 once the program has joined.
+  var joinsToTry: Int = 0
+  /// Whether a join was ever requested. Until then, the sidecar only shows the members.
+  private var hasSeeds: Bool = false
+  private var openIntroductions: Int = 0
   private var random: SeededGenerator
 
   /// Creates a sidecar. `transport` sends a request, and returns the answer.
   package init(
     _ configuration: SidecarConfiguration, dialer: SeedDialer, jitterSeed: UInt64, clock: any Clock<Duration>,
     logger: Logger,
-    transport: @escaping @Sendable (StreamRequest) async throws -> StreamMessage
+    transport: @escaping @Sendable (StreamRequest) async throws -> StreamRequest.Answer
   ) {
     self.configuration = configuration
     self.dialer = dialer
@@ -63,6 +71,11 @@ package actor SidecarMembership {
   /// How often a join has found two live members with one name.
   package nonisolated var nameConflicts: Int { duplicates.load(ordering: .relaxed) }
 
+  /// Returns how to do something that only a member can do, with the tools of the program.
+  package nonisolated func remedy(for operation: MemberOperation) -> String {
+    product.withLock { $0 }?.remedy(for: operation) ?? "use the program's own command for this, if it has one"
+  }
+
   /// Dials the seeds, and introduces the program to a few of those that answer. It does not wait for `run`.
   package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     let join: SeedJoin = SeedJoin(dialer: dialer, exchangeLimit: Self.exchangeLimit) { _ in
@@ -73,8 +86,7 @@ package actor SidecarMembership {
     }
     return .reported { report in
       do {
-        // Without the program, no seed could be joined, and so all of them would be read.
-        _ = try await self.readProgram()
+        try await self.beginJoin()
         await join.run(seeds, report: report)
       } catch {
         await seeds.fail(reason: "\(error)", report: report)
@@ -82,33 +94,46 @@ package actor SidecarMembership {
     }
   }
 
+  /// Introduces the program to one of its members, if it has some, but has not joined since it was found.
+  ///
+  /// Members can reach a restarted program before the sidecar does. The retry loop then has no seed to dial, but the
+  /// program may lack their state, and they may list it as leaving.
+  func completeJoin(of program: ProgramState) async {
+    guard hasSeeds, joinsToTry > 0, openIntroductions == 0,
+      let member = program.otherMembers.randomElement(using: &random)
+    else { return }
+    joinsToTry -= 1
+    _ = await introduce(member.address)
+  }
+
+  private func beginJoin() async throws {
+    hasSeeds = true
+    // Without the program, no seed could be joined, and so all of them would be read.
+    _ = try await readProgram()
+  }
+
   private func introduce(_ seed: PeerAddress) async -> SeedOutcome.Result {
+    guard let program, failure == nil else { return .failed(reason: failure?.description ?? "") }
+    openIntroductions += 1
+    defer { openIntroductions -= 1 }
     do {
-      let client: MemberlistClient = try await makeClient()
-      let state: RemoteState = try await client.read(seed)
-      let introduction: Introduction = Introduction(seed: seed, client: client) {
-        try await self.readProgram()
-      } pause: {
-        try await self.pause()
+      // A seed that does not answer must not keep the others waiting for their turn.
+      _ = try await program.read(seed: seed)
+      let result: SeedOutcome.Result = try await introductions.take {
+        var introduction: Introduction = try await Introduction(to: seed) { try await self.readProgram() }
+        return try await introduction.run()
       }
-      return try await introductions.take { try await introduction.run(with: state) }
+      blockedSeeds[seed] = nil
+      if case .joined = result { joinsToTry = 0 }
+      return result
     } catch let failure as StreamRequest.Failure {
-      return failure.seedResult
-    } catch let error as Introduction.Blocked {
-      blocked = error
-      if error.conflict.isBetweenLiveMembers { duplicates.wrappingAdd(1, ordering: .relaxed) }
-      return .failed(reason: error.conflict.description)
+      return failure.seedResult(keys: program.client.keys)
+    } catch let blocked as Introduction.Blocked {
+      if blocked.obstacle.isDuplicateName { duplicates.wrappingAdd(1, ordering: .relaxed) }
+      watch(seed, blocked)
+      return .failed(reason: blocked.obstacle.description)
     } catch {
       return .failed(reason: "\(error)")
     }
-  }
-
-  private func pause() async throws {
-    try await clock.sleep(for: random.duration(from: .milliseconds(100), to: .milliseconds(600)))
-  }
-
-  /// Returns a client with the current keys.
-  nonisolated func makeClient() async throws(MembershipError) -> MemberlistClient {
-    MemberlistClient(label: configuration.label, ring: try await configuration.readKeys(), transport: transport)
   }
 }

@@ -8,13 +8,14 @@ enum MemberlistProgram: String, CaseIterable, CustomTestStringConvertible {
 
   static let consulPath = BuiltTool.path("hashicorp/bin/consul")
   static let nomadPath = BuiltTool.path("hashicorp/bin/nomad")
-  private static let key = "MDEyMzQ1Njc4OWFiY2RlZg=="
+  static let key = "MDEyMzQ1Njc4OWFiY2RlZg=="
 
   var testDescription: String { rawValue }
 
+  var port: Int { [Self.serf: 7946, .consul: 8301, .nomad: 4648, .alertmanager: 9094][self] ?? 0 }
+
   /// The flags of the recipe in docs/sidecar.md.
   var sidecarFlags: [String] {
-    let port = [Self.serf: 7946, .consul: 8301, .nomad: 4648, .alertmanager: 9094][self] ?? 0
     let encryption = self == .alertmanager ? [] : ["--encrypt", Self.key]
     return ["--membership", "sidecar", "--sidecar-addr", ":\(port)"] + encryption
   }
@@ -59,7 +60,30 @@ enum MemberlistProgram: String, CaseIterable, CustomTestStringConvertible {
         #"curl -s \#(host.address):4646/v1/agent/members | jq -r '.Members[] | select(.Status == "alive").Addr'"#
       case .alertmanager: "curl -s 127.0.0.1:9093/api/v2/status | jq -r '.cluster.peers[].address'"
       }
-    let output = try await withProcess("sh", ["-c", request], on: host) { try await $0.result().output }
-    return output.split(separator: "\n").map { String($0.prefix { $0 != ":" }) }.sorted()
+    return try await host.lines(of: request).map { String($0.prefix { $0 != ":" }) }.sorted()
+  }
+
+  /// Makes the program join a seed by its own command. Alertmanager has none, and needs `ownJoinOptions`.
+  func join(_ seed: NetworkNamespaces.Host, from host: NetworkNamespaces.Host) async throws {
+    let address = "\(seed.address):\(port)"
+    switch self {
+    case .serf: try await host.run("serf", "join", address)
+    case .consul: try await host.run(Self.consulPath, "join", address)
+    case .nomad: try await host.run(Self.nomadPath, "server", "join", "-address=http://\(host.address):4646", address)
+    case .alertmanager: break
+    }
+  }
+
+  /// The options for a program that `join` will be called for.
+  func ownJoinOptions(seed: NetworkNamespaces.Host) -> [String] {
+    self == .alertmanager ? ["--cluster.peer=\(seed.address):\(port)", "--cluster.reconnect-interval=1s"] : []
+  }
+}
+
+extension NetworkNamespaces.Host {
+  /// Returns the lines that a shell command prints, whether it succeeds or not.
+  func lines(of command: String) async throws -> [String] {
+    try await withProcess("sh", ["-c", command], on: self) { try await $0.result().output }
+      .split(separator: "\n").map(String.init)
   }
 }

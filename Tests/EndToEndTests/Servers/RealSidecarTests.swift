@@ -84,38 +84,4 @@ struct RealSidecarTests {
       }
     }
   }
-
-  @Test("Without Serf's clocks, a program that has left before and leaves again before an exchange counts as failed")
-  func earlyLeave() async throws {
-    try await NetworkNamespaces.with("a", "b", "c") { network in
-      let agents = try network.hosts.map { try SerfAgent($0.name, on: $0) }
-      let (a, b, c) = (agents[0], agents[1], agents[2])
-      try await SerfAgent.run([b, c]) { _ in
-        _ = try await c.command("join", "\(b.address)")
-        try await a.run { _ in
-          _ = try await a.command("join", "\(b.address)")
-          _ = try await a.command("leave")
-        }
-        for agent in [b, c] {
-          try await agent.waitFor("a", "left")
-          try await eventually("the leave is sent") {
-            try await agent.command("info").output.contains("intent_queue = 0")
-          }
-        }
-        // The two rules prevent exchanges between the program and other members.
-        try await network.drop("iifname eth0 tcp dport 7946", at: network["a"])
-        try await a.run { _ in
-          try await Program.with { folder in
-            let flags = ["--membership", "sidecar", "--sidecar-addr", ":7946", "--retry-join", "\(b.address)"]
-            try await folder.withAgent(flags, on: network["a"]) { sidecar in
-              try await sidecar.waitForLine(containing: "peers=b@")
-              try await network.drop("iifname eth0 tcp sport 7946", at: network["a"])
-              _ = try await a.command("leave")
-              try await b.waitFor("a", "failed")
-            }
-          }
-        }
-      }
-    }
-  }
 }

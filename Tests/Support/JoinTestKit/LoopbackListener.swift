@@ -51,12 +51,15 @@ package final class LoopbackListener: Sendable {
   }
 
   /// Accepts a connection, waits for data, and sends `response`.
-  package func respondOnce(_ response: String) {
+  package func respondOnce(_ response: String) { respondOnce(Array(response.utf8)) }
+
+  /// Does the same with bytes.
+  package func respondOnce(_ response: [UInt8]) {
     let connection = acceptConnection()
     defer { _ = close(connection) }
     var buffer = [UInt8](repeating: 0, count: 4096)
     guard recv(connection, &buffer, buffer.count, 0) > 0 else { return }
-    _ = send(connection, response, response.utf8.count, Int32(MSG_NOSIGNAL))
+    _ = send(connection, response, response.count, Int32(MSG_NOSIGNAL))
     // Closing a connection with unread data resets it, and the client might lose the response.
     while recv(connection, &buffer, buffer.count, 0) > 0 {}
   }

@@ -67,8 +67,8 @@ package struct Ping: Sendable, Hashable {
 
 extension Ping {
   /// Creates a ping for a stream, which needs no address for the ack.
-  package init(to name: String) {
-    self.init(sequence: 1, node: name)
+  package init(to name: String, sequence: UInt32) {
+    self.init(sequence: sequence, node: name)
   }
 }
 
@@ -127,7 +127,7 @@ extension IndirectPing: WireMessage {
 /// The answer to a ping.
 package struct Ack: Sendable, Hashable {
   /// The number of the ping.
-  var sequence: UInt32
+  package var sequence: UInt32
   /// The encoded network coordinate of the node, or empty.
   var payload: [UInt8] = []
 }

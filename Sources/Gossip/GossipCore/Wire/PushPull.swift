@@ -8,7 +8,7 @@ package struct PushPull: Sendable, Hashable {
   package var nodes: [NodeState] = []
   /// The number of further nodes, whose entries are invalid.
   var malformedNodes = 0
-  /// An encoded `SerfState`, or empty.
+  /// The part that belongs to the program, such as an encoded `SerfState`; may be empty.
   package var userState: [UInt8] = []
   /// A random number. A node that receives its own has connected to itself. Other implementations ignore it.
   var origin: UInt64 = 0
@@ -34,15 +34,25 @@ package struct PushPull: Sendable, Hashable {
 }
 
 extension PushPull {
-  /// Creates a state without user state. Without nodes, it only asks for the state of the receiver.
-  package init(joining nodes: [NodeState]) {
-    self.init(isJoin: !nodes.isEmpty, nodes: nodes)
+  /// An empty state, which only asks for the state of the receiver.
+  package static let empty: PushPull = PushPull(isJoin: false)
+
+  /// The message with which the node that has this state would join another one.
+  package var asJoin: PushPull { PushPull(isJoin: true, nodes: nodes, userState: userState) }
+
+  /// All members in Serf's part with the times of their latest intents, and those that have left; nil if the sender
+  /// does not use Serf.
+  package var serfMembers: (times: [String: UInt64], left: Set<String>)? {
+    serfState.map { ($0.statusTimes, Set($0.leftMembers)) }
   }
 
-  /// The names of all members in Serf's part, and of those that have left; nil if the sender does not use Serf.
-  package var serfMembers: (all: Set<String>, left: Set<String>)? {
-    guard case .state(let serf)? = try? SerfMessage(decoding: userState) else { return nil }
-    return (Set(serf.statusTimes.keys), Set(serf.leftMembers))
+  /// Returns a join intent that is newer than all intents that the sender has seen; nil if it does not use Serf.
+  package func joinIntent(of name: String) -> StreamMessage? {
+    serfState.map { .user(SerfMessage.join(JoinIntent(time: $0.time, node: name)).encoded) }
+  }
+
+  private var serfState: SerfState? {
+    if case .state(let state)? = try? SerfMessage(decoding: userState) { state } else { nil }
   }
 }
 

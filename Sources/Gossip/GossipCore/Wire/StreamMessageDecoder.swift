@@ -22,11 +22,15 @@ package struct StreamMessageDecoder: Sendable {
   package private(set) var decompressedSize = 0
   /// Whether the bytes come from a compressed message, which cannot contain another one.
   private let isDecompressed: Bool
+  private let limit: Int
 
-  /// Creates a decoder for one message.
-  package init() { self.init(isDecompressed: false) }
+  /// Creates a decoder for one message. `limit` replaces its usual maximum size, before and after decompression.
+  package init(limit: Int? = nil) { self.init(limit: limit ?? WireLimits.stream, isDecompressed: false) }
 
-  private init(isDecompressed: Bool) { self.isDecompressed = isDecompressed }
+  private init(limit: Int, isDecompressed: Bool) {
+    self.limit = limit
+    self.isDecompressed = isDecompressed
+  }
 
   /// Adds bytes. Returns the message when it is complete.
   ///
@@ -35,7 +39,7 @@ package struct StreamMessageDecoder: Sendable {
     if case .done = stage { return nil }
     do throws(WireError) {
       received += bytes.count
-      guard received <= WireLimits.stream else { throw WireError.tooLong(limit: WireLimits.stream) }
+      guard received <= limit else { throw WireError.tooLong(limit: limit) }
       stream.append(bytes)
       return try continueReading(decompressionLimit: decompressionLimit)
     } catch {
@@ -90,9 +94,9 @@ package struct StreamMessageDecoder: Sendable {
       stage = .user(length: length)
     case .pushPull: stage = .nodes(try PushPull.Header(value))
     case .compressed:
-      let bytes = try CompressedMessage(value).decompressed(limit: min(WireLimits.stream, decompressionLimit))
+      let bytes = try CompressedMessage(value).decompressed(limit: min(limit, decompressionLimit))
       decompressedSize = bytes.count
-      var decoder = StreamMessageDecoder(isDecompressed: true)
+      var decoder = StreamMessageDecoder(limit: limit, isDecompressed: true)
       guard let message = try decoder.append(bytes) else { throw .truncated }
       return message
     default: throw .unexpectedType(type.rawValue)

@@ -17,22 +17,29 @@ struct StreamDecoder: Sendable {
 
   private let envelope: StreamEnvelope
   private let side: StreamSide
+  private let acceptsPlain: Bool
   private var isLabelRead: Bool
   private var isPlain = false
   private var buffer: [UInt8] = []
-  private var messageDecoder = StreamMessageDecoder()
+  private var messageDecoder: StreamMessageDecoder
   private let decompressionLimit: @Sendable () -> Int
   /// The key that the message is encrypted with; nil without encryption, and until the message is complete.
   private(set) var key: GossipKey?
 
   /// Creates a decoder for the message of `side`.
   ///
-  /// - Parameter decompressionLimit: returns the maximum size after decompression.
+  /// - Parameters:
+  ///   - acceptsPlain: whether the message may be unencrypted although the envelope has keys.
+  ///   - limit: replaces the usual maximum size of the message.
+  ///   - decompressionLimit: returns the maximum size after decompression.
   init(
-    _ envelope: StreamEnvelope, from side: StreamSide, decompressionLimit: @escaping @Sendable () -> Int = { .max }
+    _ envelope: StreamEnvelope, from side: StreamSide, acceptsPlain: Bool = false, limit: Int? = nil,
+    decompressionLimit: @escaping @Sendable () -> Int = { .max }
   ) {
     self.envelope = envelope
     self.side = side
+    self.acceptsPlain = acceptsPlain
+    messageDecoder = StreamMessageDecoder(limit: limit)
     self.decompressionLimit = decompressionLimit
     isLabelRead = side == .acceptor
   }
@@ -47,7 +54,7 @@ struct StreamDecoder: Sendable {
     guard try readLabel(), let first = buffer.first else { return nil }
     if side == .acceptor, let other = OtherProtocol(firstBytes: buffer) { throw .otherProtocol(other) }
     if first == StreamEnvelope.messageType { return try decodeFrame() }
-    guard envelope.ring == nil else { throw .envelope(.notEncrypted) }
+    guard envelope.ring == nil || acceptsPlain else { throw .envelope(.notEncrypted) }
     isPlain = true
     defer { buffer = [] }
     return try decodePlain(buffer)

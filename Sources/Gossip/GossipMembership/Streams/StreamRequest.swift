@@ -22,7 +22,7 @@ package struct StreamRequest: Sendable {
     case otherKey
     /// The answer is encrypted, but the request has no key.
     case encrypted
-    /// The answer is not encrypted, but the request has a key.
+    /// The request has a key, but the node has none, or its answer is not encrypted and not accepted.
     case notEncrypted
     /// The answer exceeds a limit.
     case tooLong
@@ -32,15 +32,39 @@ package struct StreamRequest: Sendable {
     case rejected(String)
   }
 
+  /// The encryption of a request and its answer. A cluster that is turning encryption on needs the exceptions.
+  package struct Encryption: Sendable {
+    /// Without keys, nothing is encrypted.
+    package let ring: KeyRing?
+    /// Whether the request is not encrypted, although there are keys.
+    package var sendsPlain: Bool
+    /// Whether the answer may be unencrypted, although there are keys.
+    package var acceptsPlain: Bool
+
+    package init(ring: KeyRing?, sendsPlain: Bool = false, acceptsPlain: Bool = false) {
+      self.ring = ring
+      self.sendsPlain = sendsPlain
+      self.acceptsPlain = acceptsPlain
+    }
+  }
+
+  /// The message with which a node answers, and whether it was encrypted.
+  package typealias Answer = (message: StreamMessage, isEncrypted: Bool)
+
+  /// The maximum size of an answer in bytes, before and after decompression.
+  package static let answerLimit: Int = StreamDecoder.frameLimit
+
   package let message: StreamMessage
   package let receiver: PeerAddress
-  private let envelope: StreamEnvelope
+  package let encryption: Encryption
+  private let label: ClusterLabel
 
-  /// Creates a request. Without a ring, it is not encrypted.
-  package init(_ message: StreamMessage, to receiver: PeerAddress, label: ClusterLabel, ring: KeyRing?) {
+  /// Creates a request.
+  package init(_ message: StreamMessage, to receiver: PeerAddress, label: ClusterLabel, encryption: Encryption) {
     self.message = message
     self.receiver = receiver
-    envelope = StreamEnvelope(label: label, ring: ring)
+    self.label = label
+    self.encryption = encryption
   }
 
   /// Sends the message on a new connection, and returns the answer. Throws `Failure` or `CancellationError`.
@@ -49,34 +73,41 @@ package struct StreamRequest: Sendable {
   /// for the end of the connection after it has sent nodes, at most for another `connectTimeout`.
   package func send(
     connectTimeout: Duration, timeout: Duration, clock: any Clock<Duration>
-  ) async throws -> StreamMessage {
-    let (answers, input) = AsyncStream.makeStream(of: Result<StreamMessage, Failure>.self)
+  ) async throws -> Answer {
+    let hasNodes: Bool = if case .pushPull(let state) = message { !state.nodes.isEmpty } else { false }
+    let envelope = StreamEnvelope(label: label, ring: encryption.sendsPlain ? nil : encryption.ring)
+    let bytes: [UInt8] = try envelope.wrap(message.encoded(isCompressed: hasNodes), from: .initiator)
+    let (answers, input) = AsyncStream.makeStream(of: Result<Answer, Failure>.self)
     let (end, endInput) = AsyncStream.makeStream(of: Never.self)
     let channel: any Channel = try await connect(within: connectTimeout, clock: clock, answers: input)
     defer { channel.close(promise: nil) }
     channel.closeFuture.whenComplete { _ in endInput.finish() }
-    channel.writeAndFlush(ByteBuffer(bytes: try envelope.wrap(message.encoded(), from: .initiator)), promise: nil)
-    let result: Result<StreamMessage, Failure>?? = try await withTimeLimit(timeout, clock: clock) {
+    channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
+    let result: Result<Answer, Failure>?? = try await withTimeLimit(timeout, clock: clock) {
       await answers.first { _ in true }
     }
     try Task.checkCancellation()
     guard let answer = try result??.get() else { throw Failure.silent }
-    if case .error(let text) = answer { throw Failure.rejected(text) }
-    if case .pushPull(let state) = message, !state.nodes.isEmpty {
-      _ = try await withTimeLimit(connectTimeout, clock: clock) { for await _ in end {} }
+    if case .error(let text) = answer.message {
+      // These words of memberlist are the only sign that a node has no key, rather than another one.
+      throw text.hasSuffix("encryption is not configured") ? Failure.notEncrypted : Failure.rejected(text)
     }
+    if hasNodes { _ = try await withTimeLimit(connectTimeout, clock: clock) { for await _ in end {} } }
     return answer
   }
 
   private func connect(
     within limit: Duration, clock: any Clock<Duration>,
-    answers: AsyncStream<Result<StreamMessage, Failure>>.Continuation
+    answers: AsyncStream<Result<Answer, Failure>>.Continuation
   ) async throws -> any Channel {
+    let decoder = StreamDecoder(
+      StreamEnvelope(label: label, ring: encryption.ring), from: .acceptor, acceptsPlain: encryption.acceptsPlain,
+      limit: Self.answerLimit)
     let channel: (any Channel)?
     do {
       channel = try await withTimeLimit(limit, clock: clock) {
         try await TCPConnector.connect(to: .address(receiver.address), port: receiver.port) {
-          try $0.pipeline.syncOperations.addHandler(AnswerHandler(envelope, answers: answers))
+          try $0.pipeline.syncOperations.addHandler(AnswerHandler(decoder, answers: answers))
         }
       } discard: {
         $0.close(promise: nil)
@@ -93,19 +124,21 @@ package struct StreamRequest: Sendable {
 /// Decodes the answer to a request.
 private final class AnswerHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
+  typealias Outcome = Result<StreamRequest.Answer, StreamRequest.Failure>
 
   /// Nil after the answer.
   private var decoder: StreamDecoder?
-  private let answers: AsyncStream<Result<StreamMessage, StreamRequest.Failure>>.Continuation
+  private let answers: AsyncStream<Outcome>.Continuation
 
-  init(_ envelope: StreamEnvelope, answers: AsyncStream<Result<StreamMessage, StreamRequest.Failure>>.Continuation) {
-    decoder = StreamDecoder(envelope, from: .acceptor)
+  init(_ decoder: StreamDecoder, answers: AsyncStream<Outcome>.Continuation) {
+    self.decoder = decoder
     self.answers = answers
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     do throws(StreamDecoder.Failure) {
-      if let message = try decoder?.append(unwrapInboundIn(data).readableBytesView) { finish(.success(message)) }
+      guard let message = try decoder?.append(unwrapInboundIn(data).readableBytesView) else { return }
+      finish(.success((message, isEncrypted: decoder?.key != nil)))
     } catch {
       finish(.failure(StreamRequest.Failure(error)))
     }
@@ -115,7 +148,7 @@ private final class AnswerHandler: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
-  private func finish(_ result: Result<StreamMessage, StreamRequest.Failure>) {
+  private func finish(_ result: Outcome) {
     decoder = nil
     answers.yield(result)
     answers.finish()

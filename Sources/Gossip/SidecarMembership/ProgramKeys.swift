@@ -1,0 +1,53 @@
+internal import GossipMembership
+internal import LocalSystem
+
+/// The place from which the sidecar takes the key of its program.
+package enum KeyOrigin: Sendable {
+  /// Its own setting `encrypt`, at this flag, variable or position.
+  case setting(String)
+  /// Dkron's configuration file with this path, which may have no key.
+  case dkronFile(String)
+  /// The keyring file with this path.
+  case keyRingFile(String)
+}
+
+/// The keys with which the sidecar speaks for its program, and the remedies if they are wrong.
+struct ProgramKeys: Sendable {
+  /// Nil if there is no key.
+  let ring: KeyRing?
+  let origin: KeyOrigin
+  /// The keyring file that would replace these keys if it existed.
+  var missingFile: String?
+
+  /// What to do if the program has another key, or has one while the sidecar has none.
+  var remedyForOtherKey: String {
+    if missingFile != nil { return "correct sidecar-keyring-file, or set encrypt to its current key" }
+    return switch origin {
+    case .setting: "set encrypt to its current key, and restart the sidecar"
+    case .dkronFile:
+      "restart both if Dkron's file has changed, or give the sidecar encrypt if Dkron gets it from a flag or variable"
+    case .keyRingFile: "set sidecar-keyring-file to the file in which this program stores its keys"
+    }
+  }
+
+  /// What to do if the program has no key.
+  var remedyForNoKey: String {
+    switch origin {
+    case .setting: "remove encrypt, or give the program the same key"
+    case .dkronFile: "restart both if Dkron's file has changed, or correct sidecar-dkron-config"
+    case .keyRingFile: "remove sidecar-keyring-file, or give the program the same key"
+    }
+  }
+
+  /// Returns a remedy, followed by the origin of the keys.
+  func withOrigin(_ remedy: String) -> String {
+    let place: String =
+      switch origin {
+      case .setting(let place): place
+      case .dkronFile(let path), .keyRingFile(let path): FileError.shownPath(path)
+      }
+    guard ring != nil else { return if case .dkronFile = origin { "\(remedy) (\(place) has no key)" } else { remedy } }
+    let reason: String = missingFile.map { ", since \(FileError.shownPath($0)) does not exist" } ?? ""
+    return "\(remedy) (the sidecar's key is from \(place)\(reason))"
+  }
+}

@@ -1,0 +1,79 @@
+internal import GossipCore
+internal import GossipMembership
+internal import JoinMembership
+
+// The words for a request that has failed.
+extension StreamRequest.Failure {
+  /// Returns the error for the program at an address.
+  func error(ofProgramAt address: PeerAddress, keys: ProgramKeys) -> MembershipError {
+    let remedy: String =
+      switch self {
+      case .refused, .timedOut, .unreachable: "start it, or set sidecar-addr to its gossip address"
+      case .silent:
+        "set sidecar-addr to its gossip port, \(Self.usualPorts), turn off \(Self.gossipOverTLS), or restart it if it "
+          + "hangs"
+      case .closed:
+        "set cluster-label to its label, and sidecar-addr to its gossip port, \(Self.usualPorts), or turn off "
+          + Self.gossipOverTLS
+      case .notGossip: "set sidecar-addr to its gossip port, \(Self.usualPorts)"
+      case .otherKey, .encrypted, .rejected:
+        "\(keys.withOrigin(keys.remedyForOtherKey)); if it has a label, set cluster-label to it"
+      case .notEncrypted: keys.withOrigin(keys.remedyForNoKey)
+      case .tooLong: Self.sizeRemedy
+      }
+    return MembershipError(code, "cannot read the program at \(address): \(cause)", remedy: remedy)
+  }
+
+  /// Returns the result for a seed.
+  func seedResult(keys: ProgramKeys) -> SeedOutcome.Result {
+    switch self {
+    case .refused: .refused
+    case .timedOut: .timedOut
+    case .unreachable: .failed(reason: cause)
+    case .silent:
+      .failed(
+        reason: "\(cause); use the seed's gossip port, \(Self.usualPorts), turn off \(Self.gossipOverTLS), or check "
+          + "the MTU: the network may lose large packets")
+    case .notGossip: .failed(reason: "\(cause); use the seed's gossip port, \(Self.usualPorts)")
+    case .closed:
+      .failed(
+        reason: "\(cause); use the seed's gossip port, and the same cluster label on all members, or check the MTU")
+    case .notEncrypted:
+      .otherCluster(
+        reason: "it does not encrypt, but the program does; "
+          + keys.withOrigin("give the seed the same key, or turn encryption on in steps on all members"))
+    case .otherKey, .encrypted, .rejected:
+      .otherCluster(
+        reason: "\(cause); \(keys.withOrigin("give all members the same key and cluster label, and the sidecar too"))")
+    case .tooLong: .failed(reason: "\(cause); \(Self.sizeRemedy)")
+    }
+  }
+
+  private static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
+  private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
+  private static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"
+
+  private var code: MembershipError.Code {
+    switch self {
+    case .refused, .timedOut, .unreachable: .unavailable
+    case .otherKey, .encrypted, .notEncrypted, .rejected: .denied
+    case .silent, .closed, .tooLong, .notGossip: .protocolViolation
+    }
+  }
+
+  private var cause: String {
+    switch self {
+    case .refused: "connection refused"
+    case .timedOut: "no answer in time"
+    case .unreachable(let reason): reason
+    case .silent: "connected, but no answer in time"
+    case .closed: "connection closed without an answer"
+    case .otherKey: "it uses another key or label"
+    case .encrypted: "it encrypts, but the sidecar has no key"
+    case .notEncrypted: "it does not encrypt, but the sidecar has a key"
+    case .tooLong: "its state has more than \(StreamRequest.answerLimit >> 20) MiB or 131,072 members"
+    case .notGossip(let detail): "the answer is no gossip (\(detail))"
+    case .rejected(let text): "it answered '\(text.prefix(200))'"
+    }
+  }
+}
