@@ -39,6 +39,8 @@ struct FakeNode: Sendable {
   var requests = 0
   var plainRequests = 0
   var encryption = Encryption.noKey
+  /// The failure of every request, if the node cannot be reached.
+  var failure: StreamRequest.Failure?
 
   /// The steps in which Consul turns encryption on.
   enum Encryption: CaseIterable {
@@ -68,6 +70,7 @@ struct FakeNode: Sendable {
       !hasKey || request.encryption.sendsPlain, [.noKey, .sendsPlain].contains(encryption)
     )
     requests += 1
+    if let failure { throw failure }
     plainRequests += isPlain ? 1 : 0
     if !isPlain, encryption == .noKey { throw StreamRequest.Failure.notEncrypted }
     if !hasKey, !answersPlain { throw StreamRequest.Failure.encrypted }
@@ -116,11 +119,12 @@ struct FakeNetwork: Sendable {
   let log = LogCapture()
   let sidecar: SidecarMembership
 
-  init(_ nodes: [UInt8: FakeNode], key: GossipKey? = nil) {
+  init(_ nodes: [UInt8: FakeNode], key: GossipKey? = nil, isPassive: Bool = false) {
     let hosts = AwaitableValue(nodes)
     self.hosts = hosts
-    let configuration = SidecarConfiguration(
+    var configuration = SidecarConfiguration(
       address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
+    configuration.isPassive = isPassive
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
     sidecar = SidecarMembership(configuration, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger) {
       request in
@@ -161,10 +165,17 @@ struct FakeNetwork: Sendable {
     return wait
   }
 
-  /// Returns how often the sidecar has asked for an attempt since it found the program. It sends no events afterwards.
-  func countRecoveries() async -> Int {
-    sidecar.eventInput.finish()
-    return await sidecar.events.reduce(-1) { $0 + ($1 == .available ? 1 : 0) }
+  /// Changes the programs, and lets a sidecar that does not run read the program and follow up, once for each second.
+  func pass(seconds: Int, after change: (inout [UInt8: FakeNode]) -> Void = { _ in }) async throws {
+    hosts.change(change)
+    for _ in 0..<seconds { await sidecar.followUp(try await sidecar.readProgram()) }
+  }
+
+  /// Returns whether the program and the one at a host list each other as alive.
+  func isJoined(to host: UInt8) -> Bool {
+    [(1, host), (host, 1)].allSatisfy { one, other in
+      self[other].map { self[one]?.nodes[$0.name].map { $0.state == .alive && $0.address == .host(other) } } == true
+    }
   }
 }
 

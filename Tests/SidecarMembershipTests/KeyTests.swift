@@ -22,7 +22,9 @@ struct KeyTests {
     let network = FakeNetwork([1: program, 2: seed], key: own == .noKey ? nil : try GossipKey(Secret(Self.keys[0])))
     let steps = try [own, other].map { try #require(FakeNode.Encryption.allCases.firstIndex(of: $0)) }
     let isJoined = abs(steps[0] - steps[1]) <= 1
-    #expect((await network.join(2) == [.joined(name: "seed")]) == isJoined)
+    let results = await network.join(2)
+    #expect((results == [.joined(name: "seed")]) == isJoined)
+    #expect(results.reasons.contains("encrypt_verify_outgoing") == (steps == [1, 3]))
     #expect(network[1]?.received.isEmpty != isJoined && network[2]?.received.isEmpty != isJoined)
     // The seed gets everything as the program would send it.
     #expect(network[2]?.plainRequests == (steps[0] <= 1 ? network[2]?.requests : 0))
@@ -58,13 +60,16 @@ struct KeyTests {
     let keys = ProgramKeys(ring: ring, origin: origin, missingFile: missing)
     let remedy = failure.error(ofProgramAt: .host(1), keys: keys).remedy
     #expect(remedy.contains(step) && remedy.contains(place), "\(remedy)")
-    #expect([failure.seedResult(keys: keys)].reasons.contains(place))
+    #expect([failure.seedResult(keys: keys, sendsPlain: false)].reasons.contains(place))
   }
 
   @Test("The remedy for a silent port names gossip over TLS")
   func silentPort() {
     let (failure, keys) = (StreamRequest.Failure.silent, ProgramKeys(ring: nil, origin: .setting("")))
-    for text in [failure.error(ofProgramAt: .host(1), keys: keys).remedy, [failure.seedResult(keys: keys)].reasons] {
+    for text in [
+      failure.error(ofProgramAt: .host(1), keys: keys).remedy,
+      [failure.seedResult(keys: keys, sendsPlain: false)].reasons,
+    ] {
       #expect(text.contains("gossip over TLS") && text.contains("9094 for Alertmanager"))
     }
   }

@@ -91,34 +91,6 @@ struct WatchingTests {
   }
 
   @Test(
-    "A restarted program that members have reached first still joins one of them, unless it has no entries",
-    arguments: [true, false])
-  func reachedFirst(hasEntries: Bool) async throws {
-    let member = NodeState("b", at: 2)
-    let network = FakeNetwork([1: FakeNode(Self.me, member).withSerf(), 2: FakeNode(member, Self.me).withSerf()])
-    if hasEntries { #expect(await network.join(2) == [.joined(name: "b")]) }
-    try await network.watch { _ in
-      try await network.readAgain()
-      #expect(network[1]?.intents.count == (hasEntries ? 1 : 0))
-      try await network.readAgain { $0[1] = FakeNode(.init("me", at: 1), member).withSerf(time: 9) }
-      try await network.readAgain()
-      #expect(network[1]?.intents == (hasEntries ? [JoinIntent(time: 9, node: "me")] : []))
-    }
-  }
-
-  @Test("That join is tried three times")
-  func silentMember() async throws {
-    var member = FakeNode(.init("b", at: 2))
-    member.encryption = .strict
-    let network = FakeNetwork([1: FakeNode(Self.me, .init("b", at: 2)), 2: member])
-    #expect(await network.join(3) == [.refused])
-    try await network.watch { _ in
-      for _ in 1...5 { try await network.readAgain() }
-      #expect(network[2]?.requests == 3)
-    }
-  }
-
-  @Test(
     "The remedy for what only a member can do names only commands of the program",
     arguments: [
       (["role": "dkron", "port": "6868"], "Dkron has no command for keys", "'raft remove-peer'"),

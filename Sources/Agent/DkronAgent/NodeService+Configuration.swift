@@ -57,6 +57,7 @@ extension SidecarDriver.Configuration {
       address: agent[Settings.sidecarAddress], encryptionKey: agent[Settings.encrypt],
       keyRingFile: agent[Settings.sidecarKeyRingFile], clusterLabel: agent[Settings.clusterLabel],
       profile: agent[Settings.profile].gossip)
+    isPassive = agent.entries.isEmpty
     let origin: SettingOrigin = agent.origin(of: Settings.encrypt.key)
     keyOrigin =
       switch (origin, agent[Settings.sidecarDkronConfig]) {

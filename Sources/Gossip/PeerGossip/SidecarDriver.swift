@@ -38,6 +38,8 @@ public final class SidecarDriver: MembershipDriver {
     public var profile: GossipDriver.Profile
     /// Where ``encryptionKey`` is set, for errors.
     package var keyOrigin: KeyOrigin = .setting("encrypt")
+    /// Whether the driver only shows the members until it is asked to join.
+    package var isPassive: Bool = false
 
     /// Creates a configuration from the values of its properties.
     public init(
@@ -70,10 +72,11 @@ public final class SidecarDriver: MembershipDriver {
     if let address = configuration.address, !address.contains("{{"), (try? ListenAddress(parsing: address)) == nil {
       throw MembershipError.invalid("address", "it is no host or port", remedy: "write it like 10.0.0.5:8946 or :8946")
     }
-    let program: SidecarConfiguration = SidecarConfiguration(
+    var program = SidecarConfiguration(
       address: ProgramAddress(configuration.address), key: try GossipKey(configured: configuration.encryptionKey),
       keyOrigin: configuration.keyOrigin, keyRingFile: configuration.keyRingFile,
       label: try ClusterLabel(configured: configuration.clusterLabel))
+    program.isPassive = configuration.isPassive
     let limit: Duration = configuration.profile.connectTimeout
     let clock: ContinuousClock = ContinuousClock()
     let jitterSeed: UInt64 = .random(in: .min ... .max)

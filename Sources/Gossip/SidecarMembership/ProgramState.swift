@@ -17,7 +17,7 @@ struct ProgramState: Sendable {
   var otherMembers: [NodeState] { state.message.nodes.filter { $0.state == .alive && $0.name != record.name } }
 
   /// The Lamport time of its latest intent to join or leave; 0 if it has none.
-  private var intentTime: UInt64 { state.serfMembers?.times[record.name] ?? 0 }
+  var intentTime: UInt64 { state.serfMembers?.times[record.name] ?? 0 }
 
   /// Returns whether the program has restarted since an earlier moment. It then has another name or a lower
   /// incarnation, has forgotten its last intent, or has forgotten most members without listing them as failed first.

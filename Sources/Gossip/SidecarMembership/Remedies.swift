@@ -24,8 +24,8 @@ extension StreamRequest.Failure {
     return MembershipError(code, "cannot read the program at \(address): \(cause)", remedy: remedy)
   }
 
-  /// Returns the result for a seed.
-  func seedResult(keys: ProgramKeys) -> SeedOutcome.Result {
+  /// Returns the result for a seed. `sendsPlain` says whether the program sends without encryption.
+  func seedResult(keys: ProgramKeys, sendsPlain: Bool) -> SeedOutcome.Result {
     switch self {
     case .refused: .refused
     case .timedOut: .timedOut
@@ -38,6 +38,10 @@ extension StreamRequest.Failure {
     case .closed:
       .failed(
         reason: "\(cause); use the seed's gossip port, and the same cluster label on all members, or check the MTU")
+    case .rejected where sendsPlain && keys.ring != nil:
+      .otherCluster(
+        reason: "\(cause); the program has a key, but does not encrypt yet: for Consul, turn on encrypt_verify_outgoing"
+      )
     case .notEncrypted:
       .otherCluster(
         reason: "it does not encrypt, but the program does; "

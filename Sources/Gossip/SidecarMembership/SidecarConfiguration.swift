@@ -7,6 +7,8 @@ package import NodeAddress
 package struct SidecarConfiguration: Sendable {
   let address: ProgramAddress
   let label: ClusterLabel
+  /// Whether the sidecar only shows the members until it is asked to join.
+  package var isPassive: Bool = false
   private let key: GossipKey?
   private let keyOrigin: KeyOrigin
   private let keyRingFile: String?

@@ -9,12 +9,15 @@ internal import Synchronization
 extension SidecarMembership {
   /// Reads the program again and again, until the task is cancelled.
   package func run() async {
+    // A seed that does not answer must not delay the reads.
+    let (states, input) = AsyncStream.makeStream(of: ProgramState.self, bufferingPolicy: .bufferingNewest(1))
+    async let _: Void = { for await program in states { await self.followUp(program) } }()
     var wait: Duration
     repeat {
       do {
         let program: ProgramState = try await readProgram()
-        await completeJoin(of: program)
-        wait = max(program.state.readInterval, await checkBlockedSeeds(program))
+        input.yield(program)
+        wait = program.state.readInterval
       } catch let error as MembershipError {
         // A program logs an error for each request with a wrong key or label.
         wait = .seconds(error.code == .unavailable ? 1 : 5)
@@ -91,10 +94,14 @@ extension SidecarMembership {
   private func record(_ state: ProgramState) {
     let hasRestarted: Bool = program.map(state.hasRestarted) ?? false
     let isNew: Bool = program == nil || failure != nil || hasRestarted
+    if isNew {
+      pendingJoin = PendingJoin(wait: PendingJoin.afterStart)
+    } else if state.intentTime != program?.intentTime {
+      pendingJoin = PendingJoin(wait: PendingJoin.afterIntent)
+    }
     (program, failure) = (state, nil)
     let changes: [Member]? = table.update(with: state.state)
     if isNew {
-      joinsToTry = Self.memberJoinLimit
       product.withLock { $0 = state.product }
       logger.info(
         hasRestarted ? "program restarted" : "program found",

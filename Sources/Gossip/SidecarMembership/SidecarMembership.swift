@@ -10,8 +10,6 @@ internal import Synchronization
 package actor SidecarMembership {
   /// The most seeds whose state is read at the same time.
   private static let exchangeLimit: Int = 32
-  /// The most members that `completeJoin` tries for one run of the program.
-  static let memberJoinLimit: Int = 3
 
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
@@ -34,12 +32,12 @@ package actor SidecarMembership {
   var failure: MembershipError?
   var table: ProgramMembers = ProgramMembers()
   var blockedSeeds: [PeerAddress: BlockedSeed] = [:]
-  /// The number of members that `completeJoin` may still try; 0 once the program has joined.
-  var joinsToTry: Int = 0
-  /// Whether a join was ever requested. Until then, the sidecar only shows the members.
-  private var hasSeeds: Bool = false
-  private var openIntroductions: Int = 0
-  private var random: SeededGenerator
+  /// The join that the program still owes its members; nil once it has joined.
+  var pendingJoin: PendingJoin?
+  /// Whether the sidecar only shows the members. The first request for a join ends this.
+  private(set) var isPassive: Bool
+  private(set) var openIntroductions: Int = 0
+  var random: SeededGenerator
 
   /// Creates a sidecar. `transport` sends a request, and returns the answer.
   package init(
@@ -48,6 +46,7 @@ package actor SidecarMembership {
     transport: @escaping @Sendable (StreamRequest) async throws -> StreamRequest.Answer
   ) {
     self.configuration = configuration
+    isPassive = configuration.isPassive
     self.dialer = dialer
     random = SeededGenerator(seed: jitterSeed)
     self.clock = clock
@@ -94,25 +93,14 @@ package actor SidecarMembership {
     }
   }
 
-  /// Introduces the program to one of its members, if it has some, but has not joined since it was found.
-  ///
-  /// Members can reach a restarted program before the sidecar does. The retry loop then has no seed to dial, but the
-  /// program may lack their state, and they may list it as leaving.
-  func completeJoin(of program: ProgramState) async {
-    guard hasSeeds, joinsToTry > 0, openIntroductions == 0,
-      let member = program.otherMembers.randomElement(using: &random)
-    else { return }
-    joinsToTry -= 1
-    _ = await introduce(member.address)
-  }
-
   private func beginJoin() async throws {
-    hasSeeds = true
+    isPassive = false
     // Without the program, no seed could be joined, and so all of them would be read.
     _ = try await readProgram()
   }
 
-  private func introduce(_ seed: PeerAddress) async -> SeedOutcome.Result {
+  /// Makes the program join through a seed.
+  func introduce(_ seed: PeerAddress) async -> SeedOutcome.Result {
     guard let program, failure == nil else { return .failed(reason: failure?.description ?? "") }
     openIntroductions += 1
     defer { openIntroductions -= 1 }
@@ -124,10 +112,10 @@ package actor SidecarMembership {
         return try await introduction.run()
       }
       blockedSeeds[seed] = nil
-      if case .joined = result { joinsToTry = 0 }
+      if case .joined = result { pendingJoin = nil }
       return result
     } catch let failure as StreamRequest.Failure {
-      return failure.seedResult(keys: program.client.keys)
+      return failure.seedResult(keys: program.client.keys, sendsPlain: !program.state.isEncrypted)
     } catch let blocked as Introduction.Blocked {
       if blocked.obstacle.isDuplicateName { duplicates.wrappingAdd(1, ordering: .relaxed) }
       watch(seed, blocked)

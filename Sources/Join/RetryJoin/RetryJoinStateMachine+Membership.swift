@@ -88,7 +88,6 @@ extension RetryJoinStateMachine {
       phase = .joined(joined)
       recentResults = [:]
       scheduleRejoinCheck(now)
-      retryFailedSeeds(now)
     case .idle, .exhausted, .stopped: break
     }
   }

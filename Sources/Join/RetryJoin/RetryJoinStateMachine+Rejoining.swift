@@ -10,15 +10,12 @@ extension RetryJoinStateMachine {
   private static var mergerTime: Duration { .seconds(5) }
 
   mutating func scheduleRejoinCheck(_ now: Instant, after delay: Duration = .zero) {
-    guard case .joined(var joined) = phase, mayLookUpAgain else { return }
+    guard case .joined(var joined) = phase, !joined.isPassive, !configuration.isOneShot, !entries.isEmpty else {
+      return
+    }
     let wait = joined.schedule.nextWait(at: joined.since.duration(to: now), using: &random)
     phase = .joined(joined)
     timers[.rejoinCheck] = wait.map { now.advanced(by: $0 + delay) }
-  }
-
-  private var mayLookUpAgain: Bool {
-    guard case .joined(let joined) = phase else { return false }
-    return !joined.isPassive && !configuration.isOneShot && !entries.isEmpty
   }
 
   /// Schedules early checks after a member has failed or left. A check that is due sooner is not put off.
@@ -31,19 +28,7 @@ extension RetryJoinStateMachine {
     timers[.rejoinCheck] = timers[.rejoinCheck].map { min($0, due) }
   }
 
-  /// Makes a check at once if a seed has failed for a reason that may have gone. This finishes the join of that seed,
-  /// and so also happens without a rejoin interval.
-  mutating func retryFailedSeeds(_ now: Instant) {
-    guard case .joined(let joined) = phase, mayLookUpAgain else { return }
-    attempt.isOutdated = joined.checkStart != nil
-    let hasFailedSeeds: Bool = entries.indices.contains { seeds.result(of: .entry($0))?.failed.isEmpty == false }
-    guard hasFailedSeeds, !attempt.isOutdated else { return }
-    recentResults = [:]
-    timers[.rejoinCheck] = now
-  }
-
   mutating func beginRejoinCheck(_ now: Instant) {
-    if timers[.joinReport] != nil { reportJoin(now) }
     guard case .joined(var due) = phase else { return }
     due.schedule.recordCheck(at: due.since.duration(to: now))
     phase = .joined(due)
@@ -69,7 +54,6 @@ extension RetryJoinStateMachine {
     joined.checkStart = nil
     phase = .joined(joined)
     report(.rejoinChecked, nextAttempt: nil, now)
-    if attempt.isOutdated { retryFailedSeeds(now) }
   }
 
   /// Returns the result of a seed that a rejoin check does not dial: it is a live member, or was dialed within the last

@@ -57,7 +57,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     var number = 0
     var startedAt: Instant
     var savedPeers = SavedPeers.unused
-    /// Whether the driver has recovered during the attempt or check, so that the next one should follow soon.
+    /// Whether the driver has recovered during the attempt, so that the next one should follow soon.
     var isOutdated: Bool = false
   }
 
