@@ -53,6 +53,7 @@ struct KeyTests {
       (.keyRingFile("/serf/ring"), nil, .otherKey, "set sidecar-keyring-file", "key is from /serf/ring)"),
       (.keyRingFile("/serf/ring"), nil, .notEncrypted, "remove sidecar-keyring-file", "key is from /serf/ring)"),
       (.dkronFile("dkron.yml"), nil, .notEncrypted, "correct sidecar-dkron-config", "key is from dkron.yml)"),
+      (.setting("default"), "/serf/ring", .encrypted, "correct sidecar-keyring-file", "(/serf/ring does not exist)"),
       (.dkronFile("dkron.yml"), nil, .encrypted, "from a flag or variable", "(dkron.yml has no key)"),
     ] as [(KeyOrigin, String?, StreamRequest.Failure, String, String)])
   func origin(origin: KeyOrigin, missing: String?, failure: StreamRequest.Failure, step: String, place: String) throws {
@@ -79,7 +80,7 @@ struct KeyTests {
     arguments: [
       (#"["\#(keys[1])", "\#(keys[0])"]"#, true, "\(keys[1]) \(keys[0])"),
       ("\u{FEFF}[\r\n\"\(keys[1])\"]", false, keys[1]),
-      (nil, true, keys[0]), (nil, false, "does not exist; start the program, or correct the path"),
+      (nil, true, keys[0]), (nil, false, ""),
       (keys[1], true, "it is not a JSON array of keys; set sidecar-keyring-file to the program's keyring file"),
     ] as [(String?, Bool, String)])
   func keyRing(content: String?, hasKey: Bool, expected: String) async throws {
@@ -89,10 +90,10 @@ struct KeyTests {
         address: ProgramAddress(nil), key: hasKey ? try GossipKey(Secret(Self.keys[0])) : nil,
         keyOrigin: .setting(""), keyRingFile: "\(folder)/keyring", label: .none)
       do {
-        #expect(
-          try await configuration.readKeys().ring?.keys.map { $0.base64.reveal() }.joined(separator: " ") == expected)
+        let keys = try await configuration.readKeys().ring?.keys ?? []
+        #expect(keys.map { $0.base64.reveal() }.joined(separator: " ") == expected)
       } catch {
-        #expect("\(error)".hasSuffix(expected))
+        #expect(content != nil && "\(error)".hasSuffix(expected))
       }
     }
   }

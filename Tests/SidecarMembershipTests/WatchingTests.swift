@@ -93,7 +93,7 @@ struct WatchingTests {
   @Test(
     "The remedy for what only a member can do names only commands of the program",
     arguments: [
-      (["role": "dkron", "port": "6868"], "Dkron has no command for keys", "'raft remove-peer'"),
+      (["role": "dkron", "port": "6868"], "Dkron has no command for keys", "raft remove-peer --peer-id"),
       (["role": "node", "vsn": "2"], "'consul keyring'", "'consul force-leave'"),
       (["role": "nomad", "vsn": "1"], "'nomad operator gossip keyring'", "'nomad server force-leave'"),
       (["role": "web"], "'serf keys'", "'serf force-leave'"), (nil, "configuration", "by itself"),

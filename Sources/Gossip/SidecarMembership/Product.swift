@@ -68,11 +68,14 @@ enum Product: Sendable {
   func remedy(for operation: MemberOperation) -> String {
     func command(_ text: String) -> String { "use the program's own command, '\(text)'" }
     return switch (self, operation) {
-    case (.dkron, .changeKeys): "Dkron has no command for keys: set encrypt on all its nodes, and restart them"
+    case (.dkron, .changeKeys):
+      "Dkron has no command for keys: set encrypt on all nodes, and restart them and their sidecars"
     case (.dkron, .forceLeave):
-      "Dkron has no command for this, but its own 'raft remove-peer' removes the vote of a failed server"
+      "Dkron has no command for this; to remove the vote of a failed server, run its own "
+        + "'dkron raft remove-peer --peer-id NAME' on the leader"
     case (.consulLAN, .changeKeys), (.consulWAN, .changeKeys): command("consul keyring")
-    case (.consulLAN, .forceLeave), (.consulWAN, .forceLeave): command("consul force-leave")
+    case (.consulLAN, .forceLeave): command("consul force-leave")
+    case (.consulWAN, .forceLeave): "\(command("consul force-leave -wan")), if its version has this option"
     case (.nomad, .changeKeys): command("nomad operator gossip keyring")
     case (.nomad, .forceLeave): command("nomad server force-leave")
     case (.serf, .changeKeys): "use the program's own command, which for a Serf agent is 'serf keys'"

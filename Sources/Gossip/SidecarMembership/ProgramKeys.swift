@@ -46,8 +46,9 @@ struct ProgramKeys: Sendable {
       case .setting(let place): place
       case .dkronFile(let path), .keyRingFile(let path): FileError.shownPath(path)
       }
-    guard ring != nil else { return if case .dkronFile = origin { "\(remedy) (\(place) has no key)" } else { remedy } }
-    let reason: String = missingFile.map { ", since \(FileError.shownPath($0)) does not exist" } ?? ""
-    return "\(remedy) (the sidecar's key is from \(place)\(reason))"
+    let missing: String? = missingFile.map { "\(FileError.shownPath($0)) does not exist" }
+    if ring != nil { return "\(remedy) (the sidecar's key is from \(place)\(missing.map { ", since \($0)" } ?? ""))" }
+    if let missing { return "\(remedy) (\(missing))" }
+    return if case .dkronFile = origin { "\(remedy) (\(place) has no key)" } else { remedy }
   }
 }

@@ -34,15 +34,13 @@ package struct SidecarConfiguration: Sendable {
         try InterruptibleFileSystem(DetachedFileSystem.local).readUTF8(keyRingFile, limit: KeyRingFile.sizeLimit)
       }
     } catch {
-      // Some programs write the file only when the keys change.
+      // Programs write the file only when they have a key, and some only when that changes.
       configured.missingFile = keyRingFile
-      if error.reason == .notFound, key != nil { return configured }
+      if error.reason == .notFound { return configured }
       let remedy: String =
-        switch error.reason {
-        case .notFound: "start the program, or correct the path"
-        case .denied: "let this user read the file and enter its folders, for example with setfacl"
-        default: error.remedy(or: "use only encrypt")
-        }
+        error.reason == .denied
+        ? "let this user read the file and enter its folders, for example with setfacl"
+        : error.remedy(or: "use only encrypt")
       throw MembershipError(.denied, "cannot read sidecar-keyring-file: \(error)", remedy: remedy)
     }
     do {
