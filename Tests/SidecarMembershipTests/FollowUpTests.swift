@@ -64,6 +64,57 @@ struct FollowUpTests {
     #expect(await network.sidecar.blockedSeeds.isEmpty)
   }
 
+  private static let servers: [[String: String]] = [
+    ["role": "dkron", "port": "6868", "server": "true", "region": "a"], ["role": "consul", "vsn": "2", "dc": "a"],
+    ["role": "nomad", "vsn": "1", "region": "a"],
+  ]
+
+  /// Returns the program and a seed. The one at `host` lists a dead server as alive, and the other is a new server.
+  private func replacement(_ tags: [String: String], listedAt host: UInt8, new: [String: String]? = nil) -> FakeNetwork
+  {
+    let names: [UInt8: String] = [1: "me", 2: "seed"]
+    return FakeNetwork(
+      Dictionary(
+        uniqueKeysWithValues: names.map { number, name in
+          let node =
+            number == host
+            ? FakeNode(.init(name, at: number), .init("old", at: 9, tags: tags))
+            : FakeNode(.init(name, at: number, tags: new ?? tags))
+          return (number, node.withSerf())
+        }))
+  }
+
+  @Test(
+    "A new server learns of no dead server that the other side still lists as alive", arguments: servers,
+    [1, 2] as [UInt8])
+  func deadServer(tags: [String: String], host: UInt8) async throws {
+    let network = replacement(tags, listedAt: host)
+    #expect(await network.join(2).reasons.hasPrefix("the server 'old' at 10.0.0.9:8946 is listed as alive, but"))
+    try await network.pass(seconds: 5)
+    #expect(network[1]?.received == [] && network[2]?.received == [])
+    try await network.pass(seconds: 1) { $0[host]?.nodes["old"]?.state = .suspect }
+    #expect(network.isJoined(to: 2) && network[3 - host]?.nodes["old"] == nil)
+  }
+
+  @Test("A server that only this machine cannot reach delays the join by 30 tries")
+  func unreachableServer() async throws {
+    let network = replacement(Self.servers[0], listedAt: 1)
+    _ = await network.join(2)
+    try await network.pass(seconds: 29)
+    #expect(!network.isJoined(to: 2))
+    try await network.pass(seconds: 1)
+    #expect(network.isJoined(to: 2) && network.log.texts(.warning).count { $0.hasPrefix("waiting for a seed") } == 1)
+  }
+
+  @Test(
+    "A server does not delay the join if it answers, or if the other side has no server in its region",
+    arguments: [([:], true), (["server": "false"], false), (["region": "b"], false)] as [([String: String], Bool)])
+  func harmlessServer(change: [String: String], answers: Bool) async {
+    let network = replacement(Self.servers[0], listedAt: 2, new: Self.servers[0].merging(change) { $1 })
+    if answers { network.hosts.change { $0[9] = FakeNode(.init("old", at: 9)) } }
+    #expect(await network.join(2) == [.joined(name: "seed")])
+  }
+
   @Test("At most 16 seeds are watched, for 15 minutes")
   func limits() async throws {
     let hosts = Array(2...40 as ClosedRange<UInt8>)

@@ -16,6 +16,8 @@ struct Introduction: Sendable {
 
   /// The most names that are tried on a seed, which logs a warning for each wrong one.
   private static let nameLimit: Int = 8
+  /// The most servers that must answer before a join.
+  private static let serverLimit: Int = 8
 
   private let seed: PeerAddress
   /// The name of the seed; nil if it is unknown.
@@ -36,17 +38,22 @@ struct Introduction: Sendable {
   }
 
   /// Returns the result for the seed. Throws `Blocked`, or the same errors as the initializer.
-  mutating func run() async throws -> SeedOutcome.Result {
+  ///
+  /// - Parameter checksServers: whether a server that does not answer blocks the join.
+  mutating func run(checksServers: Bool) async throws -> SeedOutcome.Result {
     if name == program.record.name, remote.lists(program.record) { return .thisNode }
     if let reason = seedProducts.lazy.compactMap(program.product.mismatch).first {
       return .otherCluster(reason: reason)
     }
     // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
-    for _ in 1...2 {
+    for round in 1...2 {
       if let name, remote.showsLeave(ofSender: name) {
         return .failed(reason: "the seed has left its cluster; restart it, or remove it from the entries")
       }
       try refuseHarm(with: remote)
+      if round == 1, checksServers, let server = await silentServer() {
+        throw Blocked(name: name, obstacle: .silentServer(server.name, at: server.address))
+      }
       let answer: RemoteState = try await client.join(seed, with: program.state)
       remote = try await client.read(seed)
       guard remote.nodes[program.record.name]?.address.hasSameEndpoint(as: program.record.address) == true else {
@@ -82,6 +89,24 @@ struct Introduction: Sendable {
   /// Whether the seed has the current record of the program.
   private var isListedBySeed: Bool {
     remote.nodes[program.record.name].map { $0.state == .alive && $0.incarnation >= program.record.incarnation } == true
+  }
+
+  /// Returns a server that does not answer, and that the join would make known to other servers of its region.
+  ///
+  /// Workers list killed servers as alive for some seconds. New servers that learn of these count them in their first
+  /// election, or give them votes, and then never have a majority.
+  private func silentServer() async -> NodeState? {
+    let (own, other) = (program.state.liveServers, remote.liveServers)
+    let unknown: [NodeState] = own.flatMap { region, servers -> [NodeState] in
+      guard let others = other[region] else { return [] }
+      return servers.filter { remote.nodes[$0.name] == nil } + others.filter { program.state.nodes[$0.name] == nil }
+    }.filter { $0.name != name && $0.name != program.record.name }
+    return await withTaskGroup(of: NodeState?.self) { [client] group in
+      for server in unknown.prefix(Self.serverLimit) {
+        group.addTask { (try? await client.identify(server.address, among: [server.name])) == nil ? server : nil }
+      }
+      return await group.compactMap(\.self).min { $0.name < $1.name }
+    }
   }
 
   private func tellProgram(_ request: (ProgramState) async throws -> Void) async throws {

@@ -8,12 +8,14 @@ enum Obstacle: Sendable, Equatable, CustomStringConvertible {
   case duplicateName(String, atProgram: PeerAddress, atSeed: PeerAddress)
   /// One side still has the record of a former member with the name of the other side.
   case formerOwner(String, at: PeerAddress, newAddress: PeerAddress)
+  /// One side lists a server as alive that does not answer. The servers of the other side would give it a vote.
+  case silentServer(String, at: PeerAddress)
 
   static let startingDkronCause: String = "is a Dkron that has not finished its start, since it lacks the tag port"
   static let startingDkronRemedy: String =
     "if this lasts, remove Dkron's own retry-join and restart it: it usually waits for one of those addresses"
 
-  /// Finds the obstacle to a seed with a state and a name; nil if there is none.
+  /// Finds the obstacle that the states of the program and of a seed with this name show; nil if there is none.
   init?(between program: ProgramState, and seed: RemoteState, named name: String?) {
     let moved: [(own: NodeState, other: NodeState)] = program.state.nodes.values.compactMap { own in
       seed.nodes[own.name].flatMap { $0.address.hasSameEndpoint(as: own.address) ? nil : (own, $0) }
@@ -31,6 +33,8 @@ enum Obstacle: Sendable, Equatable, CustomStringConvertible {
     }
   }
 
+  var isSilentServer: Bool { if case .silentServer = self { true } else { false } }
+
   var isDuplicateName: Bool { if case .duplicateName = self { true } else { false } }
 
   /// Whether a join would do harm. With a former owner, it is tried, since some programs free a name early.
@@ -45,6 +49,9 @@ enum Obstacle: Sendable, Equatable, CustomStringConvertible {
     case .formerOwner(let name, let former, let new):
       "name conflict: '\(name)' at \(new) is not accepted yet, because a member at \(former) had this name; wait, "
         + "since such a record is usually removed after 30 s"
+    case .silentServer(let name, let address):
+      "the server '\(name)' at \(address) is listed as alive, but does not answer; wait until its cluster has noticed "
+        + "that, since other servers would count its vote"
     }
   }
 }

@@ -85,3 +85,18 @@ enum Product: Sendable {
     }
   }
 }
+
+extension RemoteState {
+  /// The servers that it lists as alive, by the region or datacenter in which they elect a leader.
+  var liveServers: [String: [NodeState]] {
+    message.nodes.reduce(into: [:]) { servers, node in
+      guard node.state == .alive else { return }
+      let tags: [String: String] = tags(of: node.name)
+      switch Product(of: node, in: self) {
+      case .dkron where tags["server"] == "true", .nomad: servers[tags["region"] ?? "", default: []].append(node)
+      case .consulLAN where tags["role"] == "consul": servers[tags["dc"] ?? "", default: []].append(node)
+      default: break
+      }
+    }
+  }
+}

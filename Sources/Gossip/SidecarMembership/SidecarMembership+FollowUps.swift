@@ -11,8 +11,11 @@ struct BlockedSeed: Sendable {
   static let watchTime: Duration = .seconds(900)
   /// The wait after a read or a join that has failed, and may have delayed the other seeds.
   static let afterFailure: Duration = .seconds(5)
+  /// How often a silent server blocks a seed. If it is still listed as alive then, only this machine cannot reach it.
+  static let serverCheckLimit: Int = 30
 
   let cause: Introduction.Blocked
+  let serverChecks: Int
   var remaining: Duration = watchTime
   /// The time until the next read.
   var wait: Duration = .zero
@@ -52,11 +55,13 @@ extension SidecarMembership {
 
   func watch(_ seed: PeerAddress, _ cause: Introduction.Blocked) {
     guard blockedSeeds[seed] != nil || blockedSeeds.count < BlockedSeed.limit else { return }
-    let former: BlockedSeed? = blockedSeeds.updateValue(BlockedSeed(cause: cause), forKey: seed)
+    let former: BlockedSeed? = blockedSeeds[seed]
+    let serverChecks: Int = (former?.serverChecks ?? 0) + (cause.obstacle.isSilentServer ? 1 : 0)
+    blockedSeeds[seed] = BlockedSeed(cause: cause, serverChecks: serverChecks)
     if former?.cause.obstacle != cause.obstacle { logger.warning("waiting for a seed | \(seed): \(cause.obstacle)") }
   }
 
-  /// Reads the blocked seeds that are due, and returns those whose obstacle has gone or changed.
+  /// Reads the blocked seeds that are due, and returns those whose state no longer shows their obstacle.
   private func releasedSeeds(_ program: ProgramState) async -> [PeerAddress] {
     for seed in blockedSeeds.keys {
       blockedSeeds[seed]?.remaining -= program.state.readInterval

@@ -107,9 +107,10 @@ package actor SidecarMembership {
     do {
       // A seed that does not answer must not keep the others waiting for their turn.
       _ = try await program.read(seed: seed)
+      let checksServers: Bool = (blockedSeeds[seed]?.serverChecks ?? 0) < BlockedSeed.serverCheckLimit
       let result: SeedOutcome.Result = try await introductions.take {
         var introduction: Introduction = try await Introduction(to: seed) { try await self.readProgram() }
-        return try await introduction.run()
+        return try await introduction.run(checksServers: checksServers)
       }
       blockedSeeds[seed] = nil
       if case .joined = result { pendingJoin = nil }

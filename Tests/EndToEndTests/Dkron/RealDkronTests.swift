@@ -4,7 +4,7 @@ import JoinTestKit
 import Testing
 
 @Suite(
-  "Sidecars beside a real Dkron", .alone, .needsNetworkNamespaces, .needs("curl", "jq", "flock"),
+  "Sidecars beside a real Dkron", .alone, .needsNetworkNamespaces, .needsSerf, .needs("curl", "jq", "flock"),
   .skipped(because: DkronNode.binary == nil ? "cannot find Dkron; set REAL_DKRON to the path of its program" : nil))
 struct RealDkronTests {
   /// Creates the nodes `s1` to `s6`, `w1` and `w2`, of which none runs. The entry finds the first three servers.
@@ -31,28 +31,34 @@ struct RealDkronTests {
     }
   }
 
-  @Test("A worker that SIGTERM has left as leaving gets jobs again after its restart")
+  @Test("A worker gets jobs again after each restart, also if the servers have heard half of its leave")
   func restartAfterSIGTERM() async throws {
     try await withNodes { all, workers in
       let (servers, worker) = (Array(all[..<3]), workers[0])
+      let serf = try SerfAgent(
+        "serf", on: workers[1].host, profile: "lan", options: ["-encrypt=\(MemberlistProgram.key)"])
+      func restart() async throws {
+        try await DkronNode.runDkron(on: [worker]) { processes in
+          for server in servers {
+            try await eventually("\(server.host.name) lists w1") { try await server.members().contains("w1 alive") }
+          }
+          try await worker.waitForRuns(1)
+          processes[0].send(SIGTERM)
+          try await processes[0].waitForExit()
+        }
+      }
       try await DkronNode.run(servers) {
         try await DkronNode.addJob(to: servers)
         try await DkronNode.runSidecars(on: [worker]) {
-          // Dkron exits in the middle of its leave, so about one stop in eight is heard as half of one.
-          var wasLeaving = false
-          for _ in 1...150 {
-            try await DkronNode.runDkron(on: [worker]) { processes in
-              try await worker.waitForRuns(1)
-              for server in servers {
-                try await eventually("\(server.host.name) lists w1") { try await server.members().contains("w1 alive") }
-              }
-              processes[0].send(SIGTERM)
-              try await processes[0].waitForExit()
-            }
-            if wasLeaving { return }
-            for server in servers where try await server.members().contains("w1 leaving") { wasLeaving = true }
+          try await serf.run { _ in
+            _ = try await serf.command("join", "\(servers[0].host.address):8946")
+            for _ in 1...10 { try await restart() }
+            // Dkron exits in the middle of its leave, and only now and then sends the intent. Serf's is the same.
+            _ = try await serf.command("force-leave", "w1")
+            try await serf.waitForEmptyQueues()
+            try await eventually("the leave of w1") { try await !servers[0].members().contains("w1 alive") }
+            try await restart()
           }
-          Issue.record("no stop has left the worker as leaving")
         }
       }
     }
@@ -83,6 +89,9 @@ struct RealDkronTests {
         for servers in [old, new] {
           try DkronNode.publish(servers)
           try await DkronNode.run(servers) {
+            // This join comes while the worker still lists the old servers as alive, as a rejoin check may.
+            try await eventually("the start of a server") { try await !servers[0].members().isEmpty }
+            _ = try await workers[0].files.ask("join", "\(servers[0].host.address)")
             try await DkronNode.addJob(to: servers)
             for worker in workers { try await worker.waitForRuns(2) }
           }
