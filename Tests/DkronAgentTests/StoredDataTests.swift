@@ -56,7 +56,7 @@ struct StoredDataTests {
         ).load()
       }
       let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
-      #expect(same == .peers([Seed(.loopbackV4, port: 8947)]))
+      #expect(same == .peers([Seed(.loopbackV4, port: 8947)], names: SavedNames()))
       #expect(other == .discarded(reason: "the file belongs to another configuration or machine"))
     }
   }

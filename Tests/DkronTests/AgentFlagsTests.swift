@@ -81,7 +81,7 @@ struct AgentFlagsTests {
         "THIS NODE:", "--node-name", "--tag", "--bind-addr", "--advertise-addr", "--http-addr", "--http-allow",
         "--profile", "--leave-timeout", "--notify-ready",
         "MEMBERSHIP:", "--membership", "--sidecar-addr", "--sidecar-keyring-file", "--sidecar-dkron-config",
-        "--serf-rpc-addr", "--serf-rpc-auth", "--encrypt", "--cluster-label",
+        "--sidecar-remove-dead-servers", "--serf-rpc-addr", "--serf-rpc-auth", "--encrypt", "--cluster-label",
         "--serf-reconnect-timeout",
         "LOGS, FILES AND METRICS:", "--log-level", "--log-format", "--data-dir", "--enable-prometheus",
         "OPTIONS:", "--config",

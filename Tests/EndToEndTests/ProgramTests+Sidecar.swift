@@ -48,9 +48,8 @@ extension ProgramTests {
               #expect(try await program.run("members").output.contains("alive   port=6868,role=dkron"))
               #expect(try await program.run("join-status").output.hasPrefix("a: joined, "))
               #expect(try await program.run("join", "\(b.address)").output.contains("joined b ("))
-              for command in [["keys", "list"], ["force-leave", "b"]] {
-                #expect(try await program.run(command).errors.contains("Dkron has no command for"))
-              }
+              #expect(try await program.run("keys", "list").errors.contains("Dkron has no command for"))
+              #expect(try await program.run("force-leave", "b").errors.contains("'b' is alive"))
               #expect(try await b.members()["a"]?.tags == ["role": "dkron", "port": "6868"])
               try await program.start(["members", "--watch"]) { watch in
                 try await watch.waitForLine(containing: "alive")

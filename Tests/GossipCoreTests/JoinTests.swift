@@ -265,18 +265,6 @@ struct JoinTests {
     test.step(.stream(read, .failed(.refused)))
     #expect(outcome(test) == nil)
   }
-
-  @Test("A join between two clusters of several members causes no log event")
-  func twoClusters() throws {
-    var (test, read) = try startJoin()
-    test.addMembers(5, 6)
-    let state = PushPull(isJoin: false, nodes: [TestNode.record(2), TestNode.record(3), TestNode.record(4)])
-    test.step(.stream(read, .message(.pushPull(state))))
-    let announcement = try #require(test.openedStreams.last)
-    test.step(.stream(announcement.id, .message(.pushPull(state))))
-    #expect(test.node.members.count == 6)
-    #expect(test.logEvents.isEmpty)
-  }
 }
 
 extension SeedOutcome.Result {

@@ -26,8 +26,8 @@ struct GossipLoopTests {
   @Test("A cancelled join ends without a result")
   func cancelledJoin() async throws {
     let node = try TestNode()
-    let (outcomes, answer) = AsyncStream.makeStream(of: SeedOutcome.Result.self)
-    node.driver.inputs.post(.join(JoinID(1), PeerAddress(.loopbackV4, port: 1), nil, answer))
+    let (outcomes, answer) = AsyncStream.makeStream(of: ExchangeResult.self)
+    node.driver.inputs.post(.join(JoinID(1), PeerAddress(.loopbackV4, port: 1), nil, JoinTerms(), answer))
     node.driver.inputs.post(.cancelJoin(JoinID(1)))
     try await node.run { _ in
       let outcome = await outcomes.first { _ in true }

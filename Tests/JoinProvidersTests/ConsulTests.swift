@@ -84,7 +84,7 @@ import Testing
     let warnings = pages.flatMap(\.warnings)
     #expect(warnings.count == 2)
     #expect(warnings.first?.contains("consul.example:8500 without encryption") == true)
-    #expect(warnings.last?.contains("node:read") == true)
+    #expect(warnings.last?.contains("node:read") == true && pages.contains(where: \.isPartial))
   }
 
   @Test(

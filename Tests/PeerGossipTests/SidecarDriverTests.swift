@@ -40,6 +40,9 @@ struct SidecarDriverTests {
         async let run: Void = node.run()
         #expect(await node.memberUpdates.contains { $0.map(\.name) == ["a", "b"] })
         #expect(throws: MembershipError.self) { try sidecar.setTags(["a": "b"]) }
+        let driver: any MembershipDriver = sidecar
+        let error = await #expect(throws: MembershipError.self) { try await driver.forceLeave("b", prune: false) }
+        #expect(error?.message == "'b' is alive")
         await node.leave()
         try await run
         #expect((a.members() + b.members()).map(\.status) == [.alive, .alive, .alive, .alive])

@@ -27,16 +27,14 @@ struct PeersFileTests {
     try body()
   }
 
-  private let peers: Set<HostPort> = [
-    HostPort(Seed.host(2).address, port: 8946), HostPort(Seed.host(3).address, port: 9000),
-  ]
+  private let peers = [Seed.host(2, port: 8946).endpoint: "b", Seed.host(3, port: 9000).endpoint: "c"]
 
   @Test("Stored peers are read as seeds, and only the owner may read the file")
   func roundTrip() throws {
     try withFolder {
       #expect(file().load() == .absent)
       try file().store(peers)
-      #expect(file().load() == .peers([.host(2, port: 8946), .host(3, port: 9000)]))
+      #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
       let attributes = try FileManager.default.attributesOfItem(atPath: file().path)
       #expect(attributes[.posixPermissions] as? Int == 0o600)
       #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path() + "/join") == ["web-1.json"])
@@ -63,7 +61,7 @@ struct PeersFileTests {
         file(fingerprint: "other").load()
           == .discarded(reason: "the file belongs to another configuration or machine"))
       clock.advance(by: .seconds(72 * 3600))
-      #expect(file().load() == .peers([.host(2, port: 8946), .host(3, port: 9000)]))
+      #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
       clock.advance(by: .seconds(1))
       #expect(file().load() == .discarded(reason: "the file is older than 72 hours"))
       clock.advance(by: .seconds(-80 * 3600))
@@ -79,8 +77,8 @@ struct PeersFileTests {
         try text.write(toFile: file().path, atomically: false, encoding: .utf8)
         #expect(file().load() == .discarded(reason: "the file is invalid"), "\(text)")
       }
-      try String(repeating: " ", count: 100_000).write(toFile: file().path, atomically: false, encoding: .utf8)
-      #expect(file().load() == .discarded(reason: "\(file().path) is larger than 65536 bytes"))
+      try String(repeating: " ", count: 2 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
+      #expect(file().load() == .discarded(reason: "\(file().path) is larger than 1048576 bytes"))
     }
   }
 
@@ -108,13 +106,14 @@ struct PeersFileTests {
   @Test("Of a large cluster, 128 peers are stored")
   func peerLimit() throws {
     try withFolder {
-      let peers = TreeSet((0..<200).map { HostPort(Seed.host(UInt8($0)).address, port: 8946) })
+      let peers = TreeDictionary(
+        uniqueKeysWithValues: (0..<200).map { (Seed.host(UInt8($0), port: 1).endpoint, "\($0)") })
       try file().store(PeersFile.selection(of: peers))
-      guard case .peers(let seeds) = file().load() else {
+      guard case .peers(let seeds, let names) = file().load() else {
         Issue.record("the file was discarded")
         return
       }
-      #expect(seeds.count == 128)
+      #expect(seeds.count == 128 && Set(names.times.keys) == Set(seeds.compactMap { peers[$0.endpoint] }))
     }
   }
 
@@ -170,7 +169,7 @@ struct PeersFileTests {
     defer { try? FileManager.default.removeItem(at: folder) }
     let writerClock = ManualClock()
     let writer = PeersFileStore(file: file(), logger: LogCapture().logger)
-    let (updates, input) = AsyncStream.makeStream(of: Set<HostPort>.self)
+    let (updates, input) = AsyncStream.makeStream(of: [HostPort: String].self)
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask { await writer.write(updates, on: writerClock) }
       input.yield(peers)
@@ -180,9 +179,50 @@ struct PeersFileTests {
       writerClock.advance(by: .seconds(10))
       writerClock.advance(by: PeersFileStore.longestInterval)
       try await writerClock.waitForSleepers(count: 2)
-      #expect(file().load() == .peers([.host(2, port: 8946), .host(3, port: 9000)]))
+      #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
       group.cancelAll()
     }
+  }
+
+  @Test("Names stay after their members have gone, also over a restart, and end after three days")
+  func savedNames() throws {
+    try withFolder {
+      try file().store(peers)
+      let store = PeersFileStore(file: file(), logger: LogCapture().logger)
+      store.readNames()
+      clock.advance(by: .seconds(72 * 3600))
+      store.remember(["c", "d"])
+      #expect(store.savedNames == ["b", "c", "d"])
+      clock.advance(by: .seconds(1))
+      #expect(store.savedNames == ["c", "d"])
+    }
+  }
+
+  @Test("Of members that come and go, the newest names stay, and the longest still fit into the file")
+  func nameLimit() throws {
+    try withFolder {
+      var names = SavedNames()
+      let all = (1000..<3000).map { "\($0)" + String(repeating: "\u{1}", count: 508) }
+      for (age, name) in all.enumerated() { names.add([name, name + "x"], at: file().now - 2000 + Int64(age)) }
+      #expect(names.names(at: file().now) == Set(all.suffix(256)))
+      try file().store(peers.keys, names: names)
+      #expect(file().load() == .peers([.host(2, port: 8946), .host(3, port: 9000)], names: names))
+    }
+  }
+
+  @Test("A saved address that was left alone is dialed again when a slow entry names it")
+  func namedByEntry() {
+    var loop = TestLoop.started(["a", "b"])
+    let seed = Seed.host(2, port: 8946)
+    loop.send(.lookupFinished(0, Self.failure), answersSavedPeers: false)
+    loop.send(.savedPeers([seed]))
+    loop.fire(.gather)
+    #expect(loop.machine.seeds.isOnlySaved(seed) && loop.machine.expectsSeeds)
+    loop.finish([seed], .failed(reason: "a stranger"))
+    loop.answer(1, [.host(2)])
+    #expect(loop.dials == [[seed], [seed]] && !loop.machine.seeds.isOnlySaved(seed) && !loop.machine.expectsSeeds)
+    loop.finish([seed], .joined(name: "b"))
+    #expect(loop.phase == .joined)
   }
 
   @Test("Saved peers are not dialed after a join")
@@ -201,6 +241,17 @@ struct PeersFileTests {
     loop.fire(.attemptEnd)
     #expect(loop.actions.contains(.readSavedPeers))
   }
+}
+
+extension PeersFile {
+  func store(_ peers: [HostPort: String]) throws {
+    var names = SavedNames()
+    names.add(peers.values, at: now)
+    try store(peers.keys, names: names)
+  }
+
+  /// The addresses in the file; nil if it cannot be used.
+  var seeds: [Seed]? { if case .peers(let seeds, _) = load() { seeds } else { nil } }
 }
 
 extension PeersFile.Fingerprint {

@@ -121,49 +121,32 @@ struct RejoinTests {
     }
   }
 
-  @Test("If a check connects two clusters, one warning names a member of each")
-  func merger() {
+  @Test("A joined node warns once of each other cluster that its entries find, and shows it in the status")
+  func otherCluster() {
     var loop = joined(2...4)
-    loop.beginRejoinCheck()
-    loop.answer(0, [.host(9)])
-    loop.finish([.host(9, port: Self.port)], .joined(name: "far"))
-    loop.send(.members(live: 4, at: endpoints(2...5)))
-    #expect(loop.warnings.isEmpty)
-    loop.send(.members(live: 7, at: endpoints(2...8)))
-    loop.send(.members(live: 8, at: endpoints(2...9)))
-    #expect(loop.warnings.count == 1)
-    #expect(
-      loop.warnings.first?.hasPrefix(
-        "clusters merged | this cluster had 4 nodes, including 10.0.0.2:8946;"
-          + " the other one had 4, including far (10.0.0.9:8946); ") == true)
-  }
-
-  @Test("If a check finds a single new node before the other cluster, there is still a warning")
-  func lateMerger() {
-    var loop = joined(2...4)
-    loop.beginRejoinCheck()
-    loop.answer(0, [.host(9), .host(10)])
-    loop.finish([.host(9, port: Self.port)], .joined(name: "new"))
-    loop.send(.members(live: 4, at: endpoints(2...5)))
-    loop.advance(by: .seconds(8))
-    loop.finish([.host(10, port: Self.port)], .joined(name: "far"))
-    loop.send(.members(live: 9, at: endpoints(2...10)))
-    #expect(loop.warnings.count == 1)
-    #expect(
-      loop.warnings.first?.contains("5 nodes, including 10.0.0.2:8946; the other one had 5, including far") == true)
-  }
-
-  @Test("New nodes that start one by one do not count as another cluster")
-  func growth() {
-    var loop = joined(2...4)
-    loop.beginRejoinCheck()
-    loop.answer(0, [.host(9)])
-    loop.finish([.host(9, port: Self.port)], .joined(name: "new"))
-    for last in UInt8(5)...9 {
-      loop.send(.members(live: Int(last) - 1, at: endpoints(2...last)))
-      loop.advance(by: .seconds(10))
+    for reason in ["green", "green", "red"] {
+      loop.advance(by: .seconds(1000))
+      loop.beginRejoinCheck()
+      loop.answer(0, [.host(8), .host(9)])
+      loop.finish([.host(8, port: Self.port), .host(9, port: Self.port)], .otherCluster(reason: reason))
+      #expect(
+        AttemptLine.describe(loop.status.entries[0]).hasSuffix("2 failed (10.0.0.8:8946, 10.0.0.9:8946): \(reason)"))
     }
-    #expect(loop.warnings.isEmpty)
+    #expect(loop.warnings == ["green", "red"].map { "other cluster found | 10.0.0.8:8946: \($0)" })
+  }
+
+  @Test("A seed of another cluster is dialed again within seconds after a member has failed")
+  func otherClusterAfterLoss() throws {
+    var loop = joined(2...4)
+    loop.beginRejoinCheck()
+    loop.answer(0, [.host(9)])
+    loop.finish([.host(9, port: Self.port)], .otherCluster(reason: "green"))
+    loop.send(.members(live: 2, at: endpoints(2...3)))
+    #expect(try #require(loop.remaining(.rejoinCheck)) < .seconds(7))
+    loop.clearActions()
+    loop.fire(.rejoinCheck)
+    loop.answer(0, [.host(9)])
+    #expect(loop.dials == [[.host(9, port: Self.port)]])
   }
 
   @Test("After a reload with new entries, all nodes of a cluster look them up, at different times")

@@ -226,7 +226,7 @@ struct RetryJoinServiceTests {
     let file = PeersFile(
       dataDirectory: folder.path(), nodeName: "a", files: LocalFileSystem(), fingerprint: { .init(scope: "f") },
       wallClock: ManualWallClock())
-    try file.store([Seed.host(7, port: 8946).endpoint])
+    try file.store([Seed.host(7, port: 8946).endpoint: "b"])
     let driver = fixture.membership()
     let service = fixture.service([ScriptedSource("aws", .fails(.unreachable))], driver, peersFile: file)
     try await fixture.run(service) { [log, clock] in

@@ -8,6 +8,8 @@ import JoinTestKit
 final class ScriptedSource: LoopSource {
   enum Answer: Sendable {
     case seeds([Seed])
+    /// Reports these seeds, and that others may be missing.
+    case partial([Seed])
     case fails(DiscoveryError)
     case hangs
     /// Reports these seeds, and does not end.
@@ -50,6 +52,11 @@ final class ScriptedSource: LoopSource {
     switch answer {
     case .seeds(let seeds):
       try? await report(SeedPage(seeds: seeds))
+      return EntryReport(entry: text, found: seeds.count)
+    case .partial(let seeds):
+      var page = SeedPage(seeds: seeds)
+      page.isPartial = true
+      try? await report(page)
       return EntryReport(entry: text, found: seeds.count)
     case .fails(let error): return EntryReport(entry: text, found: 0, error: error)
     case .pageThenHangs(let seeds):

@@ -27,6 +27,26 @@ struct JoinScheduleTests {
     return seeds
   }
 
+  @Test("Postponed seeds wait for other seeds and for lookups, but at most 10 s", arguments: [true, false])
+  func postponed(endsInTime: Bool) {
+    var schedule = schedule(3)
+    let seeds = startExchanges(&schedule)
+    schedule.postpone(seeds[0], servers: 1)
+    schedule.postpone(seeds[1], servers: 2)
+    #expect(schedule.reviewPostponed { false } == true)
+    _ = schedule.endExchange(with: seeds[2], hasJoined: false)
+    for _ in 0..<(endsInTime ? 5 : 200) {
+      #expect(schedule.nextExchange() == nil)
+      schedule.losePatience()
+      _ = schedule.reviewPostponed { true }
+    }
+    if endsInTime { _ = schedule.reviewPostponed { false } }
+    for seed in [seeds[1], seeds[0]] {
+      #expect(startExchanges(&schedule) == [seed] && !schedule.mayPostpone)
+      _ = schedule.endExchange(with: seed, hasJoined: true)
+    }
+  }
+
   @Test("16 connects start at once, and their number grows while no seed answers")
   func ramp() {
     var schedule = schedule(1000, connects: 200)

@@ -29,7 +29,7 @@ struct SeedJoinTests {
   ) async {
     let join = SeedJoin(
       dialer: SeedDialer(clock: clock) { _ in nil }, exchangeLimit: 64, knownResult: { _ in nil },
-      exchange: { [clock, state] seed, _ in
+      exchange: { [clock, state] seed, _, _ in
         let port = seed.port ?? 0
         state.change { state in
           state.exchanges.append(port)
@@ -41,9 +41,9 @@ struct SeedJoinTests {
         // Let other exchanges begin meanwhile.
         for _ in 0..<100 { await Task.yield() }
         state.change { $0.working -= 1 }
-        if let result = exchange(port) { return result }
+        if let result = exchange(port) { return .finished(result) }
         try? await clock.sleep(for: Self.exchangeTimeout)
-        return .timedOut
+        return .finished(.timedOut)
       })
     await join.run(seeds) { [state] outcome in
       state.change { state in

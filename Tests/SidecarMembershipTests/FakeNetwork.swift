@@ -35,6 +35,8 @@ struct FakeNode: Sendable {
   var received: [PushPull] = []
   /// The join intents that it has received.
   var intents: [JoinIntent] = []
+  /// The leave intents that were new to it, which Serf passes on.
+  var leaves: [LeaveIntent] = []
   var wrongPings = 0
   var requests = 0
   var plainRequests = 0
@@ -48,14 +50,16 @@ struct FakeNode: Sendable {
   }
 
   /// Creates the program with the first record, which also lists the others.
-  init(_ own: NodeState, _ others: NodeState...) {
+  init(_ own: NodeState, _ others: NodeState...) { self.init(own, others) }
+
+  init(_ own: NodeState, _ others: [NodeState]) {
     name = own.name
     nodes = Dictionary(uniqueKeysWithValues: ([own] + others).map { ($0.name, $0) })
   }
 
   /// Gives the program the state of Serf, with all its nodes and with further names.
   func withSerf(also names: [String] = [], left: [String] = [], time: UInt64 = 1) -> FakeNode {
-    let times = Dictionary(uniqueKeysWithValues: (nodes.keys + names).map { ($0, time) })
+    let times = Dictionary((nodes.keys + names).map { ($0, time) }) { $1 }
     var node = self
     node.userState =
       SerfMessage.state(SerfState(time: time, statusTimes: times, leftMembers: left, eventTime: 1, queryTime: 1))
@@ -86,6 +90,7 @@ struct FakeNode: Sendable {
     switch message {
     case .user(let bytes):
       if case .join(let intent) = try SerfMessage(decoding: bytes) { intents.append(intent) }
+      if case .leave(let intent) = try SerfMessage(decoding: bytes) { try handle(intent) }
       throw StreamRequest.Failure.closed
     case .ping(let ping) where ping.node == name || ping.node.isEmpty: return .ack(Ack(sequence: ping.sequence))
     case .pushPull(let state):
@@ -97,6 +102,16 @@ struct FakeNode: Sendable {
       wrongPings += 1
       throw StreamRequest.Failure.closed
     }
+  }
+
+  private mutating func handle(_ intent: LeaveIntent) throws {
+    guard case .state(var state) = try SerfMessage(decoding: userState), let time = state.statusTimes[intent.node],
+      intent.time > time
+    else { return }
+    leaves.append(intent)
+    state.statusTimes[intent.node] = intent.prune ? nil : intent.time
+    state.leftMembers = state.leftMembers.filter { $0 != intent.node } + (intent.prune ? [] : [intent.node])
+    userState = SerfMessage.state(state).encoded
   }
 
   private mutating func merge(_ new: NodeState) {
@@ -140,12 +155,12 @@ struct FakeNetwork: Sendable {
   subscript(_ host: UInt8) -> FakeNode? { hosts.current[host] }
 
   /// Joins through the programs at some hosts, and returns the results in the order in which they are known.
-  func join(_ hosts: UInt8...) async -> [SeedOutcome.Result] {
+  func join(_ hosts: UInt8..., on terms: JoinTerms = JoinTerms()) async -> [SeedOutcome.Result] {
     let seeds = AsyncStream<[Seed]> {
       $0.yield(hosts.map { Seed(PeerAddress.host($0).address, port: 8946) })
       $0.finish()
     }
-    return await sidecar.join(seeds).reduce(into: []) { $0.append($1.result) }
+    return await sidecar.join(seeds, in: JoinContext(terms: { _ in terms })).reduce(into: []) { $0.append($1.result) }
   }
 
   /// Runs the sidecar for as long as `body` runs. `body` starts after the first read, and receives all events.

@@ -91,18 +91,17 @@ struct WatchingTests {
   }
 
   @Test(
-    "The remedy for what only a member can do names only commands of the program",
+    "The remedy for keys names only commands of the program",
     arguments: [
-      (["role": "dkron", "port": "6868"], "Dkron has no command for keys", "raft remove-peer --peer-id"),
-      (["role": "node", "vsn": "2"], "'consul keyring'", "'consul force-leave'"),
-      (["role": "nomad", "vsn": "1"], "'nomad operator gossip keyring'", "'nomad server force-leave'"),
-      (["role": "web"], "'serf keys'", "'serf force-leave'"), (nil, "configuration", "by itself"),
-    ] as [([String: String]?, String, String)])
-  func commands(tags: [String: String]?, keys: String, forceLeave: String) async throws {
+      (["role": "dkron", "port": "6868"], "Dkron has no command for keys"),
+      (["role": "node", "vsn": "2"], "'consul keyring'"),
+      (["role": "nomad", "vsn": "1"], "'nomad operator gossip keyring'"), (["role": "web"], "'serf keys'"),
+      (nil, "configuration"),
+    ] as [([String: String]?, String)])
+  func commands(tags: [String: String]?, keys: String) async throws {
     let program = FakeNode(.init("me", at: 1, tags: tags ?? [:]))
     let network = FakeNetwork([1: tags == nil ? program : program.withSerf()])
     _ = try await network.sidecar.readProgram()
-    #expect(network.sidecar.remedy(for: .changeKeys).contains(keys))
-    #expect(network.sidecar.remedy(for: .forceLeave).contains(forceLeave))
+    #expect(network.sidecar.keysRemedy.contains(keys))
   }
 }

@@ -5,6 +5,7 @@ internal import LocalSystem
 internal import NodeAddress
 internal import PeerDiscovery
 package import PeerGossip
+internal import RetryJoin
 internal import SeedDialing
 internal import SerfMembership
 internal import SidecarMembership
@@ -35,6 +36,16 @@ extension NodeService {
         tags: configuration[Settings.tags], dialer: dialer,
         addressMonitor: AddressMonitor(addresses, settings: settings, seeds: seeds, node: nil, logger: logger),
         logger: logger)
+    }
+  }
+
+  /// Does what `sidecar-remove-dead-servers` says, until the task is cancelled.
+  func removeDeadServers(of node: ClusterNode) async {
+    let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
+    guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
+    let lookup = CompleteLookup()
+    await driver.sidecar.removeDeadServers(after: delay) {
+      try await node.findAll(self.configuration.entries.map(\.entry), with: lookup)
     }
   }
 }

@@ -81,7 +81,9 @@ final class NodeService: Service {
     defer { end.continuation.finish() }
     do {
       try await withGracefulShutdownHandler {
-        try await start().run()
+        let node: ClusterNode = try await start()
+        async let _: Void = removeDeadServers(of: node)
+        try await node.run()
       } onGracefulShutdown: {
         self.state.withLock { $0.isStopping = true }
         self.changes.continuation.yield()

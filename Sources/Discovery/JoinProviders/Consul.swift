@@ -67,6 +67,7 @@ enum Consul: DiscoveryProvider {
       page.warnings += agent.endpoint.warnings(forSending: token)
       if response.header("X-Consul-Results-Filtered-By-ACLs") == "true" {
         page.warnings.append("the token may not read all instances; give it service:read and node:read")
+        page.isPartial = true
       }
       try await report(page)
       // The host names of a page are resolved before the next one counts towards `max`.

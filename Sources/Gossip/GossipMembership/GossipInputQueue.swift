@@ -29,7 +29,7 @@ enum GossipLoopInput: Sendable {
   /// Yield the protocol versions of each member, then finish this async stream.
   case versions(AsyncStream<[String: MemberVersions]>.Continuation)
   /// Join the cluster of a seed, first over this connection. The async stream yields the result and finishes.
-  case join(JoinID, PeerAddress, SeedConnection?, AsyncStream<SeedOutcome.Result>.Continuation)
+  case join(JoinID, PeerAddress, SeedConnection?, JoinTerms, AsyncStream<ExchangeResult>.Continuation)
   /// End a join without a result.
   case cancelJoin(JoinID)
   /// Use these sockets, or keep the current ones if nil, and announce this address.
@@ -41,7 +41,7 @@ enum GossipLoopInput: Sendable {
   func discard() async {
     switch self {
     case .accepted(_, from: _, let channel), .opened(_, let channel): channel.close(promise: nil)
-    case .join(_, _, _, let answer): answer.finish()
+    case .join(_, _, _, _, let answer): answer.finish()
     case .requestKeys(_, let answer): answer.finish()
     case .latencies(let answer): answer.finish()
     case .versions(let answer): answer.finish()

@@ -25,7 +25,9 @@ struct GossipLog: Sendable {
 
   mutating func note(_ event: GossipLogEvent, at now: GossipInstant) {
     let (level, message, fields) = Self.line(for: event)
-    if throttles[message, default: LogThrottle()].note(event, at: now.offset) == nil { return }
+    // This message names members, so it cannot be a key.
+    let key: String = if case .clustersMerged = event { "clusters merged" } else { message }
+    if throttles[key, default: LogThrottle()].note(event, at: now.offset) == nil { return }
     logger.log(level: level, "\(message)", metadata: fields)
   }
 
@@ -75,6 +77,7 @@ struct GossipLog: Sendable {
         """, ["seed": "\(seed)"]
       )
     case .mergeRejected(let reason): return (.warning, "push/pull rejected", ["cause": "\(reason)"])
+    case .clustersMerged(let warning): return (.warning, warning, [:])
     case .commandRejected(let reason): return (.warning, "command rejected", ["cause": "\(reason)"])
     case .memberLimitReached: return (.warning, "too many members | new ones are ignored", [:])
     case .tagOmitted(let name):

@@ -24,7 +24,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
   var sockets: GossipSockets
   var log: GossipLog
   var streams = StreamTable()
-  var joins: [JoinID: AsyncStream<SeedOutcome.Result>.Continuation] = [:]
+  var joins: [JoinID: AsyncStream<ExchangeResult>.Continuation] = [:]
   /// Receives the responses to the current request about keys.
   var keyResponses: AsyncStream<[String: KeyRingResponse]>.Continuation?
   /// The async streams to finish after the node has left.
@@ -109,10 +109,10 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .versions(let answer):
       answer.yield(node.memberVersions)
       answer.finish()
-    case .join(let id, let seed, let connection, let answer):
+    case .join(let id, let seed, let connection, let terms, let answer):
       joins[id] = answer
       seedConnection = connection.map { (seed, $0) }
-      step(.join(id, seed), &group)
+      step(.join(id, seed, terms), &group)
       seedConnection = nil
     case .cancelJoin(let id):
       joins.removeValue(forKey: id)?.finish()
@@ -159,10 +159,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       // A removed member has left or failed before, so it has no new state.
       snapshot.send(.changed(changes.filter { $0.kind != .removed }.map(\.member)))
       log.note(changes)
-    case .joinFinished(let id, let result):
-      let answer = joins.removeValue(forKey: id)
-      answer?.yield(result)
-      answer?.finish()
+    case .joinFinished(let id, let result): endJoin(id, .finished(result))
+    case .joinPostponed(let id, let servers): endJoin(id, .postponed(servers: servers))
     case .left:
       hasLeft = true
       snapshot.update(from: node)
@@ -173,6 +171,12 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       keyResponses?.finish()
     case .log(let event): log.note(event, at: now)
     }
+  }
+
+  private mutating func endJoin(_ id: JoinID, _ result: ExchangeResult) {
+    let answer = joins.removeValue(forKey: id)
+    answer?.yield(result)
+    answer?.finish()
   }
 
   private mutating func send(_ packet: [UInt8], to peer: PeerAddress) {

@@ -8,7 +8,7 @@ internal import Synchronization
 /// A node of the cluster that implements the protocols of memberlist and Serf.
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
-package final class GossipMembership: MembershipDriver, DialingDriver, LiveMemberSource {
+package final class GossipMembership: MembershipDriver, DialingDriver, GuardedDriver, LiveMemberSource {
   /// The most exchanges of one join that run at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"
@@ -100,16 +100,18 @@ package final class GossipMembership: MembershipDriver, DialingDriver, LiveMembe
     if isNew { inputs.post(.node(.setTags(tags))) }
   }
 
+  package func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { join(seeds, in: JoinContext()) }
+
   /// Waits until the node runs before it dials a seed.
-  package func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
+  package func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
     .reported { [self] report in
       guard await waitUntilRunning(), !state.withLock({ $0.hasLeft }) else {
         let reason = snapshot.local == nil && inputs.isClosed ? "this node could not start" : Self.hasLeftReason
         return await seeds.fail(reason: reason, report: report)
       }
       let join = SeedJoin(
-        dialer: dialer, exchangeLimit: Self.exchangeLimit, knownResult: { self.knownResult(of: $0) },
-        exchange: { await self.exchange(with: $0, over: $1) })
+        dialer: dialer, exchangeLimit: Self.exchangeLimit, context: context, knownResult: { self.knownResult(of: $0) },
+        exchange: { await self.exchange(with: $0, over: $1, terms: $2) })
       await join.run(seeds, report: report)
     }
   }
@@ -152,29 +154,30 @@ package final class GossipMembership: MembershipDriver, DialingDriver, LiveMembe
   }
 
   /// Joins through one seed.
-  private func exchange(with seed: Seed, over connection: SeedConnection?) async -> SeedOutcome.Result {
+  private func exchange(with seed: Seed, over connection: SeedConnection?, terms: JoinTerms) async -> ExchangeResult {
     let peer = PeerAddress(seed.address, port: seed.port ?? configuration.port)
     if let keys, keys.beginTrial(with: peer) {
-      let result = await exchangeOnce(with: peer, over: connection, isKeyTrial: true)
+      let result = await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: true)
       keys.endTrial(with: peer)
       // The cluster may still use a stored key. If so, the next exchange succeeds.
-      guard case .otherCluster = result else { return result }
+      guard case .finished(.otherCluster) = result else { return result }
     }
-    return await exchangeOnce(with: peer, over: connection, isKeyTrial: false)
+    return await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: false)
   }
 
-  private func exchangeOnce(with peer: PeerAddress, over connection: SeedConnection?, isKeyTrial: Bool) async
-    -> SeedOutcome.Result
-  {
+  private func exchangeOnce(
+    with peer: PeerAddress, over connection: SeedConnection?, terms: JoinTerms, isKeyTrial: Bool
+  ) async -> ExchangeResult {
     let id = state.withLock { state in
       state.lastJoin += 1
       return JoinID(state.lastJoin, isKeyTrial: isKeyTrial)
     }
-    let (results, answer) = AsyncStream.makeStream(of: SeedOutcome.Result.self)
+    let (results, answer) = AsyncStream.makeStream(of: ExchangeResult.self)
     answer.onTermination = { [inputs] end in
       if case .cancelled = end { inputs.post(.cancelJoin(id)) }
     }
-    guard inputs.post(.join(id, peer, connection, answer)) else { return .failed(reason: Self.hasLeftReason) }
-    return await results.first { _ in true } ?? .failed(reason: Self.hasLeftReason)
+    let hasLeft: ExchangeResult = .finished(.failed(reason: Self.hasLeftReason))
+    guard inputs.post(.join(id, peer, connection, terms, answer)) else { return hasLeft }
+    return await results.first { _ in true } ?? hasLeft
   }
 }

@@ -21,12 +21,14 @@ final class MembershipSnapshot: Sendable {
       let rest: [String] = liveNames[member.endpoint, default: []].filter { $0 != member.name }
       liveNames[member.endpoint] = rest.isEmpty ? nil : rest
       if rest.isEmpty { live.endpoints.remove(member.endpoint) }
+      live.names[member.endpoint] = rest.last
       live.count -= 1
     }
 
     mutating func addLive(_ member: Member) {
       liveNames[member.endpoint, default: []].append(member.name)
       live.endpoints.insert(member.endpoint)
+      live.names[member.endpoint] = member.name
       live.count += 1
     }
   }

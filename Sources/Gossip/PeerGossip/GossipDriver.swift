@@ -75,15 +75,17 @@ public final class GossipDriver: MembershipDriver {
   public var events: AsyncStream<MembershipEvent> { node.events }
 
   /// Dials many seeds at the same time, and joins through a few of those that answer. `ClusterNode` calls this method.
-  public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
-    if monitor.seesLookups { return node.join(seeds) }
+  public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { join(seeds, in: JoinContext()) }
+
+  package func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
+    if monitor.seesLookups { return node.join(seeds, in: context) }
     // Another driver wraps this one, so the `ClusterNode` cannot show the seeds to the monitor.
     return node.join(
       AsyncStream { [monitor] in
         guard let page = await seeds.first(where: { _ in true }) else { return nil }
         await monitor.add(page, from: "found through the entries")
         return page
-      })
+      }, in: context)
   }
 
   /// Replaces the tags of this node, and tells the other members.
@@ -109,7 +111,7 @@ public final class GossipDriver: MembershipDriver {
   }
 }
 
-extension GossipDriver: AddressOwner, DialingDriver, LiveMemberSource {
+extension GossipDriver: AddressOwner, DialingDriver, GuardedDriver, LiveMemberSource {
   package var prober: any SeedProber { node.prober }
   package var liveMembers: LiveMembers { node.liveMembers }
   package var addressMonitor: AddressMonitor? { monitor }

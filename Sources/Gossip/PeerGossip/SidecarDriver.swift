@@ -54,13 +54,13 @@ public final class SidecarDriver: MembershipDriver {
     }
   }
 
-  private let sidecar: SidecarMembership
+  package let sidecar: SidecarMembership
 
   /// How often a join has found two live members with one name.
   package var nameConflicts: Int { sidecar.nameConflicts }
 
   /// How to change the keys with the tools of the program.
-  package var keysRemedy: String { sidecar.remedy(for: .changeKeys) }
+  package var keysRemedy: String { sidecar.keysRemedy }
 
   /// Creates a driver. The program does not have to run yet.
   ///
@@ -103,7 +103,7 @@ public final class SidecarDriver: MembershipDriver {
 
   /// Dials many seeds at the same time, and introduces the program to a few of those that answer. `ClusterNode` calls
   /// this method.
-  public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { sidecar.join(seeds) }
+  public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { join(seeds, in: JoinContext()) }
 
   /// Changes nothing, because only the program can change its tags.
   ///
@@ -116,14 +116,32 @@ public final class SidecarDriver: MembershipDriver {
   /// Does nothing. The program stays in its cluster.
   public func leave() {}
 
-  /// Throws `MembershipError`, because only a member can do this.
+  /// Makes the program mark a failed member as left on all members. This is the driver's `forceLeave(_:prune:)`.
+  ///
+  /// - Parameters:
+  ///   - name: The name of the member.
+  ///   - prune: Whether the members also remove it from their lists.
+  /// - Throws: `MembershipError` if the program is not built on Serf, if the member is unknown or alive, or if `prune`
+  ///   would leave a Dkron server its vote.
+  @_implements(MembershipDriver,forceLeave(_:prune:))
+  public func markAsLeft(_ name: String, prune: Bool) async throws {
+    try await sidecar.forceLeave(name, prune: prune)
+  }
+
+  /// Throws `MembershipError`, because it cannot wait for the program.
+  @_documentation(visibility: internal)
+  @available(*, deprecated, message: "use markAsLeft(_:prune:)")
   public func forceLeave(_ name: String, prune: Bool) throws {
-    throw MembershipError(.rejected, "a sidecar is not a member", remedy: sidecar.remedy(for: .forceLeave))
+    throw MembershipError(.rejected, "this method cannot wait for the program", remedy: "call markAsLeft(_:prune:)")
   }
 }
 
-extension SidecarDriver: MemberVersionSource, RecoveryReporter, DialingDriver {
+extension SidecarDriver: MemberVersionSource, RecoveryReporter, DialingDriver, GuardedDriver {
   package var prober: any SeedProber { sidecar.dialer }
+
+  package func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
+    sidecar.join(seeds, in: context)
+  }
 
   package func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
 }

@@ -1,6 +1,9 @@
 internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
+internal import JoinPrimitives
+internal import LocalSystem
+internal import Logging
 
 /// Makes the join that the program would make through one seed.
 ///
@@ -12,6 +15,8 @@ struct Introduction: Sendable {
     /// The name of the seed; nil if it is unknown.
     let name: String?
     let obstacle: Obstacle
+    /// Whether its cluster has the servers that the program lacks.
+    var hasServers: Bool
   }
 
   /// The most names that are tried on a seed, which logs a warning for each wrong one.
@@ -40,11 +45,25 @@ struct Introduction: Sendable {
   /// Returns the result for the seed. Throws `Blocked`, or the same errors as the initializer.
   ///
   /// - Parameter checksServers: whether a server that does not answer blocks the join.
-  mutating func run(checksServers: Bool) async throws -> SeedOutcome.Result {
-    if name == program.record.name, remote.lists(program.record) { return .thisNode }
+  mutating func run(on terms: JoinTerms, checksServers: Bool, logger: Logger) async throws -> ExchangeResult {
+    if name == program.record.name, remote.lists(program.record) { return .finished(.thisNode) }
     if let reason = seedProducts.lazy.compactMap(program.product.mismatch).first {
-      return .otherCluster(reason: reason)
+      return .finished(.otherCluster(reason: reason))
     }
+    let (own, other) = (program.state.message.view, remote.message.view)
+    if let refusal = terms.refusal(of: other, by: own, program: ProgramName.current) { return .finished(refusal) }
+    if terms.mayPostpone, let servers = own.serversBeforeElection(at: other) { return .postponed(servers: servers) }
+    // A join that ends with an error may still have united the two.
+    defer {
+      let isUnited: Bool = remote.lists(program.record) && other.live[program.record.name] == nil || isListedByProgram
+      if isUnited, let warning = own.mergeWarning(with: other, localName: program.record.name) {
+        logger.warning("\(warning)")
+      }
+    }
+    return .finished(try await join(checksServers: checksServers))
+  }
+
+  private mutating func join(checksServers: Bool) async throws -> SeedOutcome.Result {
     // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
     for round in 1...2 {
       if let name, remote.showsLeave(ofSender: name) {
@@ -52,7 +71,7 @@ struct Introduction: Sendable {
       }
       try refuseHarm(with: remote)
       if round == 1, checksServers, let server = await silentServer() {
-        throw Blocked(name: name, obstacle: .silentServer(server.name, at: server.address))
+        throw blocked(by: .silentServer(server.name, at: PeerAddress(server.address, port: server.port)))
       }
       let answer: RemoteState = try await client.join(seed, with: program.state)
       remote = try await client.read(seed)
@@ -95,15 +114,18 @@ struct Introduction: Sendable {
   ///
   /// Workers list killed servers as alive for some seconds. New servers that learn of these count them in their first
   /// election, or give them votes, and then never have a majority.
-  private func silentServer() async -> NodeState? {
-    let (own, other) = (program.state.liveServers, remote.liveServers)
-    let unknown: [NodeState] = own.flatMap { region, servers -> [NodeState] in
-      guard let others = other[region] else { return [] }
-      return servers.filter { remote.nodes[$0.name] == nil } + others.filter { program.state.nodes[$0.name] == nil }
+  private func silentServer() async -> Member? {
+    let (own, other) = (program.state.message.view.servers, remote.message.view.servers)
+    let unknown: [Member] = own.flatMap { group, servers -> [Member] in
+      guard let others = other[group] else { return [] }
+      // A node takes over no suspect member that is new to it.
+      return servers.filter { remote.nodes[$0.name] == nil && program.state.nodes[$0.name]?.state == .alive }
+        + others.filter { program.state.nodes[$0.name] == nil && remote.nodes[$0.name]?.state == .alive }
     }.filter { $0.name != name && $0.name != program.record.name }
-    return await withTaskGroup(of: NodeState?.self) { [client] group in
+    return await withTaskGroup(of: Member?.self) { [client] group in
       for server in unknown.prefix(Self.serverLimit) {
-        group.addTask { (try? await client.identify(server.address, among: [server.name])) == nil ? server : nil }
+        let address = PeerAddress(server.address, port: server.port)
+        group.addTask { (try? await client.identify(address, among: [server.name])) == nil ? server : nil }
       }
       return await group.compactMap(\.self).min { $0.name < $1.name }
     }
@@ -120,14 +142,16 @@ struct Introduction: Sendable {
   /// Throws if the program and a seed with this state must not meet.
   private func refuseHarm(with state: RemoteState) throws(Blocked) {
     guard let obstacle = Obstacle(between: program, and: state, named: name), obstacle.forbidsJoin else { return }
-    throw Blocked(name: name, obstacle: obstacle)
+    throw blocked(by: obstacle)
+  }
+
+  private func blocked(by obstacle: Obstacle) -> Blocked {
+    Blocked(name: name, obstacle: obstacle, hasServers: program.mustFirstJoin(remote))
   }
 
   /// Returns the result if one side does not list the other. Only its own log has the cause.
   private func refusal(by side: String) throws(Blocked) -> SeedOutcome.Result {
-    if let obstacle = Obstacle(between: program, and: remote, named: name) {
-      throw Blocked(name: name, obstacle: obstacle)
-    }
+    if let obstacle = Obstacle(between: program, and: remote, named: name) { throw blocked(by: obstacle) }
     guard program.product == .consulLAN, let own = program.state.tags(of: program.record.name)["dc"], let name,
       let other = remote.tags(of: name)["dc"], own != other
     else {

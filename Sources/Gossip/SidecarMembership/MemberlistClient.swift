@@ -43,7 +43,7 @@ struct MemberlistClient: Sendable {
     return nil
   }
 
-  private func pushPull(_ message: PushPull, _ node: PeerAddress) async throws -> RemoteState {
+  func pushPull(_ message: PushPull, _ node: PeerAddress) async throws -> RemoteState {
     guard case (.pushPull(let state), let isEncrypted) = try await request(.pushPull(message), node) else {
       throw StreamRequest.Failure.notGossip("it is no list of members")
     }

@@ -8,6 +8,9 @@ struct ProgramMembers: Sendable {
 
   subscript(_ name: String) -> Member? { entries[name]?.member }
 
+  /// Returns the last record of a member.
+  func record(of name: String) -> NodeState? { entries[name]?.record }
+
   /// All members, sorted by name.
   var all: [Member] { entries.values.map(\.member).sorted { $0.name < $1.name } }
 

@@ -1,5 +1,6 @@
 internal import GossipCore
 internal import GossipMembership
+internal import JoinMembership
 
 /// The program at one moment.
 struct ProgramState: Sendable {
@@ -25,6 +26,12 @@ struct ProgramState: Sendable {
     let others: [NodeState] = earlier.otherMembers
     return record.name != earlier.record.name || record.incarnation < earlier.record.incarnation
       || intentTime < earlier.intentTime || others.count { state.nodes[$0.name] == nil } * 2 > others.count
+  }
+
+  /// Returns whether a seed's cluster has its servers, while that of the program has not.
+  func mustFirstJoin(_ seed: RemoteState) -> Bool {
+    let (own, other) = (state.message.view, seed.message.view)
+    return !other.formedGroups.isSubset(of: own.formedGroups) && own.serversBeforeElection(at: other) == nil
   }
 
   /// Reads a seed with the encryption that the program itself would use, and also returns a client for that.

@@ -14,7 +14,9 @@ struct BlockedSeed: Sendable {
   /// How often a silent server blocks a seed. If it is still listed as alive then, only this machine cannot reach it.
   static let serverCheckLimit: Int = 30
 
-  let cause: Introduction.Blocked
+  var cause: Introduction.Blocked
+  /// The terms of the dial. They hold for the later join, too.
+  let terms: JoinTerms
   let serverChecks: Int
   var remaining: Duration = watchTime
   /// The time until the next read.
@@ -41,7 +43,10 @@ extension SidecarMembership {
   /// Makes the joins that are due after a read of the program.
   func followUp(_ program: ProgramState) async {
     for seed in await releasedSeeds(program) {
-      switch await introduce(seed) {
+      guard let terms = blockedSeeds[seed]?.terms, case .finished(let result) = await introduce(seed, on: terms) else {
+        continue
+      }
+      switch result {
       case .joined(let name):
         logger.info("awaited seed joined", metadata: ["peers": "\(name.map { "\($0)@" } ?? "")\(seed)"])
       case .otherCluster(let reason):
@@ -53,11 +58,13 @@ extension SidecarMembership {
     await makePendingJoin(program)
   }
 
-  func watch(_ seed: PeerAddress, _ cause: Introduction.Blocked) {
+  func watch(_ seed: PeerAddress, _ cause: Introduction.Blocked, _ terms: JoinTerms) {
     guard blockedSeeds[seed] != nil || blockedSeeds.count < BlockedSeed.limit else { return }
     let former: BlockedSeed? = blockedSeeds[seed]
     let serverChecks: Int = (former?.serverChecks ?? 0) + (cause.obstacle.isSilentServer ? 1 : 0)
-    blockedSeeds[seed] = BlockedSeed(cause: cause, serverChecks: serverChecks)
+    var terms: JoinTerms = former.flatMap { $0.terms.source == .command ? $0.terms : nil } ?? terms
+    terms.mayPostpone = false
+    blockedSeeds[seed] = BlockedSeed(cause: cause, terms: terms, serverChecks: serverChecks)
     if former?.cause.obstacle != cause.obstacle { logger.warning("waiting for a seed | \(seed): \(cause.obstacle)") }
   }
 
@@ -75,6 +82,7 @@ extension SidecarMembership {
       var released: [PeerAddress] = []
       for await (seed, state) in group {
         blockedSeeds[seed]?.wait = state?.readInterval ?? BlockedSeed.afterFailure
+        blockedSeeds[seed]?.cause.hasServers = state.map(program.mustFirstJoin) ?? false
         guard let state, let cause = blockedSeeds[seed]?.cause else { continue }
         if let name = cause.name, state.showsLeave(ofSender: name) {
           // The seed has left, or another node has its address now.
@@ -100,7 +108,7 @@ extension SidecarMembership {
       return
     }
     pendingJoin = PendingJoin(wait: .seconds(1 << min(join.failures, 6)), failures: join.failures + 1)
-    _ = await introduce(member.address)
+    _ = await introduce(member.address, on: JoinTerms(source: .memory, savedNames: [member.name]))
     // One failure is normal if that member has just failed.
     guard pendingJoin?.failures == 3 else { return }
     logger.warning(

@@ -70,18 +70,18 @@ package actor SidecarMembership {
   /// How often a join has found two live members with one name.
   package nonisolated var nameConflicts: Int { duplicates.load(ordering: .relaxed) }
 
-  /// Returns how to do something that only a member can do, with the tools of the program.
-  package nonisolated func remedy(for operation: MemberOperation) -> String {
-    product.withLock { $0 }?.remedy(for: operation) ?? "use the program's own command for this, if it has one"
+  /// How to change the keys with the tools of the program.
+  package nonisolated var keysRemedy: String {
+    product.withLock { $0 }?.keysRemedy ?? "use the program's own command for this, if it has one"
   }
 
   /// Dials the seeds, and introduces the program to a few of those that answer. It does not wait for `run`.
-  package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
-    let join: SeedJoin = SeedJoin(dialer: dialer, exchangeLimit: Self.exchangeLimit) { _ in
+  package nonisolated func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
+    let join = SeedJoin(dialer: dialer, exchangeLimit: Self.exchangeLimit, context: context) { _ in
       nil
-    } exchange: { seed, connection in
+    } exchange: { seed, connection, terms in
       connection?.close()
-      return await self.introduce(PeerAddress(seed.address, port: seed.port ?? 0))
+      return await self.introduce(PeerAddress(seed.address, port: seed.port ?? 0), on: terms)
     }
     return .reported { report in
       do {
@@ -100,29 +100,39 @@ package actor SidecarMembership {
   }
 
   /// Makes the program join through a seed.
-  func introduce(_ seed: PeerAddress) async -> SeedOutcome.Result {
-    guard let program, failure == nil else { return .failed(reason: failure?.description ?? "") }
+  func introduce(_ seed: PeerAddress, on terms: JoinTerms) async -> ExchangeResult {
+    guard let program, failure == nil else { return .finished(.failed(reason: failure?.description ?? "")) }
     openIntroductions += 1
     defer { openIntroductions -= 1 }
     do {
       // A seed that does not answer must not keep the others waiting for their turn.
       _ = try await program.read(seed: seed)
-      let checksServers: Bool = (blockedSeeds[seed]?.serverChecks ?? 0) < BlockedSeed.serverCheckLimit
-      let result: SeedOutcome.Result = try await introductions.take {
-        var introduction: Introduction = try await Introduction(to: seed) { try await self.readProgram() }
-        return try await introduction.run(checksServers: checksServers)
-      }
-      blockedSeeds[seed] = nil
-      if case .joined = result { pendingJoin = nil }
+      let result: ExchangeResult = try await introductions.take { try await self.introduceInTurn(seed, on: terms) }
+      if case .finished = result { blockedSeeds[seed] = nil }
+      if case .finished(.joined) = result { pendingJoin = nil }
       return result
     } catch let failure as StreamRequest.Failure {
-      return failure.seedResult(keys: program.client.keys, sendsPlain: !program.state.isEncrypted)
+      return .finished(failure.seedResult(keys: program.client.keys, sendsPlain: !program.state.isEncrypted))
     } catch let blocked as Introduction.Blocked {
       if blocked.obstacle.isDuplicateName { duplicates.wrappingAdd(1, ordering: .relaxed) }
-      watch(seed, blocked)
-      return .failed(reason: blocked.obstacle.description)
+      watch(seed, blocked, terms)
+      return .finished(.failed(reason: blocked.obstacle.description))
     } catch {
-      return .failed(reason: "\(error)")
+      return .finished(.failed(reason: "\(error)"))
     }
+  }
+
+  private func introduceInTurn(_ seed: PeerAddress, on terms: JoinTerms) async throws -> ExchangeResult {
+    var introduction = try await Introduction(to: seed) { try await self.readProgram() }
+    let checksServers: Bool = (blockedSeeds[seed]?.serverChecks ?? 0) < BlockedSeed.serverCheckLimit
+    // New servers must not meet each other while a cluster that has its servers is about to accept them.
+    let awaited: [PeerAddress] = blockedSeeds.filter { $0.key != seed && $0.value.cause.hasServers }.map(\.key)
+    var patient: JoinTerms = terms
+    if !awaited.isEmpty, terms.source != .command { patient.mayPostpone = true }
+    let result: ExchangeResult = try await introduction.run(on: patient, checksServers: checksServers, logger: logger)
+    guard case .postponed = result, !terms.mayPostpone, let first = awaited.map(\.description).min() else {
+      return result
+    }
+    return .finished(.failed(reason: "the cluster of \(first) already has its servers, and is joined first; wait"))
   }
 }

@@ -18,6 +18,11 @@ package protocol SeedProber: Sendable {
   func probe(_ seeds: [Seed]) -> AsyncStream<SeedOutcome>
 }
 
+/// A driver that reads the state of a seed first, and then applies `JoinTerms`.
+package protocol GuardedDriver {
+  func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome>
+}
+
 /// A driver that keeps `LiveMembers` up to date, so that the retry loop need not list all members after each change.
 package protocol LiveMemberSource {
   var liveMembers: LiveMembers { get }
@@ -28,6 +33,8 @@ package struct LiveMembers: Sendable {
   package var count: Int = 0
   /// A change of a tree does not copy it, even if others have kept its earlier value.
   package var endpoints: TreeSet<HostPort> = []
+  /// The name of a member at each of them.
+  package var names: TreeDictionary<HostPort, String> = [:]
 
   package init() {}
 
@@ -36,6 +43,7 @@ package struct LiveMembers: Sendable {
     let live: [Member] = others.filter(\.isLive)
     count = live.count
     endpoints = TreeSet(live.map(\.endpoint))
+    names = TreeDictionary(live.map { ($0.endpoint, $0.name) }) { $1 }
   }
 }
 

@@ -186,6 +186,11 @@ extension ClusterNode {
     loop.reload(discovery.renewed().sources(of: entries, addressMonitor, localNode), configuration: configuration.loop)
   }
 
+  /// Returns all addresses that entries find. Throws `CompleteLookup.Failure` if some may be missing.
+  package func findAll(_ entries: [JoinEntry], with lookup: CompleteLookup) async throws -> Set<HostPort> {
+    try await lookup.run(discovery.renewed().sources(of: entries, nil, localNode), joinPort: await localNode().joinPort)
+  }
+
   /// Joins through other entries once, and starts the loop again if it has given up.
   package func join(_ entries: [JoinEntry], dialLimit: Int, within limit: Duration) async -> [EntryOutcome] {
     loop.resume()

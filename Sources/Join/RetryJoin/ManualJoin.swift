@@ -75,7 +75,8 @@ private actor RunningJoin {
           if !Task.isCancelled { await self.finishLookup(of: index, with: report) }
         }
       }
-      for await outcome in driver.join(seeds) { handle(outcome) }
+      let context = JoinContext(terms: { _ in JoinTerms(source: .command) })
+      for await outcome in context.join(seeds, with: driver) { handle(outcome) }
     }
   }
 

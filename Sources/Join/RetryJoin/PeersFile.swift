@@ -5,7 +5,8 @@ package import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
-/// A file with the addresses of the live members. They are dialed if an entry cannot be looked up.
+/// A file with the addresses of the live members, which are dialed if an entry cannot be looked up. It also has their
+/// names, by which a node recognizes its cluster after a restart.
 ///
 /// A fingerprint ties the file to one configuration on one machine. A file with another fingerprint is not used.
 @_documentation(visibility: internal)
@@ -35,7 +36,7 @@ public struct PeersFile: Sendable {
   enum Content: Sendable, Equatable {
     /// There is no file.
     case absent
-    case peers([Seed])
+    case peers([Seed], names: SavedNames = SavedNames())
     /// The file cannot be used.
     case discarded(reason: String)
   }
@@ -46,13 +47,16 @@ public struct PeersFile: Sendable {
     /// Seconds since 1970.
     let written: Int64
     let peers: [String]
+    /// When each member was last alive, in seconds since 1970. Versions 1 and 2 have no names.
+    let names: [String: Int64]?
   }
 
-  /// Version 1 differs only in its fingerprint, which is made of the entries as logs show them.
-  private static let version = 2
-  private static let sizeLimit = 64 << 10
+  /// Version 1 has another fingerprint, which is made of the entries as logs show them.
+  private static let version = 3
+  /// Enough for the most and the longest names, even if JSON escapes all their bytes.
+  private static let sizeLimit = 1 << 20
   /// The longest age in seconds.
-  private static let longestAge: Int64 = 72 * 3600
+  static let longestAge: Int64 = 72 * 3600
   /// The most peers in a file, which are enough to find the others.
   private static let peerLimit = 128
 
@@ -81,6 +85,9 @@ public struct PeersFile: Sendable {
     self.wallClock = wallClock
   }
 
+  /// Seconds since 1970.
+  var now: Int64 { Int64(wallClock.now.timeIntervalSince1970) }
+
   /// Blocks the thread until the file is read, the task is cancelled, or five seconds have passed.
   func load() -> Content {
     let document: Document
@@ -99,24 +106,26 @@ public struct PeersFile: Sendable {
     guard (document.version == 1 ? fingerprint.earlier : [fingerprint.current]).contains(document.fingerprint) else {
       return .discarded(reason: "the file belongs to another configuration or machine")
     }
-    let now = Int64(wallClock.now.timeIntervalSince1970)
+    let now: Int64 = now
     // `now - document.written` could overflow, since the file may contain any number.
     guard document.written <= now else { return .discarded(reason: "the time in the file is in the future") }
     guard document.written >= now - Self.longestAge else {
       return .discarded(reason: "the file is older than \(Self.longestAge / 3600) hours")
     }
-    return .peers(document.peers.prefix(Self.peerLimit).compactMap(Self.seed))
+    return .peers(
+      document.peers.prefix(Self.peerLimit).compactMap(Self.seed), names: SavedNames(document.names ?? [:], at: now))
   }
 
   /// Returns the peers to store. The order of a tree is random and stable, so they are from many subnets, and most
   /// changes of a large cluster do not affect them.
-  static func selection(of endpoints: TreeSet<HostPort>) -> Set<HostPort> { Set(endpoints.prefix(peerLimit)) }
+  static func selection(of names: TreeDictionary<HostPort, String>) -> [HostPort: String] {
+    Dictionary(uniqueKeysWithValues: names.prefix(peerLimit).map { ($0.key, $0.value) })
+  }
 
   /// Replaces the file.
-  func store(_ endpoints: Set<HostPort>) throws(PrivateFile.Failure) {
+  func store(_ endpoints: some Sequence<HostPort>, names: SavedNames) throws(PrivateFile.Failure) {
     let peers: [String] = endpoints.map { "\($0)" }.sorted()
-    let document = Document(
-      fingerprint: fingerprint().current, written: Int64(wallClock.now.timeIntervalSince1970), peers: peers)
+    let document = Document(fingerprint: fingerprint().current, written: now, peers: peers, names: names.times)
     guard let bytes = try? JSONEncoder().encode(document) else { return }
     try PrivateFile.makeFolder(folder)
     try PrivateFile.write(Array(bytes), to: path)

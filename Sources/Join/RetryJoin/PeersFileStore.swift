@@ -12,11 +12,23 @@ final class PeersFileStore: Sendable {
   private let logger: Logger
   /// The last message about reading the file. Its repeats are logged at debug level until the file is written.
   private let lastMessage = Mutex("")
+  private let names: Mutex<SavedNames> = Mutex(SavedNames())
 
   init(file: PeersFile, logger: Logger) {
     self.file = file
     self.logger = logger
   }
+
+  /// The names in the file, and those of the members since it was read.
+  var savedNames: Set<String> { names.withLock { $0.names(at: file.now) } }
+
+  /// Reads the names of the last run. Call it before the first join, and before the file is written.
+  func readNames() {
+    if case .peers(_, let saved) = file.load() { names.withLock { $0 = saved } }
+  }
+
+  /// Records the names of live members.
+  func remember(_ live: some Sequence<String>) { names.withLock { $0.add(live, at: file.now) } }
 
   /// Returns the saved peers, and logs whether the file is used.
   func read() -> [Seed] {
@@ -26,7 +38,7 @@ final class PeersFileStore: Sendable {
     case .discarded(let reason):
       log("saved peers ignored file=\(file.path) | \(reason)")
       return []
-    case .peers(let seeds):
+    case .peers(let seeds, _):
       log("dialing saved peers file=\(file.path) count=\(seeds.count) | an entry cannot be looked up")
       return seeds
     }
@@ -40,11 +52,10 @@ final class PeersFileStore: Sendable {
     logger.log(level: isNew ? .info : .debug, "\(message)")
   }
 
-  /// Writes the addresses of the live members when they change, and at least every ten minutes. An empty set is not
-  /// written.
-  func write(_ updates: AsyncStream<Set<HostPort>>, on clock: some Clock<Duration>) async {
+  /// Writes the live members when they change, and at least every ten minutes. An empty list is not written.
+  func write(_ updates: AsyncStream<[HostPort: String]>, on clock: some Clock<Duration>) async {
     // Nil writes the members again, even if they have not changed. The buffer has room for it and one update.
-    let (sets, input) = AsyncStream.makeStream(of: Set<HostPort>?.self, bufferingPolicy: .bufferingNewest(2))
+    let (sets, input) = AsyncStream.makeStream(of: [HostPort: String]?.self, bufferingPolicy: .bufferingNewest(2))
     await withDiscardingTaskGroup { group in
       group.addTask {
         for await members in updates { input.yield(members) }
@@ -53,14 +64,15 @@ final class PeersFileStore: Sendable {
       group.addTask {
         while (try? await clock.sleep(for: Self.longestInterval)) != nil { input.yield(nil) }
       }
-      var members: Set<HostPort> = []
-      var written: Set<HostPort> = []
+      var members: [HostPort: String] = [:]
+      var written: [HostPort: String] = [:]
       var hasWarned = false
       for await update in sets {
         if let update, !update.isEmpty { members = update }
         guard !members.isEmpty, update == nil || members != written else { continue }
+        remember(members.values)
         do {
-          try file.store(members)
+          try file.store(members.keys, names: names.withLock { $0 })
           written = members
           hasWarned = false
           lastMessage.withLock { $0 = "" }

@@ -37,6 +37,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
 
   /// Serves until the service's requests end or the task is cancelled. Returns an error if the loop gives up for good.
   func run() async -> RetryJoinExhausted? {
+    if let peersFile { await BlockingExecutor.run { peersFile.readNames() } }
     await withDiscardingTaskGroup { group in
       group.addTask { await self.followMembers() }
       handle(.started)
@@ -139,13 +140,19 @@ extension RetryJoinLoop {
   private func dial(_ seeds: [Seed]) {
     if join == nil {
       let (stream, continuation) = AsyncStream.makeStream(of: [Seed].self)
+      let context = JoinContext(terms: terms(for:)) { self.machine.withLock { $0.expectsSeeds } }
       let task = start { [service] in
-        for await outcome in service.driver.join(stream) { await self.report(.seedOutcome(outcome)) }
+        for await outcome in context.join(stream, with: service.driver) { await self.report(.seedOutcome(outcome)) }
         await self.closeJoin()
       }
       join = (continuation, task)
     }
     join?.seeds.yield(seeds)
+  }
+
+  @Sendable private nonisolated func terms(for seed: Seed) -> JoinTerms {
+    let isOnlySaved: Bool = machine.withLock { $0.seeds.isOnlySaved(seed) }
+    return JoinTerms(source: isOnlySaved ? .memory : .entry, savedNames: peersFile?.savedNames ?? [])
   }
 
   /// Fails the open seeds of a join that the driver has ended early. Otherwise, the loop would wait for them forever.
@@ -184,10 +191,10 @@ extension RetryJoinLoop {
   private func followMembers() async {
     let (changes, change) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     change.yield()
-    let (endpoints, save) = AsyncStream.makeStream(of: Set<HostPort>.self, bufferingPolicy: .bufferingNewest(1))
+    let (peers, save) = AsyncStream.makeStream(of: [HostPort: String].self, bufferingPolicy: .bufferingNewest(1))
     await withDiscardingTaskGroup { group in
       group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile, clock] in
-        await peersFile?.write(endpoints, on: clock)
+        await peersFile?.write(peers, on: clock)
       }
       group.addTask { [service] in
         var filter: RecoveryFilter = RecoveryFilter(countsRepeats: service.driver is any RecoveryReporter)
@@ -202,7 +209,11 @@ extension RetryJoinLoop {
           report(.membersUnknown)
           continue
         }
-        save.yield(PeersFile.selection(of: live.endpoints))
+        if let peersFile {
+          let selection: [HostPort: String] = PeersFile.selection(of: live.names)
+          peersFile.remember(selection.values)
+          save.yield(selection)
+        }
         report(.members(live: live.count, at: live.endpoints))
       }
     }

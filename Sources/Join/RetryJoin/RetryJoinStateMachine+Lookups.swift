@@ -103,6 +103,7 @@ extension RetryJoinStateMachine {
     let lackedPeer: (SeedOrigin) -> Bool = seeds.lacksPeer
     counters.count(outcome.result)
     let origins = seeds.finish(outcome)
+    warnOfOtherCluster(outcome)
     recordForRejoinChecks(outcome, now)
     recordForProbes(outcome, from: origins, now)
     if case .joined = outcome.result {

@@ -35,7 +35,6 @@ extension RetryJoinStateMachine {
   }
 
   mutating func updateMembers(_ live: Int, at endpoints: TreeSet<HostPort>, _ now: Instant) {
-    reportMerger(live, now)
     // The number stays the same if one member is lost while another one joins.
     if live < liveMembers || !memberEndpoints.isSubset(of: endpoints) { scheduleChecksAfterLoss(now) }
     knowsMembers = true

@@ -36,8 +36,6 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     var schedule: RejoinSchedule
     /// The start of the current rejoin check; nil if none runs.
     var checkStart: Instant?
-    /// A join of the last check that may have connected two clusters.
-    var merger: Merger<Instant>?
   }
 
   /// Whether `retry-max` and `retry-deadline` apply.
@@ -80,6 +78,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   var downSeeds: DownSeeds?
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
+  /// The reasons of the last warnings about other clusters.
+  var otherClusters: [String] = []
 
   var liveMembers = 0
   var memberEndpoints: TreeSet<HostPort> = []
@@ -109,6 +109,11 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   package var isJoined: Bool { if case .joined = phase { true } else { false } }
   /// Whether a dialed seed has no result yet.
   package var isDialing: Bool { seeds.isDialing }
+
+  /// Whether more seeds may be dialed soon.
+  var expectsSeeds: Bool {
+    entries.contains(where: \.isRunning) || seeds.hasQueuedSeeds || attempt.savedPeers == .requested
+  }
 
   /// The timer that fires next.
   package var nextTimer: (timer: RetryJoinTimer, at: Instant)? {
@@ -177,6 +182,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     downSeeds? = DownSeeds()
     lastReport = nil
     recentResults = [:]
+    otherClusters = []
     resetLimits(now)
     guard case .joined(var joined) = phase else {
       phase = .idle

@@ -159,8 +159,16 @@ struct SeedQueue: Sendable {
     guard let record = records[endpoint], !record.origins.contains(origin) else { return }
     records[endpoint]?.origins.append(origin)
     results[origin, default: SeedCounts()].open += 1
-    if case .finished(let result) = record.state { count(result, of: record, for: origin) }
+    guard case .finished(let result) = record.state else { return }
+    guard record.origins == [.savedPeers], case .failed = result else { return count(result, of: record, for: origin) }
+    // The node there may have been left alone only because no entry had named it.
+    records[endpoint]?.state = .queued
+    results[.savedPeers]?.open += 1
+    enqueue(endpoint)
   }
+
+  /// Returns whether only the peers file knows a seed.
+  func isOnlySaved(_ seed: Seed) -> Bool { records[seed.endpoint]?.origins == [.savedPeers] }
 
   private var hasRoom: Bool { records.count + waiting.count < Self.seedLimit }
 

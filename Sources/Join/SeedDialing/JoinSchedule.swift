@@ -4,9 +4,16 @@ internal import JoinPrimitives
 ///
 /// 16 connects start at once, so that a new node does not dial a whole healthy cluster. While no exchange runs, their
 /// number grows fourfold every 50 ms, so that one live seed among a thousand silent ones is found soon.
+///
+/// A postponed seed has its second exchange when all others have had their first, but after 10 s at the latest.
 struct JoinSchedule: Sendable {
   /// The time without an exchange after which the number of connects grows.
   static let rampInterval = Duration.milliseconds(50)
+
+  /// The time between two checks whether postponed seeds must still wait.
+  static let patienceInterval: Duration = .milliseconds(50)
+  /// The number of such checks after which they wait no longer.
+  static let patienceChecks: Int = 200
 
   private let connectLimit: Int
   private let exchangeLimit: Int
@@ -23,6 +30,11 @@ struct JoinSchedule: Sendable {
   private var answered: ArraySlice<Seed> = []
   /// Exchanges with seeds that have been silent for longer than a connect may take.
   private var lateExchanges: Set<Seed> = []
+  /// Postponed seeds, with the number of servers that each one knows.
+  private var postponed: [Seed: Int] = [:]
+  /// The remaining checks. At zero, no seed waits or is postponed any more.
+  private var patience: Int = patienceChecks
+  private var isPatienceTimerSet: Bool = false
   private var connectCount = 0
   private var exchangeCount = 0
   private var answerCount = 0
@@ -79,9 +91,42 @@ struct JoinSchedule: Sendable {
   /// the rest.
   mutating func nextExchange() -> Seed? {
     let hasRoom = joinCount + promptExchangeCount < Self.fanOut(for: answerCount) + lateExchanges.count
-    guard hasRoom, exchangeCount < exchangeLimit, let seed = answered.popFirst() else { return nil }
+    guard hasRoom, exchangeCount < exchangeLimit, let seed = answered.popFirst() ?? nextPostponed() else { return nil }
     exchangeCount += 1
     return seed
+  }
+
+  /// Postponed seeds take turns, in an order on which all nodes agree. So nodes that start together form one group.
+  private mutating func nextPostponed() -> Seed? {
+    guard !mayPostpone, promptExchangeCount == 0 else { return nil }
+    let next: Seed? = postponed.min {
+      ($1.value, $0.key.address, $0.key.port ?? 0) < ($0.value, $1.key.address, $1.key.port ?? 0)
+    }?.key
+    if let next { postponed[next] = nil }
+    return next
+  }
+
+  /// Whether an exchange that starts now may postpone its seed.
+  var mayPostpone: Bool { patience > 0 }
+
+  /// Records the end of an exchange that has only read its seed.
+  mutating func postpone(_ seed: Seed, servers: Int) {
+    guard openSeeds.contains(seed) else { return }
+    exchangeCount -= 1
+    lateExchanges.remove(seed)
+    postponed[seed] = servers
+  }
+
+  /// Ends the wait of the postponed seeds if no other seed is open or expected. Returns true if the caller must call
+  /// `losePatience` after `patienceInterval`.
+  mutating func reviewPostponed(expectsSeeds: () -> Bool) -> Bool {
+    guard mayPostpone, !postponed.isEmpty else { return false }
+    if postponed.count == openSeeds.count, !expectsSeeds() { patience = 0 }
+    return mayPostpone && !exchange(&isPatienceTimerSet, with: true)
+  }
+
+  mutating func losePatience() {
+    if exchange(&isPatienceTimerSet, with: false) { patience -= 1 }
   }
 
   /// Records that a seed has been silent for longer than a connect may take.

@@ -8,14 +8,16 @@ package struct SeedJoin: Sendable {
     case inputEnded
     case connectEnded(Seed, SeedDialer.ConnectResult)
     case exchangeIsLate(Seed)
-    case exchangeEnded(Seed, SeedOutcome.Result)
+    case exchangeEnded(Seed, ExchangeResult)
     case rampIntervalPassed
+    case patienceIntervalPassed
   }
 
   private let dialer: SeedDialer
   private let exchangeLimit: Int
+  private let context: JoinContext
   private let knownResult: @Sendable (Seed) -> SeedOutcome.Result?
-  private let exchange: @Sendable (Seed, SeedConnection?) async -> SeedOutcome.Result
+  private let exchange: @Sendable (Seed, SeedConnection?, JoinTerms) async -> ExchangeResult
 
   /// Creates a join.
   ///
@@ -25,11 +27,13 @@ package struct SeedJoin: Sendable {
   ///   - exchange: joins through one seed that accepts connections. It ends soon after its task is cancelled.
   ///     Unless the seed had to wait for its turn, it gets the open connection, which it uses or closes.
   package init(
-    dialer: SeedDialer, exchangeLimit: Int, knownResult: @escaping @Sendable (Seed) -> SeedOutcome.Result?,
-    exchange: @escaping @Sendable (Seed, SeedConnection?) async -> SeedOutcome.Result
+    dialer: SeedDialer, exchangeLimit: Int, context: JoinContext = JoinContext(),
+    knownResult: @escaping @Sendable (Seed) -> SeedOutcome.Result?,
+    exchange: @escaping @Sendable (Seed, SeedConnection?, JoinTerms) async -> ExchangeResult
   ) {
     self.dialer = dialer
     self.exchangeLimit = exchangeLimit
+    self.context = context
     self.knownResult = knownResult
     self.exchange = exchange
   }
@@ -82,10 +86,12 @@ package struct SeedJoin: Sendable {
     case .connectEnded(let seed, .failed(let result)):
       if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed: seed, result: result)) }
     case .exchangeIsLate(let seed): schedule.markLate(seed)
-    case .exchangeEnded(let seed, let result):
+    case .exchangeEnded(let seed, .postponed(let servers)): schedule.postpone(seed, servers: servers)
+    case .exchangeEnded(let seed, .finished(let result)):
       let hasJoined = if case .joined = result { true } else { false }
       if schedule.endExchange(with: seed, hasJoined: hasJoined) { report(SeedOutcome(seed: seed, result: result)) }
     case .rampIntervalPassed: schedule.widen()
+    case .patienceIntervalPassed: schedule.losePatience()
     }
   }
 
@@ -99,7 +105,11 @@ package struct SeedJoin: Sendable {
     if schedule.startRampTimer() {
       group.addTask { await send(.rampIntervalPassed, after: JoinSchedule.rampInterval, to: events) }
     }
-    while let seed = schedule.nextExchange() {
+    while true {
+      if schedule.reviewPostponed(expectsSeeds: context.expectsSeeds) {
+        group.addTask { await send(.patienceIntervalPassed, after: JoinSchedule.patienceInterval, to: events) }
+      }
+      guard let seed = schedule.nextExchange() else { return }
       // An exchange that ended in the meantime may have listed this member.
       if let result = knownResult(seed), schedule.endExchange(with: seed, hasJoined: false) {
         report(SeedOutcome(seed: seed, result: result))
@@ -107,9 +117,11 @@ package struct SeedJoin: Sendable {
       }
       // Seeds that wait keep no connection, because they accept only a limited number.
       let connection: SeedConnection? = if case .connectEnded(seed, .accepted(let open)) = event { open } else { nil }
-      group.addTask {
+      var terms: JoinTerms = context.terms(seed)
+      terms.mayPostpone = schedule.mayPostpone
+      group.addTask { [terms] in
         async let _: Void = send(.exchangeIsLate(seed), after: dialer.connectTimeout, to: events)
-        events.yield(.exchangeEnded(seed, await exchange(seed, connection)))
+        events.yield(.exchangeEnded(seed, await exchange(seed, connection, terms)))
       }
     }
   }

@@ -60,7 +60,8 @@ package actor SerfMembership: MembershipDriver, MemberVersionSource, DialingDriv
   package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     .reported { report in
       if await self.hasLeft { return await seeds.fail(reason: "this program is stopping", report: report) }
-      let join = SerfSeedJoin(configuration: self.configuration, dialer: self.dialer, clock: self.clock)
+      let join = SerfSeedJoin(
+        configuration: self.configuration, dialer: self.dialer, clock: self.clock, logger: self.logger)
       await join.run(seeds, report: report)
     }
   }

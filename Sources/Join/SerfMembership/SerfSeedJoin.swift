@@ -1,5 +1,6 @@
 internal import JoinMembership
 internal import JoinPrimitives
+internal import Logging
 internal import NIOCore
 internal import SeedDialing
 internal import Synchronization
@@ -16,6 +17,7 @@ struct SerfSeedJoin: Sendable {
   let configuration: SerfMembershipConfiguration
   let dialer: SeedDialer
   let clock: any Clock<Duration>
+  let logger: Logger
 
   /// Reports one outcome for each seed.
   func run(_ seeds: AsyncStream<[Seed]>, report: @escaping @Sendable (SeedOutcome) -> Void) async {
@@ -35,12 +37,15 @@ struct SerfSeedJoin: Sendable {
           let member = members.withLock { SerfJoinResult.liveMember(at: seed, in: $0, localName: local.name) }
           return member.map { .joined(name: $0.name) }
         },
-        exchange: { seed, connection in
+        exchange: { seed, connection, _ in
           connection?.close()
           let before = members.withLock { $0 }
           let (result, after) = await exchange(with: seed, session, local, before)
           members.withLock { $0 = after }
-          return result
+          let own = ClusterView(before)
+          let newcomers = ClusterView(after.filter { own.live[$0.name] == nil })
+          if let warning = own.mergeWarning(with: newcomers, localName: local.name) { logger.warning("\(warning)") }
+          return .finished(result)
         })
       await join.run(seeds, report: report)
     } catch {

@@ -12,7 +12,7 @@ struct DkronNode: Sendable {
   /// The folder of Dkron and of the sidecar.
   let files: Program
   /// The list of hosts that is the only entry of all sidecars.
-  private let serverList: String
+  var serverList: String
 
   /// Writes Dkron's file, which has no join setting unless `settings` add one.
   init(on host: NetworkNamespaces.Host, in folder: String, settings: String = "") throws {
@@ -52,7 +52,7 @@ struct DkronNode: Sendable {
     guard let node = nodes.first else { return try await body() }
     let arguments = [
       "agent", "--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "--data-dir", "data", "--retry-join",
-      "provider=file file=\(node.serverList)",
+      "provider=file file=\(node.serverList)", "--rejoin-interval", "1m", "--sidecar-remove-dead-servers", "5s",
     ]
     try await node.files.start(arguments, on: node.host) { _ in
       try await runSidecars(on: Array(nodes.dropFirst()), body)
@@ -67,6 +67,12 @@ struct DkronNode: Sendable {
   /// Returns the members of a server as `name status`, sorted.
   func members() async throws -> [String] {
     try await host.lines(of: #"curl -s 127.0.0.1:8080/v1/members | jq -r '.[] | "\(.Name) \(.statusText)"' | sort"#)
+  }
+
+  /// Returns the voters that a server knows, sorted.
+  func voters() async throws -> [String] {
+    let command = "\(try #require(Self.binary)) raft list-peers --rpc-addr \(host.address):6868"
+    return try await host.lines(of: command + " | awk '/:6868/ {print $2}' | sort")
   }
 
   /// Waits for the leader of some servers, and gives it a job that runs each second on one worker. Each run adds a line

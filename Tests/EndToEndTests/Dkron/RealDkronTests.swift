@@ -81,6 +81,76 @@ struct RealDkronTests {
     }
   }
 
+  @Test("Servers are killed and replaced one by one under new names, and the job still runs")
+  func replaceOneByOne() async throws {
+    try await withNodes { all, workers in
+      /// Replaces the servers from this one on. `old` are the processes of the first three.
+      func replace(_ index: Int, of old: [ChildProcess]) async throws {
+        guard index < 3 else { return try await workers[0].waitForRuns(3) }
+        let servers = Array(all[index + 1...index + 3])
+        old[index].send(SIGKILL)
+        try DkronNode.publish(servers)
+        try await DkronNode.run([servers[2]]) {
+          try await eventually("the votes after the end of s\(index + 1)", within: .seconds(400)) {
+            try await servers[2].voters() == servers.map(\.host.name)
+          }
+          try await replace(index + 1, of: old)
+        }
+      }
+      let first = Array(all[..<3]) + [workers[0]]
+      try await DkronNode.runDkron(on: first) { old in
+        try await DkronNode.runSidecars(on: first) {
+          try await DkronNode.addJob(to: Array(all[..<3]))
+          try await replace(0, of: old)
+        }
+      }
+    }
+  }
+
+  @Test("Three new servers that start beside three old ones get votes there, and elect no leader of their own")
+  func threeBesideThree() async throws {
+    try await withNodes { all, workers in
+      try await DkronNode.run(all[..<3] + [workers[0]]) {
+        try await DkronNode.addJob(to: Array(all[..<3]))
+        try DkronNode.publish(all)
+        try await DkronNode.run(Array(all[3...])) {
+          for server in all {
+            try await eventually("six votes", within: Program.convergence) {
+              try await server.voters() == all.map(\.host.name)
+            }
+          }
+          try await workers[0].waitForRuns(3)
+        }
+      }
+    }
+  }
+
+  @Test("Two clusters keep their members and jobs when the entry of one finds both")
+  func twoClusters() async throws {
+    try await withNodes { all, workers in
+      let blue = all[..<3] + [workers[0]]
+      var green = all[3...] + [workers[1]]
+      for index in green.indices { green[index].serverList += "-green" }
+      try DkronNode.publish(Array(green.prefix(3)))
+      try await DkronNode.run(Array(blue + green)) {
+        for side in [blue, green] {
+          try await DkronNode.addJob(to: Array(side.prefix(3)))
+          try await side.last?.waitForRuns(1)
+        }
+        try DkronNode.publish(all)
+        for node in blue {
+          try await eventually("the status names both", within: Program.convergence) {
+            try await node.files.ask("join-status").output.contains("two clusters: this one has the Dkron servers s1@")
+          }
+        }
+        for side in [blue, green] {
+          try await side.last?.waitForRuns(3)
+          #expect(try await side.first?.members() == side.map { "\($0.host.name) alive" })
+        }
+      }
+    }
+  }
+
   @Test("After all servers were killed and replaced under new names, the workers run the new servers' job")
   func replaceAll() async throws {
     try await withNodes { all, workers in

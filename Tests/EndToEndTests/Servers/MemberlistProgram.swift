@@ -63,6 +63,13 @@ enum MemberlistProgram: String, CaseIterable, CustomTestStringConvertible {
     return try await host.lines(of: request).map { String($0.prefix { $0 != ":" }) }.sorted()
   }
 
+  /// Returns the lines in which Consul or Nomad show their members.
+  func memberList(on host: NetworkNamespaces.Host) async throws -> [String] {
+    try await host.lines(
+      of: self == .nomad
+        ? "\(Self.nomadPath) server members -address=http://\(host.address):4646" : "\(Self.consulPath) members")
+  }
+
   /// Makes the program join a seed by its own command. Alertmanager has none, and needs `ownJoinOptions`.
   func join(_ seed: NetworkNamespaces.Host, from host: NetworkNamespaces.Host) async throws {
     let address = "\(seed.address):\(port)"

@@ -65,6 +65,37 @@ struct RealSidecarTests {
     }
   }
 
+  @Test(
+    "Two clusters stay apart until an operator joins them, and force-leave marks a killed server as left",
+    arguments: [MemberlistProgram.consul, .nomad])
+  func twoClusters(_ kind: MemberlistProgram) async throws {
+    try await NetworkNamespaces.with("b1", "b2", "g1") { network in
+      let (b1, b2, g1) = (network["b1"], network["b2"], network["g1"])
+      try await kind.run("b1", on: b1) { _ in
+        try await kind.run("b2", on: b2) { _ in
+          try await kind.join(b2, from: b1)
+          try await Program.with { folder in
+            try await folder.withAgent(
+              kind.sidecarFlags + ["--retry-join", "\(g1.address)", "--rejoin-interval", "1s"], on: b1
+            ) { sidecar in
+              try await kind.run("g1", on: g1, options: ["-bootstrap-expect=1"]) { green in
+                try await sidecar.waitForLine(containing: "two clusters: this one has the ")
+                #expect(try await kind.liveMembers(on: g1) == ["\(g1.address)"])
+                #expect(try await folder.ask("join", "\(g1.address)").status == .code(0))
+                green.send(SIGKILL)
+              }
+              let name = kind == .nomad ? "g1.global" : "g1"
+              try await eventually("the leave", within: .seconds(400)) {
+                try await folder.ask("force-leave", name).status == .code(0)
+              }
+              #expect(try await kind.memberList(on: b1).contains { $0.hasPrefix("\(name) ") && $0.contains(" left ") })
+            }
+          }
+        }
+      }
+    }
+  }
+
   @Test("Twenty Serf agents with a sidecar each, started at once, form one cluster", .alone)
   func twenty() async throws {
     let port = try FreePort.find()

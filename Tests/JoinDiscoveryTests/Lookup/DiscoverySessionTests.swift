@@ -12,6 +12,7 @@ struct DiscoverySessionTests {
     var seeds: [Seed] { pages.withLock { $0.flatMap(\.seeds) } }
     var endpoints: [String] { seeds.map(\.endpoint.description) }
     var count: Int { pages.withLock { $0.count } }
+    var partial: [Bool] { pages.withLock { $0.map(\.isPartial) } }
     func add(_ page: SeedPage) { pages.withLock { $0.append(page) } }
   }
 
@@ -213,7 +214,7 @@ struct DiscoverySessionTests {
       SeedPage(seeds: [try seed("10.0.0.4")], rowCount: 1),
     ])
     let report = try await lookUp("\(query) max=2", in: session(script))
-    #expect(pages.endpoints == ["10.0.0.1", "10.0.0.2"])
+    #expect(pages.endpoints == ["10.0.0.1", "10.0.0.2"] && pages.partial == [false, true])
     #expect(report.error == nil)
     #expect(report.rowCount == 4)
   }

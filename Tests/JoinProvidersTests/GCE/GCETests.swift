@@ -204,7 +204,7 @@ struct GCETests {
     #expect(
       pages.first?.warnings == ["instances may be missing, because zones did not answer: us-west1-a, us-west1-b"])
     let pagesWithPattern = try await ProviderLookup().run("\(Self.entry) zone_pattern=us-east1-b", transport)
-    #expect(pagesWithPattern.first?.warnings == [])
+    #expect(pagesWithPattern.first?.warnings == [] && pagesWithPattern.first?.isPartial == false)
   }
 
   @Test("The service's warning about an incomplete list is reported")
@@ -212,6 +212,7 @@ struct GCETests {
     let body = #"{"items":{},"warning":{"code":"PARTIAL_SUCCESS","message":"More to come"}}"#
     let pages = try await ProviderLookup().run(Self.entry, FakeGoogle.transport { _ in .text(200, body) })
     #expect(pages.first?.warnings == ["the list of instances is incomplete (PARTIAL_SUCCESS: More to come)"])
+    #expect(pages.first?.isPartial == true)
   }
 
   // MARK: - Refused parameters

@@ -267,7 +267,7 @@ extension GossipSimulation {
       if let seed { events.add(.retryJoin(machine, seed: seed), at: now.advanced(by: .seconds(1))) }
     case .left: machines[machine].isRunning = false
     case .log(let event): machines[machine].logEvents.append(event)
-    case .keyRingRequested, .keyRequestFinished, .sendEmptyLine: break
+    case .keyRingRequested, .keyRequestFinished, .joinPostponed, .sendEmptyLine: break
     }
   }
 

@@ -19,8 +19,8 @@ package enum Settings {
     (
       MembershipSection.self,
       untyped(
-        membership, sidecarAddress, sidecarKeyRingFile, sidecarDkronConfig, serfRPCAddress, serfRPCAuth, encrypt,
-        clusterLabel, serfReconnectTimeout)
+        membership, sidecarAddress, sidecarKeyRingFile, sidecarDkronConfig, sidecarRemoveDeadServers, serfRPCAddress,
+        serfRPCAuth, encrypt, clusterLabel, serfReconnectTimeout)
     ),
     (OutputSection.self, untyped(logLevel, logFormat, dataDirectory, enablePrometheus)),
   ]
@@ -168,6 +168,13 @@ package enum Settings {
   package static let sidecarDkronConfig: Setting<String?> = Setting.file(
     "sidecar-dkron-config",
     "Dkron's own configuration file. Its encrypt and bind-addr are the defaults of --encrypt and --sidecar-addr."
+  ).usedOnly(by: .sidecar)
+
+  /// The time after which a sidecar marks a failed Dkron server as left; zero for never.
+  package static let sidecarRemoveDeadServers: Setting<Duration> = Setting.duration(
+    "sidecar-remove-dead-servers",
+    "Mark a Dkron server as left, so that it loses its vote, once it has been failed for this long, has a replacement, "
+      + "and no entry finds it; 0s means never.", default: .zero, atLeast: .seconds(1), allowsZero: true
   ).usedOnly(by: .sidecar)
 
   /// The RPC address of the Serf agent. It always has a port.

@@ -61,6 +61,7 @@ extension SeedPage {
     for row in rows.elements { add(result(row)) }
     let invalidRows = rows.countIncludingInvalid - rows.elements.count
     if invalidRows > 0 { skip("with invalid data", count: invalidRows) }
+    isPartial = invalidRows > 0
     if rows.elements.isEmpty, let mistake = rows.firstMistake {
       warnings.append("cannot decode any row of a page: \(UntrustedText.excerpt(mistake)); check the endpoint")
     }

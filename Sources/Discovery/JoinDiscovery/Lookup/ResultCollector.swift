@@ -56,6 +56,7 @@ final class ResultCollector: Sendable {
         throw stop(&results, "the response has more than \(Self.seedLimit) addresses")
       }
       results.found += newPage.seeds.count
+      if results.found == maximum { newPage.isPartial = true }
       results.rowCount += page.rowCount
       for (reason, count) in newPage.skipped {
         let isCountedSeparately = results.skipped[reason] != nil || results.skipped.count < Self.reasonLimit

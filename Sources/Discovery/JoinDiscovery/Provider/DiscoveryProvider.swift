@@ -53,6 +53,8 @@ public struct SeedPage: Sendable, Equatable {
   public var origin: String?
   /// Warnings for the operator. Each is shown once.
   public var warnings: [String]
+  /// Whether machines that match the entry may be missing in the results of this lookup.
+  package var isPartial: Bool = false
 
   /// Creates a page from the values of its properties.
   public init(seeds: [Seed] = [], rowCount: Int = 0, origin: String? = nil, warnings: [String] = []) {

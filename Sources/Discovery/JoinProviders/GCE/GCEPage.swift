@@ -50,6 +50,7 @@ struct GCEPage: Decodable, Sendable {
       page.seeds += zonePage.seeds
       page.hosts += zonePage.hosts
       page.rowCount += zonePage.rowCount
+      if zonePage.isPartial { page.isPartial = true }
       page.skipped.merge(zonePage.skipped, uniquingKeysWith: +)
       // Another warning names the zones that did not answer.
       if isIncluded, !unreachableZones.contains(name), let warning = zone.warning, warning.isProblem {
@@ -66,6 +67,7 @@ struct GCEPage: Decodable, Sendable {
     } else if let warning, warning.isProblem {
       page.warnings.append("the list of instances is incomplete\(warning.details)")
     }
+    if !page.warnings.isEmpty { page.isPartial = true }
     return page
   }
 

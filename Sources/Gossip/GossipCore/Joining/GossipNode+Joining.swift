@@ -16,6 +16,9 @@ struct JoinProgress: Sendable {
 
   let id: JoinID
   let seed: PeerAddress
+  let terms: JoinTerms
+  /// The seed's cluster, from the decision to join it until its state is merged.
+  var seedView: ClusterView?
   /// The names of live members that the seed knows. A message from one of them shows that the cluster has accepted this
   /// node.
   var memberNames: Set<String> = []
@@ -36,12 +39,12 @@ struct JoinProgress: Sendable {
 
 /// A join has three steps:
 ///
-/// 1. Read the seed's state without announcing this node, and check names and versions.
+/// 1. Read the seed's state without announcing this node, and check names, versions and the `JoinTerms`.
 /// 2. Exchange the full states. The seed answers before it decides whether to accept this node.
 /// 3. Wait until a member pings this node, passes on its alive message, or lists it.
 extension GossipNode {
-  mutating func beginJoin(_ id: JoinID, _ seed: PeerAddress) {
-    joins[id] = JoinProgress(id: id, seed: seed)
+  mutating func beginJoin(_ id: JoinID, _ seed: PeerAddress, _ terms: JoinTerms) {
+    joins[id] = JoinProgress(id: id, seed: seed, terms: terms)
     if !departure.isRunning {
       let reason = departure.nextAddress == nil ? "this node is leaving" : "this node is changing its address"
       finishJoin(id, .failed(reason: reason))
@@ -100,6 +103,9 @@ extension GossipNode {
     // A node that stops still answers for a moment, and then refuses connections.
     if others.isEmpty || isLeaving(join.seed, according: state) { return finishJoin(id, .refused) }
     if let conflict = versionConflict(with: state.nodes) { return finishJoin(id, .otherCluster(reason: conflict)) }
+    let view: ClusterView = state.view
+    guard admit(view, to: join) else { return }
+    join.seedView = view
     let members = others.prefix(JoinProgress.maximumMembers)
     join.memberNames = Set(members.map(\.name))
     join.memberAddresses = members.map { address(of: $0) }
@@ -148,9 +154,12 @@ extension GossipNode {
     {
       acceptance.addFormer(address(of: record))
     }
+    let warning: String? = join.seedView.flatMap { view.mergeWarning(with: $0, localName: configuration.name) }
+    joins[id]?.seedView = nil
     if let conflict = merge(state, from: join.seed, isOwnJoin: true) {
       return finishJoin(id, .otherCluster(reason: conflict))
     }
+    if let warning { log(.clustersMerged(warning: warning)) }
     // Every member passes each intent on, so the seeds of one attempt share one.
     if !isAnnouncingJoin { announceJoin() }
     scheduleCatchUp(after: configuration.timing.probeInterval)

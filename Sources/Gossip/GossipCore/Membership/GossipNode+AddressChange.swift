@@ -54,7 +54,7 @@ extension GossipNode {
     broadcast(.alive(peers.local.alive), about: configuration.name)
     // A push/pull announces the new address at once.
     for peer in peers.sample(configuration.timing.gossipFanout, random: &random, where: { $0.state != .left }) {
-      open(.pushPull(isJoin: true), to: peer.address)
+      open(peer.state == .dead ? .reconnect(name: peer.name) : .pushPull(isJoin: true), to: peer.address)
     }
     for (id, join) in joins.sorted(by: { $0.key.number < $1.key.number }) where join.isAwaitingAcceptance {
       awaitAcceptance(of: id)

@@ -17,6 +17,8 @@ package enum GossipEffect: Sendable, Equatable {
   case membersChanged([MemberChange])
   /// A join has ended with this result.
   case joinFinished(JoinID, SeedOutcome.Result)
+  /// A join has ended after it has read a seed that knows this many servers. It should be repeated after other seeds.
+  case joinPostponed(JoinID, servers: Int)
   /// This node has left. Its sockets can be closed.
   case left
   /// A member asks for a change or a list of the encryption keys. The response is the input `keyRingResponse`.
@@ -69,6 +71,8 @@ package enum GossipLogEvent: Sendable, Hashable {
   case unreachableFrom(seed: PeerAddress)
   /// The state of another member was rejected, because protocol versions are incompatible.
   case mergeRejected(reason: String)
+  /// A join has united two clusters.
+  case clustersMerged(warning: String)
   /// A command cannot be carried out, or a query cannot be answered.
   case commandRejected(reason: String)
   /// There are too many members. Logged once.

@@ -9,8 +9,8 @@ package enum GossipInput: Sendable {
   /// The time in `nextDeadline` has come. Sending this too early is harmless.
   case deadlineReached
 
-  /// Join the cluster of a seed. The result is the effect `joinFinished`.
-  case join(JoinID, PeerAddress)
+  /// Join the cluster of a seed. The result is the effect `joinFinished` or `joinPostponed`.
+  case join(JoinID, PeerAddress, JoinTerms = JoinTerms())
   /// End a join without a result.
   case cancelJoin(JoinID)
   /// Leave the cluster and stop. The effect `left` follows.

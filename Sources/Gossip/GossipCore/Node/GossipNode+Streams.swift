@@ -49,12 +49,13 @@ extension GossipNode {
   private func request(on stream: OutgoingStream) -> StreamMessage {
     switch stream.purpose {
     case .probe(let sequence, let target): .ping(ping(target, sequence))
+    case .reconnect(let name): .ping(ping(name, 0))
     case .joinNameCheck: .ping(ping(configuration.name, stream.nameCheckSequence))
     case .pushPull(let isJoin): .pushPull(localState(isJoin: isJoin, origin: stream.origin))
     case .nameRelease(let address): .pushPull(nameReleaseState(at: address, origin: stream.origin))
     case .joinRead(let id), .joinRecheck(let id):
       .pushPull(PushPull(isJoin: false, origin: stream.origin, isKeyTrial: id.isKeyTrial))
-    case .joinAnnounce: .pushPull(localState(isJoin: true, origin: stream.origin))
+    case .joinAnnounce(let id): .pushPull(announcement(for: id, origin: stream.origin))
     }
   }
 
@@ -62,6 +63,7 @@ extension GossipNode {
     switch (stream.purpose, message) {
     case (.probe(let sequence, target: _), .ack(let ack)):
       if ack.sequence == sequence { prober.noteStreamAck(sequence) }
+    case (.reconnect, .ack): if departure.isRunning { open(.pushPull(isJoin: true), to: stream.address) }
     case (.joinNameCheck(let id), .ack): endNameCheck(of: id, isAnswered: true)
     case (.pushPull, .pushPull(let state)): merge(state, from: stream.address)
     case (.nameRelease, .pushPull): break
@@ -83,7 +85,7 @@ extension GossipNode {
     case .joinNameCheck(let id): endNameCheck(of: id, isAnswered: false)
     case .joinRecheck(let id):
       if joins[id] != nil { timers.schedule(.joinRecheck(id), at: now + configuration.timing.gossipInterval) }
-    case .probe, .pushPull, .nameRelease: break
+    case .probe, .reconnect, .pushPull, .nameRelease: break
     }
   }
 
@@ -148,7 +150,7 @@ extension GossipNode {
         return fail(outgoing.value, .thisNode)
       }
       if state.isJoin { noteDkronMembers(in: state) }
-      write(.pushPull(localState(isJoin: state.isJoin, origin: 0)), on: id)
+      write(.pushPull(reply(to: state)), on: id)
       close(id)
       // In the first step of a join, the other node only reads the state.
       if !state.nodes.isEmpty || !state.userState.isEmpty { merge(state, from: sender) }

@@ -69,7 +69,7 @@ package struct GossipNode: Sendable {
     case .packet(let packet, let sender): handle(packet, from: sender)
     case .stream(let id, let event): handle(event, of: id)
     case .deadlineReached: break
-    case .join(let id, let seed): beginJoin(id, seed)
+    case .join(let id, let seed, let terms): beginJoin(id, seed, terms)
     case .cancelJoin(let id): removeJoin(id)
     case .leave: beginLeave()
     case .changeAddress(let address): changeAddress(to: address)

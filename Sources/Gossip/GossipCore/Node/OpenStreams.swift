@@ -5,6 +5,8 @@ struct OutgoingStream: Sendable {
   enum Purpose: Sendable {
     /// Ping a member that has not answered a packet.
     case probe(sequence: UInt32, target: String)
+    /// Ping a failed member at its last address, which another node may have now.
+    case reconnect(name: String)
     /// Exchange the full state with a member.
     case pushPull(isJoin: Bool)
     /// Tell a member that this node has left an address where the member lists it as failed.

@@ -52,12 +52,14 @@ extension GossipNode {
 
   /// Sometimes exchanges the state with a random failed member, to reunite the cluster after a network partition. Since
   /// all live members do this, each one does it less often the more of them there are.
+  ///
+  /// Unlike Serf, it first makes sure that the node at the address has the name of that member.
   mutating func reconnect() {
     timers.schedule(.reconnect, at: now + GossipTiming.reconnectInterval)
     guard departure.isRunning else { return }
     let failed: [Member] = roster.failed
     guard !failed.isEmpty, random.fraction() * Double(roster.liveCount) < Double(failed.count) else { return }
     let member = failed[random.index(below: failed.count)]
-    open(.pushPull(isJoin: true), to: PeerAddress(member.address, port: member.port))
+    open(.reconnect(name: member.name), to: PeerAddress(member.address, port: member.port))
   }
 }

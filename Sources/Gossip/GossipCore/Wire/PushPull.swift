@@ -1,3 +1,4 @@
+package import JoinMembership
 internal import MessagePack
 
 /// The full state that two nodes exchange over a stream.
@@ -37,6 +38,13 @@ extension PushPull {
   /// An empty state, which only asks for the state of the receiver.
   package static let empty: PushPull = PushPull(isJoin: false)
 
+  /// Returns a state from which the receiver learns of a member that has left. Only a live node can leave.
+  package static func leave(of record: NodeState) -> PushPull {
+    var (alive, left) = (record, record)
+    (alive.state, left.state) = (.alive, .left)
+    return PushPull(isJoin: false, nodes: [alive, left])
+  }
+
   /// The message with which the node that has this state would join another one.
   package var asJoin: PushPull { PushPull(isJoin: true, nodes: nodes, userState: userState) }
 
@@ -49,6 +57,28 @@ extension PushPull {
   /// Returns a join intent that is newer than all intents that the sender has seen; nil if it does not use Serf.
   package func joinIntent(of name: String) -> StreamMessage? {
     serfState.map { .user(SerfMessage.join(JoinIntent(time: $0.time, node: name)).encoded) }
+  }
+
+  /// Returns an intent that marks a failed member as left; nil if the sender does not use Serf.
+  package func leaveIntent(of name: String, prune: Bool) -> StreamMessage? {
+    serfState.map { state in
+      // The time of a leave that Serf has learned from another state can be as high as its clock.
+      let time: UInt64 = max(state.time, min(state.statusTimes[name] ?? 0, .max - 1) + 1)
+      return .user(SerfMessage.leave(LeaveIntent(time: time, node: name, prune: prune)).encoded)
+    }
+  }
+
+  /// What the sender knows about its cluster.
+  package var view: ClusterView {
+    let serf: SerfState? = serfState
+    let members: [Member] = nodes.map { node in
+      let isLive: Bool = !node.state.isDeadOrLeft
+      // Other programs than Serf have their own use for these bytes.
+      return Member(
+        name: node.name, address: node.address.address, port: node.address.port,
+        tags: isLive && serf != nil ? MemberTags.decode(node.meta) : [:], status: isLive ? .alive : .failed)
+    }
+    return ClusterView(members, otherNames: (serf?.statusTimes ?? [:]).keys)
   }
 
   private var serfState: SerfState? {

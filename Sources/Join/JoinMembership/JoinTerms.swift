@@ -1,0 +1,85 @@
+package import JoinPrimitives
+
+/// Decides whether a seed is joined, after its state was read and before anything is sent to it.
+package struct JoinTerms: Sendable, Equatable {
+  /// Why a seed is dialed.
+  package enum Source: Sendable {
+    /// An entry has found it.
+    case entry
+    /// A member had its address. Another node may have it now.
+    case memory
+    /// An operator has asked for this join, and so may merge two clusters.
+    case command
+  }
+
+  package var source: Source
+  /// The names of members that this node has known, and may have forgotten in a restart.
+  package var savedNames: Set<String>
+  /// Whether the seed may wait until the others were read.
+  package var mayPostpone: Bool = false
+
+  package init(source: Source = .entry, savedNames: Set<String> = []) {
+    self.source = source
+    self.savedNames = savedNames
+  }
+
+  /// Returns why the seed must be left alone; nil if it may be joined. `program` is the name of this program.
+  package func refusal(of seed: ClusterView, by own: ClusterView, program: String = "dkron") -> SeedOutcome.Result? {
+    let knowsSavedName: Bool = !savedNames.isDisjoint(with: seed.names)
+    // A peers file of an earlier version has no names.
+    if source == .memory, !savedNames.isEmpty, !knowsSavedName {
+      return .failed(
+        reason: "a member had this address, but the node there knows none of the members; if it is one, add it to the "
+          + "entries")
+    }
+    guard source != .command, !knowsSavedName, own.names.isDisjoint(with: seed.names) else { return nil }
+    let reasons: [String] = own.formedGroups.intersection(seed.formedGroups).map { group in
+      let others: [Member] = seed.servers[group] ?? []
+      let address: String = others.min { $0.name < $1.name }.map { "\($0.endpoint)" } ?? ""
+      return "two clusters: this one has the \(group.product.name ?? "") servers "
+        + "\(ClusterView.describe(own.servers[group] ?? [])), and the other one \(ClusterView.describe(others)); "
+        + "correct the entries, or merge them on purpose with '\(program) join \(address)'"
+    }
+    return reasons.min().map { .otherCluster(reason: $0) }
+  }
+}
+
+extension ClusterView {
+  /// If a join with the seed could lead to a first election, returns how many servers for it the seed knows.
+  ///
+  /// Such a join should wait for the other seeds. One of them may have a leader, and new servers that meet each other
+  /// first would elect a second one.
+  package func serversBeforeElection(at seed: ClusterView) -> Int? {
+    let waiting: [RaftGroup] = [self, seed].flatMap { $0.servers.filter { $0.value.expectedServers != nil }.keys }
+    let open: Set<RaftGroup> = Set(waiting).subtracting(formedGroups).subtracting(seed.formedGroups)
+    return open.isEmpty ? nil : open.reduce(0) { $0 + (seed.servers[$1]?.count ?? 0) }
+  }
+}
+
+/// The end of an exchange with one seed.
+package enum ExchangeResult: Sendable, Equatable {
+  case finished(SeedOutcome.Result)
+  /// The seed was only read, and is tried again after the others. One that knows more servers comes first.
+  case postponed(servers: Int)
+}
+
+/// What the caller of a join knows about its seeds.
+package struct JoinContext: Sendable {
+  /// Returns the terms for a seed at this moment.
+  package let terms: @Sendable (Seed) -> JoinTerms
+  /// Returns whether a lookup still runs, and so may add seeds.
+  package let expectsSeeds: @Sendable () -> Bool
+
+  package init(
+    terms: @escaping @Sendable (Seed) -> JoinTerms = { _ in JoinTerms() },
+    expectsSeeds: @escaping @Sendable () -> Bool = { false }
+  ) {
+    self.terms = terms
+    self.expectsSeeds = expectsSeeds
+  }
+
+  /// Joins through a driver, which gets this context if it can use it.
+  package func join(_ seeds: AsyncStream<[Seed]>, with driver: any MembershipDriver) -> AsyncStream<SeedOutcome> {
+    (driver as? any GuardedDriver)?.join(seeds, in: self) ?? driver.join(seeds)
+  }
+}

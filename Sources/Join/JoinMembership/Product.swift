@@ -1,0 +1,68 @@
+/// The kind of program that a member is, as its tags show.
+package enum Product: Sendable {
+  case dkron
+  case consulLAN
+  case consulWAN
+  case nomad
+  /// Any other program that is built on Serf.
+  case serf
+  /// A program without Serf, such as Alertmanager. Only its state shows this.
+  case memberlist
+
+  package init(of member: Member) {
+    // A plain Serf agent may have any role, but has no tag for a version.
+    self =
+      switch member.tags["role"] {
+      case _ where DkronTags.markDkron(member.tags): .dkron
+      case _ where member.tags["vsn"] == nil: .serf
+      case "consul": Self.isInWANPool(member) ? .consulWAN : .consulLAN
+      case "node": .consulLAN
+      case "nomad": .nomad
+      default: .serf
+      }
+  }
+
+  /// In the WAN pool, a server of Consul adds its datacenter to its name. In the LAN pool, a name may end so by chance,
+  /// but there the server has a tag for its WAN port, unless that is turned off.
+  private static func isInWANPool(_ member: Member) -> Bool {
+    member.name.hasSuffix(".\(member.tags["dc"] ?? "")") && member.tags["wan_join_port"] == nil && member.port != 8301
+  }
+
+  /// Nil for programs that may be members of any cluster.
+  package var name: String? {
+    switch self {
+    case .dkron: "Dkron"
+    case .consulLAN, .consulWAN: "Consul"
+    case .nomad: "Nomad"
+    case .serf, .memberlist: nil
+    }
+  }
+}
+
+/// Identifies the servers that elect one leader: those of a region of Dkron or Nomad, or of a datacenter of Consul.
+package struct RaftGroup: Sendable, Hashable {
+  package let product: Product
+  private let place: String
+
+  /// Returns the group of a server; nil for other members.
+  package init?(of member: Member) {
+    product = Product(of: member)
+    switch product {
+    case .dkron where member.tags["server"] == "true", .nomad: place = member.tags["region"] ?? ""
+    case .consulLAN where member.tags["role"] == "consul": place = member.tags["dc"] ?? ""
+    default: return nil
+    }
+  }
+}
+
+extension Collection<Member> {
+  /// The number of servers that these servers wait for before their first election; nil if none says so.
+  package var expectedServers: Int? {
+    compactMap { $0.tags["expect"].flatMap { Int($0) } }.filter { $0 > 0 }.max()
+  }
+
+  /// Whether these live servers of one group can have elected a leader without any other server.
+  package var formCluster: Bool {
+    contains { $0.tags["bootstrap"] != nil || $0.tags["expect"] == "1" } || expectedServers.map { count >= $0 } == true
+  }
+}

@@ -1,0 +1,48 @@
+import JoinDiscovery
+package import JoinPrimitives
+import Synchronization
+
+/// Finds all addresses of some entries, for decisions that depend on what they do not find.
+package actor CompleteLookup {
+  /// The reason why addresses may be missing.
+  package struct Failure: Error, CustomStringConvertible {
+    package let description: String
+  }
+
+  private var hold = Hold<ContinuousClock.Instant>()
+  /// The failure that has caused the hold.
+  private var failure: Failure?
+
+  package init() {}
+
+  /// Looks up the entries one after the other. After an error that more requests would make worse, it repeats that
+  /// error for as long as the retry loop would hold the entry.
+  package func run(_ sources: [any LoopSource], joinPort: UInt16?) async throws(Failure) -> Set<HostPort> {
+    if let failure, hold.remaining(at: .now) != nil { throw failure }
+    let found = Found()
+    for source in sources {
+      let report: EntryReport = await source.lookUp { page in
+        found.state.withLock { state in
+          state.endpoints.formUnion(page.seeds.map { HostPort($0.address, port: $0.port ?? joinPort) })
+          if page.isPartial { state.isPartial = true }
+        }
+      }
+      if let error = report.error {
+        let failure = Failure(description: "\(source.entry.label): \(report.summary)")
+        _ = hold.record(error, at: .now)
+        self.failure = failure
+        throw failure
+      }
+      if found.state.withLock({ $0.isPartial }) {
+        let remedy: String = report.warnings.first ?? "remove max=, or see what 'dkron discover' skips"
+        throw Failure(description: "\(source.entry.label): the results may be incomplete; \(remedy)")
+      }
+    }
+    hold = Hold()
+    return found.state.withLock { $0.endpoints }
+  }
+
+  private final class Found: Sendable {
+    let state: Mutex<(endpoints: Set<HostPort>, isPartial: Bool)> = Mutex(([], false))
+  }
+}

@@ -1,0 +1,128 @@
+import JoinMembership
+import Testing
+
+@testable import GossipCore
+
+@Suite("A node sends its state to no stranger, and no node its name at another address")
+struct StrangerTests {
+  private static let serf = SerfMessage.state(SerfState(time: 1, eventTime: 1, queryTime: 1)).encoded
+  private static let tags = ["role": "dkron", "server": "true", "expect": "3", "port": "6868"]
+  private var test = TestNode()
+
+  private func cluster(_ hosts: ClosedRange<UInt8>, tags: [String: String] = tags) throws -> PushPull {
+    let nodes = try hosts.map { host in
+      var record = TestNode.record(host)
+      record.meta = try MemberTags.encode(tags)
+      return record
+    }
+    return PushPull(isJoin: false, nodes: nodes, userState: Self.serf)
+  }
+
+  /// Begins a join, and lets the seed answer the read. Returns the stream on which the node announces itself, if any.
+  private mutating func read(_ state: PushPull, at host: UInt8, _ terms: JoinTerms = JoinTerms()) throws -> StreamID? {
+    test.step(.join(JoinID(UInt64(host)), TestNode.peerAddress(host), terms))
+    let read = try #require(test.openedStreams.last).id
+    test.effects = []
+    test.step(.stream(read, .message(.pushPull(state))))
+    return test.openedStreams.first?.id
+  }
+
+  private var reason: String {
+    for case .joinFinished(_, let result) in test.effects {
+      return result.failureReason ?? result.otherClusterReason ?? ""
+    }
+    return ""
+  }
+
+  @Test("The address of a failed member gets the state only if that member answers", arguments: [true, false])
+  mutating func reconnect(isMember: Bool) throws {
+    test.addMembers(2)
+    test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n3")))
+    while test.openedStreams.isEmpty { test.advance(by: .seconds(1)) }
+    let check = try #require(test.openedStreams.last).id
+    test.step(.stream(check, .opened))
+    #expect(try test.sentMessage(on: check) == .ping(test.node.ping("n2", 0)))
+    test.effects = []
+    test.step(.stream(check, isMember ? .message(.ack(Ack(sequence: 0))) : .closed))
+    #expect(test.openedStreams.map(\.to) == (isMember ? [TestNode.peerAddress(2)] : []))
+    for stream in test.openedStreams {
+      test.step(.stream(stream.id, .opened))
+      #expect(try test.sentMessage(on: stream.id)?.pushPull?.nodes.count == 2)
+    }
+  }
+
+  @Test(
+    "A second cluster with its own servers is joined only on request, or if it knows a saved name",
+    arguments: [(JoinTerms(), false), (JoinTerms(source: .command), true), (JoinTerms(savedNames: ["n12"]), true)])
+  mutating func twoClusters(terms: JoinTerms, isJoined: Bool) throws {
+    _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
+    let announcement = try read(cluster(11...13), at: 11, terms)
+    #expect((announcement != nil) == isJoined && reason.hasPrefix("two clusters: ") != isJoined)
+    if let announcement { test.step(.stream(announcement, .message(.pushPull(try cluster(11...13))))) }
+    #expect(test.logEvents.count { if case .clustersMerged = $0 { true } else { false } } == (isJoined ? 1 : 0))
+  }
+
+  @Test("After a server has failed, the other cluster is joined")
+  mutating func failedServer() throws {
+    _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
+    test.receive(.dead(Accusation(incarnation: 1, node: "n4", from: "n3")))
+    #expect(try read(cluster(11...13), at: 11) != nil)
+  }
+
+  @Test("Two joins at the same time do not unite two clusters")
+  mutating func bridge() throws {
+    #expect(try read(cluster(2...4), at: 2) != nil)
+    #expect(try read(cluster(2...4), at: 3) != nil)
+    #expect(try read(cluster(11...13), at: 11) == nil && reason.hasPrefix("two clusters: "))
+  }
+
+  @Test("A saved address gets nothing if its node knows none of the saved names", arguments: ["gone", "n12"])
+  mutating func savedAddress(name: String) throws {
+    let announcement = try read(cluster(11...12, tags: [:]), at: 11, JoinTerms(source: .memory, savedNames: [name]))
+    #expect((announcement == nil) == (name == "gone"))
+  }
+
+  @Test("A seed with too few servers waits for the other seeds", arguments: [12, 13] as [UInt8])
+  mutating func postponed(last: UInt8) throws {
+    var terms = JoinTerms()
+    terms.mayPostpone = true
+    #expect((try read(cluster(11...last), at: 11, terms) == nil) == (last == 12))
+    #expect(test.effects.contains(.joinPostponed(JoinID(11), servers: 2)) == (last == 12))
+  }
+
+  // MARK: - Names
+
+  private let replacement = PushPull(isJoin: true, nodes: [TestNode.record(9, name: "n2")])
+
+  @Test("A replacement is not joined before the member with its name has failed", arguments: [true, false])
+  mutating func replaced(hasFailed: Bool) throws {
+    test.addMembers(2, 3)
+    if hasFailed { test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n3"))) }
+    #expect((try read(replacement, at: 9, JoinTerms(source: .command)) != nil) == hasFailed)
+    #expect(
+      reason.hasPrefix("name conflict: this node lists 'n2' at 10.0.0.2:8946, and the seed at 10.0.0.9") != hasFailed)
+  }
+
+  @Test("Neither is it while a join with the cluster that lists that member runs")
+  mutating func replacedInOtherJoin() throws {
+    #expect(try read(cluster(2...3, tags: [:]), at: 3) != nil)
+    #expect(try read(replacement, at: 9) == nil && reason.hasPrefix("name conflict"))
+  }
+
+  @Test("A record that arrives in the middle of a join is not sent")
+  mutating func lateRecord() throws {
+    let announcement = try #require(try read(replacement, at: 9))
+    test.addMembers(2, 3)
+    test.step(.stream(announcement, .opened))
+    #expect(try test.sentMessage(on: announcement)?.pushPull?.nodes.map(\.name).sorted() == ["local", "n3"])
+  }
+
+  @Test("A Serf agent that joins does not get its name at another address", arguments: [0, 1] as [UInt64])
+  mutating func reply(origin: UInt64) throws {
+    test.addMembers(2, 3)
+    var request = replacement
+    request.origin = origin
+    let names = try test.receiveOnStream(.pushPull(request))?.pushPull?.nodes.map(\.name).sorted()
+    #expect(names == (origin == 0 ? ["local", "n3"] : ["local", "n2", "n3"]))
+  }
+}

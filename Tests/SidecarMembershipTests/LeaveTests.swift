@@ -1,0 +1,162 @@
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import Logging
+import Testing
+
+@testable import GossipCore
+@testable import SidecarMembership
+
+@Suite("A sidecar marks failed members as left", .timeLimit(.minutes(30)))
+struct LeaveTests {
+  private static let (live, dead) = (members(1...3, Tags.dkron()), members(4...4, Tags.dkron(), .dead))
+
+  private func network(_ nodes: [NodeState], unknown: [String] = []) -> FakeNetwork {
+    FakeNetwork([1: FakeNode(nodes[0], Array(nodes.dropFirst())).withSerf(also: unknown, time: 7)])
+  }
+
+  @Test(
+    "force-leave gives the program an intent that is new to it",
+    arguments: [("n4", false), ("n5", false), ("n5", true), ("old", false)])
+  func forceLeave(name: String, prune: Bool) async throws {
+    let network = network(Self.live + Self.dead + members(5...5, Tags.worker, .dead), unknown: ["old"])
+    try await network.sidecar.forceLeave(name, prune: prune)
+    #expect(network[1]?.leaves == [LeaveIntent(time: 8, node: name, prune: prune)])
+  }
+
+  @Test(
+    "force-leave refuses what would do harm or nothing",
+    arguments: [
+      ("n1", false, "'n1' is alive"), ("n2", false, "'n2' is alive"), ("n5", false, "'n5' is alive"),
+      ("n9", false, "unknown member 'n9'"), ("n4", true, "'n4' is a Dkron server"),
+      ("n6", true, "'n6' is a Dkron server"), ("old", true, "'old' may be a Dkron server"),
+    ])
+  func refusal(name: String, prune: Bool, reason: String) async {
+    let others = members(5...5, [:], .suspect) + members(6...6, Tags.dkron(), .left)
+    let network = network(Self.live + Self.dead + others, unknown: ["old"])
+    let error = await #expect(throws: MembershipError.self) { try await network.sidecar.forceLeave(name, prune: prune) }
+    #expect(error?.message.hasPrefix(reason) == true && network[1]?.leaves == [])
+  }
+
+  @Test(
+    "A server that never knew the dead one learns that it has left, but not before a first election", arguments: [3, 4])
+  func laterServer(expect: Int) async throws {
+    let live = members(1...3, Tags.dkron(expect: expect))
+    let network = FakeNetwork(clusters: live + Self.dead)
+    network.hosts.change { $0[3] = FakeNode(live[2], live[0], live[1]).withSerf() }
+    try await network.sidecar.forceLeave("n4", prune: false)
+    #expect(network.receivers == (expect == 3 ? [3] : []))
+    #expect(
+      network[3]?.received.flatMap(\.nodes).map { "\($0.name) \($0.state)" }
+        == (expect == 3 ? ["n4 alive", "n4 left"] : []))
+  }
+
+  @Test("force-leave needs Serf")
+  func withoutSerf() async {
+    let network = FakeNetwork([1: FakeNode(Self.live[0], Self.dead)])
+    let error = await #expect(throws: MembershipError.self) { try await network.sidecar.forceLeave("n4", prune: false) }
+    #expect(error?.message == "the program is not built on Serf")
+  }
+
+  // MARK: - Dead servers
+
+  private let lookups = AwaitableValue(0)
+
+  /// Removes dead servers after 10 s, while `body` lets time pass. `found` are the hosts of the entries; nil fails.
+  private func removing(
+    _ network: FakeNetwork, found: [UInt8]? = [1, 2, 3],
+    _ body: (_ pass: (Int) async throws -> Void) async throws -> Void
+  ) async throws {
+    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(10)) { [lookups] in
+      lookups.change { $0 += 1 }
+      guard let found else { throw MembershipError(.unavailable, "no answer", remedy: "wait") }
+      return Set(found.map { PeerAddress.host($0).endpoint })
+    }
+    try await network.clock.waitForSleepers(count: 1)
+    try await body { seconds in
+      for _ in 0..<seconds {
+        _ = try? await network.sidecar.readProgram()
+        try await network.readAgain()
+      }
+    }
+  }
+
+  @Test("Dead servers are removed one at a time, each after its own lookup, and with a log line")
+  func oneAtATime() async throws {
+    let network = network(Self.live + members(4...5, Tags.dkron(), .dead))
+    try await removing(network) { pass in
+      for (seconds, names) in [(10, []), (1, ["n4"]), (4, ["n4"]), (1, ["n4", "n5"]), (100, ["n4", "n5"])] {
+        try await pass(seconds)
+        #expect(network[1]?.leaves.map(\.node) == names && lookups.current == names.count)
+        #expect(network.log.texts(.warning).count { $0.hasPrefix("dead server removed") } == names.count)
+      }
+    }
+  }
+
+  @Test(
+    "The time begins anew when the server has returned, or the program could not be read", arguments: [true, false])
+  func interruption(hasReturned: Bool) async throws {
+    let network = network(Self.live + Self.dead)
+    let before = network[1]
+    try await removing(network) { pass in
+      try await pass(9)
+      network.hosts.change { if hasReturned { $0[1]?.nodes["n4"]?.state = .alive } else { $0[1] = nil } }
+      try await pass(1)
+      network.hosts.change { $0[1] = before }
+      try await pass(10)
+      #expect(network[1]?.leaves == [])
+      try await pass(1)
+      #expect(network[1]?.leaves.map(\.node) == ["n4"])
+    }
+  }
+
+  @Test("A dead server is removed if its replacement has its address")
+  func reusedAddress() async throws {
+    let network = network(Self.live + [NodeState("old", at: 3, .dead, tags: Tags.dkron())])
+    try await removing(network) { pass in try await pass(11) }
+    #expect(network[1]?.leaves.map(\.node) == ["old"])
+  }
+
+  struct Objection: Sendable, CustomTestStringConvertible {
+    let testDescription: String
+    var nodes = LeaveTests.live + LeaveTests.dead
+    var unknown: [String] = []
+    var found: [UInt8]? = [1, 2, 3]
+    /// The lookups in five minutes: after 0, 5, 15, 35 and 75 s, and then once a minute.
+    var lookups = 0
+  }
+
+  private static let objections = [
+    Objection(testDescription: "only 2 of 3 expected servers", nodes: live[..<2] + dead),
+    Objection(
+      testDescription: "only 2 of 3 expected", nodes: live[..<2] + dead + members(5...5, Tags.dkron(region: "west"))),
+    Objection(testDescription: "only 3 of 6 servers are alive;", nodes: live + members(4...6, Tags.dkron(), .dead)),
+    Objection(testDescription: "only 3 of 6 servers are alive, if", unknown: ["a", "b"]),
+    Objection(
+      testDescription: "no live server has the tag expect", nodes: members(1...3, Tags.dkron(expect: nil)) + dead),
+    Objection(testDescription: "the entries still find it", found: [1, 2, 3, 4], lookups: 8),
+    Objection(testDescription: "the entries do not find the live server 'n2'", found: [1, 3], lookups: 8),
+    Objection(testDescription: "no answer", found: nil, lookups: 8),
+  ]
+
+  @Test("A dead server is kept, with one warning and few lookups", arguments: objections)
+  func kept(objection: Objection) async throws {
+    let network = network(objection.nodes, unknown: objection.unknown)
+    try await removing(network, found: objection.found) { pass in try await pass(300) }
+    #expect(network[1]?.leaves == [] && lookups.current == objection.lookups)
+    #expect(
+      network.log.texts(.warning).map { $0.hasPrefix("dead server kept | \(objection.testDescription)") } == [true])
+  }
+
+  @Test(
+    "Workers, servers of other regions, and other programs stay",
+    arguments: [
+      (live + members(4...4, Tags.worker, .dead), 0), (live + members(4...4, Tags.dkron(region: "west"), .dead), 0),
+      (members(1...3, Tags.nomad()) + members(4...4, Tags.nomad(), .dead), 1),
+    ])
+  func others(nodes: [NodeState], warnings: Int) async throws {
+    let network = network(nodes)
+    try await removing(network) { pass in try await pass(30) }
+    #expect(network[1]?.leaves == [] && lookups.current == 0 && network.log.texts(.warning).count == warnings)
+  }
+}
