@@ -87,7 +87,14 @@ struct StrangerTests {
     var terms = JoinTerms()
     terms.mayPostpone = true
     #expect((try read(cluster(11...last), at: 11, terms) == nil) == (last == 12))
-    #expect(test.effects.contains(.joinPostponed(JoinID(11), servers: 2)) == (last == 12))
+    #expect(test.effects.contains(.joinPostponed(JoinID(11), SeedRank(isFamiliar: false, servers: 2))) == (last == 12))
+  }
+
+  @Test("After a restart, so does a cluster that knows no saved name", arguments: ["n2", "n12"])
+  mutating func restarted(savedName: String) throws {
+    var terms = JoinTerms(savedNames: [savedName])
+    terms.mayPostpone = true
+    #expect((try read(cluster(11...13), at: 11, terms) == nil) == (savedName == "n2"))
   }
 
   // MARK: - Names

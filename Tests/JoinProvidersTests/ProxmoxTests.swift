@@ -85,6 +85,7 @@ import Testing
     let pages = try await ProviderLookup().run("\(Self.entry) tag_name=dkron", cluster)
     #expect(pages.addresses == ["10.0.0.1", "10.0.0.2", "10.0.0.4"])
     #expect(pages.skipped == ["not running": 1, "without the tag": 1].merging([reason: 1], uniquingKeysWith: +))
+    #expect(pages.contains(where: \.isPartial) == ["without a guest agent", "on an unreachable node"].contains(reason))
     #expect(cluster.requests.count == 5, "the request is not repeated")
   }
 

@@ -27,5 +27,8 @@ struct CompleteLookupTests {
       #expect(failure?.description.hasPrefix("b: ") == true)
     }
     #expect(second.lookupCount == lookups)
+    await lookup.reload()
+    _ = try? await lookup.run([second], joinPort: 7)
+    #expect(second.lookupCount == lookups + 1)
   }
 }

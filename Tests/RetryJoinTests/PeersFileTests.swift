@@ -198,6 +198,16 @@ struct PeersFileTests {
     }
   }
 
+  @Test("A file that could not be read at the start gives its names together with its peers")
+  func lateNames() throws {
+    try withFolder {
+      let store = PeersFileStore(file: file(), logger: LogCapture().logger)
+      store.readNames()
+      try file().store(peers)
+      #expect(store.read().count == 2 && store.savedNames == ["b", "c"])
+    }
+  }
+
   @Test("Of members that come and go, the newest names stay, and the longest still fit into the file")
   func nameLimit() throws {
     try withFolder {

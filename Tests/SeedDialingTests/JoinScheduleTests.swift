@@ -1,3 +1,4 @@
+import JoinMembership
 import JoinPrimitives
 import Testing
 
@@ -31,8 +32,9 @@ struct JoinScheduleTests {
   func postponed(endsInTime: Bool) {
     var schedule = schedule(3)
     let seeds = startExchanges(&schedule)
-    schedule.postpone(seeds[0], servers: 1)
-    schedule.postpone(seeds[1], servers: 2)
+    schedule.postpone(seeds[0], rank: SeedRank(isFamiliar: false, servers: 1))
+    schedule.postpone(seeds[1], rank: SeedRank(isFamiliar: false, servers: 2))
+    schedule.markLate(seeds[1])
     #expect(schedule.reviewPostponed { false } == true)
     _ = schedule.endExchange(with: seeds[2], hasJoined: false)
     for _ in 0..<(endsInTime ? 5 : 200) {

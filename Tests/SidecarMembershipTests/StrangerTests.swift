@@ -158,6 +158,30 @@ struct StrangerTests {
     #expect(network[2]?.requests != 0 && network.receivers == [])
   }
 
+  // MARK: - Restarts
+
+  @Test(
+    "A restarted node returns to its own cluster, also if all of that have restarted", arguments: [true, false],
+    [Tags.dkron(), Tags.worker])
+  func restart(isAlone: Bool, tags: [String: String]) async {
+    let own = members(21...23, Tags.dkron())
+    let network =
+      isAlone
+      ? FakeNetwork(clusters: members(1...1, tags), Self.green, own)
+      : FakeNetwork(clusters: members(1...1, tags), Self.green, [own[0]], [own[1]], [own[2]])
+    let results = await network.join(11, 21, 22, 23, on: JoinTerms(savedNames: ["n21", "n22", "n23"]))
+    #expect(network.isJoined(to: 21) && !network.receivers.contains(11), "\(results)")
+  }
+
+  @Test("It waits while its own cluster blocks it, but not for an equal seed", arguments: ["n21", "gone"])
+  func blockedAfterRestart(savedName: String) async {
+    let own = members(21...23, Tags.dkron()) + [NodeState("n1", at: 9)]
+    let network = FakeNetwork(clusters: members(1...1, Tags.worker), Self.green, own)
+    _ = await network.join(21, on: JoinTerms(savedNames: [savedName]))
+    _ = await network.join(11, on: JoinTerms(savedNames: [savedName]))
+    #expect(network.isJoined(to: 11) == (savedName == "gone"))
+  }
+
   // MARK: - New servers
 
   @Test(

@@ -43,9 +43,8 @@ extension NodeService {
   func removeDeadServers(of node: ClusterNode) async {
     let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
     guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
-    let lookup = CompleteLookup()
     await driver.sidecar.removeDeadServers(after: delay) {
-      try await node.findAll(self.configuration.entries.map(\.entry), with: lookup)
+      try await node.findAll(self.configuration.entries.map(\.entry), with: self.deadServerLookup)
     }
   }
 }

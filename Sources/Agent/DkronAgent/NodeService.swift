@@ -43,6 +43,7 @@ final class NodeService: Service {
   let feed: LogFeed
   let logger: Logger
   let state: Mutex<State>
+  let deadServerLookup: CompleteLookup = .init()
   /// An element for each change of the state that systemd needs soon. If the reader is slow, it receives only one.
   let changes = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
   /// Finishes when `run` ends.
@@ -119,6 +120,7 @@ final class NodeService: Service {
       state.hasReloadFailed = false
       return (state.configuration.changes(to: new), state.node)
     }
+    await deadServerLookup.reload()
     if let node { await applyConfiguration(to: node) }
     return changes
   }

@@ -35,7 +35,8 @@ enum Proxmox: DiscoveryProvider {
     }
     let machines = others.removeElements { $0.hasTags(tag, filter) && $0.status == "running" }
     var page = SeedPage(others, origin: "token from \(options.origin(of: apiToken))") { machine in
-      .skipped(machine.hasTags(tag, filter) ? "not running" : "without the tag")
+      guard machine.hasTags(tag, filter) else { return .skipped("without the tag") }
+      return .skipped(machine.status == "unknown" ? "on an unreachable node" : "not running")
     }
     page.warnings = warnings
     page.rowCount += machines.count
@@ -54,6 +55,7 @@ enum Proxmox: DiscoveryProvider {
       }
     }
     for result in results { page.add(result) }
+    page.markPartial(ifSkipped: "on an unreachable node", "without a guest agent")
     try await report(page)
     if let failure = failures.first { throw failure }
   }

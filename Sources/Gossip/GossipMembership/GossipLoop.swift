@@ -160,7 +160,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       snapshot.send(.changed(changes.filter { $0.kind != .removed }.map(\.member)))
       log.note(changes)
     case .joinFinished(let id, let result): endJoin(id, .finished(result))
-    case .joinPostponed(let id, let servers): endJoin(id, .postponed(servers: servers))
+    case .joinPostponed(let id, let rank): endJoin(id, .postponed(rank))
     case .left:
       hasLeft = true
       snapshot.update(from: node)

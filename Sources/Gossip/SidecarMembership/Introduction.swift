@@ -15,8 +15,8 @@ struct Introduction: Sendable {
     /// The name of the seed; nil if it is unknown.
     let name: String?
     let obstacle: Obstacle
-    /// Whether its cluster has the servers that the program lacks.
-    var hasServers: Bool
+    /// The rank of its cluster if that has the servers that the program lacks.
+    var rank: SeedRank?
   }
 
   /// The most names that are tried on a seed, which logs a warning for each wrong one.
@@ -25,6 +25,7 @@ struct Introduction: Sendable {
   private static let serverLimit: Int = 8
 
   private let seed: PeerAddress
+  private let terms: JoinTerms
   /// The name of the seed; nil if it is unknown.
   private let name: String?
   private let client: MemberlistClient
@@ -33,8 +34,11 @@ struct Introduction: Sendable {
   private var remote: RemoteState
 
   /// Reads both sides. Throws `MembershipError` if the program fails, or `StreamRequest.Failure` if the seed does.
-  init(to seed: PeerAddress, readProgram: @escaping @Sendable () async throws -> ProgramState) async throws {
+  init(to seed: PeerAddress, on terms: JoinTerms, readProgram: @escaping @Sendable () async throws -> ProgramState)
+    async throws
+  {
     self.seed = seed
+    self.terms = terms
     self.readProgram = readProgram
     program = try await readProgram()
     (remote, client) = try await program.read(seed: seed)
@@ -44,15 +48,19 @@ struct Introduction: Sendable {
 
   /// Returns the result for the seed. Throws `Blocked`, or the same errors as the initializer.
   ///
-  /// - Parameter checksServers: whether a server that does not answer blocks the join.
-  mutating func run(on terms: JoinTerms, checksServers: Bool, logger: Logger) async throws -> ExchangeResult {
+  /// - Parameters:
+  ///   - awaited: the highest rank among the blocked seeds. A seed of a lower one is postponed in any case.
+  ///   - checksServers: whether a server that does not answer blocks the join.
+  mutating func run(awaited: SeedRank?, checksServers: Bool, logger: Logger) async throws -> ExchangeResult {
     if name == program.record.name, remote.lists(program.record) { return .finished(.thisNode) }
     if let reason = seedProducts.lazy.compactMap(program.product.mismatch).first {
       return .finished(.otherCluster(reason: reason))
     }
     let (own, other) = (program.state.message.view, remote.message.view)
     if let refusal = terms.refusal(of: other, by: own, program: ProgramName.current) { return .finished(refusal) }
-    if terms.mayPostpone, let servers = own.serversBeforeElection(at: other) { return .postponed(servers: servers) }
+    if let rank = terms.rank(of: other, by: own), terms.mayPostpone || rank < awaited ?? rank {
+      return .postponed(rank)
+    }
     // A join that ends with an error may still have united the two.
     defer {
       let isUnited: Bool = remote.lists(program.record) && other.live[program.record.name] == nil || isListedByProgram
@@ -146,7 +154,7 @@ struct Introduction: Sendable {
   }
 
   private func blocked(by obstacle: Obstacle) -> Blocked {
-    Blocked(name: name, obstacle: obstacle, hasServers: program.mustFirstJoin(remote))
+    Blocked(name: name, obstacle: obstacle, rank: program.rankWithServers(of: remote, on: terms))
   }
 
   /// Returns the result if one side does not list the other. Only its own log has the cause.

@@ -28,10 +28,11 @@ struct ProgramState: Sendable {
       || intentTime < earlier.intentTime || others.count { state.nodes[$0.name] == nil } * 2 > others.count
   }
 
-  /// Returns whether a seed's cluster has its servers, while that of the program has not.
-  func mustFirstJoin(_ seed: RemoteState) -> Bool {
+  /// Returns the rank of a seed whose cluster has its servers, while that of the program has not; nil for others.
+  func rankWithServers(of seed: RemoteState, on terms: JoinTerms) -> SeedRank? {
     let (own, other) = (state.message.view, seed.message.view)
-    return !other.formedGroups.isSubset(of: own.formedGroups) && own.serversBeforeElection(at: other) == nil
+    if other.formedGroups.isSubset(of: own.formedGroups) || own.serversBeforeElection(at: other) != nil { return nil }
+    return SeedRank(isFamiliar: terms.recognizes(other))
   }
 
   /// Reads a seed with the encryption that the program itself would use, and also returns a client for that.

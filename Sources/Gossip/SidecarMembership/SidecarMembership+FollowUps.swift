@@ -82,8 +82,9 @@ extension SidecarMembership {
       var released: [PeerAddress] = []
       for await (seed, state) in group {
         blockedSeeds[seed]?.wait = state?.readInterval ?? BlockedSeed.afterFailure
-        blockedSeeds[seed]?.cause.hasServers = state.map(program.mustFirstJoin) ?? false
-        guard let state, let cause = blockedSeeds[seed]?.cause else { continue }
+        guard let (cause, terms) = blockedSeeds[seed].map({ ($0.cause, $0.terms) }) else { continue }
+        blockedSeeds[seed]?.cause.rank = state.flatMap { program.rankWithServers(of: $0, on: terms) }
+        guard let state else { continue }
         if let name = cause.name, state.showsLeave(ofSender: name) {
           // The seed has left, or another node has its address now.
           blockedSeeds[seed] = nil

@@ -123,16 +123,14 @@ package actor SidecarMembership {
   }
 
   private func introduceInTurn(_ seed: PeerAddress, on terms: JoinTerms) async throws -> ExchangeResult {
-    var introduction = try await Introduction(to: seed) { try await self.readProgram() }
+    var introduction = try await Introduction(to: seed, on: terms) { try await self.readProgram() }
     let checksServers: Bool = (blockedSeeds[seed]?.serverChecks ?? 0) < BlockedSeed.serverCheckLimit
-    // New servers must not meet each other while a cluster that has its servers is about to accept them.
-    let awaited: [PeerAddress] = blockedSeeds.filter { $0.key != seed && $0.value.cause.hasServers }.map(\.key)
-    var patient: JoinTerms = terms
-    if !awaited.isEmpty, terms.source != .command { patient.mayPostpone = true }
-    let result: ExchangeResult = try await introduction.run(on: patient, checksServers: checksServers, logger: logger)
-    guard case .postponed = result, !terms.mayPostpone, let first = awaited.map(\.description).min() else {
-      return result
-    }
+    // The program must not meet others while a better cluster, which has its servers, is about to accept it.
+    let awaited: (rank: SeedRank, seed: String)? = blockedSeeds.filter { $0.key != seed && terms.source != .command }
+      .compactMap { blocked in blocked.value.cause.rank.map { ($0, "\(blocked.key)") } }.max(by: <)
+    let result: ExchangeResult = try await introduction.run(
+      awaited: awaited?.rank, checksServers: checksServers, logger: logger)
+    guard case .postponed = result, !terms.mayPostpone, let first = awaited?.seed else { return result }
     return .finished(.failed(reason: "the cluster of \(first) already has its servers, and is joined first; wait"))
   }
 }

@@ -25,7 +25,7 @@ package struct JoinTerms: Sendable, Equatable {
 
   /// Returns why the seed must be left alone; nil if it may be joined. `program` is the name of this program.
   package func refusal(of seed: ClusterView, by own: ClusterView, program: String = "dkron") -> SeedOutcome.Result? {
-    let knowsSavedName: Bool = !savedNames.isDisjoint(with: seed.names)
+    let knowsSavedName: Bool = recognizes(seed)
     // A peers file of an earlier version has no names.
     if source == .memory, !savedNames.isEmpty, !knowsSavedName {
       return .failed(
@@ -42,13 +42,45 @@ package struct JoinTerms: Sendable, Equatable {
     }
     return reasons.min().map { .otherCluster(reason: $0) }
   }
+
+  /// Returns whether the seed knows a saved name.
+  package func recognizes(_ seed: ClusterView) -> Bool { !savedNames.isDisjoint(with: seed.names) }
+
+  /// Returns the rank of a seed that should wait for the others; nil if it may be joined at once.
+  ///
+  /// - New servers that meet each other first would elect a leader, although another seed may have one.
+  /// - A restarted node that meets another cluster first would unite it with its own, which knows its name.
+  package func rank(of seed: ClusterView, by own: ClusterView) -> SeedRank? {
+    let isFamiliar: Bool = recognizes(seed)
+    if let servers = own.serversBeforeElection(at: seed) { return SeedRank(isFamiliar: isFamiliar, servers: servers) }
+    let hasRestarted: Bool = !savedNames.isEmpty && own.formedGroups.isEmpty && own.names.count == own.live.count
+    guard hasRestarted, source != .command, !isFamiliar, !seed.formedGroups.isEmpty,
+      own.names.isDisjoint(with: seed.names)
+    else { return nil }
+    return SeedRank(isFamiliar: false)
+  }
+}
+
+/// The order of postponed seeds. The highest is joined first.
+package struct SeedRank: Sendable, Comparable {
+  private let isFamiliar: Bool
+  private let servers: Int
+
+  /// - Parameters:
+  ///   - isFamiliar: whether the seed knows a saved name.
+  ///   - servers: how many servers for a first election it knows; nil if its cluster has all of them.
+  package init(isFamiliar: Bool, servers: Int? = nil) {
+    self.isFamiliar = isFamiliar
+    self.servers = servers ?? .max
+  }
+
+  package static func < (left: SeedRank, right: SeedRank) -> Bool {
+    left.isFamiliar == right.isFamiliar ? left.servers < right.servers : right.isFamiliar
+  }
 }
 
 extension ClusterView {
   /// If a join with the seed could lead to a first election, returns how many servers for it the seed knows.
-  ///
-  /// Such a join should wait for the other seeds. One of them may have a leader, and new servers that meet each other
-  /// first would elect a second one.
   package func serversBeforeElection(at seed: ClusterView) -> Int? {
     let waiting: [RaftGroup] = [self, seed].flatMap { $0.servers.filter { $0.value.expectedServers != nil }.keys }
     let open: Set<RaftGroup> = Set(waiting).subtracting(formedGroups).subtracting(seed.formedGroups)
@@ -59,8 +91,8 @@ extension ClusterView {
 /// The end of an exchange with one seed.
 package enum ExchangeResult: Sendable, Equatable {
   case finished(SeedOutcome.Result)
-  /// The seed was only read, and is tried again after the others. One that knows more servers comes first.
-  case postponed(servers: Int)
+  /// The seed was only read, and is tried again after the others.
+  case postponed(SeedRank)
 }
 
 /// What the caller of a join knows about its seeds.

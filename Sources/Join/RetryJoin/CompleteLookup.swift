@@ -15,6 +15,9 @@ package actor CompleteLookup {
 
   package init() {}
 
+  /// Ends the holds that a new configuration may have made needless.
+  package func reload() { hold = hold.afterReload() }
+
   /// Looks up the entries one after the other. After an error that more requests would make worse, it repeats that
   /// error for as long as the retry loop would hold the entry.
   package func run(_ sources: [any LoopSource], joinPort: UInt16?) async throws(Failure) -> Set<HostPort> {

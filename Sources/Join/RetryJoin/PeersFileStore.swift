@@ -38,7 +38,9 @@ final class PeersFileStore: Sendable {
     case .discarded(let reason):
       log("saved peers ignored file=\(file.path) | \(reason)")
       return []
-    case .peers(let seeds, _):
+    case .peers(let seeds, let saved):
+      // The file may have been too slow at the start.
+      names.withLock { if $0.times.isEmpty { $0 = saved } }
       log("dialing saved peers file=\(file.path) count=\(seeds.count) | an entry cannot be looked up")
       return seeds
     }

@@ -1,3 +1,4 @@
+internal import JoinMembership
 internal import JoinPrimitives
 
 /// Decides when the seeds of a join are dialed, and which of those that answer exchange their state with this node.
@@ -30,8 +31,7 @@ struct JoinSchedule: Sendable {
   private var answered: ArraySlice<Seed> = []
   /// Exchanges with seeds that have been silent for longer than a connect may take.
   private var lateExchanges: Set<Seed> = []
-  /// Postponed seeds, with the number of servers that each one knows.
-  private var postponed: [Seed: Int] = [:]
+  private var postponed: [Seed: SeedRank] = [:]
   /// The remaining checks. At zero, no seed waits or is postponed any more.
   private var patience: Int = patienceChecks
   private var isPatienceTimerSet: Bool = false
@@ -110,11 +110,11 @@ struct JoinSchedule: Sendable {
   var mayPostpone: Bool { patience > 0 }
 
   /// Records the end of an exchange that has only read its seed.
-  mutating func postpone(_ seed: Seed, servers: Int) {
+  mutating func postpone(_ seed: Seed, rank: SeedRank) {
     guard openSeeds.contains(seed) else { return }
     exchangeCount -= 1
     lateExchanges.remove(seed)
-    postponed[seed] = servers
+    postponed[seed] = rank
   }
 
   /// Ends the wait of the postponed seeds if no other seed is open or expected. Returns true if the caller must call
@@ -131,7 +131,8 @@ struct JoinSchedule: Sendable {
 
   /// Records that a seed has been silent for longer than a connect may take.
   mutating func markLate(_ seed: Seed) {
-    if openSeeds.contains(seed) { lateExchanges.insert(seed) }
+    // The timer of an exchange can fire just after its end.
+    if openSeeds.contains(seed), postponed[seed] == nil { lateExchanges.insert(seed) }
   }
 
   /// Records the end of an exchange. Returns false for a seed that is no longer open.

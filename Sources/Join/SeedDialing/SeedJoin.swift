@@ -86,7 +86,7 @@ package struct SeedJoin: Sendable {
     case .connectEnded(let seed, .failed(let result)):
       if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed: seed, result: result)) }
     case .exchangeIsLate(let seed): schedule.markLate(seed)
-    case .exchangeEnded(let seed, .postponed(let servers)): schedule.postpone(seed, servers: servers)
+    case .exchangeEnded(let seed, .postponed(let rank)): schedule.postpone(seed, rank: rank)
     case .exchangeEnded(let seed, .finished(let result)):
       let hasJoined = if case .joined = result { true } else { false }
       if schedule.endExchange(with: seed, hasJoined: hasJoined) { report(SeedOutcome(seed: seed, result: result)) }

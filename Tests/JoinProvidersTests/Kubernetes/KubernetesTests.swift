@@ -49,6 +49,7 @@ import Testing
     #expect(page.seeds.first?.name == "jobs/dkron-0")
     #expect(page.rowCount == 9)
     #expect(page.skipped == ["without an address yet": 1, "finished": 2, "terminating": 1, "in an unknown state": 1])
+    #expect(page.isPartial)
     #expect(
       page.origin == "namespace jobs of https://10.96.0.1:443, credentials from the service account of this pod")
   }

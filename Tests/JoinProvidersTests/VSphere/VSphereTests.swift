@@ -108,7 +108,7 @@ import Testing
         "not readable by this user": 1, "deleted": 1, "not readable because of an error": 1, "without the tag": 1,
         "not a virtual machine": 1,
       ])
-    #expect(pages.map(\.rowCount).reduce(0, +) == 9)
+    #expect(pages.map(\.rowCount).reduce(0, +) == 9 && pages.contains(where: \.isPartial))
     #expect(
       pages.flatMap(\.warnings) == [
         "1 of 8 machines with the tag are not visible to user dkron@vsphere.local; "

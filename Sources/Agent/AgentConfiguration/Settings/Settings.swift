@@ -173,8 +173,8 @@ package enum Settings {
   /// The time after which a sidecar marks a failed Dkron server as left; zero for never.
   package static let sidecarRemoveDeadServers: Setting<Duration> = Setting.duration(
     "sidecar-remove-dead-servers",
-    "Mark a Dkron server as left, so that it loses its vote, once it has been failed for this long, has a replacement, "
-      + "and no entry finds it; 0s means never.", default: .zero, atLeast: .seconds(1), allowsZero: true
+    "Mark a Dkron server as left, so that it loses its vote, once it has been failed for this long, enough others are "
+      + "alive, and no entry finds it; 0s means never.", default: .zero, atLeast: .seconds(1), allowsZero: true
   ).usedOnly(by: .sidecar)
 
   /// The RPC address of the Serf agent. It always has a port.

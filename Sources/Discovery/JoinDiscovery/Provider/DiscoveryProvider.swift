@@ -68,4 +68,9 @@ public struct SeedPage: Sendable, Equatable {
   public mutating func skip(_ reason: String, count: Int = 1) {
     skipped[reason, default: 0] += count
   }
+
+  /// Marks the page as partial if a row was skipped for one of these reasons, which a running machine can have.
+  package mutating func markPartial(ifSkipped reasons: String...) {
+    if reasons.contains(where: { skipped[$0] != nil }) { isPartial = true }
+  }
 }

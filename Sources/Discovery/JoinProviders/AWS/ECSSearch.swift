@@ -83,6 +83,7 @@ struct ECSSearch: Sendable {
       // MISSING means that the task no longer exists.
       let reason = UntrustedText.excerpt(failure.reason ?? "MISSING", limit: 40)
       page.skip(reason == "MISSING" ? "stopped during the lookup" : "not returned by DescribeTasks (\(reason))")
+      if reason != "MISSING" { page.isPartial = true }
     }
     return page
   }

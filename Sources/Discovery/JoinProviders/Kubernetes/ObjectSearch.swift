@@ -97,6 +97,7 @@ struct ObjectSearch<Object: KubernetesObject> {
         if let namespace = object.metadata?.namespace { foundNamespaces.insert(namespace) }
       }
     }
+    page.markPartial(ifSkipped: "with invalid data", "in an unknown state")
     page.sortByReadiness()
     if previousNamespaceCount < 2, foundNamespaces.count > 1 {
       let names = foundNamespaces.sorted().prefix(3).map { UntrustedText.excerpt($0, limit: 63) }

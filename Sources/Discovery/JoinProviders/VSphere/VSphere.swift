@@ -67,6 +67,9 @@ enum VSphere: DiscoveryProvider {
         let isExpected = unreadIDs.remove(machine.id) != nil
         page.add(isExpected ? machine.result(for: filter) : .skipped("without the tag"))
       }
+      page.markPartial(
+        ifSkipped: "not readable by this user", "not readable because of an error",
+        "without a network reported by VMware Tools")
       page.warnings = filter.warnings(forPublicAddressesIn: page, keeping: "any")
       try await report(page)
     }

@@ -17,9 +17,9 @@ extension GossipNode {
       finishJoin(join.id, refusal)
       return false
     }
-    guard join.terms.mayPostpone, let servers = own.serversBeforeElection(at: seed) else { return true }
+    guard join.terms.mayPostpone, let rank = join.terms.rank(of: seed, by: own) else { return true }
     removeJoin(join.id)
-    emit(.joinPostponed(join.id, servers: servers))
+    emit(.joinPostponed(join.id, rank))
     return false
   }
 

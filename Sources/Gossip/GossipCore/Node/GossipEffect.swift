@@ -18,7 +18,7 @@ package enum GossipEffect: Sendable, Equatable {
   /// A join has ended with this result.
   case joinFinished(JoinID, SeedOutcome.Result)
   /// A join has ended after it has read a seed that knows this many servers. It should be repeated after other seeds.
-  case joinPostponed(JoinID, servers: Int)
+  case joinPostponed(JoinID, SeedRank)
   /// This node has left. Its sockets can be closed.
   case left
   /// A member asks for a change or a list of the encryption keys. The response is the input `keyRingResponse`.
