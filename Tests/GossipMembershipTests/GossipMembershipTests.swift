@@ -79,9 +79,11 @@ struct GossipMembershipTests {
 
   @Test("After a node has stopped, its port is free, joins fail with a reason, and a leave ends at once")
   func ends() async throws {
-    let first = try TestNode("a")
+    // On 127.0.0.1, another test could take the port in between.
+    let address = try #require(IPAddress("127.83.0.1"))
+    let first = try TestNode("a", address: address)
     let port = try await first.run { $0 }
-    try await TestNode("b", port: port).run { #expect($0 == port) }
+    try await TestNode("b", address: address, port: port).run { #expect($0 == port) }
     var outcomes: [SeedOutcome] = []
     for await outcome in first.driver.join([Seed(.loopbackV4, port: 1)]) { outcomes.append(outcome) }
     #expect(outcomes.map(\.result) == [.failed(reason: "this node has left")])

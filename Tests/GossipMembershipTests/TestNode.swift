@@ -10,11 +10,12 @@ struct TestNode: Sendable {
   let logs = LogCapture()
 
   init(
-    _ name: String = "node", port: UInt16 = 0, tags: [String: String] = [:], key: [UInt8]? = nil,
+    _ name: String = "node", address: IPAddress = .loopbackV4, port: UInt16 = 0, tags: [String: String] = [:],
+    key: [UInt8]? = nil,
     keyRingFile: KeyRingFile? = nil, label: ClusterLabel = .none, clock: any Clock<Duration> = ContinuousClock()
   ) throws {
     var configuration = GossipMembershipConfiguration(
-      name: name, bindAddress: .loopbackV4, port: port, tags: tags, randomSeed: 1)
+      name: name, bindAddress: address, port: port, tags: tags, randomSeed: 1)
     configuration.timing = .local
     configuration.key = try key.map { try GossipKey(bytes: $0).base64 }
     configuration.keyRingFile = keyRingFile
