@@ -132,7 +132,7 @@ extension ProgramTests {
               let live = [agents[0], agents[1], agents[3]]
               try await join(live)
               if onRequest {
-                #expect(try await program.ask("force-leave", "s3", "--prune").errors.contains("would keep its vote"))
+                #expect(try await program.ask("force-leave", "s3", "--prune").errors.contains("could keep its vote"))
                 #expect(try await program.ask("force-leave", "s3").output == "s3 is marked as left.\n")
               } else {
                 try program.write(live.map { "\($0.address)\n" }.joined(), to: "list")

@@ -97,7 +97,7 @@ struct StrangerTests {
     let reason =
       "two clusters: this one has the Dkron servers n1@10.0.0.1:8946, n2@10.0.0.2:8946, n3@10.0.0.3:8946, and the other "
       + "one n11@10.0.0.11:8946, n12@10.0.0.12:8946, n13@10.0.0.13:8946 and 2 more; correct the entries, or merge them "
-      + "on purpose with 'dkron join 10.0.0.11:8946'"
+      + "on purpose with 'dkron join 10.0.0.11:8946', at the risk of their data"
     #expect(await network.join(12, 15) == [.otherCluster(reason: reason), .otherCluster(reason: reason)])
   }
 

@@ -65,7 +65,7 @@ struct DeadServers: Sendable {
     // A replacement may have the address of a dead server.
     let others: Set<HostPort> = found.subtracting(live.map(\.endpoint))
     guard let server = overdue.first(where: { !others.contains($0.endpoint) }) else {
-      throw Objection(reason: "the entries still find it; remove its machine, or use force-leave")
+      throw Objection(reason: "the entries still find it; remove its machine or its entry, or use force-leave")
     }
     return server
   }

@@ -24,7 +24,9 @@ extension SidecarMembership {
         .rejected, "the program is not built on Serf", remedy: "wait, since it removes a failed member by itself")
     }
     guard program.state.serfMembers?.times[name] != nil else {
-      throw MembershipError(.rejected, "unknown member '\(name)'", remedy: "use a name from the list of members")
+      throw MembershipError(
+        .rejected, "unknown member '\(name)'",
+        remedy: "use a name from the list of members, or run this beside a member that has seen it fail")
     }
     guard program.state.nodes[name]?.state.isDeadOrLeft ?? true else {
       throw MembershipError(.rejected, "'\(name)' is alive", remedy: "stop it, and wait until it is listed as failed")
@@ -32,8 +34,8 @@ extension SidecarMembership {
     // Dkron's leader removes the votes of servers that it lists as left, and looks only once a minute.
     if prune, table[name].map({ RaftGroup(of: $0)?.product == .dkron }) ?? (program.product == .dkron) {
       throw MembershipError(
-        .rejected, "'\(name)' \(table[name] == nil ? "may be" : "is") a Dkron server, and would keep its vote",
-        remedy: "leave out --prune")
+        .rejected, "'\(name)' \(table[name] == nil ? "may be" : "is") a Dkron server, and could keep its vote",
+        remedy: "leave out --prune; a member that has left is listed for a day")
     }
     do {
       try await program.client.send(intent, to: program.address)

@@ -38,7 +38,7 @@ package struct JoinTerms: Sendable, Equatable {
       let address: String = others.min { $0.name < $1.name }.map { "\($0.endpoint)" } ?? ""
       return "two clusters: this one has the \(group.product.name ?? "") servers "
         + "\(ClusterView.describe(own.servers[group] ?? [])), and the other one \(ClusterView.describe(others)); "
-        + "correct the entries, or merge them on purpose with '\(program) join \(address)'"
+        + "correct the entries, or merge them on purpose with '\(program) join \(address)', at the risk of their data"
     }
     return reasons.min().map { .otherCluster(reason: $0) }
   }

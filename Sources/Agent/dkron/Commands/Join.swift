@@ -10,8 +10,9 @@ struct Join: AsyncParsableCommand {
     commandName: "join", abstract: "Look up entries and join the members that they return, once.",
     discussion: """
       The agent on this machine does this, with its own files and variables for @file: and @env: references. If it has \
-      given up joining, it also tries its configured entries again. Exit code 0: joined at least one member; 1: joined \
-      none; 69: a lookup failed and nothing was found, or no agent answers; 78: invalid entry.
+      given up joining, it also tries its configured entries again. Unlike these, the command also merges two \
+      clusters that each have their own servers. Exit code 0: joined at least one member; 1: joined none; \
+      69: a lookup failed and nothing was found, or no agent answers; 78: invalid entry.
       """)
 
   @OptionGroup var local: LocalAgentOptions
