@@ -135,7 +135,166 @@ tests:
               summary: Members of the cluster dkron-udp answer over TCP, but not over UDP
               description: >-
                 Open the gossip port for UDP in both directions, first on b.
-                `dkron members` shows the address of each member.
+                `dkron members` shows the address of each member, and `dkron doctor` tests UDP to the seeds.
+
+  - name: each kind of problem raises one alert for its cluster
+    interval: 1m
+    input_series:
+      # A node has no problem. Another one has each problem for a minute too little.
+      - { series: 'dkron_problems{job="dkron-healthy", kind="no_servers"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-healthy", kind="unreachable"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-healthy", kind="udp_blocked"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-healthy", kind="other_cluster"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-healthy", kind="name_conflict"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-healthy", kind="program_starting"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-short", kind="no_servers"}', values: "0x5 1x1 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="unreachable"}', values: "0x5 1x14 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="udp_blocked"}', values: "0x5 1x14 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="other_cluster"}', values: "0x5 1x14 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="name_conflict"}', values: "0x5 1x9 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="program_starting"}', values: "0x5 1x4 0x20" }
+      - { series: 'dkron_membership_available{job="dkron-short"}', values: "1x5 0x4 1x20" }
+
+      # The servers stop. Two nodes notice it, and the third one has only just started.
+      - { series: 'dkron_problems{job="dkron-servers", instance="a", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-servers", instance="b", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-servers", instance="c", kind="no_servers"}', values: "0x35" }
+      - { series: 'dkron_members{job="dkron-servers", instance="a", status="alive"}', values: "6x5 3x30" }
+      - { series: 'dkron_members{job="dkron-servers", instance="b", status="alive"}', values: "6x5 3x30" }
+      - { series: 'dkron_members{job="dkron-servers", instance="c", status="alive"}', values: "6x5 3x30" }
+
+      # Two of three servers leave, and the last one is the only agent.
+      - { series: 'dkron_problems{job="dkron-survivor", instance="a", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_members{job="dkron-survivor", instance="a", status="alive"}', values: "3x5 1x30" }
+      - { series: 'dkron_retry_join_phase{job="dkron-survivor", instance="a", phase="waiting"}', values: "0x5 1x30" }
+      - { series: 'dkron_retry_join_isolations_total{job="dkron-survivor", instance="a"}', values: "0x5 1x30" }
+      - { series: 'dkron_members{job="dkron-survivor", instance="a", status="failed"}', values: "0x35" }
+
+      # A server finds only itself, while the others form a cluster.
+      - { series: 'dkron_problems{job="dkron-alone", instance="a", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_retry_join_phase{job="dkron-alone", instance="a", phase="alone"}', values: "1x35" }
+      - { series: 'dkron_members{job="dkron-alone", instance="a", status="alive"}', values: "1x35" }
+      - { series: 'dkron_members{job="dkron-alone", instance="b", status="alive"}', values: "2x35" }
+      - { series: 'dkron_members{job="dkron-alone", instance="c", status="alive"}', values: "2x35" }
+
+      # A node has not joined, and has all problems that can go with that.
+      - { series: 'dkron_problems{job="dkron-outside", instance="a", kind="no_servers"}', values: "1x35" }
+      - { series: 'dkron_problems{job="dkron-outside", instance="a", kind="unreachable"}', values: "1x35" }
+      - { series: 'dkron_problems{job="dkron-outside", instance="a", kind="other_cluster"}', values: "1x35" }
+      - { series: 'dkron_retry_join_phase{job="dkron-outside", instance="a", phase="waiting"}', values: "1x35" }
+      - { series: 'dkron_members{job="dkron-outside", instance="a", status="alive"}', values: "1x35" }
+      - { series: 'dkron_members{job="dkron-outside", instance="b", status="alive"}', values: "2x35" }
+      - { series: 'dkron_members{job="dkron-outside", instance="c", status="alive"}', values: "2x35" }
+
+      # A cluster of five is split. The smaller part has too few servers, and the parts do not join again.
+      - { series: 'dkron_problems{job="dkron-parts", instance="a", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-parts", instance="b", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-parts", instance="c", kind="other_cluster"}', values: "0x5 1x30" }
+      - { series: 'dkron_members{job="dkron-parts", instance="a", status="alive"}', values: "5x5 2x30" }
+      - { series: 'dkron_members{job="dkron-parts", instance="b", status="alive"}', values: "5x5 2x30" }
+      - { series: 'dkron_members{job="dkron-parts", instance="c", status="alive"}', values: "5x5 3x30" }
+      - { series: 'dkron_members{job="dkron-parts", instance="d", status="alive"}', values: "5x5 3x30" }
+      - { series: 'dkron_members{job="dkron-parts", instance="e", status="alive"}', values: "5x5 3x30" }
+
+      # Two nodes have the same problem. One of them has it first.
+      - { series: 'dkron_problems{job="dkron-closed", instance="a", kind="unreachable"}', values: "0x25 1x10" }
+      - { series: 'dkron_problems{job="dkron-closed", instance="b", kind="unreachable"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-other", instance="a", kind="other_cluster"}', values: "0x25 1x10" }
+      - { series: 'dkron_problems{job="dkron-other", instance="b", kind="other_cluster"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-udp", instance="a", kind="udp_blocked"}', values: "0x25 1x10" }
+      - { series: 'dkron_problems{job="dkron-udp", instance="b", kind="udp_blocked"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-name", instance="a", kind="name_conflict"}', values: "0x25 1x10" }
+      - { series: 'dkron_problems{job="dkron-name", instance="b", kind="name_conflict"}', values: "0x5 1x30" }
+
+      # Agents report a problem with both metrics.
+      - { series: 'dkron_problems{job="dkron-udp-both", instance="a", kind="udp_blocked"}', values: "0x5 1x30" }
+      - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp-both", instance="a"}', values: "0x5 2x30" }
+      - { series: 'dkron_problems{job="dkron-name-both", instance="a", kind="name_conflict"}', values: "0x5 1x30" }
+      - { series: 'dkron_gossip_name_conflicts_total{job="dkron-name-both", instance="a"}', values: "0x5 1+1x30" }
+
+      # The Dkron of a sidecar does not finish its start, so it is not joined.
+      - { series: 'dkron_problems{job="dkron-starting", kind="program_starting"}', values: "0 1x34" }
+      - { series: 'dkron_membership_available{job="dkron-starting"}', values: "0x35" }
+      - { series: 'dkron_retry_join_phase{job="dkron-starting", phase="waiting"}', values: "1x35" }
+    promql_expr_test:
+      - expr: count by (alertname, job) (count_over_time(ALERTS{alertstate="firing", job!=""}[1h]))
+        eval_time: 35m
+        exp_samples:
+          - { labels: '{alertname="DkronNoServers", job="dkron-servers"}', value: 1 }
+          - { labels: '{alertname="DkronNoServers", job="dkron-survivor"}', value: 1 }
+          - { labels: '{alertname="DkronNoServers", job="dkron-alone"}', value: 1 }
+          - { labels: '{alertname="DkronNotJoined", job="dkron-outside"}', value: 1 }
+          - { labels: '{alertname="DkronClusterSplit", job="dkron-parts"}', value: 1 }
+          - { labels: '{alertname="DkronNodeUnreachable", job="dkron-closed"}', value: 1 }
+          - { labels: '{alertname="DkronOtherClusterFound", job="dkron-other"}', value: 1 }
+          - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp"}', value: 1 }
+          - { labels: '{alertname="DkronNameConflict", job="dkron-name"}', value: 1 }
+          - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp-both"}', value: 1 }
+          - { labels: '{alertname="DkronNameConflict", job="dkron-name-both"}', value: 1 }
+          - { labels: '{alertname="DkronProgramUnavailable", job="dkron-starting"}', value: 1 }
+
+  - name: an alert names a node that has the problem
+    interval: 1m
+    input_series:
+      - { series: 'dkron_problems{job="dkron-eu", instance="a", kind="no_servers"}', values: "0x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="no_servers"}', values: "1x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="a", kind="unreachable"}', values: "0x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="unreachable"}', values: "1x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="a", kind="udp_blocked"}', values: "0x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="udp_blocked"}', values: "1x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="a", kind="other_cluster"}', values: "0x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="other_cluster"}', values: "1x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="a", kind="name_conflict"}', values: "0x20" }
+      - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="name_conflict"}', values: "1x20" }
+      - { series: 'dkron_gossip_members_tcp_only{job="dkron-eu", instance="a"}', values: "0x20" }
+      - { series: 'dkron_gossip_name_conflicts_total{job="dkron-eu", instance="a"}', values: "0x20" }
+    alert_rule_test:
+      - alertname: DkronNoServers
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: dkron-eu }
+            exp_annotations:
+              summary: The cluster dkron-eu has too few live servers to elect a leader
+              description: >-
+                Run `dkron join-status` on b. Start the missing servers, or check their network.
+                Raft's votes are not visible in gossip, so the end of this alert does not prove that there is a leader.
+      - alertname: DkronNodeUnreachable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: dkron-eu }
+            exp_annotations:
+              summary: "Nodes in the cluster dkron-eu that members suspect again and again: 1"
+              description: >-
+                Run `dkron join-status`, first on b.
+                Correct the address that the node advertises, or open its gossip port for UDP and TCP.
+      - alertname: DkronOtherClusterFound
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: dkron-eu }
+            exp_annotations:
+              summary: "Nodes in the cluster dkron-eu whose entries find another cluster: 1"
+              description: >-
+                Run `dkron join-status`, first on b. It says why the other cluster was not joined.
+                Change retry-join so that it finds only this cluster, and test it with `dkron doctor`.
+      - alertname: DkronUDPBlocked
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: dkron-eu }
+            exp_annotations:
+              summary: Members of the cluster dkron-eu answer over TCP, but not over UDP
+              description: >-
+                Open the gossip port for UDP in both directions, first on b.
+                `dkron members` shows the address of each member, and `dkron doctor` tests UDP to the seeds.
+      - alertname: DkronNameConflict
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: dkron-eu }
+            exp_annotations:
+              summary: Two nodes in the cluster dkron-eu have the same name
+              description: >-
+                Run `dkron join-status` on b,
+                or look there for the log line "name conflict", which contains the name and both addresses.
+                Set another node-name on one of the nodes, and restart its agent.
 
   - name: an alert says that Prometheus has found no agent
     interval: 1m

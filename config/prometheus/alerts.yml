@@ -41,6 +41,7 @@ groups:
 
       # A node whose other members have all left may stay alone. If its only other member has failed, DkronMemberFailed
       # is enough. A sidecar cannot tell these cases from a program that has restarted and forgotten its members.
+      # A program that is still starting cannot be joined: see DkronProgramUnavailable.
       - alert: DkronNotJoined
         expr: >-
           sum by (job, instance) (dkron_retry_join_phase{phase=~"attempting|waiting|exhausted"}) == 1
@@ -49,6 +50,7 @@ groups:
             and on (job, instance) max_over_time(dkron_members{status="failed"}[7d]) < 2
             unless on (job, instance) dkron_membership_info{driver="sidecar"}
           )
+          unless on (job, instance) dkron_problems{kind="program_starting"} == 1
         for: 10m
         labels:
           severity: critical
@@ -66,7 +68,31 @@ groups:
         annotations:
           summary: The agent on {{ $labels.instance }} cannot read the program that it joins
           description: >-
-            Run `dkron join-status` on {{ $labels.instance }}. It shows the cause, such as a program that does not run.
+            Run `dkron join-status` on {{ $labels.instance }}. It shows the cause, such as a program that does not run,
+            or a Dkron that does not finish its start.
+
+      # A node that is cut off sees no servers either. So agents that see less than half of all agents are left to
+      # DkronNotJoined and DkronClusterSplit, except those without a node to join, which raise neither.
+      - alert: DkronNoServers
+        expr: >-
+          count by (job) (
+            dkron_problems{kind="no_servers"} == 1
+            unless on (job, instance) (
+              2 * dkron_members{status="alive"} < on (job) group_left count by (job) (dkron_members{status="alive"})
+              unless on (job, instance) dkron_retry_join_phase{phase=~"alone|idle"} == 1
+            )
+          )
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster {{ $labels.job }} has too few live servers to elect a leader
+          description: >-
+            Run `dkron join-status` on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='no_servers'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            Start the missing servers, or check their network. Raft's votes are not visible in gossip,
+            so the end of this alert does not prove that there is a leader.
 
       # In one cluster, each agent sees at least as many live members as there are agents. The five-minute windows
       # allow for members that start or leave. Agents without other members are left out: see DkronNotJoined.
@@ -81,7 +107,8 @@ groups:
           summary: The cluster {{ $labels.job }} is split; one part has only {{ $value }} live members
           description: >-
             Run `dkron members` on several nodes to see the parts. Open the gossip port between them for UDP and TCP.
-            If they do not find each other within a minute, run `dkron join ADDRESS` with a node of the other part.
+            If they do not find each other within a minute, run `dkron join ADDRESS` with a node of the other part,
+            unless `dkron join-status` says that it is another cluster.
 
       # A node that is cut off sees all others as failed, so the smallest number is the right one.
       - alert: DkronMemberFailed
@@ -94,6 +121,43 @@ groups:
           description: >-
             `dkron members` shows their names. Start their agents again, or check their network.
             If a member will not return, run `dkron force-leave NAME`.
+
+      # This alert and the next one wait longer than the critical alerts that the same fault can raise.
+      - alert: DkronNodeUnreachable
+        expr: >-
+          count by (job) (
+            dkron_problems{kind="unreachable"} == 1
+            unless on (job, instance) ALERTS{alertname="DkronNotJoined", alertstate="firing"}
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Nodes in the cluster {{ $labels.job }} that members suspect again and again: {{ $value }}"
+          description: >-
+            Run `dkron join-status`, first on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='unreachable'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            Correct the address that the node advertises, or open its gossip port for UDP and TCP.
+
+      - alert: DkronOtherClusterFound
+        expr: >-
+          count by (job) (
+            dkron_problems{kind="other_cluster"} == 1
+            unless on (job, instance) ALERTS{alertname="DkronNotJoined", alertstate="firing"}
+          )
+          unless on (job) ALERTS{alertname="DkronClusterSplit", alertstate="firing"}
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Nodes in the cluster {{ $labels.job }} whose entries find another cluster: {{ $value }}"
+          description: >-
+            Run `dkron join-status`, first on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='other_cluster'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            It says why the other cluster was not joined. Change retry-join so that it finds only this cluster,
+            and test it with `dkron doctor`.
 
       # After a join, a node looks up its entries only every 15 minutes, and after some errors only every 30 minutes.
       # So one failure counts for an hour, and only failures over a longer time raise the alert.
@@ -108,17 +172,20 @@ groups:
             Nodes that start now may not find the cluster.
             `dkron join-status` shows the error and a remedy. To test an entry, run `dkron discover ENTRY`.
 
+      # Agents of earlier releases have only the first of the two metrics, here and in DkronUDPBlocked.
       - alert: DkronNameConflict
-        expr: sum by (job) (increase(dkron_gossip_name_conflicts_total[5m])) > 0
+        expr: sum by (job) (increase(dkron_gossip_name_conflicts_total[5m]) or dkron_problems{kind="name_conflict"}) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: Two nodes in the cluster {{ $labels.job }} have the same name
           description: >-
-            The log line "name conflict" contains the name and both addresses. To see it, run `dkron monitor` on
-            {{ with printf "topk(1, increase(dkron_gossip_name_conflicts_total{job='%s'}[5m]))" $labels.job | query -}}
-            {{ . | first | label "instance" }}{{ end }}.
+            Run `dkron join-status` on
+            {{ $counter := printf "increase(dkron_gossip_name_conflicts_total{job='%s'}[5m])" $labels.job -}}
+            {{ with printf "topk(1, %s or dkron_problems{job='%s', kind='name_conflict'})" $counter $labels.job
+            | query }}{{ . | first | label "instance" }}{{ end }},
+            or look there for the log line "name conflict", which contains the name and both addresses.
             Set another node-name on one of the nodes, and restart its agent.
 
       - alert: DkronReloadFailed
@@ -147,7 +214,7 @@ groups:
             Set the same encrypt and cluster-label on all nodes.
 
       - alert: DkronUDPBlocked
-        expr: max by (job) (dkron_gossip_members_tcp_only) > 0
+        expr: max by (job) (dkron_gossip_members_tcp_only or dkron_problems{kind="udp_blocked"}) > 0
         for: 15m
         labels:
           severity: warning
@@ -155,6 +222,7 @@ groups:
           summary: Members of the cluster {{ $labels.job }} answer over TCP, but not over UDP
           description: >-
             Open the gossip port for UDP in both directions, first on
-            {{ with printf "topk(1, dkron_gossip_members_tcp_only{job='%s'})" $labels.job | query -}}
-            {{ . | first | label "instance" }}{{ end }}.
-            `dkron members` shows the address of each member.
+            {{ $members := printf "dkron_gossip_members_tcp_only{job='%s'}" $labels.job -}}
+            {{ with printf "topk(1, %s or dkron_problems{job='%s', kind='udp_blocked'})" $members $labels.job
+            | query }}{{ . | first | label "instance" }}{{ end }}.
+            `dkron members` shows the address of each member, and `dkron doctor` tests UDP to the seeds.
