@@ -38,6 +38,12 @@ struct FakeNode: Sendable {
   /// The leave intents that were new to it, which Serf passes on.
   var leaves: [LeaveIntent] = []
   var wrongPings = 0
+  /// Whether it answers `HEAD /`.
+  var isWebServer = false
+  /// The pings that were sent to it over UDP.
+  var pings = 0
+  /// The size of the largest packet that reaches it; negative if UDP is blocked.
+  var largestPacket = 1500
   var requests = 0
   var plainRequests = 0
   var encryption = Encryption.noKey
@@ -74,6 +80,7 @@ struct FakeNode: Sendable {
       !hasKey || request.encryption.sendsPlain, [.noKey, .sendsPlain].contains(encryption)
     )
     requests += 1
+    if request.message == nil, isWebServer { throw StreamRequest.Failure.notGossip("it is HTTP") }
     if let failure { throw failure }
     plainRequests += isPlain ? 1 : 0
     if !isPlain, encryption == .noKey { throw StreamRequest.Failure.notEncrypted }
@@ -81,7 +88,8 @@ struct FakeNode: Sendable {
     if isPlain, encryption == .strict {
       throw StreamRequest.Failure.rejected("encryption is configured but remote state is not encrypted")
     }
-    let message = try answer(request.message)
+    guard let question = request.message else { throw StreamRequest.Failure.closed }
+    let message = try answer(question)
     if hasKey, answersPlain, !request.encryption.acceptsPlain { throw StreamRequest.Failure.notEncrypted }
     return (message, !answersPlain)
   }
@@ -127,6 +135,28 @@ struct FakeNode: Sendable {
   }
 }
 
+/// Carries requests to the programs at some hosts.
+struct FakeTransport: RequestTransport {
+  let hosts: AwaitableValue<[UInt8: FakeNode]>
+
+  func send(_ request: StreamRequest) throws -> StreamRequest.Answer {
+    try hosts.change { hosts in
+      guard let answer = try hosts[request.receiver.bytes[3]]?.answer(request) else {
+        throw StreamRequest.Failure.refused
+      }
+      return answer
+    }
+  }
+
+  func send(_ request: PacketRequest) -> Bool {
+    hosts.change { hosts in
+      let path = [request.receiver, request.target?.address].compactMap { $0?.bytes[3] }
+      hosts[path[path.count - 1]]?.pings += 1
+      return path.allSatisfy { hosts[$0].map { $0.failure == nil && $0.largestPacket >= request.size } == true }
+    }
+  }
+}
+
 /// A sidecar for the program at host 1, and the programs at other hosts.
 struct FakeNetwork: Sendable {
   let hosts: AwaitableValue<[UInt8: FakeNode]>
@@ -141,15 +171,9 @@ struct FakeNetwork: Sendable {
       address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
     configuration.isPassive = isPassive
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
-    sidecar = SidecarMembership(configuration, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger) {
-      request in
-      try hosts.change { hosts in
-        guard let answer = try hosts[request.receiver.bytes[3]]?.answer(request) else {
-          throw StreamRequest.Failure.refused
-        }
-        return answer
-      }
-    }
+    sidecar = SidecarMembership(
+      configuration, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger,
+      transport: FakeTransport(hosts: hosts))
   }
 
   subscript(_ host: UInt8) -> FakeNode? { hosts.current[host] }

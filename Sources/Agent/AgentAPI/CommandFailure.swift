@@ -36,7 +36,8 @@ package struct CommandFailure: Error, Sendable {
 package enum ExitCode: Int32, Sendable {
   /// Success.
   case success = 0
-  /// `agent`: the last allowed attempt to join has failed; `join-status`: not joined yet; `join`: joined no member.
+  /// `agent`: the last allowed attempt to join has failed; `join-status`: not joined yet; `join`: joined no member;
+  /// `doctor`: there are problems.
   case notJoined = 1
   /// `join-status`: the agent gave up.
   case gaveUp = 2

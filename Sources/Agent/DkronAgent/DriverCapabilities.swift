@@ -2,6 +2,7 @@ internal import GossipCore
 internal import GossipMembership
 package import JoinMembership
 package import PeerGossip
+internal import SidecarMembership
 internal import StatusServer
 
 // What a membership driver may offer in addition to `MembershipDriver` and `MemberVersionSource`. The agent works with
@@ -27,7 +28,7 @@ protocol WatchedDriver {
   func waitForResponse() async
 }
 
-extension GossipDriver: KeyRingOwner, StatisticsSource, WatchedDriver, MemberVersionSource {
+extension GossipDriver: KeyRingOwner, StatisticsSource, WatchedDriver, MemberVersionSource, ProblemSource {
   func requestKeys(_ request: KeyRingRequest) async throws -> [String: KeyRingResponse] {
     try await node.requestKeys(request)
   }
@@ -39,10 +40,14 @@ extension GossipDriver: KeyRingOwner, StatisticsSource, WatchedDriver, MemberVer
   func waitForResponse() async { _ = await node.latencies() }
 
   package func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
+
+  package func problems() async -> [Problem] { await node.problems() }
 }
 
-extension SidecarDriver: StatisticsSource {
+extension SidecarDriver: StatisticsSource, ProblemSource {
   var metrics: [MetricFamily] { [GossipMetrics.nameConflicts(nameConflicts)] }
 
   func latencies() -> [String: MemberLatency] { [:] }
+
+  package func problems() async -> [Problem] { await sidecar.problems() }
 }

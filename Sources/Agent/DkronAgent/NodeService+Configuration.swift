@@ -62,7 +62,7 @@ extension GossipDriver.Configuration {
 }
 
 extension SidecarDriver.Configuration {
-  fileprivate init(_ agent: AgentConfiguration) {
+  init(_ agent: AgentConfiguration) {
     self.init(
       address: agent[Settings.sidecarAddress], encryptionKey: agent[Settings.encrypt],
       keyRingFile: agent[Settings.sidecarKeyRingFile], clusterLabel: agent[Settings.clusterLabel],

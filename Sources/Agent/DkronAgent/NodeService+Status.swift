@@ -84,7 +84,7 @@ extension NodeService: StatusSource {
   }
 
   func joinStatus() async -> JoinStatus {
-    let (node, membershipError) = state.withLock { ($0.node, $0.membershipError) }
+    let (node, membershipError, problems) = state.withLock { ($0.node, $0.membershipError, $0.problems.current) }
     let status = node?.status
     return JoinStatus(
       node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),
@@ -92,7 +92,8 @@ extension NodeService: StatusSource {
       gaveUp: status.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
       peers: status?.liveMembers ?? 0, entries: status?.entries.map(JoinStatus.Entry.init) ?? [],
       seeds: status?.seeds ?? "", hint: status?.hint, membershipError: membershipError,
-      addressError: node?.addressMonitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [])
+      addressError: node?.addressMonitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [],
+      problems: problems)
   }
 
   /// This node; nil while it has no address.

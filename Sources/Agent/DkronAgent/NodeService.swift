@@ -37,6 +37,9 @@ final class NodeService: Service {
     var membershipError: String?
     /// Whether the warning about Dkron members was logged.
     var hasWarnedOfDkron = false
+    var problems: ProblemList = .init()
+    /// Whether the driver has sent an event since the servers were last counted.
+    var haveMembersChanged: Bool = true
   }
 
   let environment: CommandEnvironment
@@ -84,6 +87,7 @@ final class NodeService: Service {
       try await withGracefulShutdownHandler {
         let node: ClusterNode = try await start()
         async let _: Void = removeDeadServers(of: node)
+        async let _: Void = watchProblems(of: node)
         try await node.run()
       } onGracefulShutdown: {
         self.state.withLock { $0.isStopping = true }
@@ -180,6 +184,7 @@ extension NodeService: NodeObserver {
   }
 
   func driverDidSend(_ event: MembershipEvent) {
+    state.withLock { $0.haveMembersChanged = true }
     switch event {
     case .available: state.withLock { $0.membershipError = nil }
     case .unavailable(let reason): state.withLock { $0.membershipError = reason }

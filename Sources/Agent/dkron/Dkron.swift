@@ -13,7 +13,7 @@ struct Dkron: AsyncParsableCommand {
     discussion: "To start, run '\(ProgramName.current) agent --retry-join ADDRESS' on each machine.",
     version: "dkron \(Version.current)",
     subcommands: [
-      AgentCommand.self, Discover.self, Template.self, Validate.self, Providers.self, Members.self,
+      AgentCommand.self, DoctorCommand.self, Discover.self, Template.self, Validate.self, Providers.self, Members.self,
       JoinStatusCommand.self, Monitor.self, Health.self, Join.self, Leave.self, ForceLeave.self, Keys.self, Keygen.self,
       Completion.self,
       VersionCommand.self, GenerateDocs.self,

@@ -109,6 +109,9 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .versions(let answer):
       answer.yield(node.memberVersions)
       answer.finish()
+    case .problems(let answer):
+      answer.yield(node.problems)
+      answer.finish()
     case .join(let id, let seed, let connection, let terms, let answer):
       joins[id] = answer
       seedConnection = connection.map { (seed, $0) }

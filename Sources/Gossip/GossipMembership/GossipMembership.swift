@@ -65,17 +65,18 @@ package final class GossipMembership: MembershipDriver, DialingDriver, GuardedDr
   }
 
   /// Returns the latency of each member by name; empty before the node runs and after it has ended.
-  package func latencies() async -> [String: MemberLatency] { await ask { .latencies($0) } }
+  package func latencies() async -> [String: MemberLatency] { await ask { .latencies($0) } ?? [:] }
 
   /// Returns the protocol versions of each member by name; empty like `latencies`.
-  package func memberVersions() async -> [String: MemberVersions] { await ask { .versions($0) } }
+  package func memberVersions() async -> [String: MemberVersions] { await ask { .versions($0) } ?? [:] }
 
-  private func ask<Value: Sendable>(_ input: (AsyncStream<[String: Value]>.Continuation) -> GossipLoopInput) async
-    -> [String: Value]
-  {
-    let (answers, answer) = AsyncStream.makeStream(of: [String: Value].self)
-    guard snapshot.local != nil, inputs.post(input(answer)) else { return [:] }
-    return await answers.first { _ in true } ?? [:]
+  /// Returns what is wrong with the node; empty like `latencies`.
+  package func problems() async -> [Problem] { await ask { .problems($0) } ?? [] }
+
+  private func ask<Value: Sendable>(_ input: (AsyncStream<Value>.Continuation) -> GossipLoopInput) async -> Value? {
+    let (answers, answer) = AsyncStream.makeStream(of: Value.self)
+    guard snapshot.local != nil, inputs.post(input(answer)) else { return nil }
+    return await answers.first { _ in true }
   }
 
   /// The context of the running node; nil before it runs.

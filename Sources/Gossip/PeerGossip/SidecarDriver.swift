@@ -69,22 +69,13 @@ public final class SidecarDriver: MembershipDriver {
   ///   - logger: Receives a line when the program is found, restarts or cannot be read.
   /// - Throws: `MembershipError` if the configuration is invalid.
   public init(configuration: Configuration = Configuration(), logger: Logger) throws {
-    if let address = configuration.address, !address.contains("{{"), (try? ListenAddress(parsing: address)) == nil {
-      throw MembershipError.invalid("address", "it is no host or port", remedy: "write it like 10.0.0.5:8946 or :8946")
-    }
-    var program = SidecarConfiguration(
-      address: ProgramAddress(configuration.address), key: try GossipKey(configured: configuration.encryptionKey),
-      keyOrigin: configuration.keyOrigin, keyRingFile: configuration.keyRingFile,
-      label: try ClusterLabel(configured: configuration.clusterLabel))
-    program.isPassive = configuration.isPassive
     let limit: Duration = configuration.profile.connectTimeout
     let clock: ContinuousClock = ContinuousClock()
     let jitterSeed: UInt64 = .random(in: .min ... .max)
     sidecar = SidecarMembership(
-      program, dialer: SeedDialer(connectTimeout: limit), jitterSeed: jitterSeed, clock: clock, logger: logger
-    ) {
-      try await $0.send(connectTimeout: limit, timeout: max(limit * 3, .seconds(5)), clock: clock)
-    }
+      try configuration.program(), dialer: SeedDialer(connectTimeout: limit), jitterSeed: jitterSeed, clock: clock,
+      logger: logger,
+      transport: SocketTransport(connectTimeout: limit, clock: clock))
   }
 
   /// Reads the members of the program until the task is cancelled. `ClusterNode` calls this method.
@@ -133,6 +124,20 @@ public final class SidecarDriver: MembershipDriver {
   @available(*, deprecated, message: "use markAsLeft(_:prune:)")
   public func forceLeave(_ name: String, prune: Bool) throws {
     throw MembershipError(.rejected, "this method cannot wait for the program", remedy: "call markAsLeft(_:prune:)")
+  }
+}
+
+extension SidecarDriver.Configuration {
+  /// Returns the checked address and secrets.
+  package func program() throws(MembershipError) -> SidecarConfiguration {
+    if let address, !address.contains("{{"), (try? ListenAddress(parsing: address)) == nil {
+      throw MembershipError.invalid("address", "it is no host or port", remedy: "write it like 10.0.0.5:8946 or :8946")
+    }
+    var program = SidecarConfiguration(
+      address: ProgramAddress(address), key: try GossipKey(configured: encryptionKey), keyOrigin: keyOrigin,
+      keyRingFile: keyRingFile, label: try ClusterLabel(configured: clusterLabel))
+    program.isPassive = isPassive
+    return program
   }
 }
 

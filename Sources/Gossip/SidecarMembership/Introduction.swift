@@ -19,8 +19,6 @@ struct Introduction: Sendable {
     var rank: SeedRank?
   }
 
-  /// The most names that are tried on a seed, which logs a warning for each wrong one.
-  private static let nameLimit: Int = 8
   /// The most servers that must answer before a join.
   private static let serverLimit: Int = 8
 
@@ -42,8 +40,7 @@ struct Introduction: Sendable {
     self.readProgram = readProgram
     program = try await readProgram()
     (remote, client) = try await program.read(seed: seed)
-    name = try await client.identify(
-      seed, among: remote.possibleSenders(at: seed, guess: program.record.name).prefix(Self.nameLimit))
+    name = try await client.identify(seed, in: remote, guess: program.record.name)
   }
 
   /// Returns the result for the seed. Throws `Blocked`, or the same errors as the initializer.
@@ -75,7 +72,7 @@ struct Introduction: Sendable {
     // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
     for round in 1...2 {
       if let name, remote.showsLeave(ofSender: name) {
-        return .failed(reason: "the seed has left its cluster; restart it, or remove it from the entries")
+        return .failed(reason: Obstacle.seedHasLeft)
       }
       try refuseHarm(with: remote)
       if round == 1, checksServers, let server = await silentServer() {

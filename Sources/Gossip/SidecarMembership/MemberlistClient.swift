@@ -4,10 +4,20 @@ internal import JoinCryptography
 
 /// Sends requests to programs that are built on memberlist. Its methods throw `StreamRequest.Failure`.
 struct MemberlistClient: Sendable {
+  /// The most names that are tried on a seed, which logs a warning for each wrong one.
+  private static let nameLimit: Int = 8
+
   let label: ClusterLabel
   let keys: ProgramKeys
   var encryption: StreamRequest.Encryption
-  let transport: @Sendable (StreamRequest) async throws -> StreamRequest.Answer
+  let transport: any RequestTransport
+
+  init(label: ClusterLabel, keys: ProgramKeys, acceptsPlain: Bool = false, transport: any RequestTransport) {
+    self.label = label
+    self.keys = keys
+    encryption = StreamRequest.Encryption(ring: keys.ring, acceptsPlain: acceptsPlain)
+    self.transport = transport
+  }
 
   /// Reads the state of a node, and changes nothing.
   func read(_ node: PeerAddress) async throws -> RemoteState { try await pushPull(.empty, node) }
@@ -43,6 +53,39 @@ struct MemberlistClient: Sendable {
     return nil
   }
 
+  /// Returns the name of the seed that has sent a state; nil if it is none of the likely ones.
+  func identify(_ seed: PeerAddress, in state: RemoteState, guess: String?) async throws -> String? {
+    try await identify(seed, among: state.possibleSenders(at: seed, guess: guess).prefix(Self.nameLimit))
+  }
+
+  /// Returns this client if any node answers its ping over TCP.
+  func greet(_ node: PeerAddress) async throws -> MemberlistClient {
+    guard case .ack = try await request(.ping(Ping(to: "", sequence: 1)), node).message else {
+      throw StreamRequest.Failure.notGossip("it is no ack")
+    }
+    return self
+  }
+
+  /// Sends `HEAD /`. Returns the failure if the answer is that of another protocol.
+  func askForWebPage(_ node: PeerAddress) async -> StreamRequest.Failure? {
+    do {
+      _ = try await transport.send(StreamRequest(webPageOf: node))
+    } catch StreamRequest.Failure.notGossip(let detail) {
+      return .notGossip(detail)
+    } catch {}
+    return nil
+  }
+
+  /// Returns whether a node answers a UDP ping of at least this many bytes.
+  func ping(_ node: PeerAddress, size: Int = 0) async throws -> Bool {
+    try await transport.send(PacketRequest(to: node, size: size, label: label, encryption: encryption))
+  }
+
+  /// Returns whether a member answers the UDP ping that a node sends it on request.
+  func ping(_ member: NodeState, through node: PeerAddress) async throws -> Bool {
+    try await transport.send(PacketRequest(to: node, target: member, label: label, encryption: encryption))
+  }
+
   func pushPull(_ message: PushPull, _ node: PeerAddress) async throws -> RemoteState {
     guard case (.pushPull(let state), let isEncrypted) = try await request(.pushPull(message), node) else {
       throw StreamRequest.Failure.notGossip("it is no list of members")
@@ -51,6 +94,6 @@ struct MemberlistClient: Sendable {
   }
 
   private func request(_ message: StreamMessage, _ node: PeerAddress) async throws -> StreamRequest.Answer {
-    try await transport(StreamRequest(message, to: node, label: label, encryption: encryption))
+    try await transport.send(StreamRequest(message, to: node, label: label, encryption: encryption))
   }
 }

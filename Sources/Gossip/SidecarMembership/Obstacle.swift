@@ -11,6 +11,7 @@ enum Obstacle: Sendable, Equatable, CustomStringConvertible {
   /// One side lists a server as alive that does not answer. The servers of the other side would give it a vote.
   case silentServer(String, at: PeerAddress)
 
+  static let seedHasLeft: String = "the seed has left its cluster; restart it, or remove it from the entries"
   static let startingDkronCause: String = "is a Dkron that has not finished its start, since it lacks the tag port"
   static let startingDkronRemedy: String =
     "if this lasts, remove Dkron's own retry-join and restart it: it usually waits for one of those addresses"

@@ -18,6 +18,8 @@ struct ProgramKeys: Sendable {
   let origin: KeyOrigin
   /// The keyring file that would replace these keys if it existed.
   var missingFile: String?
+  /// What messages call them.
+  var name: String = "the sidecar's key"
 
   /// What to do if the program has another key, or has one while the sidecar has none.
   var remedyForOtherKey: String {
@@ -47,7 +49,7 @@ struct ProgramKeys: Sendable {
       case .dkronFile(let path), .keyRingFile(let path): FileError.shownPath(path)
       }
     let missing: String? = missingFile.map { "\(FileError.shownPath($0)) does not exist" }
-    if ring != nil { return "\(remedy) (the sidecar's key is from \(place)\(missing.map { ", since \($0)" } ?? ""))" }
+    if ring != nil { return "\(remedy) (\(name) is from \(place)\(missing.map { ", since \($0)" } ?? ""))" }
     if let missing { return "\(remedy) (\(missing))" }
     return if case .dkronFile = origin { "\(remedy) (\(place) has no key)" } else { remedy }
   }

@@ -55,7 +55,7 @@ extension StreamRequest.Failure {
 
   private static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
   private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
-  private static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"
+  static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"
 
   private var code: MembershipError.Code {
     switch self {
@@ -65,7 +65,7 @@ extension StreamRequest.Failure {
     }
   }
 
-  private var cause: String {
+  var cause: String {
     switch self {
     case .refused: "connection refused"
     case .timedOut: "no answer in time"

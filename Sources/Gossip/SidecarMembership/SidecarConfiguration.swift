@@ -1,3 +1,4 @@
+internal import GossipCore
 package import GossipMembership
 internal import JoinMembership
 internal import LocalSystem
@@ -24,9 +25,23 @@ package struct SidecarConfiguration: Sendable {
     self.label = label
   }
 
+  /// Returns the current address of the program. While its port is closed, that is the last one.
+  func find(last: PeerAddress?) async throws(MembershipError) -> PeerAddress {
+    do {
+      let (address, port) = try await address.find(last: last?.address)
+      return PeerAddress(address, port: port)
+    } catch {
+      throw MembershipError(
+        .configuration, "cannot find the program: \(error)", remedy: "set sidecar-addr to its gossip address")
+    }
+  }
+
+  /// The key from the settings.
+  var configuredKeys: ProgramKeys { ProgramKeys(ring: key.map { KeyRing(primary: $0) }, origin: keyOrigin) }
+
   /// Returns the current keys of the program.
   func readKeys() async throws(MembershipError) -> ProgramKeys {
-    var configured = ProgramKeys(ring: key.map { KeyRing(primary: $0) }, origin: keyOrigin)
+    var configured: ProgramKeys = configuredKeys
     guard let keyRingFile else { return configured }
     let bytes: [UInt8]
     do {

@@ -21,6 +21,8 @@ struct BlockedSeed: Sendable {
   var remaining: Duration = watchTime
   /// The time until the next read.
   var wait: Duration = .zero
+  /// The problem if the obstacle is a name of two live nodes.
+  var nameConflict: Problem?
 }
 
 /// A join that the program must make although it has members.
@@ -65,7 +67,11 @@ extension SidecarMembership {
     var terms: JoinTerms = former.flatMap { $0.terms.source == .command ? $0.terms : nil } ?? terms
     terms.mayPostpone = false
     blockedSeeds[seed] = BlockedSeed(cause: cause, terms: terms, serverChecks: serverChecks)
-    if former?.cause.obstacle != cause.obstacle { logger.warning("waiting for a seed | \(seed): \(cause.obstacle)") }
+    if former?.cause.obstacle == cause.obstacle {
+      blockedSeeds[seed]?.nameConflict = former?.nameConflict
+    } else {
+      logger.warning("waiting for a seed | \(seed): \(cause.obstacle)")
+    }
   }
 
   /// Reads the blocked seeds that are due, and returns those whose state no longer shows their obstacle.
@@ -75,12 +81,16 @@ extension SidecarMembership {
       blockedSeeds[seed]?.wait -= program.state.readInterval
     }
     blockedSeeds = blockedSeeds.filter { $0.value.remaining > .zero }
-    return await withTaskGroup(of: (PeerAddress, RemoteState?).self) { group in
+    return await withTaskGroup(of: (PeerAddress, RemoteState?, Problem?).self) { group in
       for (seed, blocked) in blockedSeeds where blocked.wait <= .zero {
-        group.addTask { (seed, try? await program.read(seed: seed).state) }
+        group.addTask {
+          guard let state = try? await program.read(seed: seed).state else { return (seed, nil, nil) }
+          return (seed, state, await program.nameConflict(behind: blocked.cause.obstacle))
+        }
       }
       var released: [PeerAddress] = []
-      for await (seed, state) in group {
+      for await (seed, state, nameConflict) in group {
+        blockedSeeds[seed]?.nameConflict = nameConflict
         blockedSeeds[seed]?.wait = state?.readInterval ?? BlockedSeed.afterFailure
         guard let (cause, terms) = blockedSeeds[seed].map({ ($0.cause, $0.terms) }) else { continue }
         blockedSeeds[seed]?.cause.rank = state.flatMap { program.rankWithServers(of: $0, on: terms) }

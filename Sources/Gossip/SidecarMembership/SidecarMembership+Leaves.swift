@@ -84,7 +84,6 @@ extension SidecarMembership {
   ///   - delay: how long a server must have been failed.
   ///   - findAll: returns all addresses that the entries find, or throws if some may be missing.
   package func removeDeadServers(after delay: Duration, findAll: @Sendable () async throws -> Set<HostPort>) async {
-    let stopwatch: Stopwatch = .start(clock)
     var servers = DeadServers(delay: delay)
     var lookup: (due: Duration, wait: Duration) = (.zero, Self.shortestLookupWait)
     var lastWarning: String?

@@ -1,9 +1,8 @@
 internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
-internal import LocalSystem
+internal import JoinPrimitives
 internal import Logging
-internal import NodeAddress
 internal import Synchronization
 
 extension SidecarMembership {
@@ -12,11 +11,14 @@ extension SidecarMembership {
     // A seed that does not answer must not delay the reads.
     let (states, input) = AsyncStream.makeStream(of: ProgramState.self, bufferingPolicy: .bufferingNewest(1))
     async let _: Void = { for await program in states { await self.followUp(program) } }()
+    let (checks, checkInput) = AsyncStream.makeStream(of: ProgramState.self, bufferingPolicy: .bufferingNewest(1))
+    async let _: Void = { for await program in checks { await self.checkReachability(of: program) } }()
     var wait: Duration
     repeat {
       do {
         let program: ProgramState = try await readProgram()
         input.yield(program)
+        checkInput.yield(program)
         wait = program.state.readInterval
       } catch let error as MembershipError {
         // A program logs an error for each request with a wrong key or label.
@@ -30,15 +32,18 @@ extension SidecarMembership {
   /// Reads the program, and reports what has changed. Throws `MembershipError` or `CancellationError`.
   nonisolated func readProgram() async throws -> ProgramState {
     try await reads.take {
+      var starting: MembershipError?
       do {
         let state: ProgramState = try await self.requestState()
+        starting = state.startError
+        if let starting { throw starting }
         await self.record(state)
         return state
       } catch {
         try Task.checkCancellation()
         let failure: MembershipError =
           error as? MembershipError ?? MembershipError(.unavailable, "\(error)", remedy: "check this machine")
-        await self.record(failure)
+        await self.record(failure, isStarting: starting != nil)
         throw failure
       }
     }
@@ -46,49 +51,11 @@ extension SidecarMembership {
 
   private func requestState() async throws -> ProgramState {
     let keys: ProgramKeys = try await configuration.readKeys()
-    // A program that answers without encryption still needs the key to read the requests.
-    let client = MemberlistClient(
-      label: configuration.label, keys: keys, encryption: StreamRequest.Encryption(ring: keys.ring, acceptsPlain: true),
-      transport: transport)
-    let address: PeerAddress = try await programAddress()
-    do {
-      let state: RemoteState = try await client.read(address)
-      // An answer does not name its sender, and the program may have restarted under another name.
-      var name: String? = try await client.identify(address, among: [program?.record.name].compactMap(\.self))
-      if name == nil {
-        let names: [String] = state.possibleSenders(at: address, guess: Environment.process.hostName)
-        name = try await client.identify(address, among: names)
-      }
-      guard let name else {
-        throw MembershipError(
-          .rejected, "the program at \(address) is not among its own members",
-          remedy: "restart it if it has left its cluster, or set sidecar-addr to a single program")
-      }
-      guard let record = state.nodes[name], !state.showsLeave(ofSender: name) else {
-        throw MembershipError(
-          .unavailable, "the program at \(address) has left its cluster", remedy: "to join it again, restart it")
-      }
-      if state.showsStartingDkron(named: name) {
-        throw MembershipError(
-          .unavailable, "the program at \(address) \(Obstacle.startingDkronCause)",
-          remedy: Obstacle.startingDkronRemedy)
-      }
-      return ProgramState(address: address, record: record, state: state, client: client)
-    } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: address, keys: keys)
-    }
-  }
-
-  /// Returns the address of the last read, and looks for the program again after a failure.
-  private func programAddress() async throws(MembershipError) -> PeerAddress {
-    if failure == nil, let program { return program.address }
-    do {
-      let (address, port) = try await configuration.address.find(last: program?.address.address)
-      return PeerAddress(address, port: port)
-    } catch {
-      throw MembershipError(
-        .configuration, "cannot find the program: \(error)", remedy: "set sidecar-addr to its gossip address")
-    }
+    // After a failure, the program may have another address.
+    let address: PeerAddress =
+      if failure == nil, let program { program.address } else { try await configuration.find(last: program?.address) }
+    return try await ProgramState(
+      at: address, label: configuration.label, keys: keys, lastName: program?.record.name, transport: transport)
   }
 
   private func record(_ state: ProgramState) {
@@ -98,6 +65,11 @@ extension SidecarMembership {
       pendingJoin = PendingJoin(wait: PendingJoin.afterStart)
     } else if state.intentTime != program?.intentTime {
       pendingJoin = PendingJoin(wait: PendingJoin.afterIntent)
+    }
+    if isNew {
+      reachability = Reachability()
+    } else if program.map(state.hasRefuted) == true {
+      reachability.suspicions.note(at: stopwatch.elapsed)
     }
     (program, failure) = (state, nil)
     let changes: [Member]? = table.update(with: state.state)
@@ -111,8 +83,8 @@ extension SidecarMembership {
     if let changes { eventInput.yield(.changed(changes)) }
   }
 
-  private func record(_ error: MembershipError) {
-    defer { failure = error }
+  private func record(_ error: MembershipError, isStarting: Bool) {
+    defer { (failure, isProgramStarting) = (error, isStarting) }
     guard failure?.message != error.message else { return }
     logger.warning("waiting for the program | \(error)")
     eventInput.yield(.unavailable(reason: error.description))

@@ -17,7 +17,8 @@ package actor SidecarMembership {
   nonisolated let clock: any Clock<Duration>
   nonisolated let logger: Logger
   package nonisolated let dialer: SeedDialer
-  nonisolated let transport: @Sendable (StreamRequest) async throws -> StreamRequest.Answer
+  nonisolated let transport: any RequestTransport
+  nonisolated let stopwatch: Stopwatch
   /// Reads of the program take turns, so that an older state never replaces a newer one.
   nonisolated let reads: Turns = Turns()
   /// Introductions take turns, so that each one checks the names that the last one has brought.
@@ -30,6 +31,9 @@ package actor SidecarMembership {
   var program: ProgramState?
   /// The error of the last read, if that has failed.
   var failure: MembershipError?
+  /// Whether that error is a Dkron that has not finished its start.
+  var isProgramStarting: Bool = false
+  var reachability: Reachability = .init()
   var table: ProgramMembers = ProgramMembers()
   var blockedSeeds: [PeerAddress: BlockedSeed] = [:]
   /// The join that the program still owes its members; nil once it has joined.
@@ -39,17 +43,17 @@ package actor SidecarMembership {
   private(set) var openIntroductions: Int = 0
   var random: SeededGenerator
 
-  /// Creates a sidecar. `transport` sends a request, and returns the answer.
+  /// Creates a sidecar.
   package init(
     _ configuration: SidecarConfiguration, dialer: SeedDialer, jitterSeed: UInt64, clock: any Clock<Duration>,
-    logger: Logger,
-    transport: @escaping @Sendable (StreamRequest) async throws -> StreamRequest.Answer
+    logger: Logger, transport: any RequestTransport
   ) {
     self.configuration = configuration
     isPassive = configuration.isPassive
     self.dialer = dialer
     random = SeededGenerator(seed: jitterSeed)
     self.clock = clock
+    stopwatch = .start(clock)
     self.logger = logger
     self.transport = transport
     (events, eventInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(256))

@@ -1,5 +1,5 @@
 internal import JoinPrimitives
-internal import LocalSystem
+package import LocalSystem
 package import Logging
 internal import NameResolution
 
@@ -9,19 +9,24 @@ extension NodeAddresses {
   /// The time to wait for a better address, for example if this machine has only loopback.
   private static let shortTimeout = Duration.seconds(5)
 
+  /// Resolves the host names in the settings, and chooses the addresses.
+  package init(resolving settings: AddressSettings, on interfaces: [NetworkInterface], seeds: KnownSeeds)
+    async throws(NodeAddressError)
+  {
+    try self.init(await settings.resolved(by: SystemResolver(), on: interfaces), interfaces: interfaces, seeds: seeds)
+  }
+
   /// Waits until this machine has addresses that match the settings. Checks them once a second. Throws
   /// `NodeAddressError` if a setting is invalid, or after a timeout.
   package static func wait(
     for settings: AddressSettings, seeds: KnownSeeds, logger: Logger
   ) async throws -> NodeAddresses {
-    let resolver: SystemResolver = SystemResolver()
     var waited = Duration.zero
     while true {
       let start = ContinuousClock.now
       let interfaces = await BlockingExecutor.run { NetworkInterface.all() }
       do throws(NodeAddressError) {
-        let settings = try await settings.resolved(by: resolver, on: interfaces)
-        let addresses = try NodeAddresses(settings, interfaces: interfaces, seeds: seeds)
+        let addresses = try await NodeAddresses(resolving: settings, on: interfaces, seeds: seeds)
         let mayBecomeBetter = addresses.mayBeTentative || addresses.isLoopbackForFirstNode(seeds)
         if !mayBecomeBetter || waited >= shortTimeout {
           if addresses.isLoopbackForFirstNode(seeds) {

@@ -38,6 +38,9 @@ package struct ClusterView: Sendable {
   /// The groups whose servers are complete.
   package var formedGroups: Set<RaftGroup> { Set(servers.filter(\.value.formCluster).keys) }
 
+  /// Returns whether a live member has the name and the address of a member.
+  package func lists(_ member: Member) -> Bool { live[member.name]?.endpoint == member.endpoint }
+
   /// Returns whether a live member has this name at another address.
   package func lists(_ name: String, elsewhereThan endpoint: HostPort) -> Bool {
     live[name].map { $0.endpoint != endpoint } ?? false

@@ -40,19 +40,28 @@ package enum Product: Sendable {
 }
 
 /// Identifies the servers that elect one leader: those of a region of Dkron or Nomad, or of a datacenter of Consul.
-package struct RaftGroup: Sendable, Hashable {
+package struct RaftGroup: Sendable, Hashable, CustomStringConvertible {
   package let product: Product
   private let place: String
 
   /// Returns the group of a server; nil for other members.
   package init?(of member: Member) {
+    self.init(serving: member)
+    guard product == .dkron ? member.tags["server"] == "true" : member.tags["role"] != "node" else { return nil }
+  }
+
+  /// Returns the group whose leader a server, worker or client needs; nil for other members.
+  init?(serving member: Member) {
     product = Product(of: member)
     switch product {
-    case .dkron where member.tags["server"] == "true", .nomad: place = member.tags["region"] ?? ""
-    case .consulLAN where member.tags["role"] == "consul": place = member.tags["dc"] ?? ""
+    case .dkron where member.tags[DkronTags.rpcAddress] != DkronTags.noAddress, .nomad:
+      place = member.tags["region"] ?? ""
+    case .consulLAN: place = member.tags["dc"] ?? ""
     default: return nil
     }
   }
+
+  package var description: String { (product.name ?? "") + (place.isEmpty ? "" : " in '\(place.prefix(64))'") }
 }
 
 extension Collection<Member> {

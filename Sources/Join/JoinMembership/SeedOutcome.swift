@@ -34,3 +34,15 @@ public struct SeedOutcome: Sendable, Hashable {
     self.result = result
   }
 }
+
+extension SeedOutcome.Result {
+  /// The cause and the remedy of a failure; empty for other results.
+  package var explanation: String {
+    switch self {
+    case .refused: "refused: start the node there, or correct the port"
+    case .timedOut: "timed out: check the address, and open the port in firewalls for TCP and UDP"
+    case .otherCluster(let reason), .failed(let reason): reason
+    case .joined, .thisNode, .notNeeded: ""
+    }
+  }
+}

@@ -1,6 +1,7 @@
 import JoinDiscovery
 package import JoinMembership
 import JoinPrimitives
+import LocalSystem
 
 /// Describes an attempt in one line: the members that were joined, the results of entries and seeds, and the time until
 /// the next attempt.
@@ -58,7 +59,7 @@ package enum AttemptLine {
     return parts
   }
 
-  /// Returns the remedies for results that contain none, such as `refused`; nil if none is needed.
+  /// Returns the remedies for results that contain none, such as `refused`, and the next step; nil if none is needed.
   package static func hint(_ report: AttemptReport) -> String? {
     switch report.conclusion {
     case .joined, .rejoinChecked: return nil
@@ -68,10 +69,10 @@ package enum AttemptLine {
     case .failed, .finishedLate: break
     }
     var hints = [report.assumedPort?.hint].compactMap(\.self)
-    if report.seeds.refused.count > 0 { hints.append("refused: start the node there, or correct the port") }
-    if report.seeds.timedOut.count > 0 {
-      hints.append("timed out: check the address, and open the port in firewalls for TCP and UDP")
-    }
+    let seeds: SeedCounts = report.seeds
+    if seeds.refused.count > 0 { hints.append(SeedOutcome.Result.refused.explanation) }
+    if seeds.timedOut.count > 0 { hints.append(SeedOutcome.Result.timedOut.explanation) }
+    if !hints.isEmpty || !seeds.failed.isEmpty { hints.append("'\(ProgramName.current) doctor' tests all seeds") }
     return hints.isEmpty ? nil : hints.joined(separator: "; ")
   }
 

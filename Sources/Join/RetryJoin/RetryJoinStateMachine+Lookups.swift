@@ -13,12 +13,14 @@ extension RetryJoinStateMachine {
       return readSavedPeers()
     }
     entries[index].lookup = .running(found: 0)
+    otherClusters.beginLookup(of: index)
     send(.startLookup(index))
   }
 
   mutating func receive(_ page: [Seed], from index: Int, _ now: Instant) {
     guard entries.indices.contains(index), case .running(let found) = entries[index].lookup else { return }
     entries[index].lookup = .running(found: found + page.count)
+    otherClusters.receive(page, joinPort: seeds.local?.joinPort)
     guard isWanted(.entry(index)) else {
       entries[index].hasDroppedSeeds = true
       return
@@ -40,6 +42,7 @@ extension RetryJoinStateMachine {
     entries[index].lastErrorText = report.error.map { "\($0.message); \($0.remedy)" }
     if report.error == nil {
       entries[index].lastAnswer = (report.found, report.summary)
+      otherClusters.completeLookup(of: index)
     } else {
       readSavedPeers()
     }
@@ -103,6 +106,7 @@ extension RetryJoinStateMachine {
     let lackedPeer: (SeedOrigin) -> Bool = seeds.lacksPeer
     counters.count(outcome.result)
     let origins = seeds.finish(outcome)
+    otherClusters.record(outcome, from: origins, at: now)
     warnOfOtherCluster(outcome)
     recordForRejoinChecks(outcome, now)
     recordForProbes(outcome, from: origins, now)

@@ -1,4 +1,5 @@
 import HashTreeCollections
+import JoinMembership
 import JoinPrimitives
 
 // A node that has joined, and that may lose its cluster again.
@@ -120,7 +121,10 @@ extension RetryJoinStateMachine {
           seeds: seedResults(of: index))
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
-      hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters)
+      hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
+      // In a large cluster, a node seldom takes part in a check, and so would keep an old result for days.
+      problem: otherClusters.problem(
+        at: now, lifetime: max(.seconds(3600), configuration.rejoinInterval * 2), isMember: memberEndpoints.contains))
   }
 
   /// Returns the results of an entry's seeds. An address counts as joined while a live member has it.

@@ -72,8 +72,8 @@ extension RetryJoinStateMachine {
 
   /// Warns once of each other cluster that the entries of a joined node find. Otherwise, only its status would show it.
   mutating func warnOfOtherCluster(_ outcome: SeedOutcome) {
-    guard isJoined, case .otherCluster(let reason) = outcome.result, !otherClusters.contains(reason) else { return }
-    otherClusters = otherClusters.suffix(Self.otherClusterLimit - 1) + [reason]
+    guard isJoined, case .otherCluster(let reason) = outcome.result, !warnedReasons.contains(reason) else { return }
+    warnedReasons = warnedReasons.suffix(Self.otherClusterLimit - 1) + [reason]
     send(.warn("other cluster found | \(outcome.seed.endpoint): \(reason)"))
   }
 }

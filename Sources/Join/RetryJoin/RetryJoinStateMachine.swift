@@ -79,7 +79,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
   /// The reasons of the last warnings about other clusters.
-  var otherClusters: [String] = []
+  var warnedReasons: [String] = []
+  var otherClusters: OtherClusters<Instant> = .init()
 
   var liveMembers = 0
   var memberEndpoints: TreeSet<HostPort> = []
@@ -182,7 +183,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     downSeeds? = DownSeeds()
     lastReport = nil
     recentResults = [:]
-    otherClusters = []
+    (warnedReasons, otherClusters) = ([], OtherClusters())
     resetLimits(now)
     guard case .joined(var joined) = phase else {
       phase = .idle

@@ -1,5 +1,5 @@
 package import JoinDiscovery
-import JoinMembership
+package import JoinMembership
 
 /// The progress of a node's attempts to join a cluster, at one point in time.
 public struct RetryJoinStatus: Sendable, Equatable {
@@ -79,6 +79,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
   package let attempts: [Attempt]
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
+  /// The problem if an entry finds another cluster.
+  package let problem: Problem?
 
   /// The results of the seeds in the last report, in words; empty if there were none.
   public var seeds: String { AttemptLine.describe(seedCounts) }

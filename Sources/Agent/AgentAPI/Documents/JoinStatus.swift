@@ -59,6 +59,23 @@ package struct JoinStatus: Codable, Sendable {
     }
   }
 
+  /// Something that is wrong at the moment.
+  package struct Problem: Codable, Sendable, Equatable {
+    /// The kind, such as `no_servers`.
+    package var kind: String
+    /// The cause and the remedy.
+    package var message: String
+    /// How long it has lasted.
+    package var seconds: Int
+
+    /// Creates a problem.
+    package init(kind: String, message: String, seconds: Int) {
+      self.kind = kind
+      self.message = message
+      self.seconds = seconds
+    }
+  }
+
   /// The name of this node.
   package var node: String
   /// The membership driver.
@@ -84,12 +101,14 @@ package struct JoinStatus: Codable, Sendable {
   package var addressError: String?
   /// The attempts and rejoin checks of the last hour, the newest first, at most 120; nil if an older agent responds.
   package var attempts: [Attempt]?
+  /// The current problems, the most severe first; nil if an older agent responds. They do not change `isReady`.
+  package var problems: [Problem]?
 
   /// Creates a status.
   package init(
     node: String, membership: String, phase: Phase, attempt: Int, gaveUp: Bool = false, peers: Int, entries: [Entry],
     seeds: String = "", hint: String? = nil, membershipError: String? = nil, addressError: String? = nil,
-    attempts: [Attempt] = []
+    attempts: [Attempt] = [], problems: [Problem] = []
   ) {
     self.node = node
     self.membership = membership
@@ -103,6 +122,7 @@ package struct JoinStatus: Codable, Sendable {
     self.membershipError = membershipError
     self.addressError = addressError
     self.attempts = attempts
+    self.problems = problems
   }
 
   /// Whether this node can be reached, and has joined or does not have to join.

@@ -1,3 +1,4 @@
+internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives
@@ -11,7 +12,7 @@ extension NodeService {
     let build = MetricFamily(
       "dkron_build_info", "The version of dkron; the value is always 1.", [(["version": Version.current], 1)])
     let process = await BlockingExecutor.run { ProcessMetrics.families() }
-    let general = [build] + configurationMetrics + process
+    let general = [build, problemMetric] + configurationMetrics + process
     guard let node = runningNode else { return general }
     let driver = MetricFamily(
       "dkron_membership_info", "The membership driver; the value is always 1.",
@@ -26,6 +27,13 @@ extension NodeService {
       "dkron_membership_available", "Whether the agent can read the members: 1 or 0.", members == nil ? 0 : 1)
     return general + [driver, isAvailable] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status)
       + own
+  }
+
+  private var problemMetric: MetricFamily {
+    let current: [String] = state.withLock { $0.problems.current.map(\.kind) }
+    return MetricFamily(
+      "dkron_problems", "Whether the agent has a problem of this kind: 1 or 0.", by: "kind",
+      Problem.Kind.allCases.map { ($0.rawValue, current.contains($0.rawValue) ? 1 : 0) })
   }
 
   private var configurationMetrics: [MetricFamily] {

@@ -23,7 +23,12 @@ struct Discover: AsyncParsableCommand {
     completion: .list(DiscoverFormat.allCases.map(\.rawValue)))
   var format: String?
   @Flag(help: "Print one JSON object, as with --format json.") var json = false
-  @Flag(help: "Test the TCP port of each address. Without --json, print only those that answer.") var probe = false
+  @Flag(
+    help: """
+      Test only the TCP port of each address. Without --json, print only those that answer. The command 'doctor' also \
+      tests the key, UDP and the MTU.
+      """)
+  var probe = false
   @Option(help: "The time limit for each entry, for example 30s. Default: the timeout of the entry, usually 60s.")
   var timeout: String?
   @Option(

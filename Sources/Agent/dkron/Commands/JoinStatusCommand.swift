@@ -6,10 +6,10 @@ import JoinDiscovery
 struct JoinStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "join-status",
-    abstract: "Show whether the agent has joined the cluster, and the result of each entry.",
+    abstract: "Show whether the agent has joined the cluster, the result of each entry, and current problems.",
     discussion: """
       Exit code 0: joined, alone as the first node of a cluster, or without entries; 1: not joined yet; 2: gave up; \
-      69: no agent answers.
+      69: no agent answers. Problems do not change it.
       """)
 
   @OptionGroup var local: LocalAgentOptions
@@ -29,6 +29,9 @@ struct JoinStatusCommand: AsyncParsableCommand {
       // Names and errors come from the network and may contain control characters.
       StandardOutput.write("\(UntrustedText.excerpt(status.headline, limit: 4000))\n")
       for line in details { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
+      for problem in status.problems ?? [] {
+        StandardOutput.write("problem: \(UntrustedText.excerpt(problem.message, limit: 4000))\n")
+      }
     }
     if status.gaveUp { throw CommandFailure(.gaveUp, "") }
     if status.phase == .trying { throw CommandFailure(.notJoined, "") }

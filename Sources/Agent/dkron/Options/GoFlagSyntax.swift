@@ -20,12 +20,17 @@ enum GoFlagSyntax {
   private static let booleans = Set(Settings.all.filter { $0.isBoolean }.map(\.flag))
   private static let nonBooleans = Set(Settings.all.filter { !$0.isBoolean }.map(\.flag)).union(commandOptions)
 
+  /// Returns whether the subcommand in the arguments has the flags of the agent.
+  static func acceptsSettings(_ arguments: [String]) -> Bool {
+    [AgentCommand.configuration, DoctorCommand.configuration].contains { $0.commandName == arguments.first }
+  }
+
   /// Converts the arguments that follow the name of the program. Does not change those after `--`.
   static func normalize(_ arguments: [String]) -> [String] {
     let arguments = movingSubcommandToFront(arguments)
     var result: [String] = []
     var rest = arguments[...]
-    let isAgent = arguments.first == AgentCommand.configuration.commandName
+    let isAgent = acceptsSettings(arguments)
     while let argument = rest.popFirst() {
       if argument == "--" { return result + [argument] + rest }
       let parts = splitFlags(in: argument)

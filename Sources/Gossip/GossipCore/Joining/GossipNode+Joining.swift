@@ -127,6 +127,8 @@ extension GossipNode {
   mutating func endNameCheck(of id: JoinID, isAnswered: Bool) {
     guard let join = joins[id], let record = join.record else { return }
     if isAnswered {
+      lastNameConflict = NameConflict(
+        name: record.name, listed: configuration.address, other: address(of: record), seenAt: now)
       finishJoin(id, .nameTaken(record.name, by: address(of: record), thisNode: configuration.address))
     } else if record.state == .dead {
       restartJoin(id, nameCheck: .unanswered)
@@ -247,6 +249,7 @@ extension GossipNode {
     guard let join = joins[id], join.isAwaitingAcceptance else { return }
     acceptance.confirm()
     logLimiter.noteJoin()
+    if lastNameConflict?.name == configuration.name { lastNameConflict = nil }
     finishJoin(id, .joined(name: join.seedName(in: peers)))
   }
 

@@ -24,11 +24,15 @@ extension GossipNode {
   }
 
   /// A Serf agent that learns of its own name at another live address lets the members vote, and may shut down.
-  private func nameConflict(between own: ClusterView, and seed: ClusterView) -> SeedOutcome.Result? {
+  private mutating func nameConflict(between own: ClusterView, and seed: ClusterView) -> SeedOutcome.Result? {
     let moved: Member? = seed.live.values.filter {
       $0.name != configuration.name && own.lists($0.name, elsewhereThan: $0.endpoint)
     }.min { $0.name < $1.name }
-    return moved.flatMap { other in own.live[other.name].map { .nameConflict($0, other) } }
+    guard let moved, let listed = own.live[moved.name] else { return nil }
+    if let peer = peers[moved.name], !peer.state.isDeadOrLeft {
+      logConflict(over: peer, claimed: PeerAddress(moved.address, port: moved.port))
+    }
+    return .nameConflict(listed, moved)
   }
 
   /// The state with which a join announces this node. It may have learned of a conflict since it has read the seed.

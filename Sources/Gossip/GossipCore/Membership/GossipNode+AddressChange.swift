@@ -44,7 +44,7 @@ extension GossipNode {
     acceptance.move(from: configuration.address, to: address)
     configuration.address = address
     departure.enter(.running)
-    logLimiter.forgetRefutations()
+    recentSuspicions = RecentSuspicions()
     peers.local.address = address
     peers.local.state = .alive
     peers.local.since = now

@@ -65,10 +65,13 @@ extension GossipNode {
   }
 
   /// Logs and counts, at most once a minute, that a node at another address claims the name of a live member.
-  private mutating func logConflict(over known: Peer, claimed address: PeerAddress) {
+  mutating func logConflict(over known: Peer, claimed address: PeerAddress) {
     guard let isLasting = logLimiter.noteClaim(of: known.name, by: address, now: now) else { return }
     // A node that has moved is accepted within a minute. A longer claim comes from a second live node.
-    if isLasting { counters.nameConflicts += 1 }
+    if isLasting {
+      counters.nameConflicts += 1
+      lastNameConflict = NameConflict(name: known.name, listed: known.address, other: address, seenAt: now)
+    }
     log(.nameConflict(name: known.name, known: known.address, claimed: address, isLasting: isLasting))
   }
 }
@@ -137,7 +140,7 @@ extension GossipNode {
     let reporter = accuser == configuration.name ? nil : accuser
     log(.refuted(by: reporter, incarnation: peers.local.incarnation))
     // Frequent reports are a sign of a bad connection or a wrong advertised address.
-    if reporter != nil, logLimiter.noteRefutation(now: now) { log(.refutedOften(at: configuration.address)) }
+    if reporter != nil, recentSuspicions.note(at: now.offset) { log(.refutedOften(at: configuration.address)) }
     if case .announcingAlive = departure.phase { return announceOldAddress() }
     broadcast(.alive(peers.local.alive), about: configuration.name)
   }

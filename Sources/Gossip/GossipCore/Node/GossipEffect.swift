@@ -62,7 +62,7 @@ package enum GossipLogEvent: Sendable, Hashable {
   case nameConflictLost(name: String, votes: Int, answers: Int)
   /// This node has refuted that it is suspect or dead. The reporter is nil if members remembered an earlier run.
   case refuted(by: String?, incarnation: UInt32)
-  /// This node has refuted reports of other members three times within five minutes.
+  /// This node has refuted reports of other members three times within five minutes. Logged once, until they end.
   case refutedOften(at: PeerAddress)
   /// A member answers pings only over streams. Logged once, until it answers a packet.
   case answersOnlyOverStreams(name: String)

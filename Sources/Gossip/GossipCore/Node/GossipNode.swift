@@ -19,6 +19,9 @@ package struct GossipNode: Sendable {
   var peers: PeerTable
   var prober: Prober
   var suspicions: [String: Suspicion] = [:]
+  /// The reports of other members that this node has refuted.
+  var recentSuspicions: RecentSuspicions = .init()
+  var lastNameConflict: NameConflict?
   var coordinateEstimate = CoordinateEstimate()
   var broadcasts: BroadcastQueues = BroadcastQueues()
   var streams: OpenStreams = OpenStreams()

@@ -11,8 +11,6 @@ struct LogLimiter: Sendable {
 
   /// When each claim was last logged.
   private var claims: [NameClaim: GossipInstant] = [:]
-  /// When this node refuted that it has failed, in the last five minutes.
-  private var refutations: [GossipInstant] = []
   private var unreachableSeeds: Set<PeerAddress> = []
   private var hasReachedMemberLimit: Bool = false
 
@@ -28,15 +26,6 @@ struct LogLimiter: Sendable {
   mutating func forgetClaim(of name: String, by address: PeerAddress) {
     claims[NameClaim(name: name, address: address)] = nil
   }
-
-  /// Returns true for each third refutation within five minutes.
-  mutating func noteRefutation(now: GossipInstant) -> Bool {
-    refutations = refutations.filter { now - $0 < .seconds(300) } + [now]
-    if refutations.count >= 3 { forgetRefutations() }
-    return refutations.isEmpty
-  }
-
-  mutating func forgetRefutations() { refutations = [] }
 
   /// Returns true once for each seed, until a join succeeds.
   mutating func noteUnreachable(from seed: PeerAddress) -> Bool {

@@ -9,6 +9,8 @@ package struct Packet: Sendable {
   static let partOverhead = 2
   /// The maximum number of messages in a compound.
   static let maximumParts = 255
+  /// The bytes of the largest packet that a node sends, with its encryption and checksum.
+  package static let largestSize: Int = GossipLimits.packet + 5
 
   /// The valid messages. Alive messages come first, as memberlist handles them first.
   private(set) var messages: [PacketMessage] = []
@@ -34,6 +36,19 @@ package struct Packet: Sendable {
 
   /// Whether the packet contains a ping or an answer to one, which must be handled in time.
   package var isProbe: Bool { messages.contains(where: \.isProbe) }
+
+  /// Returns whether the packet answers the ping with this number.
+  package func acknowledges(_ sequence: UInt32) -> Bool {
+    messages.contains { if case .ack(let ack) = $0 { ack.sequence == sequence } else { false } }
+  }
+
+  /// Encodes a ping to which any node answers, or a request to ping a target. The ack goes to the sender's socket.
+  package static func ping(sequence: UInt32, target: NodeState?) -> [UInt8] {
+    guard let target else { return PacketMessage.ping(Ping(to: "", sequence: sequence)).encoded }
+    return PacketMessage.indirectPing(
+      IndirectPing(sequence: sequence, target: target.address, node: target.name, requestsNack: false, sourceName: "")
+    ).encoded
+  }
 
   /// The approximate size in memory.
   package var memorySize: Int { totalBytes + messages.count * MemoryLayout<PacketMessage>.stride }

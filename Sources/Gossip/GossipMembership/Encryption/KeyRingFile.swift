@@ -51,7 +51,7 @@ package struct KeyRingFile: Sendable {
   /// Whether the setting `encrypt` has changed since `remember`. If not, the cluster may already have a newer key.
   ///
   /// False without a digest, which the first release did not store: a retired key must not replace the stored ones.
-  func isNew(_ configured: GossipKey) -> Bool {
+  package func isNew(_ configured: GossipKey) -> Bool {
     storedDigest.map { $0 != Self.digest(of: configured) } ?? false
   }
 

@@ -54,7 +54,8 @@ package struct StreamRequest: Sendable {
   /// The maximum size of an answer in bytes, before and after decompression.
   package static let answerLimit: Int = StreamDecoder.frameLimit
 
-  package let message: StreamMessage
+  /// Nil for the request of a web page.
+  package let message: StreamMessage?
   package let receiver: PeerAddress
   package let encryption: Encryption
   private let label: ClusterLabel
@@ -67,6 +68,14 @@ package struct StreamRequest: Sendable {
     self.encryption = encryption
   }
 
+  /// Creates the request `HEAD /`. A web server makes it fail with `notGossip`.
+  package init(webPageOf receiver: PeerAddress) {
+    message = nil
+    self.receiver = receiver
+    label = .none
+    encryption = Encryption(ring: nil)
+  }
+
   /// Sends the message on a new connection, and returns the answer. Throws `Failure` or `CancellationError`.
   ///
   /// memberlist answers a push/pull first, and merges its nodes before it closes the connection. So this method waits
@@ -76,7 +85,9 @@ package struct StreamRequest: Sendable {
   ) async throws -> Answer {
     let hasNodes: Bool = if case .pushPull(let state) = message { !state.nodes.isEmpty } else { false }
     let envelope = StreamEnvelope(label: label, ring: encryption.sendsPlain ? nil : encryption.ring)
-    let bytes: [UInt8] = try envelope.wrap(message.encoded(isCompressed: hasNodes), from: .initiator)
+    let bytes: [UInt8] =
+      try message.map { try envelope.wrap($0.encoded(isCompressed: hasNodes), from: .initiator) }
+      ?? Array("HEAD / HTTP/1.0\r\n\r\n".utf8)
     let (answers, input) = AsyncStream.makeStream(of: Result<Answer, Failure>.self)
     let (end, endInput) = AsyncStream.makeStream(of: Never.self)
     let channel: any Channel = try await connect(within: connectTimeout, clock: clock, answers: input)

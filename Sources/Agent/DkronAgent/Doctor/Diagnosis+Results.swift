@@ -1,0 +1,99 @@
+internal import JoinDiscovery
+internal import JoinMembership
+internal import JoinPrimitives
+internal import LocalSystem
+internal import SidecarMembership
+
+extension Diagnosis {
+  /// Adds the results of the lookups. Entries with the same remedy share a problem.
+  mutating func add(_ lookups: [(entry: JoinEntry, report: EntryReport)]) {
+    var shared = SharedProblems<String>()
+    for (entry, report) in lookups {
+      var isAddress: Bool = false
+      if case .host(let host) = entry.kind, case .address = host.host { isAddress = true }
+      entries.append(
+        Entry(
+          entry: report.entry, result: report.error == nil ? report.summary : "\(report.found) found, lookup failed",
+          found: report.found, skipped: Dictionary(report.skipped.map { ($0.reason, $0.count) }, uniquingKeysWith: +),
+          isAddress: isAddress))
+      warnings += report.warnings.map { "\(report.entry): \($0)" }
+      if let error = report.error {
+        let message: String = "\(error.message); \(error.remedy)"
+        shared.add(Problem(kind: "lookup_failed", message: message), as: error.remedy, of: report.entry)
+      } else if report.found == 0 {
+        let message: String = "nothing found; correct the entry, unless this is the first node of a cluster"
+        shared.add(Problem(kind: "nothing_found", message: message), as: message, of: report.entry)
+      }
+    }
+    problems += shared.all
+  }
+
+  /// Adds the results of the seeds and their clusters.
+  ///
+  /// - Parameter isThisNode: whether a seed that refuses connections is this node, which does not have to run.
+  mutating func add(_ examination: Examination, isThisNode: (HostPort) -> Bool) {
+    var shared = SharedProblems<SeedFault>()
+    for finding in examination.findings {
+      let isStopped: Bool = finding.faults.first?.kind == .refused && isThisNode(finding.seed)
+      let result: String = finding.faults.first?.kind.rawValue ?? (finding.isComplete ? "ok" : "not_checked")
+      seeds.append(
+        Seed(
+          address: "\(finding.seed)", name: finding.node?.name, product: finding.product?.label,
+          cluster: examination.cluster(of: finding).map { $0 + 1 }, result: isStopped ? "this_node" : result))
+      for fault in finding.faults where !isStopped {
+        shared.add(Problem(kind: fault.kind.rawValue, message: fault.message), as: fault, of: "\(finding.seed)")
+      }
+    }
+    problems += shared.all
+    let unchecked: [String] = examination.findings.filter { !$0.isComplete }.map { "\($0.seed)" }
+    if !unchecked.isEmpty {
+      let message: String =
+        "not checked within \(GoDuration.format(SeedExaminer.timeLimit)); check fewer seeds, or raise the limit of open "
+        + "files"
+      problems.append(Problem(kind: "not_checked", message: message, affected: unchecked))
+    }
+    add(examination.clusters)
+  }
+
+  private mutating func add(_ views: [ClusterView]) {
+    clusters = views.map { view in
+      Cluster(members: view.live.keys.sorted(), servers: view.servers.values.joined().map(\.name).sorted())
+    }
+    if views.count > 1 {
+      let message: String =
+        "\(views.count) clusters are among the seeds; correct the entries if they must stay apart, and otherwise run "
+        + "this on a node of each, to see why it does not join"
+      problems.append(Problem(kind: "several_clusters", message: message))
+    } else if let view = views.first,
+      let missing = JoinMembership.Problem.missingServers(among: view.live.values, seenBy: nil)
+    {
+      // The missing server may be this machine, before its first join.
+      warnings.append(missing.message)
+    }
+  }
+}
+
+/// Problems in the order of their first appearance, each with everything that has it.
+private struct SharedProblems<Key: Hashable> {
+  private(set) var all: [Diagnosis.Problem] = []
+  private var indices: [Key: Int] = [:]
+
+  mutating func add(_ problem: Diagnosis.Problem, as key: Key, of affected: String) {
+    let index: Int = indices[key] ?? all.count
+    indices[key] = index
+    if index == all.count { all.append(problem) }
+    all[index].affected.append(affected)
+  }
+}
+
+extension Product {
+  /// The name in the results.
+  var label: String {
+    switch self {
+    case .dkron, .consulLAN, .nomad: name ?? ""
+    case .consulWAN: "Consul WAN"
+    case .serf: "Serf"
+    case .memberlist: "memberlist"
+    }
+  }
+}

@@ -1,0 +1,64 @@
+/// The result of `dkron doctor`, with the field names of its JSON. Text in it may come from the network.
+package struct Diagnosis: Encodable, Sendable {
+  /// This node, or the program of a sidecar.
+  package struct Node: Encodable, Sendable {
+    package var name: String
+    /// The address that it advertises, or would advertise.
+    package var address: String
+    /// The product of a sidecar's program.
+    package var product: String?
+  }
+
+  package struct Entry: Encodable, Sendable {
+    /// The entry without secrets.
+    package var entry: String
+    /// What it has found and skipped, in one line.
+    package var result: String
+    package var found: Int
+    /// The number of skipped machines by reason.
+    package var skipped: [String: Int]
+    /// Whether it is an address, which needs no lookup.
+    package var isAddress: Bool
+  }
+
+  package struct Seed: Encodable, Sendable {
+    package var address: String
+    package var name: String?
+    package var product: String?
+    /// The number of its cluster, from 1.
+    package var cluster: Int?
+    /// `ok`, `this_node`, `not_checked`, or the kind of its first problem.
+    package var result: String
+  }
+
+  package struct Cluster: Encodable, Sendable {
+    /// The names of the live members.
+    package var members: [String]
+    /// The names of the live servers of Dkron, Consul or Nomad.
+    package var servers: [String]
+  }
+
+  package struct Problem: Encodable, Sendable {
+    package var kind: String
+    /// The cause and the remedy.
+    package var message: String
+    /// The seeds or entries that have it.
+    package var affected: [String] = []
+  }
+
+  /// The configuration file; nil if there is none.
+  package var config: String?
+  /// The setting `membership`; nil if the configuration is invalid.
+  package var membership: String?
+  /// Whether there is a gossip key; nil if that is unknown.
+  package var encrypted: Bool?
+  package var node: Node?
+  package var entries: [Entry] = []
+  package var seeds: [Seed] = []
+  package var clusters: [Cluster] = []
+  /// What may be intended, and so does not change the exit code.
+  package var warnings: [String] = []
+  package var problems: [Problem] = []
+  /// What no test on this machine can show.
+  package let notChecked: String = "whether other nodes can reach this machine"
+}

@@ -1,0 +1,36 @@
+import AgentAPI
+import ArgumentParser
+import DkronAgent
+import FoundationEssentials
+import JoinPrimitives
+
+struct DoctorCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "doctor", abstract: "Find out why a node does not join. Needs no agent, and changes no cluster.",
+    discussion: """
+      This checks the configuration, the entries, and each seed: TCP, the key and label, UDP, the MTU and its cluster. \
+      Without arguments, it takes the entries from the configuration. It also accepts all options of the agent, such \
+      as --encrypt. Exit code 0: no problem was found; 1: there are problems.
+      """)
+
+  @OptionGroup var config: ConfigFileOption
+  @Flag(help: "Print one JSON object, with all seeds.") var json: Bool = false
+  @OptionGroup(visibility: .private) var flags: AgentFlags
+  @Argument(help: "Addresses, DNS names or cloud queries.", completion: .entry) var entries: [String] = []
+
+  func run() async throws {
+    let isTerminal: Bool = StandardError.isTerminal
+    let diagnosis: Diagnosis = try await Doctor.diagnose(entries, flags: flags.values, configFile: config.path) {
+      if isTerminal { StandardError.write("\(DiscoverOutput.clearLine)\($0) …") }
+    }
+    if isTerminal { StandardError.write(DiscoverOutput.clearLine) }
+    if json {
+      let encoder = JSONEncoder()
+      encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+      StandardOutput.write(String(decoding: try encoder.encode(diagnosis), as: UTF8.self).escapingControlsInJSON + "\n")
+    } else {
+      StandardOutput.write(DiagnosisText(diagnosis).text)
+    }
+    if !diagnosis.problems.isEmpty { throw CommandFailure(.notJoined, "") }
+  }
+}

@@ -1,0 +1,31 @@
+/// Carries requests to gossip nodes.
+package protocol RequestTransport: Sendable {
+  /// Returns the answer. Throws `StreamRequest.Failure` or `CancellationError`.
+  func send(_ request: StreamRequest) async throws -> StreamRequest.Answer
+  /// Returns whether the ping was answered.
+  func send(_ request: PacketRequest) async throws -> Bool
+}
+
+/// Sends each request on a socket of its own.
+package struct SocketTransport: RequestTransport {
+  /// The timeouts for a connection, for the answer on it, and for all tries of a ping over UDP.
+  private let timeouts: (connect: Duration, answer: Duration, ping: Duration)
+  private let clock: any Clock<Duration>
+
+  /// Creates a transport for the network in which a connect takes at most `connectTimeout`.
+  ///
+  /// - Parameter outlastsLoss: whether a connect gets as much time as an answer, so that the kernel repeats it.
+  package init(connectTimeout: Duration, outlastsLoss: Bool = false, clock: any Clock<Duration>) {
+    let answer: Duration = max(connectTimeout * 3, .seconds(5))
+    timeouts = (outlastsLoss ? answer : connectTimeout, answer, connectTimeout * 2)
+    self.clock = clock
+  }
+
+  package func send(_ request: StreamRequest) async throws -> StreamRequest.Answer {
+    try await request.send(connectTimeout: timeouts.connect, timeout: timeouts.answer, clock: clock)
+  }
+
+  package func send(_ request: PacketRequest) async throws -> Bool {
+    try await request.send(timeout: timeouts.ping, clock: clock)
+  }
+}

@@ -1,0 +1,39 @@
+package import JoinMembership
+package import JoinPrimitives
+
+/// What the tests of some seeds have found.
+package struct Examination: Sendable {
+  /// The result for one seed.
+  package struct Finding: Sendable {
+    package let seed: HostPort
+    /// The node at the seed, with the address that it advertises; nil if it is unknown.
+    package var node: Member?
+    package var product: Product?
+    package var faults: [SeedFault] = []
+    /// Whether the tests have ended within the time limit.
+    package var isComplete: Bool = false
+    /// A member of the seed's cluster, if the seed's own name is unknown.
+    var neighbor: Member?
+  }
+
+  /// The results, in the order of the seeds.
+  package internal(set) var findings: [Finding]
+  /// The clusters, which have no live member in common.
+  package private(set) var clusters: [ClusterView] = []
+
+  /// Adds what a seed knows about its cluster. It may show that some of the clusters are one.
+  mutating func add(_ view: ClusterView) {
+    let same: [Int] = clusters.indices.filter { index in view.live.values.contains(where: clusters[index].lists) }
+    guard let first = same.first else { return view.live.isEmpty ? () : clusters.append(view) }
+    clusters[first].formUnion(view)
+    for index in same.dropFirst().reversed() {
+      let other: ClusterView = clusters.remove(at: index)
+      clusters[first].formUnion(other)
+    }
+  }
+
+  /// Returns the index of a seed's cluster; nil if it is unknown.
+  package func cluster(of finding: Finding) -> Int? {
+    (finding.node ?? finding.neighbor).flatMap { member in clusters.firstIndex { $0.lists(member) } }
+  }
+}

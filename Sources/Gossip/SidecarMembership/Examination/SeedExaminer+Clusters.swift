@@ -1,0 +1,133 @@
+internal import GossipCore
+internal import GossipMembership
+internal import JoinMembership
+package import JoinPrimitives
+internal import LocalSystem
+
+extension SeedExaminer {
+  /// The time after which no further test begins.
+  package static let timeLimit: Duration = .seconds(60)
+  /// The most states that are read at the same time.
+  private static let readLimit: Int = 32
+
+  /// What the state of a seed shows.
+  private struct Reading: Sendable {
+    let state: RemoteState
+    let view: ClusterView
+    /// The seed's own record; nil if it is unknown.
+    let record: NodeState?
+    let faults: [SeedFault]
+  }
+
+  /// Pings all seeds, and then reads states until each seed that answers is in one of them.
+  ///
+  /// - Parameters:
+  ///   - seeds: different addresses, each with a port.
+  ///   - limit: the most seeds that are pinged at the same time.
+  ///   - progress: receives the number of seeds whose pings have ended.
+  package func examine(_ seeds: [Seed], limit: Int, clock: any Clock<Duration>, progress: (Int) -> Void) async throws
+    -> Examination
+  {
+    let stopwatch: Stopwatch = .start(clock)
+    let addresses: [PeerAddress] = seeds.map { PeerAddress($0.address, port: $0.port ?? 0) }
+    var result = Examination(findings: seeds.map { Examination.Finding(seed: $0.endpoint) })
+    var unread: [Int: MemberlistClient] = [:]
+    try await withThrowingTaskGroup(of: (Int, Contact).self) { group in
+      var (started, ended) = (0, 0)
+      repeat {
+        while started < min(addresses.count, ended + limit), stopwatch.elapsed < Self.timeLimit {
+          group.addTask { [started] in (started, try await contact(addresses[started])) }
+          started += 1
+        }
+        guard let (index, contact) = try await group.next() else { break }
+        result.findings[index].faults = [contact.fault].compactMap(\.self)
+        result.findings[index].isComplete = contact.client == nil
+        unread[index] = contact.client
+        ended += 1
+        progress(ended)
+      } while true
+    }
+    let indices: [HostPort: Int] = Dictionary(seeds.enumerated().map { ($1.endpoint, $0) }) { first, _ in first }
+    while !unread.isEmpty, stopwatch.elapsed < Self.timeLimit {
+      try await withThrowingTaskGroup(of: (Int, Result<Reading, StreamRequest.Failure>).self) { group in
+        for index in unread.keys.sorted().prefix(Self.readLimit) {
+          guard let client = unread.removeValue(forKey: index) else { continue }
+          group.addTask { (index, try await read(addresses[index], with: client)) }
+        }
+        for try await (index, outcome) in group {
+          store(outcome, of: index, in: &result)
+          guard case .success(let reading) = outcome else { continue }
+          // Reading all seeds of a large cluster would repeat the same state.
+          for record in reading.state.message.nodes where record.state == .alive {
+            guard let other = indices[record.address.endpoint], unread.removeValue(forKey: other) != nil else {
+              continue
+            }
+            describe(&result.findings[other], by: record, in: reading.state)
+          }
+        }
+      }
+    }
+    return result
+  }
+
+  private func read(_ seed: PeerAddress, with client: MemberlistClient) async throws
+    -> Result<Reading, StreamRequest.Failure>
+  {
+    do {
+      let state: RemoteState = try await client.read(seed)
+      let name: String? = try await client.identify(seed, in: state, guess: program?.record.name)
+      let (view, record): (ClusterView, NodeState?) = (state.message.view, name.flatMap { state.nodes[$0] })
+      guard name.map(state.showsLeave) != true else {
+        return .success(Reading(state: state, view: ClusterView([]), record: record, faults: [.left]))
+      }
+      var faults: [SeedFault] = [faultOfJoin(with: state, view, named: name)].compactMap(\.self)
+      if let record, !record.address.hasSameEndpoint(as: seed),
+        (try? await client.identify(record.address, among: [record.name])) == nil
+      {
+        faults.append(.wrongAddress(record.address))
+      }
+      return .success(Reading(state: state, view: view, record: record, faults: faults))
+    } catch let failure as StreamRequest.Failure {
+      return .failure(failure)
+    }
+  }
+
+  /// Returns why the sidecar would not join its program to the cluster of a seed.
+  private func faultOfJoin(with state: RemoteState, _ view: ClusterView, named name: String?) -> SeedFault? {
+    guard let program else { return nil }
+    if let refusal = JoinTerms().refusal(of: view, by: program.state.message.view, program: ProgramName.current) {
+      return SeedFault(.otherCluster, refusal.explanation)
+    }
+    let obstacle: Obstacle? = Obstacle(between: program, and: state, named: name)
+    return obstacle.flatMap { $0 == .startingDkron ? nil : SeedFault(.nameConflict, $0.description) }
+  }
+
+  private func store(_ outcome: Result<Reading, StreamRequest.Failure>, of index: Int, in result: inout Examination) {
+    result.findings[index].isComplete = true
+    switch outcome {
+    case .success(let reading):
+      result.add(reading.view)
+      result.findings[index].neighbor = reading.view.live.values.first
+      if let record = reading.record { describe(&result.findings[index], by: record, in: reading.state) }
+      // With another product, it does not matter what else prevents the join.
+      if !result.findings[index].faults.contains(where: { $0.kind == .otherCluster }) {
+        result.findings[index].faults += reading.faults
+      }
+    case .failure where result.findings[index].faults == [.wrongMTU]: break
+    case .failure(let failure):
+      let remedy: String = failure == .tooLong ? StreamRequest.Failure.sizeRemedy : "check the MTU, and see its log"
+      result.findings[index].faults.append(
+        SeedFault(.noState, "it answers a ping, but does not send its members: \(failure.cause); \(remedy)"))
+    }
+  }
+
+  private func describe(_ finding: inout Examination.Finding, by record: NodeState, in state: RemoteState) {
+    let product = Product(of: record, in: state)
+    (finding.node, finding.product, finding.isComplete) = (Member(record, in: state), product, true)
+    if let reason = program?.product.mismatch(with: product) {
+      finding.faults.append(SeedFault(.otherCluster, reason))
+    } else if state.showsStartingDkron(named: record.name) {
+      finding.faults.append(.starting)
+    }
+  }
+}

@@ -1,0 +1,89 @@
+internal import GossipCore
+package import GossipMembership
+package import JoinMembership
+internal import LocalSystem
+
+/// Tests seeds as this node or a sidecar's program would meet them. It sends no member and no intent.
+package struct SeedExaminer: Sendable {
+  /// The keys to try, in their order. There is none if they cannot be read.
+  let clients: [MemberlistClient]
+  /// The program of a sidecar; nil for another node, and if it cannot be read.
+  let program: ProgramState?
+  /// Why the keys or the program cannot be read or used.
+  package let error: MembershipError?
+
+  /// Reads the keys and the state of a sidecar's program. Throws only `CancellationError`.
+  package init(beside configuration: SidecarConfiguration, transport: any RequestTransport) async throws {
+    var clients: [MemberlistClient] = []
+    do {
+      let keys: ProgramKeys = try await configuration.readKeys()
+      clients = [MemberlistClient(label: configuration.label, keys: keys, transport: transport)]
+      let program = try await ProgramState(
+        at: configuration.find(last: nil), label: configuration.label, keys: keys, lastName: nil, transport: transport)
+      (self.program, error) = (program, program.startError)
+    } catch let failure as MembershipError {
+      (program, error) = (nil, failure)
+    }
+    self.clients = clients
+  }
+
+  /// Creates the examiner for a node that is a member itself. Like that node, it prefers the keys in its `file` to the
+  /// configured one, unless that is new.
+  package init(for configuration: SidecarConfiguration, file: KeyRingFile?, transport: any RequestTransport) async {
+    let configured: ProgramKeys = configuration.configuredKeys
+    let (keys, error) = await BlockingExecutor.run { () -> ([ProgramKeys], MembershipError?) in
+      do throws(KeyRingFileError) {
+        guard let file, let ring = try file.load() else { return ([configured], nil) }
+        let isNew: Bool = configured.ring.map { file.isNew($0.primary) } ?? false
+        return ([ProgramKeys(ring: ring, origin: .keyRingFile(file.path))] + (isNew ? [configured] : []), nil)
+      } catch {
+        let remedy: String = "run this as the agent's user; if the error stays, \(KeyRingFileError.remedy)"
+        return ([configured], MembershipError(.denied, error.problem, remedy: remedy))
+      }
+    }
+    clients = keys.map { keys in
+      var keys: ProgramKeys = keys
+      keys.name = "the key"
+      return MemberlistClient(label: configuration.label, keys: keys, transport: transport)
+    }
+    (program, self.error) = (nil, error)
+  }
+
+  /// Whether seeds can be tested.
+  package var hasKeys: Bool { !clients.isEmpty }
+  package var isEncrypted: Bool { clients.first?.keys.ring != nil }
+
+  /// The program of a sidecar, with the address that it advertises.
+  package var programNode: (member: Member, product: Product)? {
+    program.map { (Member($0.record, in: $0.state), $0.product) }
+  }
+
+  /// The result of pinging a seed: the client to which it answers over TCP, and what is wrong.
+  typealias Contact = (client: MemberlistClient?, fault: SeedFault?)
+
+  /// Tests TCP, the protocol, the key and the label, then UDP, then the MTU. Throws only `CancellationError`.
+  func contact(_ seed: PeerAddress) async throws -> Contact {
+    do {
+      let client: MemberlistClient = try await answeredClient(at: seed)
+      guard try await client.ping(seed) else { return (client, .udpBlocked) }
+      return (client, try await client.ping(seed, size: PacketRequest.largestSize) ? nil : .wrongMTU)
+    } catch var failure as StreamRequest.Failure {
+      guard let client = clients.first else { return (nil, nil) }
+      // A web server waits for the end of a line, or closes the connection.
+      if [.silent, .closed].contains(failure), let other = await client.askForWebPage(seed) { failure = other }
+      return (nil, SeedFault(failure, keys: client.keys, sendsPlain: program?.state.isEncrypted == false))
+    } catch {
+      try Task.checkCancellation()
+      return (nil, SeedFault(.unreachable, "cannot send a packet: \(error); check the limits of this machine"))
+    }
+  }
+
+  private func answeredClient(at seed: PeerAddress) async throws -> MemberlistClient {
+    if let program { return try await program.withSeedClient { try await $0.greet(seed) } }
+    for client in clients.dropLast() {
+      do { return try await client.greet(seed) } catch StreamRequest.Failure.otherKey {}
+    }
+    guard let last = clients.last else { throw StreamRequest.Failure.encrypted }
+    return try await last.greet(seed)
+  }
+}

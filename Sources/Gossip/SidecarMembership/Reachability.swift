@@ -1,0 +1,56 @@
+internal import GossipCore
+internal import JoinMembership
+internal import JoinPrimitives
+
+/// Decides which members the program pings for the sidecar, and what the results mean.
+struct Reachability: Sendable {
+  /// What a member that does not answer over UDP shows over TCP.
+  enum Doubt: Sendable {
+    /// It has no doubt about the program.
+    case onlyTCP
+    /// It lists the program as suspect or failed.
+    case suspectsProgram
+  }
+
+  /// The wait after a join, in which its gossip spreads. An ack to the sidecar uses up one transmit of that.
+  private static let firstWait: Duration = .seconds(5)
+  private static let usualWait: Duration = .seconds(30)
+  private static let waitInDoubt: Duration = .seconds(10)
+  /// The members that are pinged while there is a doubt.
+  private static let targetLimit: Int = 3
+
+  var suspicions: RecentSuspicions = .init()
+  private var doubts: [String: Doubt] = [:]
+  /// Nil while the program has no other member.
+  private var nextCheck: Duration?
+
+  /// Returns the members to ping now. Doubtful ones come first, but one place is left for another.
+  mutating func targets(among members: [NodeState], at now: Duration, using random: inout SeededGenerator)
+    -> [NodeState]
+  {
+    nextCheck = members.isEmpty ? nil : nextCheck ?? now + Self.firstWait
+    if members.isEmpty { doubts = [:] }
+    guard let nextCheck, nextCheck <= now else { return [] }
+    let doubtful = members.filter { doubts[$0.name] != nil }.prefix(Self.targetLimit - 1)
+    let others: [NodeState] = members.filter { doubts[$0.name] == nil }.shuffled(using: &random)
+    return Array((doubtful + others).prefix(doubts.isEmpty ? 1 : Self.targetLimit))
+  }
+
+  /// Stores the doubts that a check has found, by name. `minimumWait` is the pause that reading a state needs.
+  mutating func record(_ found: [String: Doubt], at now: Duration, minimumWait: Duration) {
+    let wait: Duration = found.isEmpty ? Self.usualWait : doubts.isEmpty ? .zero : Self.waitInDoubt
+    nextCheck = now + max(wait, minimumWait)
+    doubts = found
+    for doubt in found.values where doubt == .suspectsProgram { suspicions.note(at: now) }
+  }
+
+  func problem(of program: ProgramState, at now: Duration) -> Problem? {
+    let address: HostPort = program.record.address.endpoint
+    if suspicions.areFrequent(at: now) {
+      return .unreachable("the program", at: address, setting: "the address that the program advertises")
+    }
+    return .udpBlocked(
+      to: doubts.filter { $0.value == .onlyTCP }.map(\.key), of: program.otherMembers.count, from: address,
+      delay: .seconds(10))
+  }
+}
