@@ -279,7 +279,7 @@ let package = Package(
     tests(
       "Dkron",
       [
-        "AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "JoinTestKit", "dkron",
+        "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "JoinTestKit", "dkron",
         argumentParser,
       ]),
     tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),

@@ -54,10 +54,12 @@ extension ProgramTests {
               try await eventually("the status names both") {
                 try await program.ask("join-status").output.contains(remedy)
               }
+              if onRequest { try await agent.waitForLine(containing: "problem began kind=other_cluster") }
               for green in agents[2...] { #expect(try await green.members().count == 2) }
               if onRequest {
                 #expect(try await program.ask("join", "\(agents[2].seed.endpoint)").status == .code(0))
                 try await agent.waitForLine(containing: "clusters merged")
+                try await agent.waitForLine(containing: "problem ended kind=other_cluster")
               } else {
                 processes[1].send(SIGKILL)
               }

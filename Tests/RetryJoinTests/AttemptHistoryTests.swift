@@ -22,7 +22,8 @@ struct AttemptHistoryTests {
         .init(age: .seconds(2), number: nil, event: "rejoin check", details: "joined=none"),
         .init(
           age: .seconds(12), number: 3, event: "join failed",
-          details: "next_attempt=2.1s | seeds: 1 failed (10.0.0.5:8946): no route"),
+          details:
+            "next_attempt=2.1s | seeds: 1 failed (10.0.0.5:8946): no route | hint: 'dkron doctor' tests all seeds"),
       ])
   }
 

@@ -63,20 +63,22 @@ struct AttemptLineTests {
         + " | seeds: 5 timed out (10.0.0.11:8946, 10.0.0.12:8946, 10.0.0.13:8946 and 2 more),"
         + " 2 refused (10.0.0.21:8946, 10.0.0.22:8946), 1 is this node"
         + " | hint: refused: start the node there, or correct the port;"
-        + " timed out: check the address, and open the port in firewalls for TCP and UDP"),
+        + " timed out: check the address, and open the port in firewalls for TCP and UDP; 'dkron doctor' tests all seeds"
+    ),
     Example(
       testDescription: "entries that are addresses are left out",
       report: AttemptReport(
         number: 1, conclusion: .failed, entries: [entry("10.0.0.5:8946", found: 1), entry("2001:db8::1", found: 1)],
         seeds: counts { $0.refused = seeds(5...5) }, nextAttempt: .seconds(1)),
       line: "join failed attempt=1 next_attempt=1s | seeds: 1 refused (10.0.0.5:8946)"
-        + " | hint: refused: start the node there, or correct the port"),
+        + " | hint: refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"),
     Example(
       testDescription: "results after the end of the attempt",
       report: AttemptReport(
         number: 2, conclusion: .finishedLate, seeds: counts { $0.timedOut = seeds(5...5) }, nextAttempt: .seconds(9)),
       line: "join failed attempt=2 late=true next_attempt=9s | seeds: 1 timed out (10.0.0.5:8946)"
-        + " | hint: timed out: check the address, and open the port in firewalls for TCP and UDP"),
+        + " | hint: timed out: check the address, and open the port in firewalls for TCP and UDP; 'dkron doctor' tests all seeds"
+    ),
     Example(
       testDescription: "a name that does not exist yet",
       report: AttemptReport(
@@ -137,7 +139,8 @@ struct AttemptLineTests {
         }, nextAttempt: nil),
       line: "join failed attempt=1 next_attempt=none"
         + " | seeds: 3 failed (10.0.0.1:8946, 10.0.0.2:8946, 10.0.0.3:8946): the encryption keys differ,"
-        + " 1 failed (10.0.0.5:8946): a, 1 failed (10.0.0.6:8946): b, 1 for other reasons"),
+        + " 1 failed (10.0.0.5:8946): a, 1 failed (10.0.0.6:8946): b, 1 for other reasons"
+        + " | hint: 'dkron doctor' tests all seeds"),
     Example(
       testDescription: "alone",
       report: AttemptReport(

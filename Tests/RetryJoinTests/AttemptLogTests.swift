@@ -19,7 +19,9 @@ struct AttemptLogTests {
     for number in 1...2 {
       log.write(AttemptReport(number: number, conclusion: .failed, seeds: seeds, nextAttempt: .seconds(2)))
     }
-    let line = "join failed details=attempt=1 next_attempt=2s | seeds: 1 failed (10.0.0.5:8946): the name is in use"
+    let line =
+      "join failed details=attempt=1 next_attempt=2s | seeds: 1 failed (10.0.0.5:8946): the name is in use"
+      + " | hint: 'dkron doctor' tests all seeds"
     #expect(capture.texts(.warning) == [line])
     #expect(capture.texts(.info) == ["join failed details=attempt=2 repeats=1 next_attempt=2s"])
   }
@@ -38,7 +40,7 @@ struct AttemptLogTests {
       capture.texts(.info) == [
         "join failed details=attempt=1 next_attempt=2s",
         "join failed details=attempt=1 late=true next_attempt=1s | seeds: 1 timed out (10.0.0.5:8946)"
-          + " | hint: timed out: check the address, and open the port in firewalls for TCP and UDP",
+          + " | hint: timed out: check the address, and open the port in firewalls for TCP and UDP; 'dkron doctor' tests all seeds",
         "join failed details=attempt=2 repeats=1 next_attempt=2s",
         "join failed details=attempt=2 late=true repeats=1 next_attempt=1s",
         "join failed details=attempt=4 repeats=3 next_attempt=2s",

@@ -110,7 +110,7 @@ struct AssumedPortTests {
       "10.0.0.2", .host(2),
       "10.0.0.2 names no port, so port 9000 of this node's own bind-addr was dialed;"
         + " if members listen at another port, add it, as in 10.0.0.2:8946, or set join-port;"
-        + " refused: start the node there, or correct the port"
+        + " refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"
     ),
     (
       "10.0.0.1", .host(1),
@@ -122,9 +122,12 @@ struct AssumedPortTests {
       "provider=aws tag_key=dkron", .host(2),
       "an entry names no port, so port 9000 of this node's own bind-addr was dialed;"
         + " if members listen at another port, set join-port;"
-        + " refused: start the node there, or correct the port"
+        + " refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"
     ),
-    ("10.0.0.2:9000", .host(2, port: 9000), "refused: start the node there, or correct the port"),
+    (
+      "10.0.0.2:9000", .host(2, port: 9000),
+      "refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"
+    ),
   ]
 
   @Test("If the seeds were dialed at this node's own port, the hint names the port and a remedy", arguments: hints)
@@ -144,6 +147,7 @@ struct AssumedPortTests {
     var configured = TestLoop.started(["10.0.0.2"], local: LocalNode(joinPort: 9000))
     configured.answer(0, [.host(2)])
     configured.finish([.host(2, port: 9000)], .refused)
-    #expect(configured.status.hint == "refused: start the node there, or correct the port")
+    #expect(
+      configured.status.hint == "refused: start the node there, or correct the port; 'dkron doctor' tests all seeds")
   }
 }

@@ -1,6 +1,7 @@
 import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -133,6 +134,29 @@ struct RejoinTests {
         AttemptLine.describe(loop.status.entries[0]).hasSuffix("2 failed (10.0.0.8:8946, 10.0.0.9:8946): \(reason)"))
     }
     #expect(loop.warnings == ["green", "red"].map { "other cluster found | 10.0.0.8:8946: \($0)" })
+  }
+
+  @Test(
+    "Another cluster is a problem until its seed is gone, down or a member, or for an hour",
+    arguments: ["same", "lookup fails", "gone", "down", "member", "hour"])
+  func otherClusterProblem(next: String) {
+    var loop = joined(2...4)
+    let seed = Seed.host(8, port: Self.port)
+    loop.beginRejoinCheck()
+    loop.answer(0, [.host(8)])
+    #expect(loop.status.problem == nil)
+    loop.finish([seed], .otherCluster(reason: "green"))
+    #expect(loop.status.problem?.message == "an entry finds 10.0.0.8:8946, whose cluster was not joined: green")
+    if next == "member" || next == "hour" {
+      if next == "member" { loop.send(.members(live: 1, at: [seed.endpoint])) }
+      #expect(loop.machine.status(at: loop.now.advanced(by: .seconds(next == "hour" ? 3600 : 0))).problem == nil)
+      return
+    }
+    if next == "down" { loop.advance(by: .seconds(1000)) }
+    loop.beginRejoinCheck()
+    if next == "lookup fails" { loop.fail(0) } else { loop.answer(0, [.host(next == "gone" ? 2 : 8)]) }
+    if next == "down" { loop.finish([seed], .refused) }
+    #expect((loop.status.problem != nil) == ["same", "lookup fails"].contains(next))
   }
 
   @Test("A seed of another cluster is dialed again within seconds after a member has failed")

@@ -32,13 +32,16 @@ struct KeyTests {
     if own != .noKey, steps[1] > 1 { #expect(network[1]?.plainRequests == 0) }
   }
 
+  private struct Impostor: RequestTransport {
+    func send(_ request: StreamRequest) -> StreamRequest.Answer { (.ack(Ack(sequence: 1)), false) }
+    func send(_ request: PacketRequest) -> Bool { false }
+  }
+
   @Test("A port that answers without encryption is the program only if it can read an encrypted ping")
   func impostor() async throws {
     let ring = KeyRing(primary: try GossipKey(Secret(Self.keys[0])))
     let client = MemberlistClient(
-      label: .none, keys: ProgramKeys(ring: ring, origin: .setting("")),
-      encryption: .init(ring: ring, acceptsPlain: true)
-    ) { _ in (.ack(Ack(sequence: 1)), false) }
+      label: .none, keys: ProgramKeys(ring: ring, origin: .setting("")), acceptsPlain: true, transport: Impostor())
     await #expect(throws: StreamRequest.Failure.notEncrypted) { try await client.identify(.host(1), among: ["me"]) }
   }
 

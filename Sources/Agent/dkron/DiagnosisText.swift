@@ -17,7 +17,7 @@ struct DiagnosisText {
   }
 
   var text: String {
-    let parts: [String] = [Self.paragraphs(head + entries), seedTable, Self.paragraphs(clusters), Self.paragraphs(end)]
+    let parts: [String] = [Self.paragraphs(head + entries), seedTable, Self.paragraphs(clusters), end]
     return parts.filter { !$0.isEmpty }.joined(separator: "\n")
   }
 
@@ -76,16 +76,25 @@ struct DiagnosisText {
     return Self.first(Self.listLimit, of: lines, "clusters")
   }
 
-  private var end: [String] {
-    let problems: [String] = diagnosis.problems.map {
-      "problem: " + ($0.affected.isEmpty ? "" : "\(Self.list($0.affected)): ") + $0.message
-    }
+  private var end: String {
+    let warnings: [String] = diagnosis.warnings.map { "warning: \($0)" }
+    let problems: [String] = diagnosis.problems.map(Self.describe)
     let count: String =
       problems.isEmpty ? "No problem" : problems.count == 1 ? "1 problem" : "\(problems.count) problems"
-    return Self.first(Self.listLimit, of: diagnosis.warnings.map { "warning: \($0)" }, "warnings")
-      + Self.first(Self.problemLimit, of: problems, "problems") + [
-        "\(count) found. Not checked: \(diagnosis.notChecked)."
-      ]
+    return Self.paragraphs(Self.first(Self.listLimit, of: warnings, "warnings"))
+      + Self.first(Self.problemLimit, of: problems, "problems").map { $0 + "\n" }.joined()
+      + Self.paragraphs(["\(count) found. Not checked: \(diagnosis.notChecked)."])
+  }
+
+  private static func describe(_ problem: Diagnosis.Problem) -> String {
+    // The further lines of an error in the configuration point at a column. They have no text from the network.
+    let lines: [Substring] =
+      problem.kind == "configuration" ? problem.message.split(separator: "\n") : [problem.message[...]]
+    let subject: String = list(problem.affected)
+    let isNamed: Bool = subject.isEmpty || problem.message.hasPrefix(subject)
+    return
+      ([wrapped("problem: \(isNamed ? "" : "\(subject): ")\(lines.first ?? "")")] + lines.dropFirst().map(String.init))
+      .joined(separator: "\n")
   }
 
   private static func name(_ name: String, limit: Int = 32) -> String { UntrustedText.excerpt(name, limit: limit) }
@@ -101,9 +110,10 @@ struct DiagnosisText {
     return lines.prefix(limit) + ["\(lines.count - limit) more \(noun); use --json to see all"]
   }
 
-  /// Returns the lines without control characters, wrapped and with indented continuations.
-  private static func paragraphs(_ lines: [String]) -> String {
-    lines.map { UntrustedText.excerpt($0, limit: 1000).wrapped(to: width - 2).joined(separator: "\n  ") + "\n" }
-      .joined()
+  private static func paragraphs(_ lines: [String]) -> String { lines.map { wrapped($0) + "\n" }.joined() }
+
+  /// Returns a line without control characters, with indented continuations.
+  private static func wrapped(_ line: String) -> String {
+    UntrustedText.excerpt(line, limit: 1000).wrapped(to: width - 2).joined(separator: "\n  ")
   }
 }

@@ -1,3 +1,4 @@
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
@@ -40,6 +41,23 @@ extension ProgramTests {
         let page = try await load(from: agent)
         #expect(
           page.contains(">me has not joined</h1>") && page.contains("Membership</strong>: cannot read the program"))
+      }
+    }
+
+    @Test("The page shows a problem first, with the name from another node as text", .needsSerf)
+    func problem() async throws {
+      let serf = try SerfAgent(
+        "<b>", at: .own(2), port: FreePort.find(), options: ["-encrypt=\(MemberlistProgram.key)"])
+      try await serf.run { _ in
+        let flags = [
+          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(try FreePort.find())", "--node-name", "<b>",
+        ]
+        let join = ["--retry-join", "\(serf.seed.endpoint)", "--encrypt", MemberlistProgram.key]
+        try await Program.withAgent(flags + join) { _, agent in
+          try await agent.waitForLine(containing: "problem began kind=name_conflict")
+          let page = try await load(from: agent)
+          #expect(page.contains("has not joined and has 1 problem</h1>") && page.contains("both named '&lt;b&gt;'"))
+        }
       }
     }
 

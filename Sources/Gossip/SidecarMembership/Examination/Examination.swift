@@ -32,6 +32,13 @@ package struct Examination: Sendable {
     }
   }
 
+  /// Gives the clusters the order of their first seeds, instead of the order of the answers.
+  mutating func sortClusters() {
+    let order: [Int?] = findings.map(cluster)
+    clusters = clusters.indices.sorted { order.firstIndex(of: $0) ?? .max < order.firstIndex(of: $1) ?? .max }
+      .map { clusters[$0] }
+  }
+
   /// Returns the index of a seed's cluster; nil if it is unknown.
   package func cluster(of finding: Finding) -> Int? {
     (finding.node ?? finding.neighbor).flatMap { member in clusters.firstIndex { $0.lists(member) } }

@@ -52,7 +52,9 @@ extension SeedExaminer {
       try await withThrowingTaskGroup(of: (Int, Result<Reading, StreamRequest.Failure>).self) { group in
         for index in unread.keys.sorted().prefix(Self.readLimit) {
           guard let client = unread.removeValue(forKey: index) else { continue }
-          group.addTask { (index, try await read(addresses[index], with: client)) }
+          // The seed has answered, so silence may be a loss of several packets, unless the MTU explains it.
+          let tries: Int = result.findings[index].faults == [.wrongMTU] ? 1 : 2
+          group.addTask { (index, try await read(addresses[index], with: client, tries: tries)) }
         }
         for try await (index, outcome) in group {
           store(outcome, of: index, in: &result)
@@ -67,10 +69,11 @@ extension SeedExaminer {
         }
       }
     }
+    result.sortClusters()
     return result
   }
 
-  private func read(_ seed: PeerAddress, with client: MemberlistClient) async throws
+  private func read(_ seed: PeerAddress, with client: MemberlistClient, tries: Int) async throws
     -> Result<Reading, StreamRequest.Failure>
   {
     do {
@@ -88,7 +91,8 @@ extension SeedExaminer {
       }
       return .success(Reading(state: state, view: view, record: record, faults: faults))
     } catch let failure as StreamRequest.Failure {
-      return .failure(failure)
+      guard tries > 1, [.silent, .timedOut].contains(failure) else { return .failure(failure) }
+      return try await read(seed, with: client, tries: tries - 1)
     }
   }
 

@@ -1,0 +1,32 @@
+import AgentAPI
+import JoinMembership
+import Testing
+
+@testable import DkronAgent
+
+@Suite("The list of problems")
+struct ProblemListTests {
+  private static let servers = Problem(.noServers, "no server", delay: .seconds(30))
+
+  @Test("A problem begins once, after it has lasted without a break, and ends once")
+  func lifetime() {
+    var list = ProblemList()
+    let seen = [0: true, 25: true, 30: false, 35: true, 60: true, 65: true, 70: true, 75: false, 80: false]
+    let changes = seen.sorted { $0.key < $1.key }.flatMap {
+      list.update(with: $0.value ? [Self.servers] : [], at: .seconds($0.key))
+    }
+    let status = { JoinStatus.Problem(kind: "no_servers", message: "no server", seconds: $0) }
+    #expect(changes == [.began(status(30)), .ended(status(35))])
+    #expect(list.current == [])
+  }
+
+  @Test("The most severe problem comes first, with its latest message as plain text")
+  func content() {
+    var list = ProblemList()
+    _ = list.update(with: [Problem(.udpBlocked, "old", delay: .zero), Self.servers], at: .zero)
+    let changes = list.update(
+      with: [Problem(.udpBlocked, "a\u{1B}\nb", delay: .seconds(99)), Self.servers], at: .seconds(30))
+    #expect(changes.count == 1)
+    #expect(list.current.map(\.message) == ["no server", "a b"])
+  }
+}

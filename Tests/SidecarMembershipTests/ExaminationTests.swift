@@ -1,0 +1,114 @@
+import GossipMembership
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import NodeAddress
+import Testing
+
+@testable import GossipCore
+@testable import SidecarMembership
+
+@Suite("The examination of seeds", .timeLimit(.minutes(30)))
+struct ExaminationTests {
+  private static func configuration(key: GossipKey? = nil) -> SidecarConfiguration {
+    SidecarConfiguration(
+      address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
+  }
+
+  private func examine(_ hosts: some Sequence<UInt8>, in network: FakeNetwork, asSidecar: Bool = false) async throws
+    -> Examination
+  {
+    let transport = FakeTransport(hosts: network.hosts)
+    let examiner =
+      asSidecar
+      ? try await SeedExaminer(beside: Self.configuration(), transport: transport)
+      : await SeedExaminer(for: Self.configuration(), file: nil, transport: transport)
+    let seeds = hosts.map { Seed(PeerAddress.host($0).address, port: 8946) }
+    let result = try await examiner.examine(seeds, limit: 7, clock: network.clock) { _ in }
+    #expect(network.hosts.current.values.allSatisfy { $0.received.isEmpty && $0.intents.isEmpty })
+    return result
+  }
+
+  struct Fault: Sendable, CustomTestStringConvertible {
+    let kind: SeedFault.Kind?
+    let testDescription: String
+    let change: @Sendable (inout FakeNode?) -> Void
+
+    init(_ kind: SeedFault.Kind?, _ text: String, _ change: @escaping @Sendable (inout FakeNode?) -> Void) {
+      (self.kind, testDescription, self.change) = (kind, text, change)
+    }
+  }
+
+  private static let faults = [
+    Fault(nil, "") { $0?.largestPacket = 1405 },
+    Fault(.refused, "start the node there") { $0 = nil },
+    Fault(.timedOut, "open the port in firewalls") { $0?.failure = .timedOut },
+    Fault(.noGossip, "no answer in time") { $0?.failure = .silent },
+    Fault(.noGossip, "same cluster label") { $0?.failure = .closed },
+    Fault(.noGossip, "it is HTTP") {
+      $0?.failure = .silent; $0?.isWebServer = true
+    },
+    Fault(.otherKey, "this configuration has no key") { $0?.encryption = .strict },
+    Fault(.udpBlocked, "not over UDP") { $0?.largestPacket = -1 },
+    Fault(.wrongMTU, "none of 1405 bytes") { $0?.largestPacket = 1404 },
+    Fault(.wrongAddress, "it advertises 10.0.0.9:8946") { $0?.nodes["n2"]?.address = .host(9) },
+    Fault(.left, "has left its cluster") { $0?.nodes["n2"]?.state = .left },
+    Fault(.starting, "lacks the tag port") { $0?.nodes["n2"] = NodeState("n2", at: 2, tags: ["role": "dkron"]) },
+  ]
+
+  @Test("Each fault of a seed has its own kind and remedy", arguments: faults)
+  func fault(_ fault: Fault) async throws {
+    let network = FakeNetwork(clusters: members(2...2, [:]))
+    network.hosts.change { fault.change(&$0[2]) }
+    let finding = try #require(try await examine([2], in: network).findings.first)
+    #expect(finding.isComplete && finding.faults.map(\.kind) == [fault.kind].compactMap(\.self))
+    #expect(finding.faults.allSatisfy { $0.message.contains(fault.testDescription) }, "\(finding.faults)")
+  }
+
+  @Test("All seeds are pinged, but only some of a large cluster are read")
+  func largeCluster() async throws {
+    let network = FakeNetwork(clusters: members(2...200, Tags.worker), members(201...203, Tags.nomad()))
+    let result = try await examine(2...203, in: network)
+    #expect(result.findings.map(result.cluster) == (2...203).map { $0 <= 200 ? 0 : 1 })
+    #expect(result.findings.map { $0.node?.name } == (2...203).map { "n\($0)" })
+    #expect(result.findings.map(\.product) == (2...203).map { $0 <= 200 ? .dkron : .nomad })
+    #expect(network.hosts.current.values.allSatisfy { $0.pings == 2 })
+    #expect(network.hosts.current.values.count { $0.requests > 1 } == 32 + 3)
+  }
+
+  @Test("Seeds are one cluster if they share a live member at one address", arguments: [true, false])
+  func clusters(areLinked: Bool) async throws {
+    let shared = [NodeState("n2", at: areLinked ? 2 : 12), NodeState("n3", at: 3, areLinked ? .alive : .dead)]
+    let network = FakeNetwork([
+      2: FakeNode(.init("n2", at: 2)), 3: FakeNode(.init("n3", at: 3)), 4: FakeNode(.init("n4", at: 4), shared),
+    ])
+    let result = try await examine(2...4, in: network)
+    #expect(result.findings.map(result.cluster) == (areLinked ? [0, 0, 0] : [0, 1, 2]))
+  }
+
+  @Test(
+    "Beside a program, it names what the sidecar would refuse",
+    arguments: [
+      (members(2...2, Tags.worker), nil), (members(2...2, Tags.nomad()), "a node of Nomad, not of Dkron"),
+      (members(2...2, Tags.dkron(expect: 1)), "two clusters"),
+      (members(2...2, Tags.worker) + [NodeState("n1", at: 3)], "name conflict"),
+    ] as [([NodeState], String?)])
+  func sidecar(other: [NodeState], fault: String?) async throws {
+    let network = FakeNetwork(clusters: members(1...1, Tags.dkron(expect: 1)), other)
+    let findings = try await examine([1, 2], in: network, asSidecar: true).findings
+    #expect(findings[0].faults == [])
+    #expect(findings[1].faults.map { $0.message.contains(fault ?? "") } == (fault == nil ? [] : [true]))
+  }
+
+  @Test("No test begins after the time limit")
+  func timeLimit() async throws {
+    let network = FakeNetwork([:])
+    let examiner = await SeedExaminer(
+      for: Self.configuration(), file: nil, transport: FakeTransport(hosts: network.hosts))
+    let seeds = (1...5).map { Seed(PeerAddress.host($0).address, port: 8946) }
+    let result = try await examiner.examine(seeds, limit: 1, clock: network.clock) { _ in
+      network.clock.advance(by: .seconds(30))
+    }
+    #expect(result.findings.map(\.isComplete) == [true, true, false, false, false])
+  }
+}

@@ -1,0 +1,123 @@
+import GossipMembership
+import JoinMembership
+import JoinTestKit
+import Testing
+
+@testable import GossipCore
+@testable import SidecarMembership
+
+@Suite("The problems of a sidecar's program", .timeLimit(.minutes(30)))
+struct ProblemTests {
+  private static let client = ["role": "node", "vsn": "2", "dc": "east"]
+
+  /// The program is the first member. The result is a part of the message, with the seconds before it is reported.
+  private static let clusters: [([NodeState], (String, Int)?)] = [
+    (members(1...1, Tags.worker) + members(2...3, Tags.dkron()) + members(4...4, Tags.dkron(), .dead), nil),
+    (members(1...1, Tags.worker) + members(2...2, Tags.dkron(expect: nil)), nil),
+    (members(1...3, [:]), nil),
+    (members(1...2, Tags.nomad()) + members(3...3, Tags.nomad(region: "far")), nil),
+    (members(1...1, Tags.dkron(expect: 1)) + members(2...5, Tags.dkron(expect: 5), .left), nil),
+    (members(1...1, Tags.dkron()) + members(2...3, Tags.dkron(), .dead), ("only 1 of 3 expected servers alive", 30)),
+    (members(1...2, Tags.nomad(expect: 4)), ("Nomad in 'global' has only 2 of 4", 180)),
+    (members(1...2, Tags.worker), ("Dkron in 'global' has no live server, so", 180)),
+    (members(1...1, client) + members(2...2, Tags.consul(), .left), ("no live server (failed or left: n2@", 30)),
+    (members(1...1, Tags.worker) + members(2...4, Tags.dkron(region: "far")), ("'global' has no live server", 180)),
+    (members(1...1, [:]) + members(2...2, Tags.consul(), .dead), ("Consul in 'east' has no live server", 30)),
+    (members(1...1, [:]) + members(2...2, Tags.consul(), .left), nil),
+    (members(1...1, ["role": "dkron", "port": "1", "rpc_addr": "none"]) + members(2...4, Tags.dkron()), nil),
+  ]
+
+  @Test("Servers are missing if none is alive, or at most half of the expected ones", arguments: clusters)
+  func servers(cluster: [NodeState], expected: (text: String, seconds: Int)?) async throws {
+    let left = cluster.filter { $0.state == .left }.map(\.name)
+    let network = FakeNetwork([1: FakeNode(cluster[0], Array(cluster[1...])).withSerf(left: left)])
+    try await network.pass(seconds: 1)
+    let problem = await Problem.missingServers(
+      among: try network.sidecar.members(), seenBy: network.sidecar.localMember)
+    #expect(problem?.delay == expected.map { .seconds($0.seconds) })
+    #expect(problem?.message.contains(expected?.text ?? "") != false, "\(String(describing: problem))")
+  }
+
+  /// Changes the programs, lets the sidecar read and check once for each second, and returns the kinds of problems.
+  private func problems(
+    _ network: FakeNetwork, after seconds: Int, _ change: (inout [UInt8: FakeNode]) -> Void = { _ in }
+  ) async throws -> [Problem.Kind] {
+    network.hosts.change(change)
+    for _ in 0..<seconds {
+      network.clock.advance(by: .seconds(1))
+      await network.sidecar.checkReachability(of: try network.sidecar.readProgram())
+    }
+    return await network.sidecar.problems().map(\.kind)
+  }
+
+  @Test("In a healthy cluster, the program pings one member every 30 s, and no member is read")
+  func healthy() async throws {
+    let network = FakeNetwork(clusters: members(1...9, [:]))
+    #expect(try await problems(network, after: 300) == [])
+    let others = network.hosts.current.filter { $0.key != 1 }.values
+    #expect(others.map(\.pings).reduce(0, +) == 10 && others.allSatisfy { $0.requests == 0 })
+  }
+
+  @Test(
+    "UDP is blocked if the only member or several answer only over TCP",
+    arguments: [(2, [2], true), (5, [1], true), (5, [2, 3], true), (5, [2], false)] as [(UInt8, [UInt8], Bool)])
+  func udp(size: UInt8, blocked: [UInt8], isProblem: Bool) async throws {
+    let network = FakeNetwork(clusters: members(1...size, [:]))
+    let found = try await problems(network, after: 600) { for host in blocked { $0[host]?.largestPacket = -1 } }
+    #expect(found == (isProblem ? [.udpBlocked] : []))
+    #expect(try await problems(network, after: 10) { for host in blocked { $0[host]?.largestPacket = 1500 } } == [])
+  }
+
+  @Test("A member that is down is no sign of blocked UDP")
+  func deadMember() async throws {
+    let network = FakeNetwork(clusters: members(1...2, [:]))
+    #expect(try await problems(network, after: 100) { $0[2] = nil } == [])
+  }
+
+  @Test("Members that list the program as suspect, or have dropped it, cannot reach it", arguments: [true, false])
+  func suspected(isDropped: Bool) async throws {
+    let network = FakeNetwork(clusters: members(1...3, [:]))
+    let found = try await problems(network, after: 7) { hosts in
+      hosts[1]?.largestPacket = -1
+      for host: UInt8 in [2, 3] { hosts[host]?.nodes["n1"] = isDropped ? nil : NodeState("n1", at: 1, .suspect) }
+    }
+    #expect(found == [.unreachable])
+    #expect(await network.sidecar.problems().first?.message.contains("advertised address 10.0.0.1:8946") == true)
+    #expect(try await problems(network, after: 150) { $0[1]?.largestPacket = 1500 } == [])
+  }
+
+  @Test(
+    "Three refutations are a problem, but not new tags or refutations of several runs",
+    arguments: ["same", "tags", "restart"])
+  func refutations(change: String) async throws {
+    let network = FakeNetwork(clusters: members(1...2, [:]))
+    var found: [Problem.Kind] = []
+    for step: UInt32 in change == "restart" ? [1, 2, 3, 1, 2] : [1, 2, 3, 4] {
+      found = try await problems(network, after: 1) {
+        $0[1]?.nodes["n1"] = NodeState("n1", at: 1, incarnation: step, tags: change == "tags" ? ["a": "\(step)"] : [:])
+      }
+    }
+    #expect(found == (change == "same" ? [.unreachable] : []))
+  }
+
+  @Test("A name is in conflict only while both nodes answer to it")
+  func nameConflict() async throws {
+    let network = FakeNetwork(
+      clusters: [NodeState("twin", at: 1)], [NodeState("seed", at: 2), NodeState("twin", at: 3)])
+    #expect(await network.join(2).reasons.hasPrefix("name conflict"))
+    try await network.pass(seconds: 1)
+    #expect(await network.sidecar.problems().map(\.kind) == [.nameConflict])
+    try await network.pass(seconds: 1) { $0[3] = nil }
+    #expect(await network.sidecar.problems() == [])
+  }
+
+  @Test("A Dkron without the tag port has not finished its start, unlike one that does not run")
+  func starting() async throws {
+    let network = FakeNetwork(clusters: members(1...1, ["role": "dkron"]))
+    for expected in [[Problem.Kind.programStarting], []] {
+      await #expect(throws: MembershipError.self) { try await network.sidecar.readProgram() }
+      #expect(await network.sidecar.problems().map(\.kind) == expected)
+      network.hosts.change { $0[1] = nil }
+    }
+  }
+}
