@@ -67,7 +67,7 @@ extension ProgramTests {
                 "udp_blocked", "wrong_mtu", "wrong_address", "other_key", "no_gossip", "refused", "timed_out",
               ]
               #expect(result.seeds.map(\.result) == ["ok"] + faults)
-              #expect(result.problems.map(\.kind) == faults + ["several_clusters"])
+              #expect(result.problems.map(\.kind) == ["several_clusters"] + faults)
               #expect(result.problems.contains { $0.message.contains("it is HTTP") })
               #expect(try FileManager.default.contentsOfDirectory(atPath: program.folder) == ["a.json"])
             }
@@ -104,7 +104,7 @@ extension ProgramTests {
       arguments: [
         ([], "there are no entries"), (["--encrypt", "made-up"], "the key is not base64"),
         (["provider=aws secret_access_key=made-up"], "tag_key is missing"),
-        (["provider=file file=./empty"], "nothing found"), (["provider=file file=./missing"], "missing"),
+        (["provider=file file=./empty"], "nothing found"), (["provider=file file=./missing"], "does not exist"),
         (["--membership", "sidecar", "provider=file file=./empty"], "cannot read the program"),
       ] as [([String], String)])
     func mistakes(arguments: [String], cause: String) async throws {

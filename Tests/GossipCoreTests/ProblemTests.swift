@@ -20,13 +20,17 @@ struct ProblemTests {
   }
 
   @Test(
-    "UDP is blocked if two members, or the only one, answer only over streams",
-    arguments: [(1, 1, true), (2, 1, false), (5, 2, true), (1, 0, false)] as [(UInt8, Int, Bool)])
+    "UDP is blocked while a quarter of the members, and two or the only one, answer only over streams",
+    arguments: [(1, 1, true), (2, 1, false), (5, 2, true), (1, 0, false), (40, 9, false), (40, 10, true)]
+      as [(UInt8, Int, Bool)])
   func udp(members: UInt8, streamOnly: Int, isBlocked: Bool) {
     var test = TestNode()
     for host in 2...members + 1 { test.addMembers(host) }
     for host in 2..<2 + streamOnly { _ = test.node.prober.noteStreamOnly("n\(host)", among: test.node.peers) }
+    test.node.lastStreamOnlyProbe = test.now
     #expect(test.node.problems.map(\.kind) == (isBlocked ? [.udpBlocked] : []))
+    test.node.lastStreamOnlyProbe = test.now.advanced(by: .seconds(-15))
+    #expect(test.node.problems == [])
   }
 
   @Test(

@@ -137,8 +137,8 @@ struct RejoinTests {
   }
 
   @Test(
-    "Another cluster is a problem until its seed is gone, down or a member, or for an hour",
-    arguments: ["same", "lookup fails", "gone", "down", "member", "hour"])
+    "Another cluster is a problem until its seed is gone, down or a member, or for two rejoin intervals",
+    arguments: ["same", "lookup fails", "gone", "down", "member", "old"])
   func otherClusterProblem(next: String) {
     var loop = joined(2...4)
     let seed = Seed.host(8, port: Self.port)
@@ -147,9 +147,9 @@ struct RejoinTests {
     #expect(loop.status.problem == nil)
     loop.finish([seed], .otherCluster(reason: "green"))
     #expect(loop.status.problem?.message == "an entry finds 10.0.0.8:8946, whose cluster was not joined: green")
-    if next == "member" || next == "hour" {
+    if next == "member" || next == "old" {
       if next == "member" { loop.send(.members(live: 1, at: [seed.endpoint])) }
-      #expect(loop.machine.status(at: loop.now.advanced(by: .seconds(next == "hour" ? 3600 : 0))).problem == nil)
+      #expect(loop.machine.status(at: loop.now.advanced(by: .seconds(next == "old" ? 1800 : 0))).problem == nil)
       return
     }
     if next == "down" { loop.advance(by: .seconds(1000)) }

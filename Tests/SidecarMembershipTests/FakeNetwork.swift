@@ -38,6 +38,7 @@ struct FakeNode: Sendable {
   /// The leave intents that were new to it, which Serf passes on.
   var leaves: [LeaveIntent] = []
   var wrongPings = 0
+  var reads = 0
   /// Whether it answers `HEAD /`.
   var isWebServer = false
   /// The pings that were sent to it over UDP.
@@ -102,6 +103,7 @@ struct FakeNode: Sendable {
       throw StreamRequest.Failure.closed
     case .ping(let ping) where ping.node == name || ping.node.isEmpty: return .ack(Ack(sequence: ping.sequence))
     case .pushPull(let state):
+      reads += 1
       let reply = PushPull(isJoin: state.isJoin, nodes: Array(nodes.values), userState: userState)
       if !state.nodes.isEmpty || !state.userState.isEmpty { received.append(state) }
       if !(state.isJoin && refusesJoins) { for node in state.nodes { merge(node) } }

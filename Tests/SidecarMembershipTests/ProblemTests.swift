@@ -68,6 +68,13 @@ struct ProblemTests {
     #expect(try await problems(network, after: 10) { for host in blocked { $0[host]?.largestPacket = 1500 } } == [])
   }
 
+  @Test("One member with blocked UDP is neither watched nor read")
+  func singleMember() async throws {
+    let network = FakeNetwork(clusters: members(1...9, [:]))
+    #expect(try await problems(network, after: 3000) { $0[2]?.largestPacket = -1 } == [])
+    #expect((2...60).contains(network[2]?.pings ?? 0) && network[2]?.reads == 0)
+  }
+
   @Test("A member that is down is no sign of blocked UDP")
   func deadMember() async throws {
     let network = FakeNetwork(clusters: members(1...2, [:]))
@@ -77,7 +84,7 @@ struct ProblemTests {
   @Test("Members that list the program as suspect, or have dropped it, cannot reach it", arguments: [true, false])
   func suspected(isDropped: Bool) async throws {
     let network = FakeNetwork(clusters: members(1...3, [:]))
-    let found = try await problems(network, after: 7) { hosts in
+    let found = try await problems(network, after: 17) { hosts in
       hosts[1]?.largestPacket = -1
       for host: UInt8 in [2, 3] { hosts[host]?.nodes["n1"] = isDropped ? nil : NodeState("n1", at: 1, .suspect) }
     }
@@ -87,12 +94,12 @@ struct ProblemTests {
   }
 
   @Test(
-    "Three refutations are a problem, but not new tags or refutations of several runs",
-    arguments: ["same", "tags", "restart"])
+    "Six refutations are a problem, but not fewer, new tags, or those of several runs",
+    arguments: ["same", "reloads", "tags", "restart"])
   func refutations(change: String) async throws {
     let network = FakeNetwork(clusters: members(1...2, [:]))
     var found: [Problem.Kind] = []
-    for step: UInt32 in change == "restart" ? [1, 2, 3, 1, 2] : [1, 2, 3, 4] {
+    for step: UInt32 in change == "restart" ? [1, 2, 3, 4, 5, 1, 2, 3] : Array(1...(change == "reloads" ? 6 : 7)) {
       found = try await problems(network, after: 1) {
         $0[1]?.nodes["n1"] = NodeState("n1", at: 1, incarnation: step, tags: change == "tags" ? ["a": "\(step)"] : [:])
       }

@@ -4,7 +4,7 @@ import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
 
-/// Finds unknown subcommands and misspelled flags of `dkron agent`. ArgumentParser's errors are less helpful: they do
+/// Finds unknown subcommands and misspelled flags of settings. ArgumentParser's errors are less helpful: they do
 /// not suggest a subcommand, and name only the first flag.
 enum ArgumentSpelling {
   /// Returns the error for these arguments; nil if there is none.
@@ -22,7 +22,7 @@ enum ArgumentSpelling {
       }
       (command, path) = (subcommand, "\(path) \(word)")
     }
-    guard arguments.first == AgentCommand.configuration.commandName else { return nil }
+    guard GoFlagSyntax.acceptsSettings(arguments) else { return nil }
     let problems = GoFlagSyntax.misspellings(in: arguments)
     return problems.isEmpty ? nil : CommandFailure(.usage, problems: problems)
   }

@@ -6,7 +6,7 @@ internal import JoinPrimitives
 struct Reachability: Sendable {
   /// What a member that does not answer over UDP shows over TCP.
   enum Doubt: Sendable {
-    /// It has no doubt about the program.
+    /// It answers, and is not known to suspect the program.
     case onlyTCP
     /// It lists the program as suspect or failed.
     case suspectsProgram
@@ -19,7 +19,8 @@ struct Reachability: Sendable {
   /// The members that are pinged while there is a doubt.
   private static let targetLimit: Int = 3
 
-  var suspicions: RecentSuspicions = .init()
+  private var suspicions: RecentSuspicions = .init()
+  private var hasSkippedRefutation: Bool = false
   private var doubts: [String: Doubt] = [:]
   /// Nil while the program has no other member.
   private var nextCheck: Duration?
@@ -36,8 +37,17 @@ struct Reachability: Sendable {
     return Array((doubtful + others).prefix(doubts.isEmpty ? 1 : Self.targetLimit))
   }
 
-  /// Stores the doubts that a check has found, by name. `minimumWait` is the pause that reading a state needs.
-  mutating func record(_ found: [String: Doubt], at now: Duration, minimumWait: Duration) {
+  /// Records that the program seems to have refuted a suspicion. A reload of Serf looks the same, so without a doubt,
+  /// only every second one counts.
+  mutating func noteRefutation(at now: Duration) {
+    hasSkippedRefutation = doubts.isEmpty && !hasSkippedRefutation
+    if !hasSkippedRefutation { suspicions.note(at: now) }
+  }
+
+  /// Stores the doubts about some of the pinged members, by name. `minimumWait` is the pause that reading a state needs.
+  mutating func record(_ found: [String: Doubt], among pinged: Int, at now: Duration, minimumWait: Duration) {
+    // If all others answer, that member has a problem of its own. The sidecars of a cluster must not all watch it.
+    let found: [String: Doubt] = found.count == 1 && pinged == Self.targetLimit ? [:] : found
     let wait: Duration = found.isEmpty ? Self.usualWait : doubts.isEmpty ? .zero : Self.waitInDoubt
     nextCheck = now + max(wait, minimumWait)
     doubts = found

@@ -20,20 +20,41 @@ extension SidecarMembership {
   func checkReachability(of program: ProgramState) async {
     let targets: [NodeState] = reachability.targets(among: program.otherMembers, at: stopwatch.elapsed, using: &random)
     if targets.isEmpty { return }
-    let doubts = await withTaskGroup(of: (String, Reachability.Doubt?).self) { group in
-      for member in targets { group.addTask { (member.name, try? await program.doubt(about: member)) } }
-      return await group.reduce(into: [String: Reachability.Doubt]()) { $0[$1.0] = $1.1 }
+    let silent: [NodeState] = await targets.concurrentResults { member in
+      try await program.client.ping(member, through: program.address) ? nil : member
+    }
+    // A state is large, and members can only fail to reach the program if none of them answers it.
+    let readsStates: Bool = silent.count == targets.count && silent.count >= min(2, program.otherMembers.count)
+    let doubts: [(String, Reachability.Doubt)] = await silent.concurrentResults { member in
+      try await program.doubt(about: member, readsState: readsStates).map { (member.name, $0) }
     }
     // A program that has stopped meanwhile has pinged nobody.
     guard failure == nil, self.program?.hasRestarted(since: program) == false else { return }
-    reachability.record(doubts, at: stopwatch.elapsed, minimumWait: program.state.readInterval)
+    reachability.record(
+      Dictionary(doubts) { $1 }, among: targets.count, at: stopwatch.elapsed, minimumWait: program.state.readInterval)
+  }
+}
+
+extension [NodeState] {
+  /// Runs a request for all members at the same time, and returns the results that are neither nil nor an error.
+  fileprivate func concurrentResults<Value: Sendable>(_ request: @escaping @Sendable (NodeState) async throws -> Value?)
+    async -> [Value]
+  {
+    await withTaskGroup(of: Value?.self) { group in
+      for member in self { group.addTask { try? await request(member) } }
+      return await group.compactMap(\.self).reduce(into: []) { $0.append($1) }
+    }
   }
 }
 
 extension ProgramState {
-  /// Returns nil if a member answers the program over UDP. Throws if it does not answer over TCP either.
-  fileprivate func doubt(about member: NodeState) async throws -> Reachability.Doubt? {
-    if try await client.ping(member, through: address) { return nil }
+  /// Asks a member over TCP. Returns nil or throws if it does not answer there either.
+  fileprivate func doubt(about member: NodeState, readsState: Bool) async throws -> Reachability.Doubt? {
+    guard readsState else {
+      return try await withSeedClient { try await $0.identify(member.address, among: [member.name]) }.map { _ in
+        .onlyTCP
+      }
+    }
     let remote: RemoteState = try await read(seed: member.address).state
     // It may be stopping, or another node may have its address.
     guard remote.lists(member) else { return nil }
@@ -46,7 +67,7 @@ extension ProgramState {
   /// Returns whether the program has refuted a suspicion since an earlier moment of the same run. New tags also raise
   /// its incarnation.
   func hasRefuted(since earlier: ProgramState) -> Bool {
-    record.incarnation > earlier.record.incarnation && record.meta == earlier.record.meta
+    record.incarnation > earlier.record.incarnation && record.meta == earlier.record.meta && state.nodes.count > 1
   }
 
   /// Returns the problem if an obstacle is a name to which both of its nodes answer. One of them may only be listed.

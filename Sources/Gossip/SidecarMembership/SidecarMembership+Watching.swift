@@ -69,7 +69,7 @@ extension SidecarMembership {
     if isNew {
       reachability = Reachability()
     } else if program.map(state.hasRefuted) == true {
-      reachability.suspicions.note(at: stopwatch.elapsed)
+      reachability.noteRefutation(at: stopwatch.elapsed)
     }
     (program, failure) = (state, nil)
     let changes: [Member]? = table.update(with: state.state)

@@ -42,12 +42,15 @@ struct OtherClusters<Instant: InstantProtocol>: Sendable where Instant.Duration 
     records = records.filter { $0.value.entry != entry || $0.value.isFound }
   }
 
-  /// Returns the problem of a seed that has been dialed within `lifetime`, and has not become a member since.
-  func problem(at now: Instant, lifetime: Duration, isMember: (HostPort) -> Bool) -> Problem? {
-    let current: [HostPort: Record] = records.filter {
-      $0.value.seenAt.duration(to: now) < lifetime && !isMember($0.key)
-    }
-    return current.map { "an entry finds \($0.key), whose cluster was not joined: \($0.value.reason)" }.min()
+  /// Removes the seeds that have become members.
+  mutating func forget(where isMember: (HostPort) -> Bool) {
+    if !records.isEmpty { records = records.filter { !isMember($0.key) } }
+  }
+
+  /// Returns the problem of a seed that has been dialed within `lifetime`.
+  func problem(at now: Instant, lifetime: Duration) -> Problem? {
+    records.filter { $0.value.seenAt.duration(to: now) < lifetime }
+      .map { "an entry finds \($0.key), whose cluster was not joined: \($0.value.reason)" }.min()
       // While servers are replaced, the old and the new ones look like two clusters until the next check.
       .map { Problem(.otherCluster, $0, delay: .seconds(20)) }
   }

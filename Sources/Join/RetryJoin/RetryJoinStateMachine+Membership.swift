@@ -41,6 +41,7 @@ extension RetryJoinStateMachine {
     knowsMembers = true
     liveMembers = live
     memberEndpoints = endpoints
+    otherClusters.forget(where: endpoints.contains)
     if live > 0 {
       timers[.isolation] = nil
       if case .joined(var joined) = phase {
@@ -122,9 +123,12 @@ extension RetryJoinStateMachine {
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
-      // In a large cluster, a node seldom takes part in a check, and so would keep an old result for days.
-      problem: otherClusters.problem(
-        at: now, lifetime: max(.seconds(3600), configuration.rejoinInterval * 2), isMember: memberEndpoints.contains))
+      problem: otherClusters.problem(at: now, lifetime: resultLifetime))
+  }
+
+  /// How long the result of a seed counts unless it is confirmed. In a large cluster, other nodes make the next checks.
+  private var resultLifetime: Duration {
+    timers[.rejoinCheck] == nil ? .seconds(3600) : max(configuration.rejoinInterval * 2, .seconds(120))
   }
 
   /// Returns the results of an entry's seeds. An address counts as joined while a live member has it.

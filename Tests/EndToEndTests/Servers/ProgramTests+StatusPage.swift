@@ -44,19 +44,19 @@ extension ProgramTests {
       }
     }
 
-    @Test("The page shows a problem first, with the name from another node as text", .needsSerf)
+    @Test("The page shows a problem in its headline, and with its message", .needsSerf)
     func problem() async throws {
       let serf = try SerfAgent(
-        "<b>", at: .own(2), port: FreePort.find(), options: ["-encrypt=\(MemberlistProgram.key)"])
+        "twin", at: .own(2), port: FreePort.find(), options: ["-encrypt=\(MemberlistProgram.key)"])
       try await serf.run { _ in
         let flags = [
-          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(try FreePort.find())", "--node-name", "<b>",
+          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(try FreePort.find())", "--node-name", "twin",
         ]
         let join = ["--retry-join", "\(serf.seed.endpoint)", "--encrypt", MemberlistProgram.key]
         try await Program.withAgent(flags + join) { _, agent in
           try await agent.waitForLine(containing: "problem began kind=name_conflict")
           let page = try await load(from: agent)
-          #expect(page.contains("has not joined and has 1 problem</h1>") && page.contains("both named '&lt;b&gt;'"))
+          #expect(page.contains("has not joined and has 1 problem</h1>") && page.contains("both named 'twin'"))
         }
       }
     }

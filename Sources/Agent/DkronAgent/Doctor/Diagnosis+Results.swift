@@ -7,7 +7,7 @@ internal import SidecarMembership
 extension Diagnosis {
   /// Adds the results of the lookups. Entries with the same remedy share a problem.
   mutating func add(_ lookups: [(entry: JoinEntry, report: EntryReport)]) {
-    var shared = SharedProblems<String>()
+    var shared = SharedProblems()
     for (entry, report) in lookups {
       var isAddress: Bool = false
       if case .host(let host) = entry.kind, case .address = host.host { isAddress = true }
@@ -32,27 +32,30 @@ extension Diagnosis {
   ///
   /// - Parameter isThisNode: whether a seed that refuses connections is this node, which does not have to run.
   mutating func add(_ examination: Examination, isThisNode: (HostPort) -> Bool) {
-    var shared = SharedProblems<SeedFault>()
+    // With many problems, the output shows only the first ones.
+    add(examination.clusters)
+    var shared = SharedProblems()
     for finding in examination.findings {
       let isStopped: Bool = finding.faults.first?.kind == .refused && isThisNode(finding.seed)
       let result: String = finding.faults.first?.kind.rawValue ?? (finding.isComplete ? "ok" : "not_checked")
       seeds.append(
         Seed(
-          address: "\(finding.seed)", name: finding.node?.name, product: finding.product?.label,
+          address: "\(finding.seed)", advertised: finding.node.map { "\($0.endpoint)" }, name: finding.node?.name,
+          product: finding.product?.label,
           cluster: examination.cluster(of: finding).map { $0 + 1 }, result: isStopped ? "this_node" : result))
       for fault in finding.faults where !isStopped {
-        shared.add(Problem(kind: fault.kind.rawValue, message: fault.message), as: fault, of: "\(finding.seed)")
+        // Each seed advertises an address of its own, but the remedy is the same.
+        let key: String = fault.kind == .wrongAddress ? fault.kind.rawValue : fault.message
+        shared.add(Problem(kind: fault.kind.rawValue, message: fault.message), as: key, of: "\(finding.seed)")
       }
     }
     problems += shared.all
     let unchecked: [String] = examination.findings.filter { !$0.isComplete }.map { "\($0.seed)" }
     if !unchecked.isEmpty {
       let message: String =
-        "not checked within \(GoDuration.format(SeedExaminer.timeLimit)); check fewer seeds, or raise the limit of open "
-        + "files"
+        "not checked within \(GoDuration.format(SeedExaminer.timeLimit)); check fewer seeds at a time"
       problems.append(Problem(kind: "not_checked", message: message, affected: unchecked))
     }
-    add(examination.clusters)
   }
 
   private mutating func add(_ views: [ClusterView]) {
@@ -74,11 +77,11 @@ extension Diagnosis {
 }
 
 /// Problems in the order of their first appearance, each with everything that has it.
-private struct SharedProblems<Key: Hashable> {
+private struct SharedProblems {
   private(set) var all: [Diagnosis.Problem] = []
-  private var indices: [Key: Int] = [:]
+  private var indices: [String: Int] = [:]
 
-  mutating func add(_ problem: Diagnosis.Problem, as key: Key, of affected: String) {
+  mutating func add(_ problem: Diagnosis.Problem, as key: String, of affected: String) {
     let index: Int = indices[key] ?? all.count
     indices[key] = index
     if index == all.count { all.append(problem) }

@@ -23,6 +23,8 @@ package struct Diagnosis: Encodable, Sendable {
 
   package struct Seed: Encodable, Sendable {
     package var address: String
+    /// The address that the node there advertises.
+    package var advertised: String?
     package var name: String?
     package var product: String?
     /// The number of its cluster, from 1.

@@ -67,13 +67,11 @@ extension Doctor {
         + "there")
   }
 
-  /// Reports a member on another machine that has the name of this node.
+  /// Reports another member that has the name of this node.
   mutating func checkName(of local: LocalNode, in clusters: [ClusterView]) {
-    guard let (name, addresses) = local.own else { return }
-    let other: Member? = clusters.compactMap { $0.live[name] }.first {
-      $0.address != addresses.advertisedAddress && !$0.address.isOnMachine(with: local.interfaces)
-    }
-    guard let other else { return }
+    guard let name = local.own?.name,
+      let other = clusters.compactMap({ $0.live[name] }).first(where: { !local.isAt($0.endpoint) })
+    else { return }
     report(
       "name_conflict",
       "name '\(name)' is in use by a live member at \(other.endpoint); give this node another node-name")

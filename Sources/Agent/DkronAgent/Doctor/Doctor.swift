@@ -65,9 +65,14 @@ package struct Doctor {
     let examination: Examination = try await examiner.examine(
       seeds, limit: SeedDialer.defaultLimit, clock: ContinuousClock()
     ) { [progress] in progress("\($0) of \(seeds.count) seeds checked") }
+    checkName(of: local, in: examination.clusters)
     // Whoever names only this machine wants to know whether it answers.
     diagnosis.add(examination) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
-    checkName(of: local, in: examination.clusters)
+    if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
+      examination.findings.contains(where: { $0.faults.first?.kind == .otherKey })
+    {
+      diagnosis.warnings.append("the Serf agent's key is not in this configuration; run this again with --encrypt")
+    }
   }
 
   mutating func report(_ kind: String, _ message: String) {

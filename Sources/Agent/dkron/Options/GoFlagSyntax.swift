@@ -94,7 +94,8 @@ enum GoFlagSyntax {
     arguments.prefix { $0 != "--" }.filter { $0.hasPrefix("-") }.compactMap { argument in
       let name = String(argument.drop { $0 == "-" }.prefix { $0 != "=" })
       let isKnown =
-        nonBooleans.contains(name) || booleans.contains(name) || ["help", "help-hidden", unusedFlag].contains(name)
+        nonBooleans.contains(name) || booleans.contains(name)
+        || ["help", "help-hidden", "json", unusedFlag].contains(name)
       guard !isKnown, let setting = Settings.suggestion(for: name).flatMap(Settings.named) else { return nil }
       return "unknown flag --\(name); did you mean --\(setting.flag)?"
     }

@@ -45,6 +45,7 @@ extension GossipNode {
     cancelProbeTimers()
     if probe.hasStreamAck {
       counters.streamOnlyProbes += 1
+      lastStreamOnlyProbe = now
       if prober.noteStreamOnly(probe.target, among: peers) { log(.answersOnlyOverStreams(name: probe.target)) }
     } else {
       counters.probesFailed += 1

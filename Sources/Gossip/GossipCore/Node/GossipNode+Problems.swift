@@ -21,10 +21,11 @@ extension GossipNode {
     if recentSuspicions.areFrequent(at: now.offset) {
       return .unreachable("this node", at: configuration.address.endpoint, setting: "advertise-addr")
     }
-    // One lost packet is enough to mark a member until its next probe.
-    return .udpBlocked(
-      to: prober.streamOnlyMembers.filter(peers.isAliveOrSuspect), of: roster.liveCount - 1,
-      from: configuration.address.endpoint, delay: configuration.timing.probeInterval * 20)
+    // A short loss marks some members until their next probes, which in a large cluster follow minutes later.
+    let (interval, others): (Duration, Int) = (configuration.timing.probeInterval, roster.liveCount - 1)
+    let names: [String] = prober.streamOnlyMembers.filter(peers.isAliveOrSuspect)
+    guard let last = lastStreamOnlyProbe, now - last < interval * 15, names.count >= others / 4 else { return nil }
+    return .udpBlocked(to: names, of: others, from: configuration.address.endpoint, delay: interval * 20)
   }
 
   private var nameProblem: Problem? {

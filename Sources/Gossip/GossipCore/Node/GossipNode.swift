@@ -21,6 +21,8 @@ package struct GossipNode: Sendable {
   var suspicions: [String: Suspicion] = [:]
   /// The reports of other members that this node has refuted.
   var recentSuspicions: RecentSuspicions = .init()
+  /// When a member last answered a probe only over a stream.
+  var lastStreamOnlyProbe: GossipInstant?
   var lastNameConflict: NameConflict?
   var coordinateEstimate = CoordinateEstimate()
   var broadcasts: BroadcastQueues = BroadcastQueues()

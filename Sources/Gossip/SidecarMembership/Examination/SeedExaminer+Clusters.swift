@@ -32,21 +32,17 @@ extension SeedExaminer {
     let addresses: [PeerAddress] = seeds.map { PeerAddress($0.address, port: $0.port ?? 0) }
     var result = Examination(findings: seeds.map { Examination.Finding(seed: $0.endpoint) })
     var unread: [Int: MemberlistClient] = [:]
-    try await withThrowingTaskGroup(of: (Int, Contact).self) { group in
-      var (started, ended) = (0, 0)
-      repeat {
-        while started < min(addresses.count, ended + limit), stopwatch.elapsed < Self.timeLimit {
-          group.addTask { [started] in (started, try await contact(addresses[started])) }
-          started += 1
-        }
-        guard let (index, contact) = try await group.next() else { break }
-        result.findings[index].faults = [contact.fault].compactMap(\.self)
-        result.findings[index].isComplete = contact.client == nil
-        unread[index] = contact.client
-        ended += 1
-        progress(ended)
-      } while true
+    var ended: Int = 0
+    try await Self.map(Array(seeds.indices), limit: limit, stopwatch) {
+      try await contact(addresses[$0])
+    } receive: { index, contact in
+      result.findings[index].faults = [contact.fault].compactMap(\.self)
+      result.findings[index].isComplete = contact.client == nil
+      unread[index] = contact.client
+      ended += 1
+      progress(ended)
     }
+    let answered: [Int: MemberlistClient] = unread
     let indices: [HostPort: Int] = Dictionary(seeds.enumerated().map { ($1.endpoint, $0) }) { first, _ in first }
     while !unread.isEmpty, stopwatch.elapsed < Self.timeLimit {
       try await withThrowingTaskGroup(of: (Int, Result<Reading, StreamRequest.Failure>).self) { group in
@@ -69,8 +65,41 @@ extension SeedExaminer {
         }
       }
     }
+    try await checkAdvertisedAddresses(in: &result, with: answered, limit: limit, stopwatch)
     result.sortClusters()
     return result
+  }
+
+  /// Pings the live seeds that advertise another address at that one, which members would use.
+  private func checkAdvertisedAddresses(
+    in result: inout Examination, with clients: [Int: MemberlistClient], limit: Int, _ stopwatch: Stopwatch
+  ) async throws {
+    let moved: [(index: Int, node: Member, client: MemberlistClient)] = clients.compactMap { index, client in
+      let finding: Examination.Finding = result.findings[index]
+      return finding.node.flatMap { $0.isLive && $0.endpoint != finding.seed ? (index, $0, client) : nil }
+    }
+    for seed in moved { result.findings[seed.index].isComplete = false }
+    try await Self.map(moved, limit: limit, stopwatch) { _, node, client in
+      (try? await client.identify(PeerAddress(node.address, port: node.port), among: [node.name])) != nil
+    } receive: { seed, isAnswered in
+      result.findings[seed.index].isComplete = true
+      if !isAnswered { result.findings[seed.index].faults.append(.wrongAddress(seed.node.endpoint)) }
+    }
+  }
+
+  /// Runs a test for each input, at most `limit` at the same time. None begins after the time limit.
+  private static func map<Input: Sendable, Output: Sendable>(
+    _ inputs: [Input], limit: Int, _ stopwatch: Stopwatch, _ test: @escaping @Sendable (Input) async throws -> Output,
+    receive: (Input, Output) -> Void
+  ) async throws {
+    try await withThrowingTaskGroup(of: (Input, Output).self) { group in
+      for (index, input) in inputs.enumerated() {
+        if index >= limit, let (input, output) = try await group.next() { receive(input, output) }
+        guard stopwatch.elapsed < timeLimit else { break }
+        group.addTask { (input, try await test(input)) }
+      }
+      for try await (input, output) in group { receive(input, output) }
+    }
   }
 
   private func read(_ seed: PeerAddress, with client: MemberlistClient, tries: Int) async throws
@@ -83,12 +112,7 @@ extension SeedExaminer {
       guard name.map(state.showsLeave) != true else {
         return .success(Reading(state: state, view: ClusterView([]), record: record, faults: [.left]))
       }
-      var faults: [SeedFault] = [faultOfJoin(with: state, view, named: name)].compactMap(\.self)
-      if let record, !record.address.hasSameEndpoint(as: seed),
-        (try? await client.identify(record.address, among: [record.name])) == nil
-      {
-        faults.append(.wrongAddress(record.address))
-      }
+      let faults: [SeedFault] = [faultOfJoin(with: state, view, named: name)].compactMap(\.self)
       return .success(Reading(state: state, view: view, record: record, faults: faults))
     } catch let failure as StreamRequest.Failure {
       guard tries > 1, [.silent, .timedOut].contains(failure) else { return .failure(failure) }

@@ -35,7 +35,7 @@ package struct SeedExaminer: Sendable {
       do throws(KeyRingFileError) {
         guard let file, let ring = try file.load() else { return ([configured], nil) }
         let isNew: Bool = configured.ring.map { file.isNew($0.primary) } ?? false
-        return ([ProgramKeys(ring: ring, origin: .keyRingFile(file.path))] + (isNew ? [configured] : []), nil)
+        return ((isNew ? [configured] : []) + [ProgramKeys(ring: ring, origin: .keyRingFile(file.path))], nil)
       } catch {
         let remedy: String = "run this as the agent's user; if the error stays, \(KeyRingFileError.remedy)"
         return ([configured], MembershipError(.denied, error.problem, remedy: remedy))

@@ -1,8 +1,8 @@
-internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
+internal import JoinPrimitives
 
-/// Something that is wrong with a seed. Seeds with the same fault have equal values.
+/// Something that is wrong with a seed.
 package struct SeedFault: Sendable, Hashable {
   /// The kinds of faults. Their raw values are in JSON.
   package enum Kind: String, Sendable {
@@ -42,7 +42,7 @@ package struct SeedFault: Sendable, Hashable {
   static let starting: SeedFault = .init(.starting, Obstacle.startingDkron.description)
 
   /// The seed advertises another address, at which it does not answer.
-  static func wrongAddress(_ address: PeerAddress) -> SeedFault {
+  static func wrongAddress(_ address: HostPort) -> SeedFault {
     SeedFault(
       .wrongAddress,
       "it advertises \(address), where this machine cannot reach it; set its advertised address to one that all "
