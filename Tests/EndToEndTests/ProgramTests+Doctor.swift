@@ -21,6 +21,7 @@ struct DoctorResult: Decodable {
   let seeds: [Seed]
   let clusters: [[String: [String]]]
   let problems: [Problem]
+  let warnings: [String]
 
   /// Runs the command, and checks its exit code. With the profile `wan`, a busy machine causes no problem.
   static func of(_ arguments: [String], in program: Program, on host: NetworkNamespaces.Host) async throws -> Self {
@@ -93,6 +94,14 @@ extension ProgramTests {
             #expect(try await run(stored).problems.map { $0.message.contains("label") } == [true])
             #expect(try await run(label + stored + ["--node-name", "seed"]).problems.map(\.kind) == ["name_conflict"])
             #expect(try await run(label + stored + ["--bind-addr", "127.0.0.1"]).problems.map(\.kind) == ["address"])
+            // The seed has the default port, and the name of its host.
+            let beside = try await DoctorResult.of(
+              label + stored + ["--node-name", "seed", "\(seed.host.address)"], in: program, on: seed.host)
+            #expect(beside.problems.isEmpty && beside.warnings.contains { $0.hasPrefix("a program already listens") })
+            try await GossipAgent.run(on: network["me"], label + ["--encrypt", Self.key, "--node-name", "seed"]) { _ in
+              let twins = try await run(label + stored)
+              #expect(twins.problems.map(\.kind) == ["several_clusters", "name_conflict"])
+            }
             #expect(try await seed.ask("members").output.split(separator: "\n").count == 2)
           }
         }

@@ -100,6 +100,14 @@ struct ExaminationTests {
     #expect(findings[1].faults.map { $0.message.contains(fault ?? "") } == (fault == nil ? [] : [true]))
   }
 
+  @Test("Beside Consul, a seed of another datacenter is another cluster")
+  func datacenter() async throws {
+    let network = FakeNetwork(clusters: members(1...1, Tags.consul()), members(2...2, Tags.consul(dc: "west")))
+    #expect(
+      try await examine([2], in: network, asSidecar: true).findings[0].faults
+        == [SeedFault(.otherCluster, "the seed is in the datacenter 'west'; use seeds in 'east'")])
+  }
+
   @Test("No test begins after the time limit")
   func timeLimit() async throws {
     let network = FakeNetwork([:])

@@ -70,7 +70,7 @@ extension SidecarDriver.Configuration {
     isPassive = agent.entries.isEmpty
     let origin: SettingOrigin = agent.origin(of: Settings.encrypt.key)
     keyOrigin =
-      switch (origin, agent[Settings.sidecarDkronConfig]) {
+      switch (origin, agent.isSidecar ? agent[Settings.sidecarDkronConfig] : nil) {
       case (.default, let file?): .dkronFile(file)
       case (.file(let path, _), let file?) where path == file: .dkronFile(file)
       default: .setting("\(origin)")

@@ -81,9 +81,14 @@ struct DiagnosisText {
     let problems: [String] = diagnosis.problems.map(Self.describe)
     let count: String =
       problems.isEmpty ? "No problem" : problems.count == 1 ? "1 problem" : "\(problems.count) problems"
+    let aside: String =
+      problems.isEmpty && !warnings.isEmpty ? ", but see the warning\(warnings.count == 1 ? "" : "s")" : ""
+    let next: String? = diagnosis.node.flatMap {
+      problems.isEmpty ? "; while this node runs, test that on one of them with 'doctor \($0.address)'" : nil
+    }
     return Self.paragraphs(Self.first(Self.listLimit, of: warnings, "warnings"))
       + Self.first(Self.problemLimit, of: problems, "problems").map { $0 + "\n" }.joined()
-      + Self.paragraphs(["\(count) found. Not checked: \(diagnosis.notChecked)."])
+      + Self.paragraphs(["\(count) found\(aside). Not checked: \(diagnosis.notChecked)\(next ?? "")."])
   }
 
   private static func describe(_ problem: Diagnosis.Problem) -> String {
@@ -100,8 +105,8 @@ struct DiagnosisText {
   private static func name(_ name: String, limit: Int = 32) -> String { UntrustedText.excerpt(name, limit: limit) }
 
   private static func list(_ items: [String]) -> String {
-    items.prefix(listLimit).joined(separator: ", ")
-      + (items.count > listLimit ? " and \(items.count - listLimit) more" : "")
+    guard items.count > listLimit + 1 else { return items.joined(separator: ", ") }
+    return items.prefix(listLimit).joined(separator: ", ") + " and \(items.count - listLimit) more"
   }
 
   /// Returns the first lines, and the number of the others.

@@ -157,12 +157,9 @@ struct Introduction: Sendable {
   /// Returns the result if one side does not list the other. Only its own log has the cause.
   private func refusal(by side: String) throws(Blocked) -> SeedOutcome.Result {
     if let obstacle = Obstacle(between: program, and: remote, named: name) { throw blocked(by: obstacle) }
-    guard program.product == .consulLAN, let own = program.state.tags(of: program.record.name)["dc"], let name,
-      let other = remote.tags(of: name)["dc"], own != other
-    else {
+    guard let cause = name.flatMap({ program.datacenterMismatch(with: remote.tags(of: $0)) }) else {
       return .otherCluster(reason: "\(side) has refused the join; see its log, and use seeds of the same program")
     }
-    return .otherCluster(
-      reason: "\(side) has refused the join: the seed is in the datacenter '\(other)'; use seeds in '\(own)'")
+    return .otherCluster(reason: "\(side) has refused the join: \(cause)")
   }
 }

@@ -53,6 +53,15 @@ struct ProgramState: Sendable {
 
   var product: Product { Product(of: record, in: state) }
 
+  /// Returns why Consul refuses a member of another datacenter; nil if it is none.
+  func datacenterMismatch(with tags: [String: String]) -> String? {
+    guard product == .consulLAN, let own = state.tags(of: record.name)["dc"], let other = tags["dc"], own != other
+    else {
+      return nil
+    }
+    return "the seed is in the datacenter '\(other)'; use seeds in '\(own)'"
+  }
+
   /// The other members that it lists as alive.
   var otherMembers: [NodeState] { state.message.nodes.filter { $0.state == .alive && $0.name != record.name } }
 

@@ -53,7 +53,7 @@ extension StreamRequest.Failure {
     }
   }
 
-  private static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
+  static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
   private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
   static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"
 

@@ -50,7 +50,7 @@ struct OtherClusters<Instant: InstantProtocol>: Sendable where Instant.Duration 
   /// Returns the problem of a seed that has been dialed within `lifetime`.
   func problem(at now: Instant, lifetime: Duration) -> Problem? {
     records.filter { $0.value.seenAt.duration(to: now) < lifetime }
-      .map { "an entry finds \($0.key), whose cluster was not joined: \($0.value.reason)" }.min()
+      .map { "an entry finds another cluster at \($0.key): \($0.value.reason)" }.min()
       // While servers are replaced, the old and the new ones look like two clusters until the next check.
       .map { Problem(.otherCluster, $0, delay: .seconds(20)) }
   }

@@ -64,9 +64,14 @@ extension Diagnosis {
     }
     if views.count > 1 {
       let message: String =
-        "\(views.count) clusters are among the seeds; correct the entries if they must stay apart, and otherwise run "
-        + "this on a node of each, to see why it does not join"
+        "\(views.count) clusters are among the seeds; correct the entries, or if they should be one cluster, run doctor "
+        + "on a node of each"
       problems.append(Problem(kind: "several_clusters", message: message))
+      let names: [String: [Member]] = Dictionary(grouping: views.flatMap(\.live.values), by: \.name)
+      if let (name, twins) = names.filter({ $0.value.count > 1 }).min(by: { $0.key < $1.key }) {
+        let conflict: JoinMembership.Problem = .nameConflict(name, at: twins[0].endpoint, and: twins[1].endpoint)
+        problems.append(Problem(kind: conflict.kind.rawValue, message: conflict.message))
+      }
     } else if let view = views.first,
       let missing = JoinMembership.Problem.missingServers(among: view.live.values, seenBy: nil)
     {

@@ -1,4 +1,6 @@
+internal import AgentAPI
 internal import AgentConfiguration
+internal import Glibc
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
@@ -65,6 +67,22 @@ extension Doctor {
     diagnosis.warnings.append(
       "this machine does not have the advertised address \(address); correct it, unless a NAT forwards TCP and UDP from "
         + "there")
+  }
+
+  /// Warns if the gossip port is in use, and no agent runs with this `data-dir`.
+  mutating func checkPort(of local: LocalNode, dataDirectory: String) async {
+    guard let addresses = local.own?.addresses, diagnosis.membership == MembershipChoice.gossip.rawValue else { return }
+    let bound: IPAddress = addresses.boundAddress
+    let isTaken: Bool = await BlockingExecutor.run {
+      access(LocalAgent.socketPath(in: dataDirectory), F_OK) != 0
+        && ListeningSockets.addresses(port: addresses.boundPort).contains {
+          $0 == bound || $0.isUnspecified || bound.isUnspecified
+        }
+    }
+    guard isTaken else { return }
+    diagnosis.warnings.append(
+      "a program already listens at \(addresses.bound); unless it is this agent, change bind-addr, or join that program "
+        + "with --membership sidecar")
   }
 
   /// Reports another member that has the name of this node.

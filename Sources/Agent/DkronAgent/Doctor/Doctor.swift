@@ -56,6 +56,7 @@ package struct Doctor {
     let (lookups, seeds) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
     // The address depends on the seeds, but its problems come first.
     let local: LocalNode = await checkAddress(configuration, examiner, entries: entries, seeds: seeds)
+    await checkPort(of: local, dataDirectory: dataDirectory)
     if entries.isEmpty {
       report("configuration", "there are no entries; set retry-join, or run '\(ProgramName.current) doctor ENTRY'")
     }

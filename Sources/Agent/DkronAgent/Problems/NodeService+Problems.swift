@@ -2,6 +2,7 @@ internal import AgentAPI
 internal import JoinMembership
 internal import JoinPrimitives
 internal import Logging
+internal import NodeAddress
 internal import PeerDiscovery
 internal import RetryJoin
 internal import Synchronization
@@ -23,13 +24,25 @@ extension NodeService {
         servers = members.flatMap { Problem.missingServers(among: $0, seenBy: local) }
       }
       let own: [Problem] = await (node.driver as? any ProblemSource)?.problems() ?? []
-      let found: [Problem] = own + [servers, node.status.problem].compactMap(\.self)
+      let found: [Problem] =
+        own.map { Self.explain($0, at: node.addressMonitor?.addresses) }
+        + [servers, node.status.problem].compactMap(\.self)
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
         $0.isStopping ? [] : $0.problems.update(with: found, at: stopwatch.elapsed)
       }
       changes.forEach(log)
     }
+  }
+
+  /// Acks go to the advertised address. So a wrong one looks like blocked UDP, until this node hears of the suspicions.
+  private static func explain(_ problem: Problem, at addresses: NodeAddresses?) -> Problem {
+    guard problem.kind == .udpBlocked, let addresses,
+      !addresses.advertisedAddress.isOnMachine(with: addresses.interfaceAddresses)
+    else { return problem }
+    return Problem(
+      .udpBlocked, "advertise-addr may be wrong, since this machine does not have it; or \(problem.message)",
+      delay: problem.delay)
   }
 
   private func log(_ change: ProblemList.Change) {

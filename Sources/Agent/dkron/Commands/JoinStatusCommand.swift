@@ -21,6 +21,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
       StandardOutput.write(text + "\n")
     } else {
       var details = [status.membershipError, status.addressError].compactMap(\.self) + status.entryLines
+      details.removeAll { line in status.problems?.contains { $0.message == line } == true }
       if !status.seeds.isEmpty, status.entries.allSatisfy({ $0.seeds == nil }) {
         // The lines of the entries do not show saved peers or seeds that wait for the join port.
         details.append("seeds: \(status.seeds)")

@@ -152,7 +152,9 @@ extension SeedExaminer {
   private func describe(_ finding: inout Examination.Finding, by record: NodeState, in state: RemoteState) {
     let product = Product(of: record, in: state)
     (finding.node, finding.product, finding.isComplete) = (Member(record, in: state), product, true)
-    if let reason = program?.product.mismatch(with: product) {
+    if let reason = program?.product.mismatch(with: product)
+      ?? (product == .consulLAN ? program?.datacenterMismatch(with: state.tags(of: record.name)) : nil)
+    {
       finding.faults.append(SeedFault(.otherCluster, reason))
     } else if state.showsStartingDkron(named: record.name) {
       finding.faults.append(.starting)

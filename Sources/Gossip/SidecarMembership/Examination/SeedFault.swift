@@ -36,8 +36,8 @@ package struct SeedFault: Sendable, Hashable {
       + "to any port of this machine")
   static let wrongMTU: SeedFault = .init(
     .wrongMTU,
-    "it answers a small UDP ping, but none of \(PacketRequest.largestSize) bytes; correct the MTU of the interfaces and "
-      + "tunnels on the way, and let fragments and ICMP through")
+    "it answers a small UDP ping, but none of \(PacketRequest.largestSize) bytes; set the same MTU on all interfaces of a "
+      + "network, and let fragments and ICMP through routers and tunnels")
   static let left: SeedFault = .init(.left, Obstacle.seedHasLeft)
   static let starting: SeedFault = .init(.starting, Obstacle.startingDkron.description)
 
@@ -58,7 +58,12 @@ package struct SeedFault: Sendable, Hashable {
       case .refused: SeedFault(.refused, usual)
       case .timedOut: SeedFault(.timedOut, usual)
       case .unreachable: SeedFault(.unreachable, "\(usual); check the address and the routes, or start that machine")
-      case .silent, .closed, .notGossip, .tooLong: SeedFault(.noGossip, usual)
+      case .silent, .notGossip, .tooLong: SeedFault(.noGossip, usual)
+      case .closed:
+        SeedFault(
+          .noGossip,
+          "\(failure.cause); use the seed's gossip port, \(StreamRequest.Failure.usualPorts), and the same cluster label"
+        )
       case .rejected where sendsPlain && keys.ring != nil: SeedFault(.otherKey, usual)
       case .otherKey, .rejected: SeedFault(.otherKey, "\(failure.cause); \(sameKey)")
       case .encrypted: SeedFault(.otherKey, "it encrypts, but this configuration has no key; \(sameKey)")
