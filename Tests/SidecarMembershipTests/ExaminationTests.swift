@@ -41,6 +41,9 @@ struct ExaminationTests {
 
   private static let faults = [
     Fault(nil, "") { $0?.largestPacket = 1405 },
+    // The first ping, and then the first read.
+    Fault(nil, "lost requests") { $0?.lostRequests = [1, 4] },
+    Fault(.noState, "does not send its members") { $0?.lostRequests = [2, 3] },
     Fault(.refused, "start the node there") { $0 = nil },
     Fault(.timedOut, "open the port in firewalls") { $0?.failure = .timedOut },
     Fault(.noGossip, "no answer in time") { $0?.failure = .silent },
@@ -98,6 +101,15 @@ struct ExaminationTests {
     let findings = try await examine([1, 2], in: network, asSidecar: true).findings
     #expect(findings[0].faults == [])
     #expect(findings[1].faults.map { $0.message.contains(fault ?? "") } == (fault == nil ? [] : [true]))
+  }
+
+  @Test("A later state can show that two clusters are one")
+  func link() {
+    var result = Examination(findings: [])
+    for hosts: ClosedRange<UInt8> in [2...2, 9...9, 3...3, 2...4] {
+      result.add(PushPull(isJoin: false, nodes: members(hosts, [:])).view)
+    }
+    #expect(result.clusters.map { $0.live.keys.sorted() } == [["n2", "n3", "n4"], ["n9"]])
   }
 
   @Test("Beside Consul, a seed of another datacenter is another cluster")

@@ -39,6 +39,8 @@ struct FakeNode: Sendable {
   var leaves: [LeaveIntent] = []
   var wrongPings = 0
   var reads = 0
+  /// The numbers of the requests that get no answer, from 1.
+  var lostRequests: Set<Int> = []
   /// Whether it answers `HEAD /`.
   var isWebServer = false
   /// The pings that were sent to it over UDP.
@@ -83,6 +85,7 @@ struct FakeNode: Sendable {
     requests += 1
     if request.message == nil, isWebServer { throw StreamRequest.Failure.notGossip("it is HTTP") }
     if let failure { throw failure }
+    if lostRequests.contains(requests) { throw StreamRequest.Failure.silent }
     plainRequests += isPlain ? 1 : 0
     if !isPlain, encryption == .noKey { throw StreamRequest.Failure.notEncrypted }
     if !hasKey, !answersPlain { throw StreamRequest.Failure.encrypted }

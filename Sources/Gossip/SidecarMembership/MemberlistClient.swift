@@ -66,14 +66,14 @@ struct MemberlistClient: Sendable {
     return self
   }
 
-  /// Sends `HEAD /`. Returns the failure if the answer is that of another protocol.
+  /// Sends `HEAD /`, and returns how that fails; nil for a gossip message.
   func askForWebPage(_ node: PeerAddress) async -> StreamRequest.Failure? {
     do {
       _ = try await transport.send(StreamRequest(webPageOf: node))
-    } catch StreamRequest.Failure.notGossip(let detail) {
-      return .notGossip(detail)
-    } catch {}
-    return nil
+      return nil
+    } catch {
+      return error as? StreamRequest.Failure
+    }
   }
 
   /// Returns whether a node answers a UDP ping of at least this many bytes.

@@ -62,7 +62,7 @@ package struct SeedExaminer: Sendable {
   typealias Contact = (client: MemberlistClient?, fault: SeedFault?)
 
   /// Tests TCP, the protocol, the key and the label, then UDP, then the MTU. Throws only `CancellationError`.
-  func contact(_ seed: PeerAddress) async throws -> Contact {
+  func contact(_ seed: PeerAddress, isRepeated: Bool = false) async throws -> Contact {
     do {
       let client: MemberlistClient = try await answeredClient(at: seed)
       guard try await client.ping(seed) else { return (client, .udpBlocked) }
@@ -70,7 +70,14 @@ package struct SeedExaminer: Sendable {
     } catch var failure as StreamRequest.Failure {
       guard let client = clients.first else { return (nil, nil) }
       // A web server waits for the end of a line, or closes the connection.
-      if [.silent, .closed].contains(failure), let other = await client.askForWebPage(seed) { failure = other }
+      if [.silent, .closed].contains(failure), !isRepeated {
+        switch await client.askForWebPage(seed) {
+        case .notGossip(let detail): failure = .notGossip(detail)
+        case .silent, .timedOut: break
+        // The port is not deaf, so the ping may have been lost.
+        default: if failure == .silent { return try await contact(seed, isRepeated: true) }
+        }
+      }
       return (nil, SeedFault(failure, keys: client.keys, sendsPlain: program?.state.isEncrypted == false))
     } catch {
       try Task.checkCancellation()
