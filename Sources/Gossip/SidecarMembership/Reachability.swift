@@ -44,7 +44,7 @@ struct Reachability: Sendable {
     if !hasSkippedRefutation { suspicions.note(at: now) }
   }
 
-  /// Stores the doubts about some of the pinged members, by name. `minimumWait` is the pause that reading a state needs.
+  /// Stores the doubts about some of the pinged members, by name. `minimumWait` is the pause after a state.
   mutating func record(_ found: [String: Doubt], among pinged: Int, at now: Duration, minimumWait: Duration) {
     // If all others answer, that member has a problem of its own. The sidecars of a cluster must not all watch it.
     let found: [String: Doubt] = found.count == 1 && pinged == Self.targetLimit ? [:] : found
