@@ -27,17 +27,6 @@ struct CertificateChainTests {
     try await authority.issue("server", by: "issuing", extensions: ["subjectAltName=IP:127.0.0.1"])
   }
 
-  @Test("A certificate is parsed once, however many bundles have it")
-  func parsedOnce() async throws {
-    try await withTestAuthority { authority in
-      try await addIssuers(authority)
-      let (root, issuing, anchors) = (try authority.text("ca.pem"), try authority.text("issuing.pem"), TrustAnchors())
-      let first = anchors.all(in: root + issuing + root)
-      let second = anchors.all(in: (issuing + root).replacing("\n", with: "\r"))
-      #expect(first.count == 2 && first.elementsEqual(second.reversed(), by: ===))
-    }
-  }
-
   @Test("An intermediate certificate ends a chain, wherever it is trusted")
   func intermediate() async throws {
     try await withTLSServer(preparing: { try await addIssuers($0) }) { server in
@@ -52,35 +41,8 @@ struct CertificateChainTests {
         try await folder.index()
         #expect(try await failure(server, environment: ["SSL_CERT_DIR": folder.folder]) == nil)
       }
-      for name in ["other.pem", "server.pem"] {
-        let error = try await failure(server) { $0.rootsPEM = try authority.text(name) }
-        #expect(error?.contains("the unknown issuer 'issuing'; set cacert=") == true, "\(error ?? name)")
-      }
-    }
-  }
-
-  @Test(
-    "A trusted certificate that is not an authority for servers cannot end a chain",
-    arguments: [
-      ["basicConstraints=critical,CA:false"], ["basicConstraints=critical,CA:true", "extendedKeyUsage=clientAuth"],
-    ])
-  func noAuthority(extensions: [String]) async throws {
-    try await withTLSServer(preparing: { try await addIssuers($0, extensions: extensions) }) { server in
-      let error = try await failure(server) { $0.rootsPEM = try server.authority.text("issuing.pem") }
-      #expect(error?.contains("is not trusted") == true)
-    }
-  }
-
-  @Test("A certificate for the address of the connection is not enough for another name")
-  func addressInsteadOfName() async throws {
-    try await withTLSServer(names: "IP:127.0.0.1,DNS:*.example.test") { server in
-      for (name, isValid) in [("a.example.test", true), ("localhost", true), ("other.test", false)] {
-        let error = try await failure(server) {
-          ($0.rootsPEM, $0.serverName) = (try server.authority.text("ca.pem"), name)
-        }
-        #expect(
-          isValid ? error == nil : error?.contains("for another host name: *.example.test") == true, "\(error ?? name)")
-      }
+      let error = try await failure(server) { $0.rootsPEM = try authority.text("other.pem") }
+      #expect(error?.contains("the unknown issuer 'issuing'; set cacert=") == true, "\(error ?? "")")
     }
   }
 

@@ -10,12 +10,8 @@ final class AbsoluteFormHandler: ChannelOutboundHandler {
   typealias OutboundOut = HTTPClientRequestPart
 
   /// Adds the handler to a new connection.
-  static func install(on channel: any Channel) -> EventLoopFuture<Void> {
-    channel.eventLoop.makeCompletedFuture {
-      let pipeline = channel.pipeline.syncOperations
-      let encoder = try pipeline.handler(type: HTTPRequestEncoder.self)
-      try pipeline.addHandler(AbsoluteFormHandler(), position: .after(encoder))
-    }
+  static func install(in pipeline: ChannelPipeline.SynchronousOperations) throws {
+    try pipeline.addHandler(AbsoluteFormHandler(), position: .after(pipeline.handler(type: HTTPRequestEncoder.self)))
   }
 
   func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {

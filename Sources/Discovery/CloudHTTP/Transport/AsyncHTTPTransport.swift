@@ -18,10 +18,6 @@ public final class AsyncHTTPTransport: HTTPTransport {
   private let certificates: TrustedCertificates
   private let resolver: (any NameResolver)?
   private let clients = HTTPClientCache()
-  /// Whether every request reads all root certificates. False at first: BoringSSL then reads only the one that it
-  /// needs, if `openssl rehash` has indexed their folder. Becomes true when a server is trusted only at the second
-  /// attempt, which uses all of them.
-  private let readsAllRoots = Mutex(false)
   /// Addresses by host name, which `resolver` found after a connection attempt had timed out.
   private let addresses = Mutex<[String: String]>([:])
 
@@ -40,34 +36,19 @@ public final class AsyncHTTPTransport: HTTPTransport {
     await clients.shutdown()
   }
 
-  /// Sends a request; see `HTTPTransport`.
+  /// Sends a request; see `HTTPTransport`. If the host is not found or reached in time, tries an address from
+  /// `resolver`.
   public func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
     let settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
-    do {
-      return try await sendToAnyAddress(request, url: url, settings: settings)
-    } catch {
-      guard [.untrustedIssuer, .otherHostName].contains(error.cause), settings.route == .direct else { throw error }
-      let chain: ServerCertificates? = await .fetch(
-        from: url, serverName: settings.override?.name, timeout: request.connectTimeout)
-      throw chain?.explain(error, host: url.hostAndPort) ?? error
-    }
-  }
-
-  /// Sends a request. If the host is not found or reached in time, tries again at an address from `resolver`.
-  private func sendToAnyAddress(
-    _ request: CloudRequest, url: URLParts, settings: ClientSettings
-  ) async throws(HTTPTransportError) -> HTTPResponse {
-    var settings: ClientSettings = settings
     let canUseResolver: Bool = IPAddress(url.host) == nil && settings.route == .direct && request.socketPath == nil
     guard let resolver, canUseResolver else { return try await send(request, url: url, settings: settings) }
-    let (host, name) = (url.hostToResolve, settings.override?.name ?? url.host)
+    let host: String = url.hostToResolve
     let knownAddress = addresses.withLock { $0[host] }
-    if let knownAddress { settings.override = .init(name: name, target: knownAddress) }
     do {
-      return try await send(request, url: url, settings: settings)
+      return try await send(request, url: url, to: knownAddress, settings: settings)
     } catch {
       // The host may have another address by now.
       addresses.withLock { $0[host] = nil }
@@ -81,8 +62,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
         addresses[host] = address
       }
       guard let address, address != knownAddress else { throw error }
-      settings.override = .init(name: name, target: address)
-      return try await send(request, url: url, settings: settings)
+      return try await send(request, url: url, to: address, settings: settings)
     }
   }
 
@@ -100,35 +80,16 @@ public final class AsyncHTTPTransport: HTTPTransport {
     }
   }
 
-  /// Sends a request. If the server is not trusted and only indexed root certificates were used, tries again with all.
+  /// Sends a request to an address, or else to the host of its URL.
   private func send(
-    _ request: CloudRequest, url: URLParts, settings: ClientSettings
-  ) async throws(HTTPTransportError) -> HTTPResponse {
-    var settings = settings
-    settings.readsAllRoots = settings.tls != nil && readsAllRoots.withLock { $0 }
-    do {
-      return try await sendOnce(request, url: url, settings: settings)
-    } catch {
-      // Without a folder indexed by `openssl rehash`, the first attempt has already read all root certificates.
-      guard error.cause == .untrustedIssuer, !settings.readsAllRoots, settings.tls?.rootsPEM == nil,
-        await BlockingExecutor.run({ certificates.indexedFolder != nil })
-      else { throw error }
-      settings.readsAllRoots = true
-      let response = try await sendOnce(request, url: url, settings: settings)
-      readsAllRoots.withLock { $0 = true }
-      return response
-    }
-  }
-
-  private func sendOnce(
-    _ request: CloudRequest, url: URLParts, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, to address: String? = nil, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
     let shared = try await client(for: settings, errors: errors)
     let delegate = ResponseDelegate(bodyLimit: request.responseLimit)
     let clientRequest: HTTPClient.Request
     do {
-      clientRequest = try Self.clientRequest(request, url: url, settings: settings)
+      clientRequest = try Self.clientRequest(request, url: url, to: address, settings: settings)
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
@@ -155,25 +116,25 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   private static func clientRequest(
-    _ request: CloudRequest, url: URLParts, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, to address: String?, settings: ClientSettings
   ) throws -> HTTPClient.Request {
     var headers = HTTPHeaders(request.headers.map { ($0.name, $0.value) })
     headers.replaceOrAdd(name: "Host", value: url.authority)
     headers.replaceOrAdd(name: "User-Agent", value: "dkron/\(Version.current)")
     headers.replaceOrAdd(name: "Accept-Encoding", value: "gzip")
-    var origin = url.origin
+    // The scheme is never https, because `TLSConnector` encrypts the connection.
+    let origin: String
     switch settings.route {
     case .forward(let proxy):
-      origin = "\(proxy.kind.rawValue)://\(proxy.address)"
+      origin = "http://\(proxy.address)"
       if let credentials = proxy.basicCredentials {
         headers.replaceOrAdd(name: "Proxy-Authorization", value: "Basic \(credentials.reveal())")
       }
     case .direct, .tunnel:
-      // AsyncHTTPClient expects the name in the certificate here, even if it connects to another host.
-      if let name = settings.override?.name {
-        origin = "\(url.scheme)://\(name.contains(":") ? "[\(name)]" : name):\(url.port)"
-      }
-      if let path = request.socketPath { origin = "\(url.scheme)+unix://\(PercentEncoding.encode(path))" }
+      let host: String = address ?? url.hostToResolve
+      origin =
+        request.socketPath.map { "http+unix://\(PercentEncoding.encode($0))" }
+        ?? "http://\(host.contains(":") ? "[\(host)]" : host):\(url.port)"
     }
     return try HTTPClient.Request(
       url: origin + url.target, method: HTTPMethod(rawValue: request.method), headers: headers,

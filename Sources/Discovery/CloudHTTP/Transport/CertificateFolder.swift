@@ -1,4 +1,5 @@
 import FoundationEssentials
+import JoinCryptography
 package import JoinDiscovery
 
 /// A folder with certificates. In an indexed one, `openssl rehash` has created links such as `5ed36f99.0`.
@@ -26,9 +27,21 @@ package struct CertificateFolder {
 
   var isIndexed: Bool { Self.names(in: path).contains(where: Self.isLink) }
 
+  /// Returns the content of the links for a subject, whose numbers begin at 0.
+  func pem(of subject: CertificateIndex.NameHash, in files: any FileSystem) -> String {
+    var pem: [UInt8] = []
+    for number in 0..<Self.countLimit where pem.count < Self.sizeLimit {
+      guard let bytes = try? files.readUTF8("\(path)/\(subject).\(number)", limit: Self.sizeLimit - pem.count) else {
+        break
+      }
+      pem += bytes + [UInt8(ascii: "\n")]
+    }
+    return String(decoding: pem, as: UTF8.self)
+  }
+
   /// Returns the content of all readable files with certificates.
-  package func pem(in files: any FileSystem, onlyIndexed: Bool = false, withSubfolders: Bool = false) -> String {
-    var paths: [String] = Self.names(in: path).filter { !onlyIndexed || Self.isLink($0) }.map { "\(path)/\($0)" }
+  package func pem(in files: any FileSystem, withSubfolders: Bool = false) -> String {
+    var paths: [String] = Self.names(in: path).map { "\(path)/\($0)" }
     var pem: String = ""
     for index in 0..<Self.countLimit where index < paths.count {
       do {

@@ -14,16 +14,14 @@ struct TransportErrorTranslator: Sendable {
   /// The host and port of the URL, or the Unix socket.
   let host: String
   let usesSocket: Bool
-  let hasClientCertificate: Bool
   let proxy: ProxyServer?
   let connectTimeout: Duration
   let timeout: Duration
   let responseLimit: Int
 
   init(_ request: CloudRequest, url: URLParts, settings: ClientSettings) {
-    host = request.socketPath.map { "the socket \($0)" } ?? url.hostAndPort
+    host = request.destination(url)
     usesSocket = request.socketPath != nil
-    hasClientCertificate = request.tls.certificatePEM != nil
     proxy = settings.proxy
     connectTimeout = request.connectTimeout
     timeout = request.timeout
@@ -47,8 +45,6 @@ struct TransportErrorTranslator: Sendable {
     case HTTPParserError.invalidEOFState: closed(didReceiveHead: didReceiveHead)
     case is HTTPParserError: HTTPTransportError(.malformed, "the response of \(host) is not valid HTTP")
     case NIOSSLError.uncleanShutdown: closed(didReceiveHead: didReceiveHead)
-    case is NIOSSLError, is NIOSSLExtraError, is BoringSSLError:
-      TLSErrors.translate(error, host: host, hasClientCertificate: hasClientCertificate)
     default:
       // A failed SOCKS handshake throws error types of NIOSOCKS, which this module does not import.
       if let proxy, proxy.kind == .socks5 {
@@ -67,9 +63,6 @@ struct TransportErrorTranslator: Sendable {
       return HTTPTransportError(
         .timedOut, "\(host) \(problem) within \(GoDuration.format(timeout))", cause: usesSocket ? nil : .stalled)
     case .connectTimeout, .getConnectionFromPoolTimeout: return connectTimeoutError
-    case .tlsHandshakeTimeout:
-      return HTTPTransportError(
-        .timedOut, "\(host) did not finish the TLS handshake within \(connectLimit)", cause: .stalled)
     case .httpProxyHandshakeTimeout, .socksHandshakeTimeout:
       return HTTPTransportError(.proxy, "\(proxyName) did not connect to \(host) within \(connectLimit)")
     case .proxyAuthenticationRequired: return proxyAuthenticationError

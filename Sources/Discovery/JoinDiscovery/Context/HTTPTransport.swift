@@ -103,8 +103,18 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   package enum Cause: Sendable {
     /// No trusted certificate has issued that of the server.
     case untrustedIssuer
-    /// A certificate of the server is not valid at this time.
+    /// The certificate of the server is not valid at this time.
     case expired
+    /// The certificate of an issuer is not valid at this time.
+    case expiredIssuer
+    /// A certificate in the chain has a weak key or signature.
+    case weakCertificate
+    /// A certificate in the chain is used for something that its extensions do not allow.
+    case invalidCertificate
+    /// The certificate of an https proxy has an unknown issuer, or another name. No TLS option applies to it.
+    case untrustedProxy
+    /// A file with trusted certificates does not answer.
+    case hangingFile
     /// The certificate of the server does not name the host.
     case otherHostName
     /// The server requires a client certificate.

@@ -1,0 +1,74 @@
+import JoinCryptography
+import JoinDiscovery
+import JoinPrimitives
+import NIOCore
+import NIOSSL
+import NIOTLS
+
+/// Follows the TLS handshake of one connection: limits its time, has the certificates verified, and says why it failed.
+final class HandshakeHandler: ChannelInboundHandler {
+  typealias InboundIn = NIOAny
+
+  private let peer: TLSPeer
+  private let timeout: Duration
+  private let verifier: ServerVerifier?
+  private var context: ChannelHandlerContext?
+  private var timer: Scheduled<Void>?
+  private var verification: Task<Void, Never>?
+  /// Why the certificates were refused. NIOSSL reports only that they were.
+  private var refusal: (any Error)?
+
+  init(peer: TLSPeer, timeout: Duration, verifier: ServerVerifier?) {
+    self.peer = peer
+    self.timeout = timeout
+    self.verifier = verifier
+  }
+
+  func handlerAdded(context: ChannelHandlerContext) {
+    self.context = context
+    startTimer()
+  }
+
+  func handlerRemoved(context: ChannelHandlerContext) {
+    self.context = nil
+    timer.take()?.cancel()
+    verification.take()?.cancel()
+  }
+
+  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    if case TLSUserEvent.handshakeCompleted = event { timer.take()?.cancel() }
+    context.fireUserInboundEventTriggered(event)
+  }
+
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    let isOfTLS: Bool = error is NIOSSLError && error as? NIOSSLError != .uncleanShutdown || error is BoringSSLError
+    context.fireErrorCaught(refusal ?? (isOfTLS ? TLSErrors.translate(error, of: peer) : error))
+  }
+
+  /// Verifies the certificates on another thread, since that reads files. The peer is not to blame for this time.
+  func verify(_ chain: [NIOSSLCertificate], verdict: EventLoopPromise<NIOSSLVerificationResult>) {
+    guard let context, let verifier else { return verdict.succeed(.failed) }
+    timer.take()?.cancel()
+    let result: EventLoopPromise<Void> = context.eventLoop.makePromise()
+    result.futureResult.assumeIsolated().whenComplete { [self] result in
+      startTimer()
+      switch result {
+      case .success: verdict.succeed(.certificateVerified)
+      case .failure(let error):
+        refusal = error
+        verdict.succeed(.failed)
+      }
+    }
+    verification = Task(executorPreference: BlockingExecutor.shared) { [peer] in
+      result.completeWith(Result { try verifier.verify(chain.map { Certificate(der: try $0.toDERBytes()) }, of: peer) })
+    }
+  }
+
+  private func startTimer() {
+    timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) { [self] in
+      let problem: String = "did not finish the TLS handshake within \(GoDuration.format(timeout))"
+      context?.fireErrorCaught(HTTPTransportError(.timedOut, "\(peer.label) \(problem)", cause: .stalled))
+      context?.close(promise: nil)
+    }
+  }
+}
