@@ -69,8 +69,8 @@ package struct ServerChain {
 
   private func isValid(for host: String) -> Bool {
     if let address = IPAddress(host)?.bytes { return X509_check_ip(server.pointer, address, address.count, 0) == 1 }
-    // For libcrypto, a name with a leading dot stands for all hosts of the domain.
-    if host.isEmpty || host.hasPrefix(".") { return false }
+    // For libcrypto, a name with a leading dot stands for all hosts of the domain, and a final NUL is ignored.
+    if host.isEmpty || host.hasPrefix(".") || host.utf8.contains(0) { return false }
     let flags = UInt32(
       X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS | (server.hosts.isEmpty ? 0 : X509_CHECK_FLAG_NEVER_CHECK_SUBJECT))
     // Unlike curl and Go, libcrypto applies no wildcard to a name with an underscore. So the wildcard itself is asked.

@@ -9,19 +9,21 @@ package struct TLSServer: Sendable {
 }
 
 /// Starts a server, runs `body`, and stops the server. `names` are the host names and addresses in its certificate, in
-/// the syntax of OpenSSL's `subjectAltName`. `prepare` can replace the certificate.
+/// the syntax of OpenSSL's `subjectAltName`. `arguments` are for `s_server`. `prepare` can replace the certificate.
 package func withTLSServer<Result: Sendable>(
-  names: String = "IP:127.0.0.1,DNS:cloud.example", requiresClientCertificate: Bool = false,
+  names: String = "IP:127.0.0.1,DNS:cloud.example", requiresClientCertificate: Bool = false, arguments: [String] = [],
   preparing prepare: (TestAuthority) async throws -> Void = { _ in },
   _ body: (TLSServer) async throws -> Result
 ) async throws -> Result {
   try await withTestAuthority(names: names) { authority in
     try await prepare(authority)
     let port = try FreePort.find()
-    var arguments = [
-      "s_server", "-www", "-accept", "127.0.0.1:\(port)", "-cert", authority.path("server.pem"), "-key",
-      authority.path("server.key"),
-    ]
+    var arguments = arguments
+    arguments.insert(
+      contentsOf: [
+        "s_server", "-www", "-accept", "127.0.0.1:\(port)", "-cert", authority.path("server.pem"), "-key",
+        authority.path("server.key"),
+      ], at: 0)
     if requiresClientCertificate {
       arguments += ["-Verify", "2", "-CAfile", authority.path("ca.pem"), "-verify_return_error"]
     }

@@ -47,7 +47,9 @@ struct TLSConnector: Sendable {
   /// Begins the handshake on a new connection. NIOSSL holds back all that is written until the handshake has succeeded.
   func start(in pipeline: ChannelPipeline.SynchronousOperations) throws {
     let handshake = HandshakeHandler(peer: peer, timeout: timeout, verifier: verifier)
-    let isServerName: Bool = IPAddress(peer.name) == nil && (1...255).contains(peer.name.utf8.count)
+    // The handshake can only carry a host name.
+    let name: String.UTF8View = peer.name.utf8
+    let isServerName: Bool = IPAddress(peer.name) == nil && (1...255).contains(name.count) && !name.contains(0)
     let encryption = try NIOSSLClientHandler(
       context: context, serverHostname: isServerName ? peer.name : nil, customVerificationCallback: handshake.verify)
     try pipeline.addHandler(handshake, position: .first)

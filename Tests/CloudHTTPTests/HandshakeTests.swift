@@ -1,0 +1,102 @@
+import FoundationEssentials
+import Glibc
+import JoinDiscovery
+import JoinPrimitives
+import JoinTestKit
+import Testing
+
+@testable import CloudHTTP
+
+@Suite("TLS handshakes", .realTime, .needs("openssl"))
+struct HandshakeTests {
+  @Test("A refused server sees one connection, whose handshake never ends, so it gets no request")
+  func noRequest() async throws {
+    try await withTLSServer { server in
+      var request = CloudRequest(url: server.url)
+      (request.tls.rootsPEM, request.tls.serverName) = (try server.authority.text("ca.pem"), "other.example")
+      #expect(await AsyncHTTPTransportTests.failure(of: request)?.cause == .otherHostName)
+      request.tls.serverName = nil
+      let page = try await AsyncHTTPTransport.with(environment: [:]) { transport in
+        String(decoding: try await transport.send(request).body.collect(limit: .max), as: UTF8.self)
+      }
+      #expect(page.contains(" 2 server accepts (") && page.contains(" 1 server accepts that finished"), "\(page)")
+    }
+  }
+
+  @Test("The handshake names the host, so that the server can choose its certificate")
+  func serverName() async throws {
+    try await withTestAuthority(names: "DNS:second.example") { second in
+      let arguments = [
+        "-servername", "second.example", "-cert2", second.path("server.pem"), "-key2", second.path("server.key"),
+      ]
+      try await withTLSServer(arguments: arguments) { server in
+        var request = CloudRequest(url: server.url)
+        (request.tls.rootsPEM, request.tls.serverName) = (try second.text("ca.pem"), "second.example")
+        #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+      }
+    }
+  }
+
+  @Test(
+    "A name that is no host matches no certificate",
+    arguments: ["", ".", ".example", "cloud.example\0", String(repeating: "a", count: 300)])
+  func invalidName(_ name: String) async throws {
+    try await withTLSServer { server in
+      var request = CloudRequest(url: server.url)
+      (request.tls.rootsPEM, request.tls.serverName) = (try server.authority.text("ca.pem"), name)
+      #expect(await AsyncHTTPTransportTests.failure(of: request)?.cause == .otherHostName)
+    }
+  }
+
+  @Test("A server that stays silent is named after the time for a connection")
+  func silence() async throws {
+    let server = try LoopbackListener()
+    let request = CloudRequest(
+      url: "https://127.0.0.1:\(server.port)/", timeout: .seconds(600), connectTimeout: .seconds(3))
+    let error = await AsyncHTTPTransportTests.failure(of: request)
+    #expect(error?.message == "127.0.0.1:\(server.port) did not finish the TLS handshake within 3s")
+  }
+
+  @Test("A certificate that hangs in an indexed folder is named, and the server is not blamed for the time")
+  func hangingFolder() async throws {
+    try await withTLSServer { server in
+      let folder = server.authority.path("indexed")
+      let files = FileManager.default
+      try files.createDirectory(atPath: folder, withIntermediateDirectories: false)
+      try await server.authority.index()
+      let links = try files.contentsOfDirectory(atPath: server.authority.folder).filter { $0.hasSuffix(".0") }
+      for link in links { try #require(mkfifo("\(folder)/\(link)", 0o600) == 0) }
+      // A writer ends the reads that still wait.
+      defer { for link in links { close(open("\(folder)/\(link)", O_WRONLY | O_NONBLOCK)) } }
+      let request = CloudRequest(url: server.url, timeout: .seconds(600), connectTimeout: .seconds(4))
+      let error = await AsyncHTTPTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": folder])
+      #expect(error?.message.hasPrefix("cannot read the trusted certificates: \(folder)/") == true, "\(error as Any)")
+    }
+  }
+
+  @Test("An issuer that is added to SSL_CERT_FILE is trusted without a restart")
+  func addedIssuer() async throws {
+    try await withTLSServer { server in
+      try await withTestAuthority { other in
+        try await AsyncHTTPTransport.with(environment: ["SSL_CERT_FILE": other.path("ca.pem")]) { transport in
+          await #expect(throws: HTTPTransportError.self) { try await transport.send(CloudRequest(url: server.url)) }
+          try (other.text("ca.pem") + server.authority.text("ca.pem"))
+            .write(toFile: other.path("ca.pem"), atomically: true, encoding: .utf8)
+          #expect(try await transport.send(CloudRequest(url: server.url)).status == 200)
+        }
+      }
+    }
+  }
+
+  @Test("An https proxy is checked for its own name, and the remedy names no option of the entry")
+  func httpsProxy() async throws {
+    try await withTLSServer(names: "DNS:cloud.example") { proxy in
+      let environment = Environment(["HTTP_PROXY": proxy.url, "SSL_CERT_FILE": proxy.authority.path("ca.pem")])
+      let request = CloudRequest(url: "http://cloud.example/")
+      let failure = try #require(await AsyncHTTPTransportTests.failure(of: request, environment: environment))
+      #expect(
+        failure.message == "the proxy 127.0.0.1:\(proxy.port) has a certificate for another host name: cloud.example")
+      #expect(DiscoveryError(failure, in: "test", hasTLSOptions: true).remedy.hasPrefix("name the proxy as"))
+    }
+  }
+}
