@@ -225,7 +225,11 @@ let package = Package(
     tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives", "LocalSystem"]),
     tests("CloudSigning", ["CloudSigning", "JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
     tests(
-      "CloudHTTP", ["CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", asyncHTTPClient]),
+      "CloudHTTP",
+      [
+        "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem",
+        asyncHTTPClient,
+      ]),
     tests("SSHAgent", ["JoinCryptography", "JoinTestKit", "SSHAgent", nioCore, nioPosix]),
     tests(
       "JoinProviders",

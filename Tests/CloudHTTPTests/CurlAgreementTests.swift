@@ -44,7 +44,7 @@ struct CurlAgreementTests {
     })
   func insecure(_ setup: TLSSetup) async throws {
     try await setup.run { port, _ in
-      var request = CloudRequest(url: "https://127.0.0.1:\(port)/")
+      var request = CloudRequest(url: "https://127.0.0.1:\(port)/", timeout: .seconds(60), connectTimeout: .seconds(60))
       request.tls.isInsecure = true
       #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
     }

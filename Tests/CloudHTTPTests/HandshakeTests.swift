@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Glibc
+import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
@@ -20,6 +21,63 @@ struct HandshakeTests {
         String(decoding: try await transport.send(request).body.collect(limit: .max), as: UTF8.self)
       }
       #expect(page.contains(" 2 server accepts (") && page.contains(" 1 server accepts that finished"), "\(page)")
+    }
+  }
+
+  @Test("A connection is not used again for another name", .needs("python3"))
+  func reuse() async throws {
+    // `openssl s_server` closes each connection after one request.
+    let script = """
+      import http.server, ssl, sys
+      http.server.SimpleHTTPRequestHandler.protocol_version = "HTTP/1.1"
+      server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), http.server.SimpleHTTPRequestHandler)
+      tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+      tls.load_cert_chain(*sys.argv[1:])
+      server.socket = tls.wrap_socket(server.socket, server_side=True)
+      print("port", server.server_port, flush=True)
+      server.serve_forever()
+      """
+    try await withTestAuthority { authority in
+      let arguments = ["-c", script, authority.path("server.pem"), authority.path("server.key")]
+      try await withChildProcess("/usr/bin/python3", arguments: arguments) { server in
+        let port = try await server.waitForLine(containing: "port ").dropFirst(5)
+        try await AsyncHTTPTransport.with(environment: ["SSL_CERT_FILE": authority.path("ca.pem")]) { transport in
+          var request = CloudRequest(url: "https://127.0.0.1:\(port)/")
+          _ = try await transport.send(request).body.collect(limit: .max)
+          request.tls.serverName = "other.example"
+          let error = await #expect(throws: HTTPTransportError.self) { try await transport.send(request) }
+          #expect(error?.cause == .otherHostName)
+        }
+      }
+    }
+  }
+
+  /// curl accepts the first two. Go accepts no common name at all.
+  @Test(
+    "Below an issuer with name constraints, a common name does not count",
+    arguments: [("*.corp.test", "api.corp.test"), ("vcenter", "vcenter"), ("api.other.test", "api.other.test")])
+  func constrainedCommonName(name: String, host: String) async throws {
+    let setup = TLSSetup(name) {
+      $0.root.extensions["nameConstraints"] = "critical,permitted;DNS:other.test"
+      ($0.server.commonName, $0.server.extensions) = (name, ["basicConstraints": "CA:false"])
+    }
+    try await setup.run { port, trusted in
+      var request = CloudRequest(url: "https://127.0.0.1:\(port)/")
+      request.tls.serverName = host
+      let error = await AsyncHTTPTransportTests.failure(of: request, environment: ["SSL_CERT_FILE": trusted])
+      #expect(error?.message.contains(name == host ? "lacks the alternative name DNS:" : "another host") == true)
+    }
+  }
+
+  @Test("A trusted issuer that is damaged is not called unknown")
+  func damagedIssuer() async throws {
+    try await withTLSServer { server in
+      var der = try Certificate.all(in: server.authority.text("ca.pem"))[0].der
+      // These bytes begin the key, which is a bit string.
+      der[try #require(der.firstRange(of: [0x03, 0x42, 0x00, 0x04])).lowerBound] = 0x04
+      var request = CloudRequest(url: server.url)
+      request.tls.rootsPEM = "-----BEGIN CERTIFICATE-----\n\(Base64.encode(der))\n-----END CERTIFICATE-----\n"
+      #expect(await AsyncHTTPTransportTests.failure(of: request)?.cause == .damagedIssuer)
     }
   }
 

@@ -31,12 +31,16 @@ extension TLSSetup {
     TLSSetup("the issuer is trusted, and not sent") { ($0.trusted, $0.sent) = (["issuer"], []) },
     TLSSetup("the server is trusted") { $0.trusted = ["server"] },
     TLSSetup("a self-signed server is trusted") { ($0.signer, $0.sent, $0.trusted) = ("server", [], ["server"]) },
-    TLSSetup("a self-signed server", refusal: "\(unknown) 'server'") { ($0.signer, $0.sent) = ("server", []) },
+    TLSSetup("a self-signed server", refusal: "\(unknown) 'server', which is the server itself") {
+      ($0.signer, $0.sent) = ("server", [])
+    },
     TLSSetup("the issuer is missing", refusal: "\(unknown) 'issuer'") { $0.sent = [] },
     TLSSetup("a root that is only sent", refusal: "\(unknown) 'root'") {
       ($0.signer, $0.sent, $0.trusted) = ("root", ["root"], ["issuer"])
     },
-    TLSSetup("a root with the same name and another key", refusal: "\(unknown) 'root'") {
+    TLSSetup(
+      "a root with the same name and another key", refusal: "'root', and the trusted certificate of this name is"
+    ) {
       $0.preparation = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=root -keyout other.key -out root.pem"
     },
     TLSSetup("a trusted issuer beside its expired root") {
@@ -49,6 +53,11 @@ extension TLSSetup {
     TLSSetup("a root that spells its name in other letters") {
       $0.preparation = "openssl req -x509 -key root.key -subj /CN=ROOT -out root.pem"
     },
+    TLSSetup("a root with a byte order mark, in the middle of a file") {
+      ($0.preparation, $0.trusted) = (
+        #"printf '\357\273\277' >mark.pem; cp server.key key.pem"#, ["key", "mark", "root"]
+      )
+    },
     TLSSetup("a root with settings that trust it") {
       $0.preparation = "openssl x509 -in root.pem -addtrust serverAuth -out root.pem"
     },
@@ -58,7 +67,9 @@ extension TLSSetup {
   ]
 
   private static let defects = [
-    everywhere("expired", refusal: { "\($0) has expired on 2021-01-01T00:00:00Z; re" }) { $0.years.last = 2021 },
+    everywhere(
+      "expired", refusal: { "\($0) has expired on 2021-01-01T00:00:00Z; \($0 == "that" ? "renew" : "replace")" }
+    ) { $0.years.last = 2021 },
     everywhere("not yet valid", refusal: { "\($0) is not valid before 2098-01-01T00:00:00Z" }) {
       $0.years.first = 2098
     },
@@ -73,10 +84,12 @@ extension TLSSetup {
 
   private static let authorities =
     [
-      everywhere("no authority", withServer: false, refusal: { "\($0) is not trusted: invalid CA certificate; get" }) {
+      everywhere(
+        "no authority", withServer: false, refusal: { "\($0) is not trusted: invalid CA certificate; issue it" }
+      ) {
         $0.extensions["basicConstraints"] = "critical,CA:false"
       },
-      everywhere("not for signing certificates", withServer: false, refusal: { _ in "is not trusted" }) {
+      everywhere("not for signing certificates", withServer: false, refusal: { "\($0) is not trusted" }) {
         $0.extensions["keyUsage"] = "critical,digitalSignature"
       },
       everywhere(
@@ -120,7 +133,8 @@ extension TLSSetup {
     ("DNS:a_b.corp.test", "a_b.corp.test", nil), ("DNS:*.corp.test", "a_b.corp.test", nil),
     ("DNS:*.a_b.test", "api.a_b.test", nil), ("DNS:*.corp.test", "a.b_c.corp.test", otherName),
     ("IP:10.0.0.1", "10.0.0.1", nil), ("IP:fd00::1", "fd00::1", nil), ("IP:10.0.0.2", "10.0.0.1", otherName),
-    ("DNS:10.0.0.1", "10.0.0.1", otherName), ("IP:127.0.0.1", "10.0.0.1", "\(otherName): 127.0.0.1"),
+    ("DNS:10.0.0.1", "10.0.0.1", "lacks the alternative name IP:10.0.0.1"),
+    ("IP:127.0.0.1", "10.0.0.1", "\(otherName): 127.0.0.1"),
     ("IP:127.0.0.1", "localhost", otherName), ("IP:127.0.0.1", "api.corp.test", otherName),
     ("email:a@corp.test", "api.corp.test", nil), (nil, "api.corp.test", nil),
     (nil, "other.test", "\(otherName): api.corp.test"),

@@ -147,11 +147,11 @@ struct TLSTests {
     }
   }
 
-  @Test("If a server cannot parse the TLS handshake and closes the connection, the error names its port")
+  @Test("If a server cannot parse the TLS handshake and closes the connection, that may be temporary")
   func plaintextServer() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
       let error = await AsyncHTTPTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/"))
-      #expect(error?.code == .tls || error?.code == .closed)
+      #expect(error?.code == .closed)
       #expect(error?.message.contains("127.0.0.1:\(server.port)") == true)
     }
   }

@@ -131,16 +131,18 @@ extension HTTPTransportError.Cause {
   fileprivate func remedy(hasTLSOptions: Bool) -> String {
     switch self {
     case .untrustedIssuer:
-      hasTLSOptions
+      (hasTLSOptions
         ? "set cacert= to a file with the certificate of the issuer"
-        : "add the certificate of the issuer to the file in SSL_CERT_FILE"
+        : "add the certificate of the issuer to the file in SSL_CERT_FILE")
+        + "; if that is an intermediate one, the server can also send it"
     case .expired: "renew the certificate of the server, or set the clock of this machine"
     case .expiredIssuer:
       "replace the certificate of that issuer, on the server or among the trusted ones, or set the clock of this machine"
     case .weakCertificate: "replace that certificate: use ECDSA, or RSA with at least 2048 bits, and SHA-256"
     case .invalidCertificate:
-      "get a certificate for servers from an authority that may issue it; openssl x509 -text shows what each one allows"
+      "issue it again, for this server, by an authority that may do so; openssl x509 -text shows what each one allows"
     case .untrustedProxy: "name the proxy as its certificate does, and add its issuer to the file in SSL_CERT_FILE"
+    case .damagedIssuer: "copy the certificate of the issuer into that file again"
     case .hangingFile: FileError.timeoutRemedy
     case .otherHostName:
       "use a name that it is valid for in the URL" + (hasTLSOptions ? ", or set tls_server_name= to it" : "")

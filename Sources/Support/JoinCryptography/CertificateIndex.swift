@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Synchronization
 
 /// The certificates of a PEM text, by their subjects.
 ///
@@ -16,6 +17,8 @@ package struct CertificateIndex: Sendable {
     package var description: String { Hex.encode(withUnsafeBytes(of: value.bigEndian, Array.init)) }
   }
 
+  private static let latest: Mutex<(pem: String, index: CertificateIndex)?> = Mutex(nil)
+
   private var certificates: [NameHash: [Certificate]] = [:]
 
   /// Reads a PEM text. Other blocks than certificates are ignored, and so are those without a readable subject.
@@ -24,6 +27,16 @@ package struct CertificateIndex: Sendable {
       guard let der = block.bytes, let subject = Self.subject(of: der) else { continue }
       let certificate = Certificate(der: der)
       if certificates[subject]?.contains(certificate) != true { certificates[subject, default: []].append(certificate) }
+    }
+  }
+
+  /// Returns the index of a PEM text. It remembers only the last one, which the hosts of many regions share.
+  package static func cached(pem: String) -> CertificateIndex {
+    latest.withLock { latest in
+      if let latest, latest.pem == pem { return latest.index }
+      let index = CertificateIndex(pem: pem)
+      latest = (pem, index)
+      return index
     }
   }
 

@@ -34,7 +34,8 @@ package struct PEMBlock: Sendable {
       if line.allSatisfy({ (0x20...0x7E).contains($0) }), line.first != 0x20, line.last != 0x20 {
         lines.append(line)
       } else {
-        lines += String(decoding: line, as: UTF8.self)[...].trimming(while: \.isWhitespace)
+        // A file that was appended to a bundle may begin with a byte order mark.
+        lines += String(decoding: line, as: UTF8.self)[...].trimming { $0.isWhitespace || $0 == "\u{FEFF}" }
           .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
           .map { ArraySlice($0.trimming(while: \.isWhitespace).utf8) }
       }

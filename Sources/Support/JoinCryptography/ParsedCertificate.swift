@@ -6,7 +6,7 @@ internal import JoinPrimitives
 final class ParsedCertificate {
   let pointer: OpaquePointer
 
-  /// Parses a certificate, and the trust settings that follow it in a block `TRUSTED CERTIFICATE`; nil if it is damaged.
+  /// Parses a certificate, with the trust settings of a block `TRUSTED CERTIFICATE`; nil if it is damaged.
   init?(_ certificate: Certificate) {
     guard let pointer = Libcrypto.decode(certificate.der, with: d2i_X509_AUX) else { return nil }
     self.pointer = pointer

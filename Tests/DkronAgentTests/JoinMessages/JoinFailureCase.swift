@@ -90,7 +90,8 @@ struct JoinFailureCase: Sendable {
       "The provider's certificate is not trusted",
       HTTPTransportError(
         .tls,
-        "\(host) has a certificate that is not trusted: its issuer is unknown, or it has expired")),
+        "\(host) has a certificate that is not trusted: its chain ends at the unknown issuer 'Corp Proxy CA'",
+        cause: .untrustedIssuer)),
     cloud("The provider does not answer", HTTPTransportError(.timedOut, "\(host) did not answer within 15s")),
     oneSeed("The seed accepts the connection, but does not answer", .silent),
     oneSeed("The seed is an HTTP server", .failed(reason: OtherProtocol.http.reason)),

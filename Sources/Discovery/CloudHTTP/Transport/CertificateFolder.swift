@@ -25,7 +25,8 @@ package struct CertificateFolder {
     self.path = path
   }
 
-  var isIndexed: Bool { Self.names(in: path).contains(where: Self.isLink) }
+  /// Whether the folder is empty, missing or not readable.
+  var isEmpty: Bool { Self.names(in: path).isEmpty }
 
   /// Returns the content of the links for a subject, whose numbers begin at 0.
   func pem(of subject: CertificateIndex.NameHash, in files: any FileSystem) -> String {
@@ -62,11 +63,5 @@ package struct CertificateFolder {
   private static func names(in path: String) -> [String] {
     let listing: [UInt8] = (try? InterruptibleFileSystem(Listing.shared).read(path, limit: .max)) ?? []
     return listing.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }.sorted()
-  }
-
-  /// Returns whether a name has eight hexadecimal digits, a dot and a number. A `Regex` is slow to load.
-  private static func isLink(_ name: String) -> Bool {
-    let parts: [Substring] = name.split(separator: ".", omittingEmptySubsequences: false)
-    return parts.count == 2 && parts[0].utf8.count == 8 && UInt32(parts[0], radix: 16) != nil && UInt(parts[1]) != nil
   }
 }

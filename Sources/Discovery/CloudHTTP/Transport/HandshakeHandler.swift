@@ -9,19 +9,15 @@ import NIOTLS
 final class HandshakeHandler: ChannelInboundHandler {
   typealias InboundIn = NIOAny
 
-  private let peer: TLSPeer
-  private let timeout: Duration
-  private let verifier: ServerVerifier?
+  private let connector: TLSConnector
   private var context: ChannelHandlerContext?
   private var timer: Scheduled<Void>?
   private var verification: Task<Void, Never>?
   /// Why the certificates were refused. NIOSSL reports only that they were.
   private var refusal: (any Error)?
 
-  init(peer: TLSPeer, timeout: Duration, verifier: ServerVerifier?) {
-    self.peer = peer
-    self.timeout = timeout
-    self.verifier = verifier
+  init(for connector: TLSConnector) {
+    self.connector = connector
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
@@ -42,12 +38,13 @@ final class HandshakeHandler: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     let isOfTLS: Bool = error is NIOSSLError && error as? NIOSSLError != .uncleanShutdown || error is BoringSSLError
-    context.fireErrorCaught(refusal ?? (isOfTLS ? TLSErrors.translate(error, of: peer) : error))
+    context.fireErrorCaught(refusal ?? (isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error))
   }
 
   /// Verifies the certificates on another thread, since that reads files. The peer is not to blame for this time.
   func verify(_ chain: [NIOSSLCertificate], verdict: EventLoopPromise<NIOSSLVerificationResult>) {
-    guard let context, let verifier else { return verdict.succeed(.failed) }
+    // For an insecure connection, BoringSSL ignores the verdict.
+    guard let context, let verifier = connector.verifier else { return verdict.succeed(.failed) }
     timer.take()?.cancel()
     let result: EventLoopPromise<Void> = context.eventLoop.makePromise()
     result.futureResult.assumeIsolated().whenComplete { [self] result in
@@ -59,15 +56,15 @@ final class HandshakeHandler: ChannelInboundHandler {
         verdict.succeed(.failed)
       }
     }
-    verification = Task(executorPreference: BlockingExecutor.shared) { [peer] in
+    verification = Task(executorPreference: BlockingExecutor.shared) { [peer = connector.peer] in
       result.completeWith(Result { try verifier.verify(chain.map { Certificate(der: try $0.toDERBytes()) }, of: peer) })
     }
   }
 
   private func startTimer() {
-    timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) { [self] in
-      let problem: String = "did not finish the TLS handshake within \(GoDuration.format(timeout))"
-      context?.fireErrorCaught(HTTPTransportError(.timedOut, "\(peer.label) \(problem)", cause: .stalled))
+    timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(connector.timeout)) { [self] in
+      let problem: String = "did not finish the TLS handshake within \(GoDuration.format(connector.timeout))"
+      context?.fireErrorCaught(HTTPTransportError(.timedOut, "\(connector.peer.label) \(problem)", cause: .stalled))
       context?.close(promise: nil)
     }
   }

@@ -12,49 +12,35 @@ struct ServerVerifier: Sendable {
 
   /// Throws if there is no certificate in the options that replace those of the machine, or in the variables.
   init(_ options: TLSOptions, machine: TrustedCertificates) throws(HTTPTransportError) {
-    own = (options.rootsPEM ?? options.additionalRootsPEM).map(CertificateIndex.init)
+    own = (options.rootsPEM ?? options.additionalRootsPEM).map(CertificateIndex.cached)
     self.machine = options.rootsPEM == nil ? machine : nil
     try self.machine?.validate()
     if self.machine == nil, own?.isEmpty == true { throw Self.invalid("the root certificates, as in cacert") }
   }
 
   /// Throws unless the certificates that a server has sent prove that it is `peer`.
-  func verify(_ certificates: [Certificate], of peer: TLSPeer) throws(HTTPTransportError) {
-    guard let chain = ServerChain(certificates) else { throw TLSErrors.unreadableCertificate(of: peer) }
-    let subjects: [CertificateIndex.NameHash] = chain.neededSubjects
-    func attempt() throws(HTTPTransportError) -> ServerChain.Failure? {
-      let trusted: [Certificate] =
-        try (own?.certificates(of: subjects) ?? []) + (machine?.certificates(of: subjects) ?? [])
-      do {
-        try chain.verify(host: peer.name, trusting: trusted)
-        return nil
-      } catch {
-        return error
+  func verify(_ certificates: [Certificate], of peer: TLSPeer) throws {
+    do {
+      let chain = try ServerChain(certificates)
+      let subjects: [CertificateIndex.NameHash] = chain.neededSubjects
+      func verify() throws {
+        let others: [Certificate] = try machine?.certificates(of: subjects) ?? []
+        try chain.verify(host: peer.name, trusting: (own?.certificates(of: subjects) ?? []) + others)
       }
+      do {
+        try verify()
+      } catch let error as ChainError where machine != nil && error.code != .otherHost {
+        // The issuer may be outside the index, or the operator has added or renewed it since the files were read.
+        try machine?.readAll()
+        try verify()
+      }
+    } catch let error as ChainError {
+      if error.code == .unknownIssuer, own?.isEmpty == true { throw Self.invalid("the additional root certificates") }
+      throw TLSErrors.refusal(error, of: peer)
     }
-    guard var failure = try attempt() else { return }
-    if let machine, failure.dependsOnIssuers {
-      // The issuer may be outside the index, or the operator has added or renewed it since the files were read.
-      try machine.readAll()
-      guard let remaining = try attempt() else { return }
-      if own?.isEmpty == true { throw Self.invalid("the additional root certificates") }
-      failure = remaining
-    }
-    throw TLSErrors.translate(failure, of: peer)
   }
 
   private static func invalid(_ name: String) -> HTTPTransportError {
     HTTPTransportError(.misconfigured, "cannot read \(name): the PEM data is invalid")
-  }
-}
-
-extension ServerChain.Failure {
-  /// Whether other trusted certificates can change the result.
-  fileprivate var dependsOnIssuers: Bool {
-    switch self {
-    case .unknownIssuer: true
-    case .defect(_, let issuer): issuer != nil
-    case .otherHost: false
-    }
   }
 }

@@ -26,11 +26,11 @@ struct TLSConnector: Sendable {
   ]
   private static let groups: [NIOTLSCurve] = [.x25519_MLKEM768, .x25519, .secp256r1, .secp384r1, .secp521r1]
 
-  private let peer: TLSPeer
-  private let timeout: Duration
+  let peer: TLSPeer
+  let timeout: Duration
   private let context: NIOSSLContext
   /// Nil if any certificate is accepted.
-  private let verifier: ServerVerifier?
+  let verifier: ServerVerifier?
 
   /// Reads the certificates and the key, which may block. `timeout` limits each wait for the peer in a handshake.
   init(to peer: TLSPeer, timeout: Duration, trusting machine: TrustedCertificates) throws(HTTPTransportError) {
@@ -46,7 +46,7 @@ struct TLSConnector: Sendable {
 
   /// Begins the handshake on a new connection. NIOSSL holds back all that is written until the handshake has succeeded.
   func start(in pipeline: ChannelPipeline.SynchronousOperations) throws {
-    let handshake = HandshakeHandler(peer: peer, timeout: timeout, verifier: verifier)
+    let handshake = HandshakeHandler(for: self)
     // The handshake can only carry a host name.
     let name: String.UTF8View = peer.name.utf8
     let isServerName: Bool = IPAddress(peer.name) == nil && (1...255).contains(name.count) && !name.contains(0)

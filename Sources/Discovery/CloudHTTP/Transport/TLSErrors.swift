@@ -1,4 +1,3 @@
-import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 
@@ -7,47 +6,33 @@ enum TLSErrors {
   private typealias Reason = (text: String, cause: HTTPTransportError.Cause?)
 
   /// Translates the verdict of libcrypto.
-  static func translate(_ failure: ServerChain.Failure, of peer: TLSPeer) -> HTTPTransportError {
-    let reason: Reason
-    switch failure {
-    case .unknownIssuer(let issuer):
-      reason = (
-        "that is not trusted: its chain ends at the unknown issuer '\(UntrustedText.excerpt(issuer))'",
-        peer.isProxy ? .untrustedProxy : .untrustedIssuer
-      )
-    case .otherHost(let hosts):
-      let names: String = UntrustedText.excerpt(hosts.joined(separator: ", "))
-      reason = (
-        "for another host name\(names.isEmpty ? "" : ": \(names)")", peer.isProxy ? .untrustedProxy : .otherHostName
-      )
-    case .defect(let defect, let issuer):
-      let subject: String = issuer.map { "from the issuer '\(UntrustedText.excerpt($0))', whose certificate" } ?? "that"
-      let expired: HTTPTransportError.Cause = issuer == nil ? .expired : .expiredIssuer
-      reason =
-        switch defect {
-        case .notYetValid(let start): ("\(subject) is not valid before \(start.formatted(.iso8601))", expired)
-        case .expired(let end): ("\(subject) has expired on \(end.formatted(.iso8601))", expired)
-        case .weakKey: ("\(subject) has a key that is too short", .weakCertificate)
-        case .weakSignature: ("\(subject) has a weak signature, such as SHA-1", .weakCertificate)
-        case .other(let text): ("\(subject) is not trusted: \(text)", .invalidCertificate)
-        }
-    }
-    return HTTPTransportError(.tls, "\(peer.label) has a certificate \(reason.text)", cause: reason.cause)
-  }
-
-  static func unreadableCertificate(of peer: TLSPeer) -> HTTPTransportError {
-    HTTPTransportError(.tls, "\(peer.label) has a certificate that cannot be read")
+  static func refusal(_ error: ChainError, of peer: TLSPeer) -> HTTPTransportError {
+    let cause: HTTPTransportError.Cause =
+      switch error.code {
+      case .unknownIssuer: peer.isProxy ? .untrustedProxy : .untrustedIssuer
+      case .otherHost: peer.isProxy ? .untrustedProxy : .otherHostName
+      case .expired: .expired
+      case .expiredIssuer: .expiredIssuer
+      case .weak: .weakCertificate
+      case .invalid: .invalidCertificate
+      case .damagedIssuer: .damagedIssuer
+      }
+    return HTTPTransportError(.tls, "\(peer.label) has a certificate \(error.problem)", cause: cause)
   }
 
   /// Translates an error of NIOSSL or BoringSSL.
   static func translate(_ error: any Error, of peer: TLSPeer) -> HTTPTransportError {
-    let (host, hasClientCertificate) = (peer.label, peer.options.certificatePEM != nil)
-    let text: String = "\(error)"
+    let (host, text) = (peer.label, "\(error)")
+    if text.contains("EOF during") {
+      return HTTPTransportError(.closed, "\(host) closed the connection before it answered")
+    }
     if text.contains("WRONG_VERSION_NUMBER") || text.contains("HTTP_REQUEST") {
       return HTTPTransportError(.plaintext, "\(host) does not use TLS on this port")
     }
-    if let reason = reason(in: text, hasClientCertificate: hasClientCertificate) {
-      return HTTPTransportError(.tls, "\(host) \(reason.text)", cause: reason.cause)
+    if let reason = reason(in: text, hasClientCertificate: peer.options.certificatePEM != nil) {
+      // No option gives a proxy a client certificate.
+      let isUseless: Bool = peer.isProxy && reason.cause == .clientCertificateMissing
+      return HTTPTransportError(.tls, "\(host) \(reason.text)", cause: isUseless ? nil : reason.cause)
     }
     // BoringSSL writes the name of an error after this prefix.
     let name = text.ranges(of: "OPENSSL_internal:").last.map { range in
@@ -64,7 +49,6 @@ enum TLSErrors {
     let refused: Reason = ("does not accept the client certificate", .clientCertificateRefused)
     let oldVersion: Reason = ("has no TLS version in common with this machine", .incompatibleTLS)
     let reasons: KeyValuePairs<String, Reason> = [
-      "CERTIFICATE_VERIFY_FAILED": ("has a certificate that cannot be read", nil),
       "CERTIFICATE_REQUIRED": missing,
       // Older servers in Go also send this alert if there is no certificate.
       "BAD_CERTIFICATE": hasClientCertificate ? refused : missing,

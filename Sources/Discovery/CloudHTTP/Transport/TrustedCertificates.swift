@@ -27,12 +27,10 @@ final class TrustedCertificates: Sendable {
 
   private var isOfSystem: Bool { file == nil && folders.isEmpty }
 
-  /// Throws if the variables name no certificate.
+  /// Throws if the variables cannot name a certificate. A folder with files is only read when a chain needs it.
   func validate() throws(HTTPTransportError) {
-    if isOfSystem || known.withLock({ $0 != nil }) || folders.contains(where: { CertificateFolder($0).isIndexed }) {
-      return
-    }
-    try readAll()
+    let needsFiles: Bool = !isOfSystem && known.withLock { $0 == nil }
+    if needsFiles, folders.allSatisfy({ CertificateFolder($0).isEmpty }) { try readAll() }
   }
 
   /// Returns the certificates with these subjects that were read before, or that a folder has in its index. Most
@@ -42,11 +40,7 @@ final class TrustedCertificates: Sendable {
     let pem: [String] = (isOfSystem ? [Self.systemFolder] : folders).flatMap { folder in
       subjects.map { CertificateFolder(folder).pem(of: $0, in: files) }
     }
-    if let path = files.firstPendingPath {
-      throw HTTPTransportError(
-        .misconfigured, "cannot read the trusted certificates: \(FileError(path: path, reason: .timedOut))",
-        cause: .hangingFile)
-    }
+    try Self.checkTimeouts(of: files)
     return CertificateIndex(pem: pem.joined()).certificates(of: subjects)
       + (known.withLock { $0 }?.certificates(of: subjects) ?? [])
   }
@@ -62,32 +56,35 @@ final class TrustedCertificates: Sendable {
     }
   }
 
-  private func all(in files: any FileSystem) throws(HTTPTransportError) -> CertificateIndex {
-    if isOfSystem {
-      for path in Self.systemBundles {
-        if let pem = try? read(path, in: files) { return CertificateIndex(pem: pem) }
-      }
-      return CertificateIndex(pem: "")
+  private func all(in files: InterruptibleFileSystem) throws(HTTPTransportError) -> CertificateIndex {
+    func read(_ path: String) throws(FileError) -> String {
+      String(decoding: try files.readUTF8(path, limit: CertificateFolder.sizeLimit), as: UTF8.self) + "\n"
     }
     var pem: String = ""
-    if let file { pem = try read(file, in: files) }
-    for folder in folders { pem += CertificateFolder(folder).pem(in: files) }
-    let certificates = CertificateIndex(pem: pem)
-    guard certificates.isEmpty else { return certificates }
+    for path in Self.systemBundles where isOfSystem && pem.isEmpty { pem = (try? read(path)) ?? "" }
+    if let file {
+      let shown: String = FileError.shownPath(file)
+      do { pem = try read(file) } catch {
+        throw Self.invalid("SSL_CERT_FILE: \(FileError(path: shown, reason: error.reason))")
+      }
+      guard pem.contains("CERTIFICATE-----") else {
+        throw Self.invalid("SSL_CERT_FILE: no PEM certificate in \(shown)")
+      }
+    }
+    let certificates = CertificateIndex(pem: pem + folders.map { CertificateFolder($0).pem(in: files) }.joined())
+    if certificates.isEmpty || Task.isCancelled { try Self.checkTimeouts(of: files) }
+    if isOfSystem || !certificates.isEmpty { return certificates }
     let paths: String = (file.map { [$0] } ?? folders).map(FileError.shownPath).joined(separator: " and ")
-    throw HTTPTransportError(
-      .misconfigured, "\(file == nil ? "SSL_CERT_DIR" : "SSL_CERT_FILE"): no PEM certificate in \(paths)")
+    throw Self.invalid("\(file == nil ? "SSL_CERT_DIR" : "SSL_CERT_FILE"): no PEM certificate in \(paths)")
   }
 
-  private func read(_ file: String, in files: any FileSystem) throws(HTTPTransportError) -> String {
-    let pem: String
-    do {
-      pem = String(decoding: try files.readUTF8(file, limit: CertificateFolder.sizeLimit), as: UTF8.self)
-    } catch {
-      throw HTTPTransportError(
-        .misconfigured, "SSL_CERT_FILE: \(FileError(path: FileError.shownPath(file), reason: error.reason))")
-    }
-    if pem.contains("CERTIFICATE-----") { return pem + "\n" }
-    throw HTTPTransportError(.misconfigured, "SSL_CERT_FILE: no PEM certificate in \(FileError.shownPath(file))")
+  private static func checkTimeouts(of files: InterruptibleFileSystem) throws(HTTPTransportError) {
+    guard let path = files.firstPendingPath else { return }
+    throw invalid(
+      "cannot read the trusted certificates: \(FileError(path: path, reason: .timedOut))", cause: .hangingFile)
+  }
+
+  private static func invalid(_ message: String, cause: HTTPTransportError.Cause? = nil) -> HTTPTransportError {
+    HTTPTransportError(.misconfigured, message, cause: cause)
   }
 }

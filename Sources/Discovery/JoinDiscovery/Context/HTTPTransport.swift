@@ -113,6 +113,8 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case invalidCertificate
     /// The certificate of an https proxy has an unknown issuer, or another name. No TLS option applies to it.
     case untrustedProxy
+    /// The trusted certificate of the issuer cannot be parsed.
+    case damagedIssuer
     /// A file with trusted certificates does not answer.
     case hangingFile
     /// The certificate of the server does not name the host.
