@@ -17,7 +17,7 @@ package struct CertificateIndex: Sendable {
     package var description: String { Hex.encode(withUnsafeBytes(of: value.bigEndian, Array.init)) }
   }
 
-  private static let latest: Mutex<(pem: String, index: CertificateIndex)?> = Mutex(nil)
+  private static let latest: Mutex<(digest: [UInt8], index: CertificateIndex)?> = Mutex(nil)
 
   private var certificates: [NameHash: [Certificate]] = [:]
 
@@ -32,10 +32,12 @@ package struct CertificateIndex: Sendable {
 
   /// Returns the index of a PEM text. It remembers only the last one, which the hosts of many regions share.
   package static func cached(pem: String) -> CertificateIndex {
-    latest.withLock { latest in
-      if let latest, latest.pem == pem { return latest.index }
+    // The text itself is not kept, because the file may also contain a private key.
+    let digest: [UInt8] = Digest.sha256(Array(pem.utf8))
+    return latest.withLock { latest in
+      if let latest, latest.digest == digest { return latest.index }
       let index = CertificateIndex(pem: pem)
-      latest = (pem, index)
+      latest = (digest, index)
       return index
     }
   }

@@ -42,13 +42,13 @@ public final class AsyncHTTPTransport: HTTPTransport {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
-    let settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
+    var settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
     let canUseResolver: Bool = IPAddress(url.host) == nil && settings.route == .direct && request.socketPath == nil
     guard let resolver, canUseResolver else { return try await send(request, url: url, settings: settings) }
     let host: String = url.hostToResolve
-    let knownAddress = addresses.withLock { $0[host] }
+    settings.address = addresses.withLock { $0[host] }
     do {
-      return try await send(request, url: url, to: knownAddress, settings: settings)
+      return try await send(request, url: url, settings: settings)
     } catch {
       // The host may have another address by now.
       addresses.withLock { $0[host] = nil }
@@ -61,8 +61,9 @@ public final class AsyncHTTPTransport: HTTPTransport {
         if addresses.count >= Self.addressLimit { addresses = [:] }
         addresses[host] = address
       }
-      guard let address, address != knownAddress else { throw error }
-      return try await send(request, url: url, to: address, settings: settings)
+      guard let address, address != settings.address else { throw error }
+      settings.address = address
+      return try await send(request, url: url, settings: settings)
     }
   }
 
@@ -80,16 +81,15 @@ public final class AsyncHTTPTransport: HTTPTransport {
     }
   }
 
-  /// Sends a request to an address, or else to the host of its URL.
   private func send(
-    _ request: CloudRequest, url: URLParts, to address: String? = nil, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
     let shared = try await client(for: settings, errors: errors)
     let delegate = ResponseDelegate(bodyLimit: request.responseLimit)
     let clientRequest: HTTPClient.Request
     do {
-      clientRequest = try Self.clientRequest(request, url: url, to: address, settings: settings)
+      clientRequest = try Self.clientRequest(request, url: url, settings: settings)
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
@@ -116,7 +116,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   private static func clientRequest(
-    _ request: CloudRequest, url: URLParts, to address: String?, settings: ClientSettings
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) throws -> HTTPClient.Request {
     var headers = HTTPHeaders(request.headers.map { ($0.name, $0.value) })
     headers.replaceOrAdd(name: "Host", value: url.authority)
@@ -131,7 +131,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
         headers.replaceOrAdd(name: "Proxy-Authorization", value: "Basic \(credentials.reveal())")
       }
     case .direct, .tunnel:
-      let host: String = address ?? url.hostToResolve
+      let host: String = settings.address ?? url.hostToResolve
       origin =
         request.socketPath.map { "http+unix://\(PercentEncoding.encode($0))" }
         ?? "http://\(host.contains(":") ? "[\(host)]" : host):\(url.port)"

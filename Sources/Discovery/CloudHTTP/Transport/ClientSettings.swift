@@ -26,6 +26,8 @@ struct ClientSettings: Hashable, Sendable {
   let connectTimeout: Duration
   /// The maximum size of a decompressed body, in bytes. `ResponseDelegate` enforces the exact limit of each request.
   let decompressionLimit: Int
+  /// The address to connect to; nil for the host of the URL. A client never drops the pool of an address that it used.
+  var address: String?
 
   /// Determines the settings for a request.
   init(_ request: CloudRequest, url: URLParts, rules: ProxyRules) throws(HTTPTransportError) {
