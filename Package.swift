@@ -30,6 +30,7 @@ let hummingbirdCore: Target.Dependency = .product(name: "HummingbirdCore", packa
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
+let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 
@@ -91,14 +92,14 @@ let package = Package(
     .executableTarget(
       name: "dkron",
       dependencies: [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CMalloc", "DkronAgent", "JoinCryptography",
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CGlibc", "DkronAgent", "JoinCryptography",
         "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress",
-        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging,
+        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging, nioCore, nioPosix,
       ],
       path: "\(Folder.agent.rawValue)/dkron",
       swiftSettings: strict,
-      // As a shared library, Dispatch finds the function in OpenWithoutProc.swift only if the program exports it.
-      linkerSettings: [.unsafeFlags(["-Xlinker", "--export-dynamic-symbol=open"])]
+      // As a shared library, Dispatch finds the replacements in the folder Runtime only if the program exports them.
+      linkerSettings: ["open", "pthread_create"].map { .unsafeFlags(["-Xlinker", "--export-dynamic-symbol=\($0)"]) }
     ),
     Folder.agent.library(
       "DkronAgent",
@@ -138,7 +139,7 @@ let package = Package(
         logging,
       ]),
     Folder.join.library("JoinMembership", ["JoinPrimitives", hashTree]),
-    Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", nioCore, nioPosix]),
+    Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
     Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "NodeAddress", "SeedDialing", logging]),
     Folder.join.library(
       "SerfMembership",
@@ -189,14 +190,14 @@ let package = Package(
     Folder.host.library(
       "NodeAddress",
       ["AddressTemplate", "JoinPrimitives", "LocalSystem", "NameResolution", logging]),
-    Folder.host.library("LocalSystem", ["JoinPrimitives", subprocess, system]),
+    Folder.host.library("LocalSystem", ["CGlibc", "JoinPrimitives", deque, nioCore, system]),
     Folder.host.library("NameResolution", ["JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
     Folder.host.library("AddressTemplate", ["JoinPrimitives", "LocalSystem"]),
 
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
     Folder.support.library("YAMLTree", ["CLibYAML", "JoinPrimitives"]),
-    .systemLibrary(name: "CMalloc", path: "\(Folder.support.rawValue)/CMalloc"),
+    .systemLibrary(name: "CGlibc", path: "\(Folder.support.rawValue)/CGlibc"),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),

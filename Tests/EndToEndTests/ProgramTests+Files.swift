@@ -41,6 +41,19 @@ extension ProgramTests {
       }
     }
 
+    @Test("An agent joins as soon as an ordinary file has replaced the file")
+    func replaced() async throws {
+      let seed = try LoopbackListener()
+      try await withPipe { program, pipe in
+        let flags = ["--retry-join", "provider=file file=\(pipe) timeout=1s", "--retry-interval", "1s"]
+        try await program.withAgent(flags) { agent in
+          try await agent.waitForLine(containing: "join failed attempt=1 ")
+          try #require(rename(try program.write("127.0.0.1:\(seed.port)", to: "new"), pipe) == 0)
+          try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@")
+        }
+      }
+    }
+
     @Test(
       "An agent joins through another entry, and stops while the lookup still waits for the file",
       arguments: [false, true])

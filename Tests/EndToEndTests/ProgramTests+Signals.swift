@@ -18,6 +18,23 @@ extension ProgramTests {
       }
     }
 
+    @Test(
+      "A signal that ends a command also ends its programs", arguments: ["discover", "doctor"], stopSignals + [SIGHUP])
+    func programs(of command: String, signal: Int32) async throws {
+      try await Program.with { program in
+        let script = try program.write("sleep 600 & echo $$ $! >new; mv new ids; wait", to: "list")
+        let arguments = [command, "exec=sh \(script)"]
+        try await program.start(arguments, under: ["env", "--default-signal"]) { process in
+          try await eventually("the program runs") { access("\(program.folder)/ids", F_OK) == 0 }
+          process.send(signal)
+          try await process.expectExit(.signal(signal))
+          // A zombie has no folder.
+          let check = "for id in $(cat \(program.folder)/ids); do readlink /proc/$id/cwd; done; true"
+          try await eventually("the programs have ended") { try await runTool("sh", ["-c", check]).isEmpty }
+        }
+      }
+    }
+
     @Test("SIGTERM and SIGINT stop an agent during a lookup", arguments: stopSignals)
     func lookingUp(_ signal: Int32) async throws {
       try await withFakeHTTPServer(answering: { _ in .silence }) { cloud in

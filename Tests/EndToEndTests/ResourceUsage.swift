@@ -7,6 +7,8 @@ struct ResourceUsage: Sendable {
   /// The number of open file descriptors.
   let openFiles: Int
   let threads: Int
+  /// The CPU time so far, in hundredths of a second.
+  let ticks: Int
 
   init(of process: Int32) throws {
     let status = try String(contentsOfFile: "/proc/\(process)/status", encoding: .utf8)
@@ -14,5 +16,7 @@ struct ResourceUsage: Sendable {
     anonymousMemory = (line?.split(whereSeparator: { !$0.isNumber }).first.flatMap { Int($0) } ?? 0) * 1024
     openFiles = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process)/fd").count
     threads = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process)/task").count
+    let fields = try String(contentsOfFile: "/proc/\(process)/stat", encoding: .utf8).split(separator: " ")
+    ticks = fields[13...14].compactMap { Int($0) }.reduce(0, +)
   }
 }

@@ -52,7 +52,7 @@ struct GossipMembershipTests {
     let (node, seed) = (try TestNode(), try LoopbackListener())
     try await node.run { _ in
       // Only the first connection is answered.
-      async let _ = DetachedThread.result { seed.respondOnce("HTTP/1.1 400 Bad Request\r\n\r\n") }
+      async let _ = try DetachedThread.result { seed.respondOnce("HTTP/1.1 400 Bad Request\r\n\r\n") }
       let outcome = await node.driver.join([seed.seed]).first { _ in true }
       let result = String(describing: outcome)
       #expect(result.contains("it answers HTTP"))

@@ -168,9 +168,9 @@ struct LocalCommandRunnerTests {
     #expect(await error(of: shell("exec >&- 2>&-; seq 200000 >/dev/null; exit 5"))?.reason == .exited(code: 5))
   }
 
-  @Test("A variable whose name begins with a digit does not stop a program")
+  @Test("A program gets a variable whose name begins with a digit")
   func variableNames() async throws {
-    #expect(try await output(shell("echo $A1", environment: ["3SCALE_PORT": "80", "A1": "b"])) == "b\n")
+    #expect(try await output(Command(program: "/usr/bin/env", environment: ["3SCALE": "80"])) == "3SCALE=80\n")
   }
 
   @Test("The error for a variable that no program can have does not show its value")

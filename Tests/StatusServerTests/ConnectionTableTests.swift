@@ -6,7 +6,7 @@ import Testing
 struct ConnectionTableTests {
   @Test("Responses without an end get half of the connections, and one that ends makes room")
   func streams() {
-    let table = ConnectionTable(maximum: 8)
+    let table = ConnectionTable(limit: 8)
     var streams = (1...8).compactMap { _ in ConnectionTable.Stream(in: table) }
     #expect(streams.count == 4)
     streams.removeLast()

@@ -21,7 +21,6 @@ package enum Agent {
     feed: LogFeed, reloadSignals: ReloadSignals,
     load: @escaping @Sendable () async throws(CommandFailure) -> AgentConfiguration
   ) async throws(CommandFailure) {
-    CommandEnvironment.raiseFileLimit()
     try NodeAddresses.checkLoopback(configuration)
     logStart(configuration, logger)
     let lock = try await BlockingExecutor.run { () throws(CommandFailure) in

@@ -20,18 +20,6 @@ package struct CommandEnvironment: Sendable {
     variables = .process
   }
 
-  /// Raises the limit of open files, since each dial needs a socket.
-  package static func raiseFileLimit() {
-    var limit = rlimit()
-    let kind = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
-    guard getrlimit(kind, &limit) == 0 else { return }
-    // This program needs no more.
-    let target = min(limit.rlim_max, 65536)
-    guard target > limit.rlim_cur else { return }
-    limit.rlim_cur = target
-    setrlimit(kind, &limit)
-  }
-
   private func makeValidator(_ files: any FileSystem) -> EntryValidator {
     EntryValidator(registry: registry, environment: variables, files: files, checkTemplate: LocalTemplates.mistake)
   }

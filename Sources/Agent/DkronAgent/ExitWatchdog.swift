@@ -1,6 +1,5 @@
 package import AgentAPI
-internal import Glibc
-internal import LocalSystem
+internal import Dispatch
 package import Logging
 internal import Synchronization
 
@@ -20,24 +19,17 @@ package final class ExitWatchdog: Sendable {
     self.logger = logger
   }
 
-  /// Ends the process after `limit`, rounded up to seconds, unless it has ended by then.
+  /// Ends the process after `limit`, unless it has ended by then.
   package func expectExit(within limit: Duration, after failure: CommandFailure? = nil) {
     self.failure.withLock { $0 = $0 ?? failure }
-    _ = DetachedThread.startIfPossible { [self] in
-      Self.wait(limit)
+    DispatchQueue.global().asyncAfter(deadline: .now() + limit / .seconds(1)) { [self] in
       let failure = self.failure.withLock { $0 }
-      if let logger {
-        logger.warning("file access timed out | the agent exits now; check the disk or network mount of data-dir")
-        for problem in failure?.problems ?? [] { logger.critical("\(problem)") }
-        // Another thread writes the log.
-        Self.wait(.seconds(1))
+      logger?.warning("file access timed out | the agent exits now; check the disk or network mount of data-dir")
+      for problem in failure?.problems ?? [] { logger?.critical("\(problem)") }
+      // Another thread writes the log.
+      DispatchQueue.global().asyncAfter(deadline: .now() + .seconds(logger == nil ? 0 : 1)) {
+        ProcessEnd.end(with: failure?.code ?? .success)
       }
-      _exit((failure?.code ?? .success).rawValue)
     }
-  }
-
-  private static func wait(_ time: Duration) {
-    var seconds = UInt32(clamping: time.components.seconds + (time.components.attoseconds > 0 ? 1 : 0))
-    while seconds > 0 { seconds = sleep(seconds) }
   }
 }

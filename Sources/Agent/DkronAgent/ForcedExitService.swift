@@ -19,20 +19,7 @@ struct ForcedExitService: Service {
         continue
       }
       if signal == previous.signal, previous.at.duration(to: .now) < .milliseconds(250) { continue }
-      endProcess(by: signal == .sigint ? SIGINT : SIGTERM)
+      ProcessEnd.end(by: signal == .sigint ? SIGINT : SIGTERM)
     }
-  }
-
-  /// Ends the process with the signal, so that its parent sees the cause. The first process of a container ignores the
-  /// signal, so it exits with the code that shells use for it.
-  private func endProcess(by number: Int32) -> Never {
-    Glibc.signal(number, SIG_DFL)
-    // The threads of Swift's pool block this signal, so `raise` alone would have no effect.
-    var unblocked = sigset_t()
-    sigemptyset(&unblocked)
-    sigaddset(&unblocked, number)
-    pthread_sigmask(SIG_UNBLOCK, &unblocked, nil)
-    raise(number)
-    _exit(128 + number)
   }
 }

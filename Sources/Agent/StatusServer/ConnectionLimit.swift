@@ -1,4 +1,3 @@
-internal import Glibc
 internal import NIOCore
 internal import NIOHTTPTypes
 internal import Synchronization
@@ -30,12 +29,8 @@ final class ConnectionTable: Sendable {
   private let streamCount = Mutex(0)
   private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
 
-  /// Creates a table for up to `maximum` connections, but at most an eighth of the descriptors of this process. The
-  /// others remain for gossip, lookups and the other server.
-  init(maximum: Int) {
-    var files = rlimit()
-    let isKnown = getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files) == 0
-    limit = isKnown ? max(4, Int(min(files.rlim_cur / 8, rlim_t(maximum)))) : maximum
+  init(limit: Int) {
+    self.limit = limit
   }
 
   fileprivate var count: Int { channels.withLock { $0.count } }

@@ -43,9 +43,6 @@ package struct StatusServer: Sendable {
     }
   }
 
-  /// The maximum numbers of connections.
-  private static let connectionLimit = (tcp: 256, socket: 64)
-
   let source: any StatusSource
   let connections: ConnectionTable
   private let address: Address
@@ -69,8 +66,8 @@ package struct StatusServer: Sendable {
     self.source = source
     self.allowedNetworks = allowedNetworks
     self.ownNames = ownNames
-    let limit = if case .tcp = address { Self.connectionLimit.tcp } else { Self.connectionLimit.socket }
-    connections = ConnectionTable(maximum: limit)
+    let share: Share = if case .tcp = address { .httpConnections } else { .commandConnections }
+    connections = ConnectionTable(limit: share.limit)
     self.servesMetrics = servesMetrics
     self.onListening = onListening
   }
@@ -98,6 +95,9 @@ package struct StatusServer: Sendable {
         let context: StatusContext = StatusContext(source: .init(channel: channel, logger: quiet))
         try await Self.respond(to: request, in: context, with: responder, writer: writer)
       } onServerRunning: { [onListening] channel in
+        try? await channel.eventLoop.submit {
+          try channel.pipeline.syncOperations.addHandler(AcceptPause(), position: .first)
+        }.get()
         await onListening(channel.localAddress?.port)
       }.run()
     } catch {

@@ -1,7 +1,7 @@
 import AgentAPI
 import AgentConfiguration
 import ArgumentParser
-import CMalloc
+import CGlibc
 import DkronAgent
 import Glibc
 import LocalSystem
@@ -21,6 +21,12 @@ enum Main {
     let arguments = GoFlagSyntax.normalize(Array(ProcessArguments.all.dropFirst()))
     let isAgent = arguments.first == AgentCommand._commandName
     if isAgent { handleEarlySignals() }
+    Runtime.start(isAgent: isAgent) { failure in
+      let style: LogStyle = isAgent ? agentStyle(for: failure, arguments: arguments) : .text
+      StandardError.write(failure.formatted(as: style))
+      ProcessEnd.end(with: failure.code)
+    }
+    if !isAgent { CommandSignals.handle() }
     do {
       if let failure = ArgumentSpelling.failure(in: arguments) { throw failure }
       var command = try await Dkron.asyncParseAsRoot(arguments)
@@ -38,9 +44,8 @@ enum Main {
       guard code != 0 else { Dkron.exit(withError: error) }
       let message: String
       if isAgent {
-        let isJSON = (failure?.logFormat ?? logFormat(for: arguments)) == .json && !arguments.contains("--print-config")
-        let style = LogStyle(isJSON ? .json : .text, isForJournal: StandardError.isJournal)
-        let usageError = isJSON ? CommandFailure(.usage, Dkron.message(for: error)) : nil
+        let style: LogStyle = agentStyle(for: failure, arguments: arguments)
+        let usageError = style.format == .json ? CommandFailure(.usage, Dkron.message(for: error)) : nil
         message =
           (failure ?? usageError)?.formatted(as: style)
           ?? style.withPriority(Dkron.fullMessage(for: error), of: .critical)
@@ -50,8 +55,15 @@ enum Main {
         message = failure?.formatted(as: .text) ?? Dkron.fullMessage(for: error)
       }
       if !message.isEmpty { StandardError.write(message.hasSuffix("\n") ? message : message + "\n") }
+      LocalCommandRunner.killAll()
       exit(code)
     }
+  }
+
+  /// Returns the style for the last message of the agent.
+  private static func agentStyle(for failure: CommandFailure?, arguments: [String]) -> LogStyle {
+    let isJSON = (failure?.logFormat ?? logFormat(for: arguments)) == .json && !arguments.contains("--print-config")
+    return LogStyle(isJSON ? .json : .text, isForJournal: StandardError.isJournal)
   }
 
   /// Returns the log format of the flag or the variable, for errors before the configuration is loaded.

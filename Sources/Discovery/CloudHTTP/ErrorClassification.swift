@@ -144,6 +144,7 @@ extension HTTPTransportError.Cause {
     case .untrustedProxy: "name the proxy as its certificate does, and add its issuer to the file in SSL_CERT_FILE"
     case .damagedIssuer: "copy the certificate of the issuer into that file again"
     case .hangingFile: FileError.timeoutRemedy
+    case .shortage(let shortage): shortage.remedy
     case .otherHostName:
       "use a name that it is valid for in the URL" + (hasTLSOptions ? ", or set tls_server_name= to it" : "")
     case .clientCertificateMissing: hasTLSOptions ? "add cert= and key=" : "use a port that does not require one"

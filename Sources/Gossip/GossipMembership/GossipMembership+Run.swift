@@ -100,9 +100,14 @@ extension GossipMembership {
   private func loadKeysInTime() async throws -> ClusterKeys {
     guard let file = configuration.keyRingFile else { return try loadKeys() }
     let result = try await withTimeLimit(Self.keyRingTimeout, clock: ContinuousClock()) {
-      guard let result = await DetachedThread.result(of: { Result { try self.loadKeys() } }) else {
-        throw CancellationError()
+      let result: Result<ClusterKeys, any Error>?
+      do throws(Shortage) {
+        result = try await DetachedThread.result { Result { try self.loadKeys() } }
+      } catch {
+        throw MembershipError(
+          .unavailable, "cannot use the key ring \(file.path): \(error.cause)", remedy: error.remedy)
       }
+      guard let result else { throw CancellationError() }
       return try result.get()
     }
     if let result { return result }

@@ -39,7 +39,7 @@ public final class SystemResolver: NameResolver {
 
   private let clock: any Clock<Duration>
   private let lookup: Lookup
-  private let executors: [IPAddress.Family?: BlockingExecutor]
+  private let pools: [IPAddress.Family?: ThreadPool]
   private let state = Mutex(State())
 
   /// Creates a resolver that uses `getaddrinfo`.
@@ -51,10 +51,7 @@ public final class SystemResolver: NameResolver {
   package init(clock: any Clock<Duration>, threads: Int, lookup: @escaping Lookup) {
     self.clock = clock
     self.lookup = lookup
-    executors = [
-      nil: BlockingExecutor(threadLimit: threads), .v4: BlockingExecutor(threadLimit: threads),
-      .v6: BlockingExecutor(threadLimit: threads),
-    ]
+    pools = [nil: ThreadPool(limit: threads), .v4: ThreadPool(limit: threads), .v6: ThreadPool(limit: threads)]
   }
 
   /// Returns the addresses of a name without duplicates, alternating between IPv4 and IPv6.
@@ -66,7 +63,9 @@ public final class SystemResolver: NameResolver {
       let answer: Answer? = try await withTimeLimit(timeout, clock: clock) { await self.answer(to: query) }
       return Self.interleaved(try (answer ?? .failure(.timedOut)).get())
     } catch {
-      throw NameResolutionError(name: name, reason: error as? NameResolutionError.Reason ?? .cancelled)
+      let reason: NameResolutionError.Reason = error as? NameResolutionError.Reason ?? .cancelled
+      if case .failed(let cause) = reason { Shortage(cause: cause)?.note() }
+      throw NameResolutionError(name: name, reason: reason)
     }
   }
 
@@ -79,7 +78,7 @@ public final class SystemResolver: NameResolver {
     return await withTaskCancellationHandler {
       await withCheckedContinuation { caller in
         switch state.withLock({ Self.add(caller, id: id, for: query, to: &$0) }) {
-        case .startLookup: Task(executorPreference: executors[query.family]) { self.runLookup(for: query) }
+        case .startLookup: startLookup(for: query)
         case .waitForLookup: break
         case .fail(let reason): caller.resume(returning: .failure(reason))
         }
@@ -99,6 +98,14 @@ public final class SystemResolver: NameResolver {
     return isRunning ? .waitForLookup : .startLookup
   }
 
+  private func startLookup(for query: Query) {
+    do throws(Shortage) {
+      try pools[query.family]?.submit { self.runLookup(for: query) }
+    } catch {
+      send(.failure(.failed(error.cause)), toCallersOf: query)
+    }
+  }
+
   /// Looks up a name and answers all callers. Does nothing if they have all been cancelled.
   private func runLookup(for query: Query) {
     let hasCallers = state.withLock { state in
@@ -106,8 +113,10 @@ public final class SystemResolver: NameResolver {
       state.callers[query] = nil
       return false
     }
-    guard hasCallers else { return }
-    let answer = lookup(query.name, query.family)
+    if hasCallers { send(lookup(query.name, query.family), toCallersOf: query) }
+  }
+
+  private func send(_ answer: Answer, toCallersOf query: Query) {
     let callers = state.withLock { $0.callers.removeValue(forKey: query) } ?? [:]
     for caller in callers.values { caller.resume(returning: answer) }
   }
@@ -143,8 +152,11 @@ public final class SystemResolver: NameResolver {
     // Without a socket type, the result would contain each address once per type.
     hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
     var list: UnsafeMutablePointer<addrinfo>?
+    errno = 0
     let code = getaddrinfo(name, nil, &hints, &list)
     defer { if let list { freeaddrinfo(list) } }
+    // Without a descriptor, the C library may claim that the name does not exist.
+    if code != 0, Shortage(errno: errno) == .descriptors { return .failure(.failed(Shortage.descriptors.cause)) }
     // `EAI_NODATA`, which Swift does not import, means that the name has DNS records, but no address.
     let noData: Int32 = -5
     switch code {

@@ -1,6 +1,6 @@
-internal import Glibc
 package import JoinMembership
 package import JoinPrimitives
+internal import LocalSystem
 internal import NIOCore
 
 /// Opens TCP connections to seeds to find out which of them answer.
@@ -46,12 +46,8 @@ package struct SeedDialer: SeedProber {
     self.open = { try await open($0).map { .failed($0) } ?? .accepted(nil) }
   }
 
-  /// A quarter of the process's file limit, and 4,096 at most.
-  package static var defaultLimit: Int {
-    var files = rlimit()
-    guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files) == 0 else { return 100 }
-    return max(1, Int(min(files.rlim_cur / 4, 4096)))
-  }
+  /// The share of the process's descriptors that dials may use.
+  package static var defaultLimit: Int { Share.dials.limit }
 
   func connect(to seed: Seed) async -> ConnectResult {
     do {

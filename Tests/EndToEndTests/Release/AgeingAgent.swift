@@ -7,7 +7,7 @@ import Testing
 struct AgeingAgent: Sendable {
   /// How often each thing happens at least.
   struct Round: Sendable {
-    let statusReads: Int
+    var statusReads: Int
     let watchdogTicks: Int
     /// Lookups of the retry loop.
     let lookups: Int
@@ -15,7 +15,7 @@ struct AgeingAgent: Sendable {
     let entryCopies: Int
     /// Runs of all commands, each with a new token and client certificate.
     let commandRuns: Int
-    /// Members that join, and then leave or fail. A change of the key follows each.
+    /// Members that join, and then leave or fail. A change of the key follows each, or 100 joins of a sidecar.
     let guests: Int
 
     static let short = Round(
@@ -40,73 +40,38 @@ struct AgeingAgent: Sendable {
     var loads = 0
     var credentials = 0
     var guests = 0
-    var key = firstKey
+    var key = BusyNetwork.key
   }
 
-  private static let firstKey = "MDEyMzQ1Njc4OWFiY2RlZg=="
-  /// Entries that find the Serf agent, and entries that fail in different ways. The timeout is short, because Swift
-  /// keeps a cancelled sleep until its deadline.
-  private static let entries = [
-    "provider=k8s namespace=a kubeconfig=./kubeconfig.yml",
-    "provider=http url=https://127.0.0.1:8443/hosts token=@file:./token", "provider=file file=./www/hosts",
-    #"provider=exec command="cat www/hosts""#, "provider=http url=https://127.0.0.1:8443/missing",
-    "provider=http url=https://127.0.0.1:8443/denied", "provider=http url=https://127.0.0.1:1/",
-    "provider=hcloud api_token=@file:./token endpoint=https://127.0.0.1:8443", "provider=file file=./missing",
-    "provider=dns name=missing.invalid", "provider=http url=https://127.0.0.1:8443/hosts tls_server_name=other.test",
-  ].map { "\($0) timeout=3s" }
-  /// Serves the folder `www` over TLS, and asks for a client certificate.
-  private static let server = """
-    import functools, http.server, ssl, sys
-    class Files(http.server.SimpleHTTPRequestHandler):
-        def do_GET(self): self.send_error(403) if self.path == "/denied" else super().do_GET()
-        def log_message(self, *arguments): pass
-    http.server.ThreadingHTTPServer.request_queue_size = 256
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", 8443), functools.partial(Files, directory=sys.argv[1]))
-    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=sys.argv[2] + "/ca.pem")
-    tls.verify_mode = ssl.CERT_OPTIONAL
-    tls.load_cert_chain(sys.argv[2] + "/server.pem", sys.argv[2] + "/server.key")
-    server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
-    print("serving", flush=True)
-    server.serve_forever()
-    """
-
   private let agent: GossipAgent
-  private let guestHost: NetworkNamespaces.Host
-  private let authority: TestAuthority
+  private let network: BusyNetwork
+  private let isSidecar: Bool
   private let state = AwaitableValue(State())
 
-  /// Runs the agent and the servers that it needs for as long as `body` runs.
-  static func run(_ body: @escaping @Sendable (AgeingAgent) async throws -> Void) async throws {
-    try await NetworkNamespaces.with("me", "serf", "guest") { network in
-      let serf = try SerfAgent("serf", on: network["serf"], profile: "lan", options: ["-encrypt=\(firstKey)"])
-      try await serf.run { _ in
-        try await withTestAuthority { authority in
-          try await Program.with { program in
-            try writeFiles(of: program, authority, serf)
-            let arguments = ["-c", server, "\(program.folder)/www", authority.folder]
-            try await withProcess("python3", arguments, on: network["me"]) { server in
-              try await server.waitForLine(containing: "serving")
-              try await run(program, in: network, authority, serf, body)
-            }
-          }
-        }
+  /// Runs the agent and the servers that it needs for as long as `body` runs. A sidecar gets a Serf agent of its own.
+  static func run(isSidecar: Bool, _ body: @escaping @Sendable (AgeingAgent) async throws -> Void) async throws {
+    try await BusyNetwork.run { network in
+      let host = network.hosts["me"]
+      let main = try SerfAgent("me", on: host, port: 8946, profile: "lan", options: ["-encrypt=\(BusyNetwork.key)"])
+      try await SerfAgent.run(isSidecar ? [main] : []) { _ in
+        let flags = isSidecar ? ["--membership", "sidecar", "--sidecar-addr", "\(main.seed.endpoint)"] : []
+        try await run(in: network, flags, body)
       }
     }
   }
 
   private static func run(
-    _ program: Program, in network: NetworkNamespaces, _ authority: TestAuthority, _ serf: SerfAgent,
-    _ body: @escaping @Sendable (AgeingAgent) async throws -> Void
+    in network: BusyNetwork, _ sidecarFlags: [String], _ body: @escaping @Sendable (AgeingAgent) async throws -> Void
   ) async throws {
-    let systemd = try NotifySocket(path: "\(program.folder)/notify")
+    let systemd = try NotifySocket(path: "\(network.program.folder)/notify")
     // With one arena, the memory does not depend on which thread happens to do the work.
     let variables = [
-      "NOTIFY_SOCKET": systemd.path, "WATCHDOG_USEC": "4000", "SSL_CERT_FILE": authority.path("ca.pem"),
+      "NOTIFY_SOCKET": systemd.path, "WATCHDOG_USEC": "4000", "SSL_CERT_FILE": network.authority.path("ca.pem"),
       "MALLOC_ARENA_MAX": "1",
     ]
-    let flags = ["--config", "dkron.yml", "--encrypt", firstKey, "--enable-prometheus", "--join-port", "7946"]
-    try await GossipAgent.run(of: program, on: network["me"], flags, variables: variables) { running in
-      let agent = AgeingAgent(agent: running, guestHost: network["guest"], authority: authority)
+    let flags = network.flags + sidecarFlags
+    try await GossipAgent.run(of: network.program, on: network.hosts["me"], flags, variables: variables) { running in
+      let agent = AgeingAgent(agent: running, network: network, isSidecar: !sidecarFlags.isEmpty)
       try await withThrowingTaskGroup(of: Void.self) { group in
         group.addTask { try await agent.countMessages(of: systemd) }
         defer { group.cancelAll() }
@@ -114,24 +79,9 @@ struct AgeingAgent: Sendable {
         try await agent.state.waitUntil { $0.loads > 0 }
         try await body(agent)
       }
-      try await serf.waitFor("me", "alive")
+      try await network.serf.waitFor("me", "alive")
       try await running.process.stop()
     }
-  }
-
-  private static func writeFiles(of program: Program, _ authority: TestAuthority, _ serf: SerfAgent) throws {
-    try program.write("retry-join: ['\(serf.address)']\n", to: "dkron.yml")
-    try program.write("\(serf.address)\n", to: "www/hosts")
-    try program.write("not JSON", to: "www/servers")
-    try program.write(
-      #"{"items":[{"status":{"phase":"Running","podIP":"\#(serf.address)"}}]}"#, to: "www/api/v1/namespaces/a/pods")
-    try program.write(
-      """
-      current-context: a
-      contexts: [{name: a, context: {cluster: a, user: a}}]
-      clusters: [{name: a, cluster: {server: "https://127.0.0.1:8443"}}]
-      users: [{name: a, user: {client-certificate: client.pem, client-key: \(authority.path("server.key"))}}]
-      """, to: "kubeconfig.yml")
   }
 
   private func countMessages(of systemd: NotifySocket) async throws {
@@ -151,7 +101,7 @@ struct AgeingAgent: Sendable {
     let ticks = state.current.watchdogTicks + round.watchdogTicks
     let lookupGoal = try await lookups().total + round.lookups
     try renewCredentials()
-    try await reload(entries: Self.entries)
+    try await reload(entries: BusyNetwork.entries)
     try await withThrowingDiscardingTaskGroup { group in
       group.addTask { try await readStatus(times: round.statusReads) }
       group.addTask { for _ in 1...round.commandRuns { try await runCommands() } }
@@ -185,8 +135,8 @@ struct AgeingAgent: Sendable {
       try #require(agent.process.status == nil, "\(agent.process.errors.suffix(4000))")
       #expect(!result.output.isEmpty, "\(command): \(result)")
     }
-    try #require(try await agent.ask("force-leave", "nobody").errors.contains("unknown member"))
-    try await succeed("join", Self.entries[0], Self.entries[1])
+    if !isSidecar { try #require(try await agent.ask("force-leave", "nobody").errors.contains("unknown member")) }
+    try await succeed("join", BusyNetwork.entries[0], BusyNetwork.entries[1])
     try await agent.program.start(["monitor", "--log-level", "debug", "--data-dir", "data"], on: agent.host) {
       _ = try await $0.waitForLine(containing: " ")
     }
@@ -199,11 +149,16 @@ struct AgeingAgent: Sendable {
     }
     let name = "guest-\(number)"
     let options = ["-encrypt=\(oldKey)", "-retry-join=\(agent.host.address):8946", "-retry-interval=1s"]
-    let guest = try SerfAgent(name, on: guestHost, port: 7946, profile: "lan", options: options)
+    let guest = try SerfAgent(name, on: network.hosts["guest"], port: 7946, profile: "lan", options: options)
     try await guest.run { process in
       try await agent.waitFor(name, "alive")
       process.send(number.isMultiple(of: 2) ? SIGINT : SIGKILL)
       try await process.waitForExit()
+    }
+    if isSidecar {
+      // The members and keys belong to its program.
+      for _ in 1...100 { try await succeed("join", "\(network.serf.seed.endpoint)") }
+      return
     }
     // This succeeds as soon as the guest has left or failed.
     try await succeed("force-leave", "--prune", name)
@@ -218,7 +173,7 @@ struct AgeingAgent: Sendable {
 
   /// Reloads and lets the retry loop look up all entries, at least five times and until it has made `end` lookups.
   private func lookUp(until end: Int, copies: Int) async throws {
-    let entries = (1...copies).flatMap { number in Self.entries.map { "\($0) max=\(number)" } }
+    let entries = (1...copies).flatMap { number in BusyNetwork.entries.map { "\($0) max=\(number)" } }
     for step in 1... {
       let start = try await lookups().total
       if step > 5, start >= end { return }
@@ -238,7 +193,7 @@ struct AgeingAgent: Sendable {
       return state.credentials
     }
     try replace("token", with: "token-\(number)")
-    try replace("client.pem", with: "# \(number)\n" + (try authority.text("server.pem")))
+    try replace("client.pem", with: "# \(number)\n" + (try network.authority.text("server.pem")))
   }
 
   private func reload(entries: [String]) async throws {
@@ -285,7 +240,7 @@ struct AgeingAgent: Sendable {
     return """
       so far \(state.statusReads) status reads, \(state.watchdogTicks) watchdog ticks, \(lookups.total) lookups \
       (\(lookups.failed) failed), \(state.loads - 1) reloads, \(state.credentials) tokens and certificates, \
-      \(state.guests) guests and key changes
+      \(state.guests) guests
       """
   }
 

@@ -13,43 +13,24 @@ extension ProgramTests {
     /// Swift's pools keep a few more threads on a busy machine.
     private static let threadTolerance = 4
 
-    @Test("A second round of everything that repeats costs no more memory, descriptors or threads than the first")
-    func secondRound() async throws {
-      let round = ProcessInfo.processInfo.environment["DKRON_AGEING"] == "year" ? AgeingAgent.Round.halfYear : .short
-      try await AgeingAgent.run { agent in
+    @Test(
+      "A second round of everything that repeats costs no more memory, descriptors or threads than the first",
+      .serialized, arguments: [false, true])
+    func secondRound(isSidecar: Bool) async throws {
+      var round = ProcessInfo.processInfo.environment["DKRON_AGEING"] == "year" ? AgeingAgent.Round.halfYear : .short
+      // Both have the same HTTP server, whose reads take most of the time.
+      if isSidecar { round.statusReads /= 10 }
+      let name = isSidecar ? "sidecar" : "member"
+      try await AgeingAgent.run(isSidecar: isSidecar) { [round] agent in
         try await agent.live(round)
         let first = try await agent.idleUsage()
-        print("after round 1: \(first); \(try await agent.counts())")
+        print("\(name) after round 1: \(first); \(try await agent.counts())")
         try await agent.live(round)
         var second = try await agent.idleUsage()
         // Idle threads and connections end after some seconds.
         for _ in 1...20 where !Self.isNoMore(second, than: first) { second = try await agent.idleUsage() }
-        print("after round 2: \(second); \(try await agent.counts())")
+        print("\(name) after round 2: \(second); \(try await agent.counts())")
         #expect(Self.isNoMore(second, than: first), "first \(first), then \(second)")
-      }
-    }
-
-    @Test("A second round of a sidecar's joins costs no more than the first")
-    func sidecar() async throws {
-      let seed = try SerfAgent("seed")
-      try await seed.run { _ in
-        try await Program.with { program in
-          try await DriverUnderTest.sidecar.withAgent(of: program, [], variables: ["MALLOC_ARENA_MAX": "1"]) { agent in
-            try await agent.waitForLine(containing: "program found")
-            @Sendable func usage() throws -> AgeingAgent.Usage {
-              let usage = try ResourceUsage(of: agent.id)
-              return AgeingAgent.Usage(
-                memory: usage.anonymousMemory, descriptors: usage.openFiles, threads: usage.threads)
-            }
-            func round() async throws {
-              for _ in 1...200 { #expect(try await program.ask("join", "\(seed.seed.endpoint)").status == .code(0)) }
-            }
-            try await round()
-            let first = try usage()
-            try await round()
-            try await eventually("no more than \(first)") { try Self.isNoMore(usage(), than: first) }
-          }
-        }
       }
     }
 

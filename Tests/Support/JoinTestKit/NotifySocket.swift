@@ -25,7 +25,7 @@ package final class NotifySocket: Sendable {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, length) }
     }
     guard result == 0 else { throw CocoaError(.fileWriteUnknown) }
-    DetachedThread.start { [descriptor, messages] in
+    try DetachedThread.start { [descriptor, messages] in
       var buffer = [UInt8](repeating: 0, count: 8192)
       while true {
         let count = recv(descriptor, &buffer, buffer.count, 0)

@@ -30,7 +30,6 @@ package struct Doctor {
   package static func diagnose(
     _ arguments: [String], flags: [FlagValue], configFile: String?, progress: @escaping (String) -> Void
   ) async throws -> Diagnosis {
-    CommandEnvironment.raiseFileLimit()
     var doctor = Doctor(progress: progress)
     do {
       try await doctor.run(arguments, flags: flags, configFile: configFile)

@@ -12,7 +12,8 @@ package struct LogStyle: Sendable {
   /// Plain text with the time.
   package static let text = LogStyle(.text)
 
-  let format: LogFormat
+  /// The setting `log-format`.
+  package let format: LogFormat
   /// Whether each line begins with its priority, which the journal removes and stores. The journal also stores the
   /// time, so lines of text do not contain it.
   let isForJournal: Bool

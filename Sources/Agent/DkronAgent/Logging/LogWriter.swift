@@ -1,5 +1,5 @@
 internal import Glibc
-internal import LocalSystem
+package import LocalSystem
 internal import Logging
 internal import Synchronization
 
@@ -22,10 +22,12 @@ package final class LogWriter: Sendable {
 
   private let style: LogStyle
   private let descriptor: Int32
+  private let thread: ThreadPool
   private let queue = Mutex(Queue())
 
   /// Creates a writer. `style` is that of the warning about dropped lines.
-  package init(style: LogStyle, descriptor: Int32 = STDERR_FILENO) {
+  package init(style: LogStyle, descriptor: Int32 = STDERR_FILENO, thread: ThreadPool = ThreadPool(limit: 1)) {
+    self.thread = thread
     self.style = style
     self.descriptor = descriptor
   }
@@ -43,7 +45,7 @@ package final class LogWriter: Sendable {
       defer { queue.isWriting = true }
       return !queue.isWriting
     }
-    if needsThread, !DetachedThread.startIfPossible({ self.writeQueue() }) {
+    if needsThread, (try? thread.submit { self.writeQueue() }) == nil {
       // The system cannot start a thread. The next line tries again.
       queue.withLock { $0.isWriting = false }
     }
@@ -56,7 +58,7 @@ package final class LogWriter: Sendable {
     while queue.withLock({ $0.isWriting }), clock.now < end { try? await clock.sleep(for: .milliseconds(2)) }
   }
 
-  /// Writes until the queue is empty. The next line starts a new thread.
+  /// Writes until the queue is empty.
   private func writeQueue() {
     while let batch = nextBatch() {
       var missing = batch.unreported

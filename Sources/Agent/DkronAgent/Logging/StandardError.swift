@@ -27,18 +27,18 @@ package enum StandardOutput {
   @Sendable package static func write(_ text: String) {
     guard let code = writeAll(text, to: STDOUT_FILENO) else { return }
     // A reader such as `grep -q` needs no more.
-    if code == EPIPE { exit(ExitCode.success.rawValue) }
+    if code == EPIPE { ProcessEnd.end(with: .success) }
     StandardError.write("\(ProgramName.current): cannot write to standard output: \(String(cString: strerror(code)))\n")
-    exit(ExitCode.unavailable.rawValue)
+    ProcessEnd.end(with: .unavailable)
   }
 
   /// Ends the process as soon as its reader has ended. A command that rarely writes would notice this only late.
   package static func exitWithReader() {
-    DetachedThread.start {
+    try? DetachedThread.start {
       // Without requested events, `poll` returns only for errors.
       var output = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
       while poll(&output, 1, -1) < 0 {}
-      exit(ExitCode.success.rawValue)
+      ProcessEnd.end(with: .success)
     }
   }
 }

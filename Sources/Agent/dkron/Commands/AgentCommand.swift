@@ -38,7 +38,7 @@ struct AgentCommand: AsyncParsableCommand {
     }
     let style = LogStyle(loaded[Settings.logFormat], isForJournal: StandardError.isJournal)
     let threshold = LogThreshold(loaded[Settings.logLevel])
-    let log = LogWriter(style: style)
+    let log = LogWriter(style: style, thread: Runtime.logThread)
     let feed = LogFeed()
     let logger = Logger(label: "dkron") { _ in
       AgentLogHandler(style: style, threshold: threshold, feed: feed, write: log.write)

@@ -50,7 +50,6 @@ struct Discover: AsyncParsableCommand {
     let limit = try parseTimeout()
     let flagPort = try parseJoinPort()
     let flagProfile = try parseProfile()
-    CommandEnvironment.raiseFileLimit()
     let environment = CommandEnvironment()
     let showsProgress = StandardError.isTerminal && !debug
     let logger = Logger(label: "dkron") { _ in

@@ -13,6 +13,7 @@ import Synchronization
 public final class AsyncHTTPTransport: HTTPTransport {
   /// The maximum number of hosts in `addresses`.
   private static let addressLimit = 256
+  private static let turns = Turns(.requests, of: "requests")
 
   private let rules: ProxyRules
   private let certificates: TrustedCertificates
@@ -85,17 +86,20 @@ public final class AsyncHTTPTransport: HTTPTransport {
     _ request: CloudRequest, url: URLParts, settings: ClientSettings
   ) async throws(HTTPTransportError) -> HTTPResponse {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
+    guard let turn = await Self.turns.take() else { throw errors.translate(CancellationError(), didReceiveHead: false) }
     let shared = try await client(for: settings, errors: errors)
     let delegate = ResponseDelegate(bodyLimit: request.responseLimit)
-    let clientRequest: HTTPClient.Request
+    var clientRequest: HTTPClient.Request
     do {
       clientRequest = try Self.clientRequest(request, url: url, settings: settings)
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
+    // An idle connection has no turn, so it must not stay while turns are scarce.
+    if turn.hasWaited { clientRequest.headers.replaceOrAdd(name: "Connection", value: "close") }
     let task = shared.client.execute(
       request: clientRequest, delegate: delegate, deadline: .now() + TimeAmount(request.timeout))
-    let reader = ResponseReader(delegate: delegate, request: task, client: shared, errors: errors)
+    let reader = ResponseReader(delegate: delegate, request: task, client: shared, turn: turn, errors: errors)
     let head = try await reader.head()
     if case .forward(let proxy) = settings.route { try Self.checkResponse(head, of: proxy, errors: errors) }
     return HTTPResponse(

@@ -10,13 +10,15 @@ final class ResponseReader: Sendable {
   private let request: HTTPClient.Task<Void>
   /// Keeps the connection open, even if the cache releases the client.
   private let client: SharedHTTPClient
+  private let turn: Turns.Turn
   private let errors: TransportErrorTranslator
 
   init(
-    delegate: ResponseDelegate, request: HTTPClient.Task<Void>, client: SharedHTTPClient,
+    delegate: ResponseDelegate, request: HTTPClient.Task<Void>, client: SharedHTTPClient, turn: Turns.Turn,
     errors: TransportErrorTranslator
   ) {
     self.client = client
+    self.turn = turn
     self.delegate = delegate
     self.request = request
     self.errors = errors

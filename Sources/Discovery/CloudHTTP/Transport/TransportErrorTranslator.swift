@@ -92,6 +92,7 @@ struct TransportErrorTranslator: Sendable {
   }
 
   private func translate(errno code: CInt, didReceiveHead: Bool) -> HTTPTransportError {
+    if Shortage(errno: code) == .descriptors { Shortage.descriptors.note() }
     if usesSocket, code == ENOENT || code == EACCES {
       return HTTPTransportError(
         .refused, "\(host) \(code == ENOENT ? "does not exist" : "is not open to this user")", cause: .socket)

@@ -40,7 +40,7 @@ final class TrustedCertificates: Sendable {
     let pem: [String] = (isOfSystem ? [Self.systemFolder] : folders).flatMap { folder in
       subjects.map { CertificateFolder(folder).pem(of: $0, in: files) }
     }
-    try Self.checkTimeouts(of: files)
+    try Self.checkReads(of: files)
     return CertificateIndex(pem: pem.joined()).certificates(of: subjects)
       + (known.withLock { $0 }?.certificates(of: subjects) ?? [])
   }
@@ -72,13 +72,17 @@ final class TrustedCertificates: Sendable {
       }
     }
     let certificates = CertificateIndex(pem: pem + folders.map { CertificateFolder($0).pem(in: files) }.joined())
-    if certificates.isEmpty || Task.isCancelled { try Self.checkTimeouts(of: files) }
+    if certificates.isEmpty || Task.isCancelled || files.shortage != nil { try Self.checkReads(of: files) }
     if isOfSystem || !certificates.isEmpty { return certificates }
     let paths: String = (file.map { [$0] } ?? folders).map(FileError.shownPath).joined(separator: " and ")
     throw Self.invalid("\(file == nil ? "SSL_CERT_DIR" : "SSL_CERT_FILE"): no PEM certificate in \(paths)")
   }
 
-  private static func checkTimeouts(of files: InterruptibleFileSystem) throws(HTTPTransportError) {
+  /// Throws if a file is missing only because it could not be read now. Its certificates would seem untrusted.
+  private static func checkReads(of files: InterruptibleFileSystem) throws(HTTPTransportError) {
+    if let shortage = files.shortage {
+      throw invalid("cannot read the trusted certificates: \(shortage.cause)", cause: .shortage(shortage))
+    }
     guard let path = files.firstPendingPath else { return }
     throw invalid(
       "cannot read the trusted certificates: \(FileError(path: path, reason: .timedOut))", cause: .hangingFile)

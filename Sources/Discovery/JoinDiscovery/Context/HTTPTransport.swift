@@ -100,7 +100,7 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   }
 
   /// A cause with a remedy of its own.
-  package enum Cause: Sendable {
+  package enum Cause: Sendable, Equatable {
     /// No trusted certificate has issued that of the server.
     case untrustedIssuer
     /// The certificate of the server is not valid at this time.
@@ -117,6 +117,8 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case damagedIssuer
     /// A file with trusted certificates does not answer.
     case hangingFile
+    /// The process lacks a descriptor or thread to read such a file.
+    case shortage(Shortage)
     /// The certificate of the server does not name the host.
     case otherHostName
     /// The server requires a client certificate.

@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 import Logging
 
 /// Finds the addresses for entries of `retry-join`: hosts, cloud queries and address templates.
@@ -57,13 +58,17 @@ public struct DiscoverySession: Sendable {
     context.logger.debug(
       "lookup started", metadata: ["entry": "\(redactedEntry)", "timeout": "\(GoDuration.format(timeLimit))"])
     let collector = ResultCollector(source: lookup.source, maximum: lookup.maximum)
-    let error = await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+    let shortages = ShortageObserver()
+    var error: DiscoveryError? = await ShortageObserver.$current.withValue(shortages) {
+      await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+    }
     let results = collector.results
+    error = (results.error ?? error).map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
     let entryReport = EntryReport(
       entry: redactedEntry, found: results.found, rowCount: lookup.rowNoun == nil ? nil : results.rowCount,
       // Without a `rowCount`, the noun is never shown.
       rowNoun: lookup.rowNoun ?? "address",
-      skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: results.error ?? error,
+      skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
       elapsed: stopwatch.elapsed)
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
@@ -112,5 +117,16 @@ public struct DiscoverySession: Sendable {
     } catch {
       return collector.isComplete ? nil : error
     }
+  }
+}
+
+extension DiscoveryError {
+  /// Returns this error with a shortage as its cause. Its own code and remedy would blame the entry or the server.
+  fileprivate func caused(by shortage: Shortage?) -> DiscoveryError {
+    // An answer of the server is no consequence of a shortage, and may ask for a pause.
+    guard let shortage, ![.denied, .throttled].contains(code) else { return self }
+    let message: String =
+      message.lowercased().contains(shortage.cause.lowercased()) ? message : "\(message): \(shortage.cause)"
+    return DiscoveryError(code == .timedOut ? code : .unreachable, in: provider, message, remedy: shortage.remedy)
   }
 }

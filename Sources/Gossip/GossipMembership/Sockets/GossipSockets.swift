@@ -1,5 +1,6 @@
 internal import GossipCore
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
@@ -56,6 +57,11 @@ struct GossipSockets: Sendable {
     try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.backlog, value: 256)
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(AcceptPause(onFailure: context.rejections.noteUnaccepted))
+        }
+      }
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           try channel.pipeline.syncOperations.addHandler(StreamAcceptHandler(context: context))

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import GossipCore
+internal import LocalSystem
 internal import Logging
 internal import NIOCore
 internal import SeedDialing
@@ -10,6 +11,7 @@ final class RejectionLog: Sendable {
   private struct State {
     var throttle = LogThrottle<EnvelopeError>()
     var unsentThrottle = LogThrottle<CInt>()
+    var unacceptedThrottle = LogThrottle<CInt>()
     var rejected = 0
     var streamsRejected = 0
     var unsent = 0
@@ -43,6 +45,15 @@ final class RejectionLog: Sendable {
     logger.warning(
       "message rejected | \(isIncoming ? error.incomingRemedy : error.remedy)",
       metadata: ["from": "\(sender)", "cause": "\(error.message)", "count": "\(count)"])
+  }
+
+  /// Logs why the streams of other members cannot be accepted.
+  func noteUnaccepted(_ error: IOError) {
+    let now: Duration = uptime()
+    guard let count = state.withLock({ $0.unacceptedThrottle.note(error.errnoCode, at: now) }) else { return }
+    let remedy: String = Shortage(errno: error.errnoCode).map { " | \($0.remedy)" } ?? ""
+    logger.warning(
+      "stream not accepted\(remedy)", metadata: ["cause": "\(SocketFailure.reason(of: error))", "count": "\(count)"])
   }
 
   /// Counts a packet that was not sent. Without an error, it is not logged.

@@ -1,5 +1,6 @@
 internal import GossipCore
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Synchronization
 
 /// Limits the streams that other nodes open, and the bytes that all streams have buffered.
@@ -7,8 +8,8 @@ internal import Synchronization
 /// A stream counts until the node has handled all its inputs, even if its connection is already closed. Otherwise, many
 /// short streams could fill the input queue.
 final class StreamLimiter: Sendable {
-  /// The maximum number of incoming streams, as in memberlist.
-  static let limit = 128
+  /// The maximum number of incoming streams.
+  static var limit: Int { Share.gossipStreams.limit }
   /// The maximum number of buffered bytes. A compressed message counts before and after decompression.
   static let byteLimit = 64 << 20
 
@@ -39,6 +40,7 @@ final class StreamLimiter: Sendable {
 
     /// The streams and bytes that an address can still use.
     func available(to address: IPAddress) -> Usage {
+      let limit: Int = StreamLimiter.limit
       let available = AddressGroup.all(of: address).map { group in
         let used = groups[group] ?? Usage()
         return Usage(

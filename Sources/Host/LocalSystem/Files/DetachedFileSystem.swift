@@ -1,28 +1,42 @@
 import Dispatch
 import Synchronization
 
-/// Reads files on detached threads, so that a caller can stop waiting for a FIFO without a writer or for a network
-/// mount that hangs.
+/// Reads files on other threads, so that a caller can stop waiting for a FIFO without a writer or for a network mount
+/// that hangs.
 ///
-/// Such a read cannot be cancelled: it occupies its thread until the system call returns. Later reads of the same file
-/// with the same limit wait for its result instead of occupying more threads.
+/// A read from such a mount cannot be cancelled: it occupies its thread until the system call returns. Later reads of
+/// the same file with the same limit wait for its result, unless the path leads to another file by then.
 package final class DetachedFileSystem: FileSystem {
-  private struct Key: Hashable {
-    let path: String
-    let limit: Int
-  }
+  private struct State {
+    /// The read that a further caller of each file waits for.
+    var pending: [PendingRead.Key: PendingRead] = [:]
+    /// The reads that occupy a thread, and since when.
+    var running: [ObjectIdentifier: DispatchTime] = [:]
+    /// The reads among them that wait for a FIFO.
+    var pipes: Set<ObjectIdentifier> = []
+    /// The number of callers that wait for longer than a moment.
+    var waitCount: Int = 0
 
-  private final class PendingRead: Sendable {
-    /// Callers wait for this group until `result` is set.
-    let completion = DispatchGroup()
-    let result = Mutex<Result<[UInt8], FileError>?>(nil)
+    var hangingCount: Int {
+      let now: DispatchTime = .now()
+      return running.values.count { $0 + DetachedFileSystem.patience <= now }
+    }
+
+    mutating func removePending(_ read: PendingRead) {
+      if pending[read.key] === read { pending[read.key] = nil }
+    }
   }
 
   /// The first and the longest time between two checks whether the task of a caller is cancelled, in milliseconds.
   private static let checkInterval = (first: 20, longest: 200)
+  /// A read that takes longer counts as hanging.
+  private static let patience: DispatchTimeInterval = .seconds(1)
+  private static let crowded = Shortage("too many files hang", remedy: FileError.timeoutRemedy)
 
+  /// The threads that read.
+  package let threads = ThreadPool(.fileReads)
   private let files: any FileSystem
-  private let pendingReads = Mutex<[Key: PendingRead]>([:])
+  private let state = Mutex(State())
 
   package init(_ files: any FileSystem) {
     self.files = files
@@ -34,44 +48,110 @@ package final class DetachedFileSystem: FileSystem {
   }
 
   /// Blocks the calling thread until the file is read, the current task is cancelled or `timeout` has passed.
-  /// Throws `timedOut` in the last two cases. Cancellation counts as a timeout, because a lookup cancels its tasks at
-  /// its deadline.
+  /// Throws `timedOut` in the last two cases, and if too many files hang. Cancellation counts as a timeout, because a
+  /// lookup cancels its tasks at its deadline.
   func read(_ path: String, limit: Int, timeout: Duration?) throws(FileError) -> [UInt8] {
-    if Task.isCancelled { throw FileError(path: path, reason: .timedOut) }
     let deadline = timeout.map { DispatchTime.now() + .milliseconds(Int($0 / .milliseconds(1))) } ?? .distantFuture
-    let read = pendingRead(for: Key(path: path, limit: limit))
-    var interval = Self.checkInterval.first
-    func isRead() -> Bool { read.completion.wait(timeout: min(deadline, .now() + .milliseconds(interval))) == .success }
-    if !isRead() {
-      // Otherwise, many entries that wait for files would occupy all threads of the executor.
-      BlockingExecutor.shared.waiting {
-        while !Task.isCancelled, .now() < deadline, !isRead() {
-          interval = min(interval * 2, Self.checkInterval.longest)
-        }
-      }
+    let result: Result<[UInt8], FileError>?
+    do {
+      result = Task.isCancelled ? nil : try wait(for: join(PendingRead.Key(path: path, limit: limit)), until: deadline)
+    } catch {
+      error.note()
+      throw error == Self.crowded ? FileError(path: path, reason: .timedOut) : FileError(path: path, shortage: error)
     }
-    guard let result = read.result.withLock({ $0 }) else { throw FileError(path: path, reason: .timedOut) }
+    guard let result else { throw FileError(path: path, reason: .timedOut) }
+    if case .failure(let error) = result { error.shortage?.note() }
     return try result.get()
   }
 
-  /// Returns the pending read of a file, or starts a new one.
-  private func pendingRead(for key: Key) -> PendingRead {
-    let (read, isNew) = pendingReads.withLock { pendingReads in
-      if let read = pendingReads[key] { return (read, false) }
-      let read = PendingRead()
-      read.completion.enter()
-      pendingReads[key] = read
-      return (read, true)
+  // MARK: - Callers
+
+  /// Returns the pending read of a file, or starts a new one. Counts the caller, until `wait` returns.
+  private func join(_ key: PendingRead.Key) throws(Shortage) -> PendingRead {
+    let earlier: PendingRead? = state.withLock { $0.pending[key] }
+    let isReplaced: Bool = earlier?.isReplaced == true
+    return try state.withLock { state throws(Shortage) in
+      let hangingCount: Int = state.hangingCount
+      if let read = state.pending[key], !isReplaced || read !== earlier {
+        // A try without a sign of change must leave threads for other files.
+        if !read.isDueAgain || hangingCount >= Share.fileReads.limit / 2 {
+          read.callerCount.add(1, ordering: .relaxed)
+          return read
+        }
+      }
+      if hangingCount > 0, hangingCount >= Share.fileReads.limit { throw Self.crowded }
+      let read = PendingRead(key, after: isReplaced ? nil : state.pending[key])
+      try threads.submit { [self] in complete(read) }
+      state.pending[key] = read
+      return read
     }
-    if isNew { DetachedThread.start { [self] in complete(read, for: key) } }
-    return read
   }
 
+  /// Returns the result of a read, or nil at the deadline or after cancellation.
+  private func wait(for read: PendingRead, until deadline: DispatchTime) throws(Shortage) -> Result<[UInt8], FileError>?
+  {
+    defer { read.callerCount.subtract(1, ordering: .relaxed) }
+    var interval: Int = Self.checkInterval.first
+    if !read.wait(until: min(deadline, .now() + .milliseconds(interval))) {
+      read.noteOrigin()
+      let hasRoom: Bool = state.withLock { state in
+        state.waitCount += 1
+        return state.waitCount <= Share.fileWaits.limit
+      }
+      defer { state.withLock { $0.waitCount -= 1 } }
+      var isCrowdedOut: Bool = false
+      func wait() {
+        while !Task.isCancelled, .now() < deadline {
+          threads.retry()
+          isCrowdedOut = read.start + Self.patience <= .now() && (!hasRoom || isStuckInQueue(read))
+          if isCrowdedOut || read.wait(until: min(deadline, .now() + .milliseconds(interval))) { return }
+          interval = min(interval * 2, Self.checkInterval.longest)
+        }
+      }
+      // Otherwise, entries that wait for files would occupy all threads of the executor.
+      if hasRoom { BlockingExecutor.shared.threads.waiting(wait) } else { wait() }
+      if isCrowdedOut, read.result == nil { throw Self.crowded }
+    }
+    if case .failure(let error) = read.result, error.reason == .timedOut, files is LocalFileSystem {
+      throw Self.crowded
+    }
+    return read.result
+  }
+
+  /// Whether a read has no thread, because all threads hang.
+  private func isStuckInQueue(_ read: PendingRead) -> Bool {
+    state.withLock {
+      $0.running[ObjectIdentifier(read)] == nil && !$0.running.isEmpty && $0.hangingCount == $0.running.count
+    }
+  }
+
+  // MARK: - Threads that read
+
   /// Reads the file, and passes the result to all callers that wait for it.
-  private func complete(_ read: PendingRead, for key: Key) {
-    let result = Result { () throws(FileError) in try files.read(key.path, limit: key.limit) }
-    read.result.withLock { $0 = result }
-    pendingReads.withLock { $0[key] = nil }
-    read.completion.leave()
+  private func complete(_ read: PendingRead) {
+    let (id, path, limit) = (ObjectIdentifier(read), read.key.path, read.key.limit)
+    state.withLock { $0.running[id] = .now() }
+    let result = Result { () throws(FileError) in
+      guard let local = files as? LocalFileSystem else { return try files.read(path, limit: limit) }
+      return try local.read(path, limit: limit) { hasWriter in waitsForPipe(read, hasWriter: hasWriter) }
+    }
+    state.withLock { state in
+      state.removePending(read)
+      state.running[id] = nil
+      state.pipes.remove(id)
+    }
+    read.finish(with: result)
+  }
+
+  /// Returns whether a read may go on waiting for a FIFO. Half of the threads remain for other files.
+  private func waitsForPipe(_ read: PendingRead, hasWriter: Bool) -> Bool {
+    state.withLock { state in
+      let isNew: Bool = state.pipes.insert(ObjectIdentifier(read)).inserted
+      // What a writer has begun stays for the next caller.
+      let isWanted: Bool = hasWriter || read.callerCount.load(ordering: .relaxed) > 0
+      if isWanted, !isNew || state.pipes.count <= Share.fileReads.limit / 2 { return true }
+      state.removePending(read)
+      return false
+    }
   }
 }

@@ -49,13 +49,23 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     self.reason = reason
   }
 
+  /// Creates the error for a file that cannot be read for lack of a descriptor or thread.
+  package init(path: String, shortage: Shortage) {
+    self.init(path: path, reason: .other(shortage.cause))
+  }
+
+  /// The shortage that has caused the error; nil if the cause lies with the file.
+  package var shortage: Shortage? {
+    if case .other(let cause) = reason { Shortage(cause: cause) } else { nil }
+  }
+
   /// Returns the remedy: what to do with the file, `alternative` (for example `correct the path`), or both.
   package func remedy(or alternative: String) -> String {
     switch reason {
     case .denied: "run the program as a user who can read it, or \(alternative)"
     case .notFound: "create the file, or \(alternative)"
     case .timedOut: Self.timeoutRemedy
-    case .other: "check the file, or \(alternative)"
+    case .other: shortage?.remedy ?? "check the file, or \(alternative)"
     case .tooLarge: alternative
     }
   }

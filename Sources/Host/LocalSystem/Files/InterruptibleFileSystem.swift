@@ -16,6 +16,7 @@ package final class InterruptibleFileSystem: FileSystem {
   private let timeout: Duration?
   /// The paths of the files that are being read, and of those that timed out.
   private let pendingPaths = Mutex<[String]>([])
+  private let firstShortage = Mutex<Shortage?>(nil)
 
   /// Creates a file system that reads from `files`. `timeout` limits each read; nil waits until the task is cancelled.
   package init(_ files: any FileSystem, timeout: Duration? = defaultTimeout) {
@@ -25,6 +26,9 @@ package final class InterruptibleFileSystem: FileSystem {
 
   /// The first file that is being read or has timed out.
   package var firstPendingPath: String? { pendingPaths.withLock { $0.first } }
+
+  /// The first shortage for which a file could not be read.
+  package var shortage: Shortage? { firstShortage.withLock { $0 } }
 
   package func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     let timeout = pendingPaths.withLock { pendingPaths in
@@ -38,6 +42,7 @@ package final class InterruptibleFileSystem: FileSystem {
       return bytes
     } catch {
       if error.reason != .timedOut { removePending(path) }
+      firstShortage.withLock { $0 = $0 ?? error.shortage }
       throw error
     }
   }

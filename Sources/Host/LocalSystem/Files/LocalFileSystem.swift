@@ -5,39 +5,70 @@ internal import SystemPackage
 /// The files of this machine.
 @_documentation(visibility: internal)
 public struct LocalFileSystem: FileSystem {
+  /// A caller's answer to whether it still waits for a FIFO, given whether a writer has it open.
+  typealias PipeCheck = (_ hasWriter: Bool) -> Bool
+
   /// The content of pipes that a shell creates for `<(command)`. A pipe can be read only once, but `@file:` references
   /// are read at each attempt.
   private static let shellPipes = Mutex<[String: [UInt8]]>([:])
+  /// The time between two checks whether a FIFO is still wanted and still has its path, in milliseconds.
+  private static let pipeCheckInterval: Int32 = 200
 
   /// Creates the file system.
   public init() {}
 
   /// Reads a regular file, a pipe or a file below /proc.
   public func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    guard path.hasPrefix("/dev/fd/") else { return try Self.content(of: path, limit: limit) }
-    if let content = Self.shellPipes.withLock({ $0[path] }), content.count <= limit { return content }
-    let content = try Self.content(of: path, limit: limit)
-    var status = stat()
-    if stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFIFO { Self.shellPipes.withLock { $0[path] = content } }
-    return content
+    try read(path, limit: limit) { _ in true }
   }
 
-  private static func content(of path: String, limit: Int) throws(FileError) -> [UInt8] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+  /// Reads a file, and waits for a FIFO only while `waitsForPipe` returns true. Then throws `timedOut`.
+  func read(_ path: String, limit: Int, waitsForPipe: PipeCheck) throws(FileError) -> [UInt8] {
+    if let content = Self.shellPipes.withLock({ $0[path] }), content.count <= limit { return content }
+    while true {
+      let pipe: FileID? = Self.pipe(at: path)
+      guard let content = try Self.content(of: path, limit: limit, pipe: pipe, waitsForPipe) else { continue }
+      if pipe != nil, path.hasPrefix("/dev/fd/") { Self.shellPipes.withLock { $0[path] = content } }
+      return content
+    }
+  }
+
+  /// Returns nil if the file is a FIFO that was replaced or removed before its end.
+  private static func content(
+    of path: String, limit: Int, pipe: FileID?, _ waitsForPipe: PipeCheck
+  ) throws(FileError) -> [UInt8]? {
+    // Otherwise, `open` would wait for the writer of a FIFO, possibly for ever.
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC | (pipe == nil ? 0 : O_NONBLOCK))
     guard descriptor >= 0 else { throw error(errno, path: path) }
     defer { _ = close(descriptor) }
     var content: [UInt8] = []
     var chunk = [UInt8](repeating: 0, count: 16384)
+    var hasWriter: Bool = false
     while true {
       let count = chunk.withUnsafeMutableBytes { Glibc.read(descriptor, $0.baseAddress, $0.count) }
-      if count == 0 { return content }
-      if count < 0 {
-        if errno == EINTR { continue }
+      if count > 0 {
+        content += chunk[..<count]
+        if content.count > limit { throw FileError(path: path, reason: .tooLarge(limit: limit)) }
+        hasWriter = true
+      } else if count == 0, pipe == nil || hasWriter {
+        return content
+      } else if count == 0 || (pipe != nil && errno == EAGAIN) {
+        // A FIFO reads as empty before its first writer. `poll` tells whether one has come and gone.
+        guard waitsForPipe(count < 0) else { throw FileError(path: path, reason: .timedOut) }
+        var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
+        let isReady: Bool = poll(&request, 1, pipeCheckInterval) > 0
+        if !isReady, Self.pipe(at: path) != pipe { return nil }
+        hasWriter = hasWriter || isReady
+      } else if errno != EINTR {
         throw error(errno, path: path)
       }
-      content += chunk[..<count]
-      if content.count > limit { throw FileError(path: path, reason: .tooLarge(limit: limit)) }
     }
+  }
+
+  /// Returns the identity of the FIFO at a path; nil for anything else.
+  private static func pipe(at path: String) -> FileID? {
+    var status = stat()
+    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFIFO ? FileID(status) : nil
   }
 
   private static func error(_ code: Int32, path: String) -> FileError {
@@ -46,6 +77,7 @@ public struct LocalFileSystem: FileSystem {
     case ENOENT where isBrokenLink(path): FileError(path: path, reason: .other("a symbolic link on the path is broken"))
     case ENOENT, ENOTDIR: FileError(path: path, reason: .notFound)
     case EACCES, EPERM: FileError(path: path, reason: .denied)
+    case EMFILE, ENFILE: FileError(path: path, shortage: .descriptors)
     default: FileError(path: path, reason: .other("\(Errno(rawValue: code))"))
     }
   }

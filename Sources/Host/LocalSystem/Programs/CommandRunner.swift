@@ -15,7 +15,7 @@ public struct Command: Sendable {
   public var program: String
   /// The arguments after the program's name.
   public var arguments: [String]
-  /// All environment variables of the program. It gets none whose name begins with a digit.
+  /// All environment variables of the program.
   public var environment: [String: String]
   /// The secrets in the environment. They are masked in error messages, like those in the arguments.
   package var secrets: [Secret]

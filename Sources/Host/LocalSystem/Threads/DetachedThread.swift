@@ -8,20 +8,17 @@ package enum DetachedThread {
     init(_ body: @escaping @Sendable () -> Void) { self.body = body }
   }
 
-  /// Runs `body` on a new thread, or on the current one if the system cannot create a thread.
-  package static func start(_ body: @escaping @Sendable () -> Void) {
-    if !startIfPossible(body) { body() }
-  }
-
   /// Returns the result of `body`, which may block forever, or nil as soon as the task is cancelled.
-  package static func result<Value: Sendable>(of body: @escaping @Sendable () -> Value) async -> Value? {
+  package static func result<Value: Sendable>(
+    of body: @escaping @Sendable () -> Value
+  ) async throws(Shortage) -> Value? {
     let (results, continuation) = AsyncStream.makeStream(of: Value.self)
-    start { continuation.yield(body()) }
+    try start { continuation.yield(body()) }
     return await results.first { _ in true }
   }
 
-  /// Runs `body` on a new thread. Returns false if the system cannot create one.
-  package static func startIfPossible(_ body: @escaping @Sendable () -> Void) -> Bool {
+  /// Runs `body` on a new thread. Throws if the system cannot create one.
+  package static func start(_ body: @escaping @Sendable () -> Void) throws(Shortage) {
     var thread = pthread_t()
     let work = Unmanaged.passRetained(Work(body))
     let error = pthread_create(
@@ -32,9 +29,8 @@ package enum DetachedThread {
       }, work.toOpaque())
     guard error == 0 else {
       work.release()
-      return false
+      throw .threads
     }
     pthread_detach(thread)
-    return true
   }
 }

@@ -1,0 +1,56 @@
+internal import Glibc
+
+/// The limits that the system sets for this process. They can change while it runs.
+package enum ProcessLimits {
+  /// How many descriptors may be open.
+  package static var descriptors: Int { Int(clamping: limit(of: openFiles).rlim_cur) }
+
+  /// How many threads and processes may exist: the lower of `ulimit -u` and the `pids.max` of the control groups. Other
+  /// processes of the same user or group count too.
+  package static var threads: Int { min(Int(clamping: limit(of: __RLIMIT_NPROC).rlim_cur), threadsOfGroup) }
+
+  private static let openFiles: __rlimit_resource = RLIMIT_NOFILE
+
+  /// Read only once, since that needs a descriptor and takes a while.
+  private static let threadsOfGroup: Int = {
+    // A line is `0::/path` with version 2 of the control groups, and `5:pids:/path` with version 1.
+    let groups: [[Substring]] = ProcFile.fields(of: "/proc/self/cgroup", count: 1)
+      .map { $0[0].split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false) }
+      .filter { $0.count == 3 && ["", "pids"].contains($0[1]) }
+    return groups.flatMap { group in
+      let folders: [Substring] = group[2].split(separator: "/")
+      return (0...folders.count).compactMap { depth in
+        let path: String = "/sys/fs/cgroup/\(group[1])/\(folders.prefix(depth).joined(separator: "/"))/pids.max"
+        return ProcFile.fields(of: path, count: 1).first.flatMap { Int($0[0]) }
+      }
+    }.min() ?? .max
+  }()
+
+  /// Raises the limit of descriptors to `target`, as far as the system allows. Only a program does this, not a library.
+  package static func raiseDescriptors(to target: Int) {
+    var limit: rlimit = limit(of: openFiles)
+    guard limit.rlim_cur < target else { return }
+    limit.rlim_cur = min(limit.rlim_max, rlim_t(target))
+    setrlimit(__rlimit_resource_t(openFiles.rawValue), &limit)
+  }
+
+  /// Returns whether this many further descriptors can be opened now.
+  package static func hasFreeDescriptors(_ count: Int) -> Bool {
+    var opened: [Int32] = []
+    defer { for descriptor in opened { close(descriptor) } }
+    while opened.count < count {
+      let descriptor: Int32 =
+        opened.first.map { fcntl($0, F_DUPFD_CLOEXEC, 0) }
+        ?? socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
+      guard descriptor >= 0 else { return Shortage(errno: errno) != .descriptors }
+      opened.append(descriptor)
+    }
+    return true
+  }
+
+  private static func limit(of resource: __rlimit_resource) -> rlimit {
+    var limit = rlimit(rlim_cur: .max, rlim_max: .max)
+    getrlimit(__rlimit_resource_t(resource.rawValue), &limit)
+    return limit
+  }
+}

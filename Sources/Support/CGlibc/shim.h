@@ -1,0 +1,7 @@
+// What the module Glibc lacks: a header, and functions that glibc 2.34 declares only with _GNU_SOURCE.
+#include <malloc.h>
+#include <spawn.h>
+
+pid_t gettid(void);
+int pipe2(int descriptors[2], int flags);
+int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *actions, int first);

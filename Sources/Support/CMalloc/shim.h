@@ -1,2 +1,0 @@
-// The module Glibc lacks this header.
-#include <malloc.h>

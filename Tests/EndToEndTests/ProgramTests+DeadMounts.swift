@@ -1,0 +1,59 @@
+import Foundation
+import JoinTestKit
+import Testing
+
+extension ProgramTests {
+  @Suite(
+    "A mount that never answers", .needsNetworkNamespaces,
+    .skipped(because: access("/dev/fuse", W_OK) == 0 ? nil : "cannot use /dev/fuse; load the module fuse"))
+  struct DeadMounts {
+    /// Mounts a file system at `mount` whose server reads no request.
+    private static let wrapper = Program.isolated(
+      "--mount",
+      script: "mkdir mount; exec 7<>/dev/fuse; mount -i -t fuse -o fd=7,rootmode=40000,user_id=0,group_id=0 dead mount")
+
+    @Test("The timeout ends the start of a program there, and other programs run meanwhile")
+    func start() async throws {
+      try await Program.with { program in
+        let entries = ["provider=exec command=./mount/list timeout=1s", "exec=echo 10.0.0.1"]
+        try await program.start(["discover", "exec=sleep 600"] + entries, under: Self.wrapper) { command in
+          try await command.waitForLine(containing: "10.0.0.1")
+          try await command.waitForLine(containing: "timed out after 1s while waiting for the program ./mount/list")
+          try await eventually("only sleep runs") {
+            try await runTool("sh", ["-c", "cat /proc/\(command.id)/task/*/children"]).split(separator: " ").count == 1
+          }
+        }
+      }
+    }
+
+    @Test("A file there is read again after a new mount, although its first read still hangs")
+    func remount() async throws {
+      let seed = try LoopbackListener()
+      try await Program.with { program in
+        let flags = ["--retry-join", "provider=file file=./mount/hosts timeout=1s", "--retry-interval", "1s"]
+        try await program.withAgent(flags, under: Self.wrapper) { agent in
+          try await agent.waitForLine(containing: "join failed attempt=2 ")
+          let mount = "\(program.folder)/mount"
+          let script = "umount -lc \(mount); mount -t tmpfs new \(mount); echo 127.0.0.1:\(seed.port) >\(mount)/hosts"
+          try await runTool("nsenter", ["--mount", "--target", "\(agent.id)", "sh", "-ec", script])
+          // Without a sign of change, the next read would come a minute after the first.
+          try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@", within: .seconds(45))
+          try await agent.stop()
+        }
+      }
+    }
+
+    @Test("Files that hang there have a limit for their threads in all")
+    func threads() async throws {
+      try await Program.with { program in
+        let flags = (1...500).flatMap { ["--retry-join", "provider=file file=./mount/\($0) timeout=2s"] }
+        try await program.withAgent(flags + ["--retry-interval", "1s"], under: Self.wrapper) { agent in
+          try await agent.waitForLine(containing: "join failed attempt=2 ")
+          // 64 each read, wait and work, beside those of the runtime.
+          #expect(try ResourceUsage(of: agent.id).threads < 3 * 64 + 32)
+          try await agent.stop()
+        }
+      }
+    }
+  }
+}
