@@ -92,6 +92,29 @@ struct CloudJSONTests {
     #expect(try CloudJSON.decode([String].self, from: Array(#"["\#(text)\\", "a"]"#.utf8), provider: "fake").count == 2)
   }
 
+  @Test(
+    "A text of unknown structure keeps its values",
+    arguments: [
+      (" [ 1 ,\t-2,true,false,null,[],{}]\r\n", "[1,-2,true,false,null,[],{}]"), ("7", "7"), ("\u{FEFF}[1]", "[1]"),
+      ("[80.0,8e1,-0,1.5,1e30]", "[80,80,0,1.5,1e+30]"),
+      (#"["],:","\"]","\\","\u0061","é",""]"#, #"["],:","\"]","\\","a","é",""]"#),
+      (#"{"a":1,"\u0061":2,"b":3}"#, #"{"a":1,"b":3}"#),
+      (#"{"a":null,"a":[{"b":"]\x"},01],"c":{"d":1}}"#, #"{"a":null,"c":{"d":1}}"#),
+    ])
+  func unknownStructure(text: String, expected: String) throws {
+    #expect(try JSONValue(Array(text.utf8)).compactText == expected)
+  }
+
+  @Test(
+    "A text of unknown structure is refused if it is not JSON",
+    arguments: [
+      "", "[1 2]", "[1}", "[[1]", "[1]]", #"{"a" 1}"#, "{1:2}", "[01]", "[1.]", "[1e999]", "[tru]", #"["a"#,
+      #"["\x"]"#, #"{"\x":1}"#, "[\"a\tb\"]",
+    ])
+  func invalidStructure(text: String) {
+    #expect(throws: DecodingError.self) { try JSONValue(Array(text.utf8)) }
+  }
+
   @Test("An object with many keys is decoded completely")
   func manyKeys() throws {
     let json = "{" + (1...100_000).map { #""k\#($0)":"v""# }.joined(separator: ",") + "}"

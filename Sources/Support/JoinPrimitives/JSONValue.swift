@@ -57,32 +57,6 @@ extension JSONValue: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral, Ex
   package init(dictionaryLiteral elements: (String, JSONValue)...) { self = .object(elements.map { ($0.0, $0.1) }) }
 }
 
-extension JSONValue: Decodable {
-  /// Decodes any value. A decoder does not tell the type of a value, so this tries the most common ones first.
-  package init(from decoder: any Decoder) throws {
-    try Task.checkCancellation()
-    let value = try decoder.singleValueContainer()
-    if value.decodeNil() {
-      self = .null
-    } else if let text = try? value.decode(String.self) {
-      self = .string(text)
-    } else if let object = try? decoder.container(keyedBy: StringKey.self) {
-      let keys = object.allKeys.sorted { $0.stringValue < $1.stringValue }
-      self = .object(try keys.map { ($0.stringValue, try object.decode(Self.self, forKey: $0)) })
-    } else if let integer = try? value.decode(Int.self) {
-      self = .literal("\(integer)")
-    } else if var array = try? decoder.unkeyedContainer() {
-      var elements: [JSONValue] = []
-      while !array.isAtEnd { elements.append(try array.decode(Self.self)) }
-      self = .array(elements)
-    } else if let flag = try? value.decode(Bool.self) {
-      self = .literal("\(flag)")
-    } else {
-      self = .literal("\(try value.decode(Double.self))")
-    }
-  }
-}
-
 /// The key of a field whose name is not known in advance.
 package struct StringKey: CodingKey {
   package let stringValue: String

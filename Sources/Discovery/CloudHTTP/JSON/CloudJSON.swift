@@ -104,12 +104,3 @@ package enum CloudJSON {
 /// A protocol that only arrays conform to. It recognizes them whatever the type of their elements.
 private protocol DecodableArray {}
 extension Array: DecodableArray {}
-
-extension JSONValue {
-  /// Decodes a text. The keys of each object are sorted.
-  ///
-  /// Throws `JSONLimitError`, `DecodingError`, or `CancellationError` as soon as the task is cancelled.
-  package init(_ bytes: [UInt8]) throws {
-    self = try JSONDecoder().decode(Self.self, fromUntrusted: bytes)
-  }
-}
