@@ -139,14 +139,16 @@ extension FilePosition {
 
   /// Converts a byte offset.
   fileprivate init(offset: Int, in input: UnsafeBufferPointer<UInt8>) {
-    let lines = input.prefix(offset).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-    let lastLine = String(decoding: lines[lines.count - 1], as: UTF8.self)
-    self.init(line: lines.count, column: lastLine.unicodeScalars.count + 1)
+    let text = input.prefix(offset)
+    let lineStart = text.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
+    let lastLine = String(decoding: text[lineStart...], as: UTF8.self)
+    self.init(line: text.count { $0 == UInt8(ascii: "\n") } + 1, column: lastLine.unicodeScalars.count + 1)
   }
 
   fileprivate func character(in input: UnsafeBufferPointer<UInt8>) -> Unicode.Scalar? {
-    let lines = input.split(separator: UInt8(ascii: "\n"), maxSplits: line, omittingEmptySubsequences: false)
-    guard lines.indices.contains(line - 1) else { return nil }
-    return String(decoding: lines[line - 1], as: UTF8.self).unicodeScalars.dropFirst(column - 1).first
+    var rest = input[...]
+    for _ in 1..<line { rest = rest.drop { $0 != UInt8(ascii: "\n") }.dropFirst() }
+    let text = String(decoding: rest.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
+    return text.unicodeScalars.dropFirst(column - 1).first
   }
 }
