@@ -90,7 +90,9 @@ public struct HostPort: Hashable, Sendable {
 
   private static func isValidLabel(_ label: Substring) -> Bool {
     (1...63).contains(label.utf8.count) && !label.hasPrefix("-") && !label.hasSuffix("-")
-      && label.unicodeScalars.allSatisfy { $0 == "-" || $0 == "_" || $0.properties.isAlphabetic || ("0"..."9") ~= $0 }
+      && label.unicodeScalars.allSatisfy {
+        ("a"..."z") ~= $0 || ("0"..."9") ~= $0 || $0 == "-" || $0 == "_" || $0.properties.isAlphabetic
+      }
   }
 }
 

@@ -45,6 +45,7 @@ public struct IPAddress: Hashable, Sendable {
       self.init(value, family: .v4)
       return
     }
+    guard text.utf8.contains(UInt8(ascii: ":")) else { return nil }
     let parts = text.split(separator: "%", maxSplits: 1, omittingEmptySubsequences: false)
     let zone = parts.count == 2 ? String(parts[1]) : nil
     if let zone, !Self.isValidZone(zone) { return nil }

@@ -51,12 +51,12 @@ package enum SavedText {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, true)
       } else if rest.starts(with: "/*".utf8) {
         // Without its end, the comment stays and causes an error.
-        let last: Int? = rest.dropFirst(2).firstRange(of: "*/".utf8)?.upperBound
-        (end, isComment) = (last ?? rest.endIndex, last != nil)
+        let slash = rest.indices.dropFirst(3).first { bytes[$0] == first && bytes[$0 - 1] == UInt8(ascii: "*") }
+        (end, isComment) = (slash.map { $0 + 1 } ?? rest.endIndex, slash != nil)
       }
       if isComment {
         // Only the first byte of a Unicode scalar counts as a column.
-        result += rest[..<end].lazy.filter { $0 & 0xC0 != 0x80 }.map { endsLine($0) ? $0 : space }
+        for byte in rest[..<end] where byte & 0xC0 != 0x80 { result.append(endsLine(byte) ? byte : space) }
       } else {
         result += rest[..<end]
       }
@@ -116,12 +116,15 @@ package enum SavedText {
       let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
       return isBigEndian ? first << 8 | second : second << 8 | first
     }
-    return Array(String(decoding: units, as: UTF16.self).utf8)
+    var result: [UInt8] = []
+    _ = transcode(units.makeIterator(), from: UTF16.self, to: UTF8.self, stoppingOnError: false) { result.append($0) }
+    return result
   }
 
   /// Returns whether a special space is outside of quotes and comments, and not between two words.
   private static func hasSpecialSpaceInSyntax(_ text: String.UnicodeScalarView) -> Bool {
-    let punctuation: Set<Unicode.Scalar> = Set(" \t\r\n:-,[]{}#\"'".unicodeScalars)
+    let marks: UInt128 = " \t\r\n:-,[]{}#\"'".utf8.reduce(0) { $0 | 1 << $1 }
+    func isPunctuation(_ scalar: Unicode.Scalar) -> Bool { marks >> scalar.value & 1 == 1 }
     var previous: Unicode.Scalar = "\n"
     /// The character that ends the current quote or comment.
     var terminator: Unicode.Scalar?
@@ -130,8 +133,8 @@ package enum SavedText {
       if let end = terminator {
         if scalar == "\n" || scalar == end && previous != "\\" { terminator = nil }
       } else if isSpecialSpace(scalar) || isSpecialSpace(previous) {
-        if punctuation.contains(scalar) || punctuation.contains(previous) { return true }
-      } else if punctuation.contains(previous) {
+        if isPunctuation(scalar) || isPunctuation(previous) { return true }
+      } else if isPunctuation(previous) {
         if scalar == "\"" || scalar == "'" { terminator = scalar }
         if scalar == "#" { terminator = "\n" }
       }

@@ -2,15 +2,25 @@ extension StringProtocol {
   /// Splits the string at separators that are not inside single or double quotes.
   ///
   /// A quote directly after a letter or digit, as in `don't`, and a quote that is never closed are ordinary characters.
-  package func splitOutsideQuotes(where isSeparator: (Character) -> Bool) -> [SubSequence] {
-    var parts: [SubSequence] = []
+  package func splitOutsideQuotes(where isSeparator: (Character) -> Bool) -> [Substring]
+  where SubSequence == Substring {
+    self[...].parts(outsideQuotes: isSeparator)
+  }
+}
+
+// Generic code would take several times as long for each character.
+extension Substring {
+  fileprivate func parts(outsideQuotes isSeparator: (Character) -> Bool) -> [Substring] {
+    var parts: [Substring] = []
     var start = startIndex
     var index = startIndex
-    var isInWord = false
+    var previous: Character = " "
     var unclosedQuotes: Set<Character> = []
     while index < endIndex {
       let character = self[index]
-      let isQuote = !isInWord && (character == "\"" || character == "'") && !unclosedQuotes.contains(character)
+      let isQuote =
+        (utf8[index] == UInt8(ascii: "\"") || utf8[index] == UInt8(ascii: "'")) && character.utf8.count == 1
+        && !previous.isLetter && !previous.isNumber && !unclosedQuotes.contains(character)
       if isQuote, let closing = closingQuote(for: index) {
         index = closing
       } else if isQuote {
@@ -20,7 +30,7 @@ extension StringProtocol {
         parts.append(self[start..<index])
         start = self.index(after: index)
       }
-      isInWord = character.isLetter || character.isNumber
+      previous = character
       formIndex(after: &index)
     }
     return parts + [self[start...]]

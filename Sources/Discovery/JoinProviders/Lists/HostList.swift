@@ -81,7 +81,7 @@ struct HostList: Sendable {
     guard let document else { return }
     content = .document(document)
     // A path can name a group, or lead to values as in any other document.
-    if path?.count ?? 1 == 1, let inventory = AnsibleInventory(document), inventory.hosts(in: path?.first) != nil {
+    if path?.count ?? 1 == 1, let inventory = AnsibleInventory(document), inventory.hasGroup(path?.first) {
       content = try hosts(of: inventory, group: path?.first)
     }
   }
@@ -163,7 +163,7 @@ extension HostList {
   private func hosts(of inventory: AnsibleInventory, group: String?) throws(DiscoveryError) -> Content {
     if Task.isCancelled { throw cancelled }
     if inventory.isTooLong { throw tooLong }
-    if let hosts = inventory.hosts(in: group) { return .hosts(hosts) }
+    if inventory.hasGroup(group) { return .hosts(inventory.hosts(in: group)) }
     throw error(
       "\(source) has no group '\(UntrustedText.excerpt(group ?? ""))'",
       remedy: "correct path=, or remove it for all hosts")

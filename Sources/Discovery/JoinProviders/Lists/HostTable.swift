@@ -97,10 +97,19 @@ struct HostTable: Sendable {
     let parts: [Substring] =
       switch separator {
       case .character(let character): row.splitOutsideQuotes { $0 == character }
-      case .gap: row.split(separator: "  ")
-      case .space: row.split(whereSeparator: \.isWhitespace)
+      case .gap: splitAtGaps(row)
+      case .space: row.split(whereSeparator: \.separatesWords)
       }
-    let cells: [Substring] = parts.map { $0.trimming { $0.isWhitespace || $0 == "\"" } }
+    let cells: [Substring] = parts.map { $0.trimming { $0.separatesWords || $0 == "\"" } }
     return separator == .gap ? cells.filter { !$0.isEmpty } : cells
+  }
+
+  /// Splits a row at each space that follows another one. A search for two spaces takes several times as long.
+  private static func splitAtGaps(_ row: Substring) -> [Substring] {
+    var previous: Character?
+    return row.split { character in
+      defer { previous = character }
+      return character == " " && previous == " "
+    }
   }
 }

@@ -50,9 +50,10 @@ extension JSONValue {
   /// The value for a key, or else for the same key in another letter case or with spaces around it.
   fileprivate subscript(anyCaseOf key: String) -> JSONValue? {
     self[key]
-      ?? fields.first {
-        $0.key.utf8.count <= key.utf8.count + 8
-          && $0.key.trimming(while: \.isWhitespace).lowercased() == key.lowercased()
+      ?? fields.first { field in
+        guard field.key.utf8.count <= key.utf8.count + 8 else { return false }
+        let name = field.key.trimming(while: \.separatesWords)
+        return name.count == key.count && name.lowercased() == key.lowercased()
       }?.value
   }
 

@@ -109,14 +109,15 @@ struct HostsInText: IteratorProtocol {
     func isWord(_ text: String?) -> Bool { text?.allSatisfy { $0.isLetter || $0 == "-" } ?? false }
     guard line.content.hasSuffix(":") || words.contains(where: isWord) else { return hosts }
     if line.content.hasSuffix(":"), isWord(words.last.map { String($0.dropLast()) }), !hasAddress(line) { return [] }
-    if let comment = line.content.firstRange(of: " ;") {
+    if line.content.contains(where: { $0 == ";" }), let comment = line.content.firstRange(of: " ;") {
       var host: ListedHost = ListedHost(host: nil, line: line.number)
       host.mistake = ListedHost.Mistake(
         message: "';' may begin a comment or separate hosts", remedy: "write # for a comment, or a comma")
       return Self.hosts(in: TextLine(number: line.number, whole: line.whole[..<comment.lowerBound])) + [host]
     }
-    let isValid: Bool = hosts.allSatisfy { (try? $0.result()) != nil }
-    return isValid ? hosts : hosts.filter { !isWord($0.host) || (try? $0.result()) == nil }
+    if hosts.count == 1 { return hosts }
+    let isValid: [Bool] = hosts.map { (try? $0.result()) != nil }
+    return isValid.contains(false) ? zip(hosts, isValid).filter { !$1 || !isWord($0.host) }.map(\.0) : hosts
   }
 
   /// Returns the parts of a line with one address, before its names or after its only one; nil for any other line.
@@ -137,10 +138,13 @@ struct HostsInText: IteratorProtocol {
     guard let (address, names) = addressAndNames(line.firstWords) else { return hosts(in: line) }
     let isOwn: Bool =
       address == "127.0.1.1"
-      || names.contains { name in
-        name.hasPrefix("ip6-") && address.contains("::")
-          || name.lowercased().prefixMatch(of: /localhost[46]?(\.|$)|broadcasthost$/) != nil
-      }
+      || names.contains { $0.hasPrefix("ip6-") && address.contains("::") || isOwnName($0) }
     return isOwn ? [] : [ListedHost(host: address, name: names.first, line: line.number)]
+  }
+
+  private static func isOwnName(_ name: String) -> Bool {
+    let name = name.lowercased()
+    let label = name.prefix { $0 != "." }
+    return label == "localhost" || label == "localhost4" || label == "localhost6" || name == "broadcasthost"
   }
 }

@@ -38,17 +38,18 @@ extension ListedHost {
     if let mistake { throw mistake }
     // The program jq prints `null` for a missing value.
     guard var text = host, !text.isEmpty, text != "null" else { return .skipped("without an address") }
-    if text.contains("/"), let subnet = Subnet(text) {
+    if text.utf8.contains(UInt8(ascii: "/")), let subnet = Subnet(text) {
       guard let address = subnet.hostAddress else { throw Mistake(message: "'\(text)' is a network, not a host") }
       text = "\(address)"
     }
     var parsed: HostPort
     do throws(HostPortError) {
       parsed = try HostPort(parsing: text)
-      // Spreadsheets write `8946.0`.
       if let port, !port.isEmpty {
-        parsed = HostPort(
-          host: parsed.host, port: try HostPort(parsing: "host:\(port.replacing(/\.0+$/, with: ""))").port)
+        // Spreadsheets write `8946.0`.
+        let dot = port.lastIndex { $0 != "0" }
+        let number = if let dot, port[dot] == ".", port.last == "0" { port[..<dot] } else { port[...] }
+        parsed = HostPort(host: parsed.host, port: try HostPort(parsing: "host:" + number).port)
       }
     } catch {
       throw Mistake(message: error.description)
@@ -64,4 +65,9 @@ extension ListedHost {
 extension Unicode.Scalar {
   /// Whether this is white space. For ASCII, it is faster than `properties.isWhitespace`.
   var separatesWords: Bool { isASCII ? self == " " || ("\t"..."\r").contains(self) : properties.isWhitespace }
+}
+
+extension Character {
+  /// The same as `isWhitespace`, but faster for ASCII.
+  var separatesWords: Bool { unicodeScalars.first?.separatesWords == true }
 }

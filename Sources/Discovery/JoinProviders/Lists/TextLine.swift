@@ -5,27 +5,40 @@ struct TextLine: Sendable {
   /// Reads the lines of a text. Leaves out empty ones, those that begin with `#` or `;`, and rules such as `---`.
   /// Ends early if the task is cancelled, so the caller must check for that.
   struct Reader: Sequence, IteratorProtocol {
-    private var rest: Substring.UnicodeScalarView
+    private let text: String
+    /// The text after `offset`. An iterator is many times faster than slices.
+    private var rest: String.UnicodeScalarView.Iterator
+    /// The number of bytes that have been read.
+    private var offset: Int = 0
     private var number: Int = 0
+    private var lastLineBreak: Unicode.Scalar?
 
     init(_ text: String) {
-      rest = text[...].unicodeScalars
+      self.text = text
+      rest = text.unicodeScalars.makeIterator()
     }
 
     mutating func next() -> TextLine? {
-      while !rest.isEmpty, !Task.isCancelled {
-        let line: Substring.UnicodeScalarView = rest.prefix { !$0.endsLine }
-        rest = rest[line.endIndex...]
-        rest = rest.dropFirst(rest.starts(with: "\r\n".unicodeScalars) ? 2 : 1)
-        number += 1
-        let content: Substring.UnicodeScalarView = line.drop(while: \.separatesWords)
-        // A row of a table may begin with an empty cell.
-        let isComment: Bool =
-          content.first == "#"
-          || content.first == ";" && !(hasSemicolonColumns && content.startIndex == line.startIndex)
-        let isRule: Bool = content.allSatisfy { $0.separatesWords || "-=,;|+\"".unicodeScalars.contains($0) }
+      if Task.isCancelled { return nil }
+      while offset < text.utf8.count {
+        let start = offset
+        var (isBlank, isComment, isRule) = (true, false, true)
+        var scalar = rest.next()
+        while let current = scalar, !current.endsLine {
+          if isRule, !current.separatesWords {
+            // A row of a table may begin with an empty cell.
+            if isBlank { isComment = current == "#" || current == ";" && !(hasSemicolonColumns && offset == start) }
+            (isBlank, isRule) = (false, current.isInRule)
+          }
+          offset += UTF8.width(current)
+          scalar = rest.next()
+        }
+        let end = offset
+        if let scalar { offset += UTF8.width(scalar) }
+        if !(start == end && lastLineBreak == "\r" && scalar == "\n") { number += 1 }
+        lastLineBreak = scalar
         if isComment || isRule { continue }
-        return TextLine(number: number, whole: Substring(line))
+        return TextLine(number: number, whole: String(Substring(text.utf8.prefix(end).dropFirst(start)))[...])
       }
       return nil
     }
@@ -40,17 +53,28 @@ struct TextLine: Sendable {
   let number: Int
   /// The line with a comment at its end, if it has one.
   let whole: Substring
-
   /// The text before `#`, without the white space around it.
-  var content: Substring { Substring(whole.unicodeScalars.prefix { $0 != "#" }.trimming(while: \.separatesWords)) }
+  let content: Substring
+
+  init(number: Int, whole: Substring) {
+    self.number = number
+    self.whole = whole
+    let text = Substring(whole.utf8.prefix { $0 != UInt8(ascii: "#") })
+    content = Substring(text.unicodeScalars.trimming(while: \.separatesWords))
+  }
 
   /// The words of `content` between white space, commas and semicolons, without double quotes.
   var words: some Sequence<String> {
-    func separates(_ scalar: Unicode.Scalar) -> Bool { scalar.separatesWords || scalar == "," || scalar == ";" }
-    return sequence(state: whole.unicodeScalars) { rest in
-      let word: Substring.UnicodeScalarView = rest.drop(while: separates).prefix { !separates($0) && $0 != "#" }
-      rest = rest[word.endIndex...]
-      return word.isEmpty ? nil : String(Substring(word.trimming { $0 == "\"" }))
+    sequence(state: String(content).unicodeScalars.makeIterator()) { rest in
+      var word: [UInt8] = []
+      while let scalar = rest.next() {
+        if !scalar.separatesWords, scalar != ",", scalar != ";" {
+          UTF8.encode(scalar) { word.append($0) }
+        } else if !word.isEmpty {
+          break
+        }
+      }
+      return word.isEmpty ? nil : String(decoding: word.trimming { $0 == UInt8(ascii: "\"") }, as: UTF8.self)
     }
   }
 
@@ -70,5 +94,9 @@ struct TextLine: Sendable {
 extension Unicode.Scalar {
   fileprivate var endsLine: Bool {
     ("\n"..."\r").contains(self) || self == "\u{85}" || self == "\u{2028}" || self == "\u{2029}"
+  }
+
+  fileprivate var isInRule: Bool {
+    self == "-" || self == "=" || self == "," || self == ";" || self == "|" || self == "+" || self == "\""
   }
 }
