@@ -83,6 +83,7 @@ import Testing
     arguments: [
       ("service=dkron domain=Example", "_dkron._tcp.example"),
       ("service=_dkron proto=_udp domain=example.", "_dkron._udp.example"),
+      ("service=serf_lab.site proto=tcp.dc1 domain=example", "_serf_lab.site._tcp.dc1.example"),
     ])
   func serviceName(options: String, name: String) async throws {
     let dns = ScriptedDNSClient()

@@ -22,10 +22,12 @@ import Testing
     """
 
   @Test(
-    "One address of the requested type is found for each matching Linode, and only vpc=true needs a second list",
+    "One address of the requested type is found for each matching Linode, and only VPCs need a second list",
     arguments: [
       ("", ["192.168.130.1"], 1), ("address_type=public_v4", ["203.0.113.1", "203.0.113.2"], 1),
       ("address_type=public_v6", ["2001:db8::1"], 1), ("vpc=true", ["10.0.0.1", "10.0.0.2"], 2),
+      ("address_type=vpc_v4", ["10.0.0.1", "10.0.0.2"], 2), ("vpc=true subnet=192.168.0.0/16", ["192.168.130.1"], 2),
+      ("address_type=vpc_v4 subnet=192.168.0.0/16", [], 2),
     ])
   func addresses(options: String, expected: [String], requestCount: Int) async throws {
     let transport = ScriptedTransport { .text(200, $0.url.contains("/vpcs/") ? Self.vpcAddresses : Self.linodes) }

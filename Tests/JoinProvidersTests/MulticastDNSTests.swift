@@ -27,6 +27,38 @@ import Testing
     #expect(pages.first?.seeds.first?.name == "a")
   }
 
+  @Test(
+    "A service may have any labels, and dots at the ends of the service and the domain do not matter",
+    arguments: [
+      ("service=consul", "consul.local"), ("service=_consul", "_consul.local"),
+      ("service=_serf_lab.site.example._tcp", "_serf_lab.site.example._tcp.local"),
+      ("service=_a._sub._http._tcp.", "_a._sub._http._tcp.local"), ("service=_a._sctp", "_a._sctp.local"),
+      ("service=.jobs. domain=.lab.local.", "jobs.lab.local"), ("service=jobs domain=1", "jobs.1"),
+    ])
+  func serviceNames(options: String, name: String) async throws {
+    let response = ["\(name) PTR a.\(name)", "a.\(name) SRV 0 0 8946 a.local", "a.local A 10.0.0.1"]
+    let lookup = ProviderLookup(dns: ScriptedDNSClient(multicastResponses: [response]))
+    let pages = try await lookup.run("provider=mdns \(options)", ScriptedTransport())
+    #expect(pages.addresses == ["10.0.0.1:8946"] && pages.flatMap(\.warnings) == [])
+    #expect(pages.first?.seeds.first?.name == "a")
+  }
+
+  @Test(
+    "If nothing is found, a service that does not end in a protocol causes a warning",
+    arguments: [("dkron", 1), ("_dkron._tcp.local", 1), ("_dkron._TCP", 0)])
+  func unusualService(service: String, warningCount: Int) async throws {
+    let lookup = ProviderLookup(dns: ScriptedDNSClient(multicastResponses: []))
+    let pages = try await lookup.run("provider=mdns service=\(service)", ScriptedTransport())
+    #expect(pages.flatMap(\.warnings).count == warningCount)
+  }
+
+  @Test(
+    "A service with an empty or overlong label is refused",
+    arguments: [".", "a..b", "_" + repeatElement("a", count: 63).joined()])
+  func invalidService(service: String) {
+    #expect(throws: DiscoveryError.self) { try ProviderLookup().resolve("provider=mdns service=\(service)") }
+  }
+
   @Test("Records that are missing in a response are asked for")
   func missingRecords() async throws {
     let dns = ScriptedDNSClient(multicastResponses: [[Self.pointer], [Self.service], ["a.local A 10.0.0.1"]])

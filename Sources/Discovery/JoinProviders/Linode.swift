@@ -18,15 +18,23 @@ enum Linode: DiscoveryProvider {
   static let tagName = ProviderOption.text("tag_name", "The tag of the Linodes. Default: any.")
   static let apiToken = ProviderOption.secret("api_token", "A token with the scope linodes:read_only.")
     .required.environment("LINODE_TOKEN")
-  static let addressType = ProviderOption<AddressType>.addressType
+  static let addressType: ProviderOption<AddressType> = {
+    let common = ProviderOption<AddressType>.addressType
+    var spec: OptionSpec = common.spec
+    spec.choices.append(vpcAddressType)
+    spec.expectation = "one of \(spec.choices.joined(separator: ", "))"
+    return ProviderOption(spec) { $0 == vpcAddressType ? .privateV4 : common.parse($0) }
+  }()
   static let vpc = ProviderOption.flag(
     "vpc", "Whether to prefer addresses in VPCs to other private ones. Then the token also needs ips:read_only.")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.linode.com/")
     .apiPath("v4").apiPath("v4beta").environment("LINODE_URL")
   static let tls: TLSSettings = TLSSettings(additionalRoots: "LINODE_CA")
 
+  /// The `addr_type` for private IPv4 addresses in VPCs only.
+  private static let vpcAddressType: String = "vpc_v4"
   private static let credentialsRemedy =
-    "check that api_token is valid and has the scope linodes:read_only, and ips:read_only for vpc=true"
+    "check that api_token is valid and has the scope linodes:read_only, and ips:read_only for addresses in VPCs"
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
@@ -36,8 +44,9 @@ enum Linode: DiscoveryProvider {
     let tag = options[tagName]
     let filter = try MachineFilter(options, addressType: addressType)
 
+    let usesOnlyVPCs: Bool = options[ProviderOption(addressType.spec) { $0 == vpcAddressType }] == true
     var vpcAddresses: [Int: [String]] = [:]
-    if try options.require(vpc) {
+    if try options.require(vpc) || usesOnlyVPCs {
       try await readList(of: VPCAddress.self, at: "v4/vpcs/ips", options, in: context) { rows in
         for row in rows.elements where row.active { vpcAddresses[row.linodeID, default: []].append(row.address) }
       }
@@ -51,7 +60,8 @@ enum Linode: DiscoveryProvider {
         }
         guard linode.region == region ?? linode.region else { return .skipped("in another region") }
         guard linode.status == "running" else { return .skipped("not running") }
-        let addresses: [IPAddress] = IPAddress.all(in: linode.ipv4 + [linode.ipv6])
+        if usesOnlyVPCs, vpcAddresses[linode.id] == nil { return .skipped("without an address in a VPC") }
+        let addresses: [IPAddress] = usesOnlyVPCs ? [] : IPAddress.all(in: linode.ipv4 + [linode.ipv6])
         // A VPC can use any range of addresses.
         return filter.result(
           name: linode.label,

@@ -13,6 +13,15 @@ struct AzureOptionTests {
     #expect(pages.flatMap(\.warnings) == ["secret_acccess_key is misspelled: write secret_access_key"])
   }
 
+  @Test(
+    "The option for telemetry may have any value, and causes a warning if it asks for telemetry",
+    arguments: [("false", 0), ("no", 0), ("\"\"", 0), ("true", 1)])
+  func telemetry(value: String, warningCount: Int) async throws {
+    let entry = "\(FakeAzure.entryWithSecret) msft_telemetry_opt_in=\(value)"
+    let pages = try await ProviderLookup().run(entry, FakeAzure().transport)
+    #expect(pages.addresses == ["10.0.0.1"] && pages.flatMap(\.warnings).count == warningCount)
+  }
+
   /// Settings that select a cloud, and the hosts that a lookup must then use.
   struct CloudSelection: Sendable {
     var options = ""

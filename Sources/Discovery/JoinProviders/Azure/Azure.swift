@@ -11,6 +11,7 @@ enum Azure: DiscoveryProvider {
     options: [
       tagName.spec, tagValue.spec, tagOn.spec, resourceGroup.spec, scaleSet.spec, subscriptionID.spec, tenantID.spec,
       clientID.spec, clientSecret.spec, addressType.spec, environment.spec, authorityHost.spec, endpoint.spec,
+      telemetry.spec,
     ] + MachineFilter.options + tls.specs,
     rules: [
       .requiredUnless("tag_name", anyOf: ["tag.", "vm_scale_set"]), .together(["tag_name", "tag_value"]),
@@ -57,6 +58,8 @@ enum Azure: DiscoveryProvider {
   ).environment("AZURE_AUTHORITY_HOST").expecting("a host, or an https URL such as https://login.microsoftonline.us")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
     "endpoint", "The base URL of the Azure Resource Manager. Default: that of the cloud.")
+  static let telemetry = ProviderOption.text(
+    "msft_telemetry_opt_in", "Has no effect, because no telemetry is sent. Entries for go-discover may contain it.")
   static let tls: TLSSettings = TLSSettings()
 
   /// The misspelling of `secret_access_key` in an example of Dkron's documentation. Users copy it, so it is valid.
@@ -68,6 +71,9 @@ enum Azure: DiscoveryProvider {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     if options.keyInEntry(of: clientSecret) == misspelledKey {
       try await report(SeedPage(warnings: ["\(misspelledKey) is misspelled: write secret_access_key"]))
+    }
+    if options[telemetry].flatMap(GoBool.parse) == true {
+      try await report(SeedPage(warnings: ["\(telemetry.spec.key) has no effect: no telemetry is sent; leave it out"]))
     }
     let client = try await AzureClient(options, in: context)
     var search = try AzureSearch(options, client: client)

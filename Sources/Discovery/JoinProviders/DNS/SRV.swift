@@ -8,29 +8,29 @@ enum SRV: DiscoveryProvider {
     options: [service.spec, domain.spec, transport.spec, NameLookup.resolver.spec],
     example: "provider=srv service=dkron domain=example.com", rowNoun: "record")
 
-  static let service = label("service", "The name of the service, for example dkron.").required
+  static let service = labels("service", "The name of the service, for example dkron.").required
   static let domain = ProviderOption<DNSName>.domainName("domain", "The domain of the service.").required
-  static let transport = label("proto", "The protocol of the service.", default: "tcp")
+  static let transport = labels("proto", "The protocol of the service.", default: "tcp")
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let labels = [try options.require(service), try options.require(transport)]
+    let labels: [String] = try options.require(service) + options.require(transport)
     let domain: DNSName = try options.require(domain)
     let name: DNSName = DNSName(labels: labels + domain.labels, isAbsolute: domain.isAbsolute)
     try await NameLookup(options, provider: declaration.name, in: context).reportServices(of: name, to: report)
   }
 
-  /// Creates an option for a label that begins with an underscore, which the entry may leave out.
-  private static func label(_ key: String, _ summary: String, default defaultValue: String? = nil)
-    -> ProviderOption<String>
+  /// Creates an option for one or more labels. The first begins with an underscore, which the entry may leave out.
+  private static func labels(_ key: String, _ summary: String, default defaultValue: String? = nil)
+    -> ProviderOption<[String]>
   {
     ProviderOption(
       OptionSpec(
-        key: key, summary: summary, default: defaultValue, expecting: "letters, digits, hyphens and underscores")
+        key: key, summary: summary, default: defaultValue, expecting: "letters, digits, hyphens, underscores and dots")
     ) { text in
-      let label = (text.hasPrefix("_") ? text.dropFirst() : text[...]).lowercased()
-      return label.replacing("_", with: "a").isDNSLabel ? "_\(label)" : nil
+      let labels: [String]? = DNSName(text.hasPrefix("_") ? text : "_\(text)")?.labels
+      return labels?.allSatisfy { $0 != "_" && $0.replacing("_", with: "a").isDNSLabel } == true ? labels : nil
     }
   }
 }

@@ -8,22 +8,16 @@ enum MulticastDNS: DiscoveryProvider {
     options: [service.spec, domain.spec, v4.spec, v6.spec], example: "provider=mdns service=_dkron._tcp",
     defaultTimeout: .seconds(5), rowNoun: "service instance")
 
-  static let service = ProviderOption<DNSName>(
-    OptionSpec(
-      key: "service", summary: "The service, for example _dkron._tcp.",
-      expecting: "a service with its protocol, such as _dkron._tcp")
-  ) { text in
-    // A final dot is allowed, and so are the subtypes of a service: _printer._sub._http._tcp.
-    text.wholeMatch(of: /(_[^.]+\._sub\.)?_[^.]+\._(tcp|udp)\.?/.ignoresCase()) == nil ? nil : DNSName(text)
-  }.required
-  static let domain = ProviderOption<DNSName>.domainName("domain", "The domain of the service.", default: "local")
+  static let service = name("service", "The service, for example _dkron._tcp.").required
+  static let domain = name("domain", "The domain of the service.", default: "local")
   static let v4 = ProviderOption.flag("v4", "Whether to use IPv4 addresses.", default: true)
   static let v6 = ProviderOption.flag("v6", "Whether to use IPv6 addresses.", default: true)
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let service = DNSName(labels: try options.require(service).labels + (try options.require(domain)).labels)
+    let serviceType: DNSName = try options.require(service)
+    let service = DNSName(labels: serviceType.labels + (try options.require(domain)).labels)
     let families = (options[v4] == true ? [IPAddress.Family.v4] : []) + (options[v6] == true ? [.v6] : [])
     if families.isEmpty { throw options.error("v4 and v6 are both false", remedy: "leave one of them out") }
 
@@ -51,6 +45,22 @@ enum MulticastDNS: DiscoveryProvider {
         remedy: "check the network interfaces of this machine")
     }
     if let reportError { throw reportError }
-    try await report(results.remainder)
+    var page: SeedPage = results.remainder
+    if results.isEmpty, !["_tcp", "_udp"].contains(serviceType.labels.last) {
+      page.warnings.append(
+        "no machine announces \(UntrustedText.excerpt("\(service)")); most services end in a protocol, as in "
+          + "service=_dkron._tcp")
+    }
+    try await report(page)
+  }
+
+  /// Creates an option for a part of the service's name. Programs announce any labels, not only those of RFC 6763.
+  private static func name(
+    _ key: String, _ summary: String, default defaultValue: String? = nil
+  ) -> ProviderOption<DNSName> {
+    let spec = OptionSpec(
+      key: key, summary: summary, placeholder: "NAME", default: defaultValue,
+      expecting: "a name with 1 to 63 bytes between its dots")
+    return ProviderOption(spec) { DNSName(String($0.trimming { $0 == "." })) }
   }
 }

@@ -71,6 +71,9 @@ struct MulticastResults {
     return page
   }
 
+  /// Whether no response has named an instance of the service.
+  var isEmpty: Bool { names.isEmpty }
+
   /// The questions for the records that are still missing.
   var openQuestions: [DNSQuestion] {
     namesWithoutEndpoint.map { DNSQuestion($0, .srv) }
