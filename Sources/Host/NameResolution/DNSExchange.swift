@@ -6,9 +6,14 @@ internal import NIOPosix
 
 /// One question to one name server.
 struct DNSExchange: Sendable {
+  /// A message with its size in bytes.
+  private typealias Response = (message: DNSMessage, size: Int)
+
   /// The maximum size of a response over UDP, in bytes. Networks may drop larger packets
   /// (https://www.dnsflagday.net/2020/).
   private static let datagramLimit: UInt16 = 1232
+  /// The same limit without EDNS (RFC 1035, section 2.3.4).
+  private static let plainDatagramLimit: Int = 512
   /// The names of some response codes (RFC 1035, section 4.1.1).
   private static let codeNames: [UInt8: String] = [1: "FORMERR", 2: "SERVFAIL", 4: "NOTIMP", 5: "REFUSED"]
 
@@ -30,20 +35,24 @@ struct DNSExchange: Sendable {
     self.usesEDNS = usesEDNS
   }
 
-  /// Returns the records of the response. Throws `notFound` if none of them has the type of the question.
-  func records() async throws(NameResolutionError.Reason) -> [DNSRecord] {
-    var response = try await responseOverUDP()
+  /// Returns the answer. Throws `notFound` if it is complete, and none of its records has the type of the question.
+  func answer() async throws(NameResolutionError.Reason) -> DNSAnswer {
+    let datagram: Response = try await responseOverUDP()
+    var response: DNSMessage = datagram.message
+    let isLong: Bool = datagram.size > Self.plainDatagramLimit || response.flags.contains(.truncated)
     if response.flags.contains(.truncated) {
       do throws(NameResolutionError.Reason) {
-        response = try await responseOverTCP()
+        response = try await responseOverTCP().message
       } catch {
-        // Some of the records are better than none.
-        guard error != .cancelled, response.records.contains(where: isAnswer) else { throw error }
+        if error == .cancelled { throw error }
       }
     }
+    let isTruncated: Bool = response.flags.contains(.truncated)
+    let records: [DNSRecord] = response.records.contains(where: isAnswer) ? response.records : []
     let nameError: UInt8 = 3
     switch response.responseCode {
-    case 0 where response.records.contains(where: isAnswer): return response.records
+    case 0 where isTruncated || !records.isEmpty:
+      return DNSAnswer(name: question.name, server: server, records: records, isLong: isLong, isTruncated: isTruncated)
     case 0, nameError: throw .notFound
     case let code: throw .failed("the name server \(server) answered with \(Self.codeNames[code] ?? "code \(code)")")
     }
@@ -60,7 +69,7 @@ struct DNSExchange: Sendable {
 
   // MARK: - Sockets
 
-  private func responseOverUDP() async throws(NameResolutionError.Reason) -> DNSMessage {
+  private func responseOverUDP() async throws(NameResolutionError.Reason) -> Response {
     // The system drops packets from other addresses, because the socket is connected.
     try await response { address, eventLoop, end in
       let connection: NIOAsyncChannel<AddressedEnvelope<ByteBuffer>, ByteBuffer> =
@@ -76,7 +85,7 @@ struct DNSExchange: Sendable {
     }
   }
 
-  private func responseOverTCP() async throws(NameResolutionError.Reason) -> DNSMessage {
+  private func responseOverTCP() async throws(NameResolutionError.Reason) -> Response {
     try await response { address, eventLoop, end in
       let connection: NIOAsyncChannel<ByteBuffer, ByteBuffer> =
         try await ClientBootstrap(group: eventLoop).connect(to: address) { Self.wrap($0, until: end) }
@@ -98,8 +107,8 @@ struct DNSExchange: Sendable {
   /// Runs `body`, which opens a socket and returns the response, or nil if the socket is closed first. The future that
   /// `body` gets is fulfilled at the deadline and on cancellation, and then closes the socket.
   private func response(
-    _ body: (SocketAddress, any EventLoop, EventLoopFuture<Void>) async throws -> DNSMessage?
-  ) async throws(NameResolutionError.Reason) -> DNSMessage {
+    _ body: (SocketAddress, any EventLoop, EventLoopFuture<Void>) async throws -> Response?
+  ) async throws(NameResolutionError.Reason) -> Response {
     guard case .address(let address) = server.host else { throw .failed("\(server) is not an IP address") }
     let eventLoop = MultiThreadedEventLoopGroup.singleton.any()
     let end = eventLoop.makePromise(of: Void.self)
@@ -137,12 +146,12 @@ struct DNSExchange: Sendable {
   }
 
   /// Decodes a packet; nil if it is not the response to the query.
-  private func decode(_ packet: ByteBuffer) -> DNSMessage? {
+  private func decode(_ packet: ByteBuffer) -> Response? {
     guard let message = DNSMessage(Array(packet.readableBytesView), includesZeroTTL: true), message.id == query.id,
       message.flags.contains(.response),
       // Some servers do not repeat the question in an error response.
       message.questions == query.questions || message.questions.isEmpty && message.responseCode != 0
     else { return nil }
-    return message
+    return (message, packet.readableBytes)
   }
 }

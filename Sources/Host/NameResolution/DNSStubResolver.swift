@@ -11,10 +11,21 @@ package struct DNSStubResolver: DNSClient {
     self.files = files
   }
 
-  /// Returns the records in the response of the first name server that answers.
+  /// Returns the records in the response of the first name server that answers. If that response is truncated and
+  /// TCP fails, returns the records that have arrived, and warns through `PartialResults`.
   package func records(
     for question: DNSQuestion, from server: HostPort?, timeout: Duration
   ) async throws(NameResolutionError) -> [DNSRecord] {
+    let answer: DNSAnswer = try await answer(to: question, from: server, timeout: timeout)
+    await answer.warnIfTruncated()
+    if answer.records.isEmpty { throw NameResolutionError(name: "\(question.name)", reason: DNSAnswer.emptyFailure) }
+    return answer.records
+  }
+
+  /// Returns the answer for the first name that exists in the search domains.
+  func answer(
+    to question: DNSQuestion, from server: HostPort?, timeout: Duration
+  ) async throws(NameResolutionError) -> DNSAnswer {
     let deadline = NIODeadline.now() + TimeAmount(timeout)
     do throws(NameResolutionError.Reason) {
       let configuration =
@@ -22,7 +33,7 @@ package struct DNSStubResolver: DNSClient {
       var failure = NameResolutionError.Reason.notFound
       for name in configuration.candidates(for: question.name) {
         do throws(NameResolutionError.Reason) {
-          return try await records(for: DNSQuestion(name, question.type), using: configuration, until: deadline)
+          return try await answer(to: DNSQuestion(name, question.type), using: configuration, until: deadline)
         } catch {
           switch error {
           case .notFound: continue
@@ -38,11 +49,12 @@ package struct DNSStubResolver: DNSClient {
     }
   }
 
-  /// Asks the name servers in turn until one answers.
-  private func records(
-    for question: DNSQuestion, using configuration: ResolverConfiguration, until deadline: NIODeadline
-  ) async throws(NameResolutionError.Reason) -> [DNSRecord] {
+  /// Asks the name servers in turn until one answers with records, or else returns a truncated answer without any.
+  private func answer(
+    to question: DNSQuestion, using configuration: ResolverConfiguration, until deadline: NIODeadline
+  ) async throws(NameResolutionError.Reason) -> DNSAnswer {
     var failure = NameResolutionError.Reason.timedOut
+    var emptyAnswer: DNSAnswer?
     for attempt in 1...configuration.attempts {
       for server in configuration.servers where NIODeadline.now() < deadline {
         let exchange = DNSExchange(
@@ -50,12 +62,15 @@ package struct DNSStubResolver: DNSClient {
           // Some old servers and firewalls accept only queries without EDNS.
           usesEDNS: attempt == 1)
         do throws(NameResolutionError.Reason) {
-          return try await exchange.records()
+          let answer: DNSAnswer = try await exchange.answer()
+          if !answer.records.isEmpty { return answer }
+          emptyAnswer = answer
         } catch {
           if error == .notFound || error == .cancelled { throw error }
           failure = error
         }
       }
+      if let emptyAnswer { return emptyAnswer }
     }
     throw failure
   }

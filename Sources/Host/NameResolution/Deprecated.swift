@@ -7,7 +7,9 @@ extension SystemResolver {
   @available(*, deprecated, message: "use Discovery from PeerDiscovery, which resolves names")
   @_disfavoredOverload
   public convenience init(clock: any Clock<Duration> = ContinuousClock()) {
-    self.init(clock: clock, threads: Self.threadCount, lookup: Self.getAddresses)
+    self.init(
+      clock: clock, threads: Self.threadCount, dns: DNSStubResolver(files: DetachedFileSystem.local),
+      lookup: Self.getAddresses)
   }
 }
 

@@ -7,7 +7,8 @@ internal import Synchronization
 ///
 /// `getaddrinfo` blocks and cannot be cancelled. A lookup that exceeds its deadline continues in the background, and
 /// later callers with the same query wait for it. Lookups for IPv4, for IPv6 and for both families have separate
-/// threads, since some name servers never answer queries for one of the families.
+/// threads, since some name servers never answer queries for one of the families. A lookup for both families also
+/// finds a name with many addresses if TCP to the name servers is blocked.
 @_documentation(visibility: internal)
 public final class SystemResolver: NameResolver {
   /// The addresses of a name, or the reason why they are unknown.
@@ -38,18 +39,23 @@ public final class SystemResolver: NameResolver {
   static let threadCount: Int = 8
 
   private let clock: any Clock<Duration>
+  private let fallback: LongAnswerFallback?
   private let lookup: Lookup
   private let pools: [IPAddress.Family?: ThreadPool]
   private let state = Mutex(State())
 
   /// Creates a resolver that uses `getaddrinfo`.
   package convenience init() {
-    self.init(clock: ContinuousClock(), threads: Self.threadCount, lookup: Self.getAddresses)
+    self.init(
+      clock: ContinuousClock(), threads: Self.threadCount, dns: DNSStubResolver(files: DetachedFileSystem.local),
+      lookup: Self.getAddresses)
   }
 
   /// Creates a resolver with another lookup function. Each of the three kinds of lookup has up to `threads` threads.
-  package init(clock: any Clock<Duration>, threads: Int, lookup: @escaping Lookup) {
+  /// `dns` gets the long answers that the function misses.
+  package init(clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup) {
     self.clock = clock
+    fallback = dns.map { LongAnswerFallback(dns: $0, clock: clock) }
     self.lookup = lookup
     pools = [nil: ThreadPool(limit: threads), .v4: ThreadPool(limit: threads), .v6: ThreadPool(limit: threads)]
   }
@@ -60,7 +66,12 @@ public final class SystemResolver: NameResolver {
   ) async throws(NameResolutionError) -> [IPAddress] {
     do {
       let query: Query = Query(name: name, family: family)
-      let answer: Answer? = try await withTimeLimit(timeout, clock: clock) { await self.answer(to: query) }
+      let answer: Answer? = try await withTimeLimit(timeout, clock: clock) {
+        guard family == nil, let fallback = self.fallback, let name = DNSName(name) else {
+          return await self.answer(to: query)
+        }
+        return await fallback.addresses(of: name, timeout: timeout) { await self.answer(to: query) }
+      }
       return Self.interleaved(try (answer ?? .failure(.timedOut)).get())
     } catch {
       let reason: NameResolutionError.Reason = error as? NameResolutionError.Reason ?? .cancelled

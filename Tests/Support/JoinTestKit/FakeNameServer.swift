@@ -1,8 +1,9 @@
+internal import JoinPrimitives
 internal import NIOCore
 internal import NIOPosix
 
-/// Runs `body` with the port of a name server on 127.0.0.1. It uses only UDP, and answers each query with the packets
-/// that `respond` returns.
+/// Runs `body` with the port of a name server at `ownAddress`. It uses only UDP, and answers each query with the
+/// packets that `respond` returns.
 package func withFakeNameServer<Result>(
   answering respond: @escaping @Sendable ([UInt8]) -> [[UInt8]], _ body: (UInt16) async throws -> Result
 ) async throws -> Result {
@@ -10,7 +11,7 @@ package func withFakeNameServer<Result>(
     .channelInitializer { channel in
       channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(Responder(respond)) }
     }
-    .bind(host: "127.0.0.1", port: 0).get()
+    .bind(host: "\(ownAddress)", port: 0).get()
   let result: Swift.Result<Result, any Error>
   do {
     result = .success(try await body(UInt16(channel.localAddress?.port ?? 0)))

@@ -97,25 +97,33 @@ public struct DiscoverySession: Sendable {
     _ lookup: Lookup, timeLimit: Duration, collector: ResultCollector,
     report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> DiscoveryError? {
-    do throws(DiscoveryError) {
-      try await lookup.run(timeLimit) { page throws(DiscoveryError) in
-        if Task.isCancelled { throw lookup.cancellationError }
-        let newPage = try collector.add(page)
-        do {
-          try await report(newPage)
-        } catch is CancellationError {
-          throw lookup.cancellationError
-        } catch {
-          let error = lookup.processingError(error)
-          collector.stop(error)
-          throw error
-        }
-        // The provider ends its search when `report` throws.
-        if collector.isComplete { throw lookup.cancellationError }
+    @Sendable func accept(_ page: SeedPage) async throws(DiscoveryError) {
+      if Task.isCancelled { throw lookup.cancellationError }
+      let newPage = try collector.add(page)
+      do {
+        try await report(newPage)
+      } catch is CancellationError {
+        throw lookup.cancellationError
+      } catch {
+        let error = lookup.processingError(error)
+        collector.stop(error)
+        throw error
       }
-      return nil
-    } catch {
-      return collector.isComplete ? nil : error
+      // The provider ends its search when `report` throws.
+      if collector.isComplete { throw lookup.cancellationError }
+    }
+    @Sendable func warn(_ warning: String) async {
+      var page = SeedPage(warnings: [UntrustedText.excerpt(warning, limit: 500)])
+      page.isPartial = true
+      try? await accept(page)
+    }
+    return await PartialResults.$warn.withValue(warn) {
+      do throws(DiscoveryError) {
+        try await lookup.run(timeLimit, accept)
+        return nil
+      } catch {
+        return collector.isComplete ? nil : error
+      }
     }
   }
 }

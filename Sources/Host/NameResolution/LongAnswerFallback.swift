@@ -1,0 +1,74 @@
+internal import JoinPrimitives
+internal import LocalSystem
+
+/// Asks the name servers directly for a name with so many addresses that `getaddrinfo` needs TCP, which may be blocked.
+///
+/// `getaddrinfo` uses no EDNS by default, and drops a truncated answer. Depending on how TCP fails, it then reports a
+/// temporary failure, reports that the name does not exist, or blocks for minutes.
+struct LongAnswerFallback: Sendable {
+  private enum Event: Sendable {
+    case system(SystemResolver.Answer)
+    case delayEnded, recheckEnded
+    /// The long answers of the name servers; empty if there are none.
+    case direct([DNSAnswer])
+  }
+
+  /// How long `getaddrinfo` may take before the name servers are also asked directly.
+  private static let delay: Duration = .seconds(1)
+  /// How long the direct queries may go on after the name was not found. That result is usually right.
+  private static let recheckTimeout: Duration = .seconds(2)
+
+  let dns: DNSStubResolver
+  let clock: any Clock<Duration>
+
+  /// Returns the answer of `system`, unless that fails or is slow, and the name servers have a long answer. Short
+  /// answers never count, because the machine may be set up to prefer other sources of names.
+  func addresses(
+    of name: DNSName, timeout: Duration, system: @escaping @Sendable () async -> SystemResolver.Answer
+  ) async -> SystemResolver.Answer {
+    await withTaskGroup(of: Event.self) { group in
+      defer { group.cancelAll() }
+      group.addTask { .system(await system()) }
+      group.addTask {
+        try? await clock.sleep(for: Self.delay)
+        return .delayEnded
+      }
+      var failure: NameResolutionError.Reason?
+      var (hasAsked, hasEnded) = (false, false)
+      for await event in group {
+        switch event {
+        case .system(.success(let addresses)): return .success(addresses)
+        case .system(.failure(let reason)):
+          failure = reason
+          guard reason == .notFound else { break }
+          group.addTask {
+            try? await clock.sleep(for: Self.recheckTimeout)
+            return .recheckEnded
+          }
+        case .delayEnded: break
+        case .recheckEnded: hasEnded = true
+        case .direct(let answers) where answers.isEmpty: hasEnded = true
+        case .direct(let answers):
+          for answer in answers { await answer.warnIfTruncated() }
+          let addresses: [IPAddress] = answers.flatMap(\.addresses)
+          return addresses.isEmpty ? .failure(DNSAnswer.emptyFailure) : .success(addresses)
+        }
+        if Task.isCancelled || failure != nil && hasEnded { break }
+        if hasAsked { continue }
+        hasAsked = true
+        group.addTask { .direct(await longAnswers(for: name, timeout: timeout)) }
+      }
+      return .failure(failure ?? .cancelled)
+    }
+  }
+
+  /// Returns the answers for both address families if one of them is long, and otherwise none.
+  private func longAnswers(for name: DNSName, timeout: Duration) async -> [DNSAnswer] {
+    async let v4: DNSAnswer? = try? dns.answer(to: DNSQuestion(name, .a), from: nil, timeout: timeout)
+    async let v6: DNSAnswer? = try? dns.answer(to: DNSQuestion(name, .aaaa), from: nil, timeout: timeout)
+    let answers: [DNSAnswer] = await [v4, v6].compactMap(\.self)
+    // An answer from another search domain may belong to another cluster.
+    let longName: DNSName? = answers.first(where: \.isLong)?.name
+    return answers.filter { $0.name == longName }
+  }
+}
