@@ -49,10 +49,31 @@ struct SidecarTests {
   }
 
   @Test(
+    "Dkron's file may repeat a key that the sidecar does not read, in YAML with a warning",
+    arguments: [
+      ("yml", "encrypt: \(key)\nserver: true\nserver: false", "theirs.yml:3:1: 'server' is already set on line 2"),
+      (
+        "yml", "encrypt: \(key)\ntags:\n  encrypt: a\n  encrypt: b",
+        "theirs.yml:4:3: 'encrypt' is already set on line 3"
+      ),
+      ("json", #"{"server": true, "encrypt": "\#(key)", "server": false, "tags": {"a": "1", "a": "2"}}"#, nil),
+    ] as [(String, String, String?)])
+  func repeatedKey(format: String, dkron: String, warning: String?) throws {
+    var machine = TestMachine.file("membership: sidecar\nsidecar-dkron-config: theirs.\(format)")
+    machine.files["theirs.\(format)"] = dkron
+    let configuration = try machine.load()
+    #expect(configuration[Settings.encrypt]?.reveal() == Self.key)
+    let expected = warning.map { ["\($0); keep one of the two, or Dkron 3.2 and later ignore the whole file"] } ?? []
+    #expect(configuration.warnings.filter { $0.hasPrefix("theirs") } == expected)
+  }
+
+  @Test(
     "A mistake in Dkron's file is an error with its place",
     arguments: [
       (nil, "dkron.yml:2:23: theirs.yml does not exist; correct sidecar-dkron-config"),
       ("encrypt: canary!", "theirs.yml:1:10: "), ("- a", "theirs.yml:1:1: expected keys with values"),
+      ("encrypt: canary\nencrypt: canary", "theirs.yml:2:1: 'encrypt' is already set on line 1"),
+      ("a: 1\na: 2\nBind-Addr: a\nBind-Addr: b", "theirs.yml:4:1: 'Bind-Addr' is already set on line 3"),
     ] as [(String?, String)])
   func mistakes(dkron: String?, expected: String) {
     let error = machine("", dkron: dkron).errorText

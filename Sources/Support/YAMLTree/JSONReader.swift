@@ -12,15 +12,17 @@ package struct JSONReader {
   private var column = 1
   private var tree: YAMLTreeBuilder
 
-  /// Returns the root of a JSON text.
-  package static func read(_ bytes: [UInt8], valueLimit: Int = YAMLReader.valueLimit) throws(YAMLError) -> YAMLNode {
-    var reader = JSONReader(bytes: SavedText.withoutComments(bytes), valueLimit: valueLimit)
+  /// Returns the root of a JSON text. `uniqueKeys` has the same meaning as for `YAMLReader`.
+  package static func read(
+    _ bytes: [UInt8], valueLimit: Int = YAMLReader.valueLimit, uniqueKeys: Set<String>? = nil
+  ) throws(YAMLError) -> YAMLNode {
+    var reader = JSONReader(bytes: SavedText.withoutComments(bytes), valueLimit: valueLimit, uniqueKeys: uniqueKeys)
     return try reader.read()
   }
 
-  private init(bytes: [UInt8], valueLimit: Int) {
+  private init(bytes: [UInt8], valueLimit: Int, uniqueKeys: Set<String>?) {
     self.bytes = bytes
-    tree = YAMLTreeBuilder(valueLimit: valueLimit)
+    tree = YAMLTreeBuilder(valueLimit: valueLimit, uniqueKeys: uniqueKeys)
   }
 
   private mutating func read() throws(YAMLError) -> YAMLNode {

@@ -18,6 +18,8 @@ struct YAMLTreeBuilder {
 
   /// The maximum number of values, after the expansion of aliases.
   private let countLimit: Int
+  /// The keys of the outermost mapping that must not be repeated, in lower case; nil if no key may be repeated at all.
+  private let uniqueKeys: Set<String>?
   private var containers: [Container] = []
   /// The values that an alias can repeat, by the name of their anchor.
   private var anchors: [String: (node: YAMLNode, keyText: String?)] = [:]
@@ -26,8 +28,9 @@ struct YAMLTreeBuilder {
   private(set) var root: YAMLNode?
 
   /// Creates a builder without values.
-  init(valueLimit: Int) {
+  init(valueLimit: Int, uniqueKeys: Set<String>?) {
     countLimit = valueLimit
+    self.uniqueKeys = uniqueKeys
   }
 
   /// Adds a value, or a key where a mapping expects one. `keyText` is the text of the node in case it is a key,
@@ -65,7 +68,7 @@ struct YAMLTreeBuilder {
   mutating func close() throws(YAMLError) {
     guard let container = containers.popLast() else { return }
     let content: YAMLNode.Content =
-      container.isMapping ? .mapping(try Self.merge(container.fields)) : .sequence(container.items)
+      container.isMapping ? .mapping(try merge(container.fields)) : .sequence(container.items)
     try add(YAMLNode(content, at: container.position), keyText: nil, anchor: container.anchor)
   }
 
@@ -123,11 +126,13 @@ struct YAMLTreeBuilder {
 
   /// Replaces the key `<<` with the fields of the mappings that it refers to (https://yaml.org/type/merge.html). The
   /// mapping's own fields take precedence over the added ones, and earlier mappings over later ones.
-  private static func merge(_ fields: [YAMLField]) throws(YAMLError) -> [YAMLField] {
+  private func merge(_ fields: [YAMLField]) throws(YAMLError) -> [YAMLField] {
     var merged: [YAMLField] = []
     var lineOfKey: [String: Int] = [:]
     for field in fields where field.key != "<<" {
-      if let line = lineOfKey.updateValue(field.position.line, forKey: field.key) {
+      if let line = lineOfKey.updateValue(field.position.line, forKey: field.key),
+        uniqueKeys.map({ containers.isEmpty && $0.contains(field.key.lowercased()) }) ?? true
+      {
         throw YAMLError(
           "'\(YAMLField.excerpt(of: field.key))' is already set on line \(line)", at: field.position,
           remedy: "keep one of the two")

@@ -89,11 +89,14 @@ struct ConfigFile {
     return ConfigurationProblem(at: origin, "\(error)", remedy: remedy)
   }
 
-  /// Returns the root of the file; nil if the file contains only comments and whitespace.
-  func parse() throws(ConfigurationProblem) -> ConfigNode? {
+  var isJSON: Bool { path.lowercased().hasSuffix(".json") }
+
+  /// Returns the root of the file; nil if the file contains only comments and whitespace. With `uniqueKeys`, all other
+  /// keys may be repeated.
+  func parse(uniqueKeys: Set<String>? = nil) throws(ConfigurationProblem) -> ConfigNode? {
     do {
-      let isJSON = path.lowercased().hasSuffix(".json")
-      let root = isJSON ? try JSONReader.read(bytes) : try YAMLReader.read(bytes)
+      let root =
+        try isJSON ? JSONReader.read(bytes, uniqueKeys: uniqueKeys) : YAMLReader.read(bytes, uniqueKeys: uniqueKeys)
       return root.map { ConfigNode($0) { .file(path, $0) } }
     } catch {
       throw ConfigurationProblem(at: .file(path, error.position), error.message, remedy: error.remedy)

@@ -19,8 +19,10 @@ enum FileSource {
   }
 
   /// Returns the keys of a file with their values; nil if it contains only comments and whitespace.
-  static func fields(of file: ConfigFile) throws(ConfigurationProblem) -> [ConfigField]? {
-    guard let root = try file.parse(), !root.isNull else { return nil }
+  static func fields(
+    of file: ConfigFile, uniqueKeys: Set<String>? = nil
+  ) throws(ConfigurationProblem) -> [ConfigField]? {
+    guard let root = try file.parse(uniqueKeys: uniqueKeys), !root.isNull else { return nil }
     guard case .mapping(let fields) = root.content else {
       throw ConfigurationProblem(
         at: root.origin, "expected keys with values, found \(root.kind)", remedy: "write key: value")

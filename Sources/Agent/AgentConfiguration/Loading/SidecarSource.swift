@@ -58,11 +58,23 @@ enum SidecarSource {
           at: origin, "\(FileError(path: path, reason: .notFound))",
           remedy: "correct \(Settings.sidecarDkronConfig.key)")
       }
-      let fields: [ConfigField] = try FileSource.fields(of: file)?.filter { !$0.value.isEmpty } ?? []
-      return Dictionary(fields.map { ($0.key.lowercased(), $0.value) }) { $1 }
+      let usedKeys: Set<String> = [Settings.encrypt.key, Settings.bindAddress.key]
+      let fields: [ConfigField] = try FileSource.fields(of: file, uniqueKeys: usedKeys) ?? []
+      warnOfRepeatedKey(in: file, &context)
+      return Dictionary(fields.filter { !$0.value.isEmpty }.map { ($0.key.lowercased(), $0.value) }) { $1 }
     } catch {
       context.problems.append(error)
       return [:]
+    }
+  }
+
+  /// Warns if a YAML file that is otherwise valid repeats a key. Dkron then starts without the file's key and address.
+  /// In JSON, it takes the last value.
+  private static func warnOfRepeatedKey(in file: ConfigFile, _ context: inout ConfigurationContext) {
+    do {
+      if !file.isJSON { _ = try file.parse() }
+    } catch {
+      context.warnings.append("\(error), or Dkron 3.2 and later ignore the whole file")
     }
   }
 }
