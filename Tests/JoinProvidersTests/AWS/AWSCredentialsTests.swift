@@ -122,7 +122,7 @@ struct AWSCredentialsTests {
         [:], "role_arn = arn:aws:iam::1:role/x\nsource_profile = y\n",
         "profile y, the source_profile of profile default, does not exist"
       ),
-      ([:], "sso_session = x\nsso_role_name = r\n", "sso_start_url is missing in profile default"),
+      ([:], "sso_session = x\nsso_role_name = r\n[sso-session x]\n", "sso_start_url is missing in profile default"),
       ([:], "aws_access_key_id = AK\n", "aws_access_key_id in profile default is given without aws_secret_access_key"),
     ])
   func invalid(variables: [String: String], profile: String, message: String) async throws {

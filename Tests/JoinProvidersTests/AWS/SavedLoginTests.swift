@@ -7,6 +7,7 @@ struct SavedLoginTests {
   private static let entry = "provider=aws profile=ops region=eu-north-1 tag.dkron=server"
   private static let role = "[profile ops]\nsso_account_id = 111122223333\nsso_role_name = Reader\n"
   private static let portal = "sso_start_url = https://portal.example/start\nsso_region = eu-west-1\n"
+  private static let key = "aws_access_key_id = A\naws_secret_access_key = canary\n"
   private static let session = "\(role)sso_session = work\n[sso-session work]\n\(portal)"
   // The names are the SHA-1 digests of `work` and of the start URL, and the SHA-256 digest of `me`.
   private static let sessionFile = "/h/.aws/sso/cache/e274eeff768c6396088ec6eb091f4bf4d47ab1e0.json"
@@ -68,19 +69,20 @@ struct SavedLoginTests {
     "Without a valid login, the remedy is the command that creates one",
     arguments: [
       (session, [:], 200, "has no saved login", "aws sso login --profile ops"),
-      (role + portal + "aws_access_key_id = A\naws_secret_access_key = canary", [:], 200, "no saved login", "aws sso"),
+      (role + portal + key, [:], 200, "no saved login", "aws sso"),
       (session, [sessionFile: "canary"], 200, "is damaged", "aws sso login --profile ops"),
       (session, [sessionFile: token(until: "2026-11-23T09:00:00UTC")], 200, "has expired", "aws sso login"),
       (session, [sessionFile: token()], 401, "answered 401", "aws sso login"),
       (
         "[profile ops]\nlogin_session = me", [consoleFile: consoleKey(until: "2026-11-23T09:00:00Z")], 200,
-        "has expired", "aws login --profile ops"
+        "has expired", "get-caller-identity --profile ops', or run 'aws login --profile ops"
       ),
     ] as [(String, [String: String], Int, String, String)])
   func missing(config: String, files: [String: String], status: Int, message: String, remedy: String) async throws {
     let error = try #require(await lookup(config, files).failure(Self.entry, transport(portalStatus: status)))
     #expect(error.code == .noCredentials)
     #expect(error.message.contains(message) && error.remedy.contains(remedy), "\(error)")
+    #expect(error.remedy.contains("get-caller-identity") == config.contains("login_session"))
     #expect(!"\(error)".contains("canary"))
   }
 
@@ -93,5 +95,20 @@ struct SavedLoginTests {
     let transport = transport()
     _ = try await lookup.run(Self.entry, transport)
     #expect(transport.requests.map(\.accessKeyID) == ["AKIAPROCESS"])
+  }
+
+  @Test(
+    "A misspelled session is an error, although the profile has other credentials",
+    arguments: [
+      ("sso_session = wrok\n\(key)", "/h/.aws/config does not contain [sso-session wrok]"),
+      ("sso_session = wrok\ncredential_process = /bin/keys\n", "does not contain [sso-session wrok]"),
+      ("sso_session = wrok\n\(portal)", "does not contain [sso-session wrok]"),
+      ("sso_sesion = work\n\(key)", "sso_start_url is missing in profile ops"),
+    ])
+  func misspelledSession(settings: String, message: String) async throws {
+    let (lookup, transport) = (lookup("\(Self.role)\(settings)[sso-session work]\n\(Self.portal)", [:]), transport())
+    let error = try #require(await lookup.failure(Self.entry, transport))
+    #expect(error.code == .configuration && error.message.contains(message), "\(error)")
+    #expect(transport.requests.isEmpty)
   }
 }

@@ -65,9 +65,17 @@ struct AWSProfile: Sendable, CustomStringConvertible {
   /// Whether the credentials file has an access key. Only such a key takes precedence over `credential_process`.
   var hasKeyInCredentialsFile: Bool { files[0].sections["profile \(name)"]?["aws_access_key_id"] != nil }
 
-  /// Returns a setting of the section that `sso_session` names, or else of the profile itself.
-  func ssoSetting(_ key: String) -> String? {
-    self["sso_session"].flatMap { files[1].sections["sso-session \($0)"]?[key]?.reveal() } ?? self[key]
+  /// The settings of the section that `sso_session` names; empty if the profile names none.
+  var ssoSession: [String: Secret] {
+    get throws(DiscoveryError) {
+      guard let name = self["sso_session"] else { return [:] }
+      if let settings = files[1].sections["sso-session \(name)"] { return settings }
+      throw AWS.error(
+        .configuration,
+        "the sso_session of \(self) does not exist: \(files[1].path) does not contain "
+          + "[sso-session \(UntrustedText.excerpt(name, limit: 60))]",
+        remedy: "correct sso_session in \(self), or run 'aws configure sso'")
+    }
   }
 
   /// The profile that `source_profile` names.

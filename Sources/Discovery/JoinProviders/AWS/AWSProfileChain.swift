@@ -103,13 +103,9 @@ struct AWSProfileChain: Sendable, Equatable {
     if !profile.hasKeyInCredentialsFile, let session = profile["login_session"] {
       base = .login(.console(session: session), otherwise: process)
     }
-    do {
-      return try SavedLogin(identityCenterOf: profile).map { .login($0, otherwise: process) } ?? base
-    } catch {
-      // Tools that renew the other credentials keep some of these settings for themselves.
-      if let base { return base }
-      throw error
-    }
+    // Tools that run as credential_process keep some of these settings for themselves.
+    let login: SavedLogin? = try SavedLogin(identityCenterOf: profile, mayBeIncomplete: process != nil)
+    return login.map { .login($0, otherwise: process) } ?? base
   }
 
   private static func error(_ message: String, _ profile: AWSProfile) -> DiscoveryError {

@@ -37,21 +37,28 @@ enum SavedLogin: Sendable, Equatable {
     let roleCredentials: Key<Double>
   }
 
-  /// Reads the settings for Identity Center; nil if the profile names neither an account nor a role there.
-  init?(identityCenterOf profile: AWSProfile) throws(DiscoveryError) {
+  /// Reads the settings for Identity Center; nil if the profile names neither an account nor a role there. With
+  /// `mayBeIncomplete`, it is also nil if another setting is missing.
+  init?(identityCenterOf profile: AWSProfile, mayBeIncomplete: Bool) throws(DiscoveryError) {
     guard profile["sso_account_id"] != nil || profile["sso_role_name"] != nil else { return nil }
+    let settings: [String: Secret] = try profile.ssoSession
     func setting(_ key: String) throws(DiscoveryError) -> String {
-      if let value = profile.ssoSetting(key) { return value }
+      if let value = settings[key]?.reveal() ?? profile[key] { return value }
       throw AWS.error(
         .configuration, "\(key) is missing in \(profile) and in its sso-session", remedy: "run 'aws configure sso'")
     }
-    let startURL: String = try setting("sso_start_url")
-    guard let region = AWSRegion(try setting("sso_region")) else {
-      throw AWS.error(.configuration, "sso_region of \(profile) is invalid", remedy: "run 'aws configure sso'")
+    do throws(DiscoveryError) {
+      let startURL: String = try setting("sso_start_url")
+      guard let region = AWSRegion(try setting("sso_region")) else {
+        throw AWS.error(.configuration, "sso_region of \(profile) is invalid", remedy: "run 'aws configure sso'")
+      }
+      self = .identityCenter(
+        session: profile["sso_session"] ?? startURL, region: region, account: try setting("sso_account_id"),
+        role: try setting("sso_role_name"))
+    } catch {
+      if mayBeIncomplete { return nil }
+      throw error
     }
-    self = .identityCenter(
-      session: profile["sso_session"] ?? startURL, region: region, account: try setting("sso_account_id"),
-      role: try setting("sso_role_name"))
   }
 
   /// Returns the credentials. `origin` is the profile. The error has the code `noCredentials` if the user must log in.
@@ -112,9 +119,10 @@ enum SavedLogin: Sendable, Equatable {
     // Older versions of the AWS tools write `UTC` instead of `Z`.
     let date: Date? = text.flatMap { RFC3339Date.parse($0.replacing("UTC", with: "Z")) }
     guard let date, date <= aws.clockSkew.serviceDate(from: aws.context.wallClock) else { return date }
-    throw AWS.error(
-      .noCredentials, "the saved login of \(origin) has expired",
-      remedy: "renew it with 'aws sts get-caller-identity --\(origin)', or \(remedy(origin))")
+    // Other commands do not renew a token for Identity Center while the CLI still has an access key for the role.
+    let renewal: String =
+      if case .console = self { "renew it with 'aws sts get-caller-identity --\(origin)', or " } else { "" }
+    throw AWS.error(.noCredentials, "the saved login of \(origin) has expired", remedy: renewal + remedy(origin))
   }
 
   private func remedy(_ origin: String) -> String {
