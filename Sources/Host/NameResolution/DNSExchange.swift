@@ -128,6 +128,7 @@ struct DNSExchange: Sendable {
       if let response { return response }
     } catch {
       if let error = error as? IOError, !Task.isCancelled {
+        if Shortage(errno: error.errnoCode) == .descriptors { Shortage.descriptors.note() }
         throw .failed("the name server \(server) cannot be reached: \(String(cString: strerror(error.errnoCode)))")
       }
     }

@@ -28,6 +28,8 @@ extension DNSStubResolver {
       ticks.cancel()
     }
     do throws(NameResolutionError.Reason) {
+      guard let turn = await Self.turns.take() else { throw .cancelled }
+      defer { withExtendedLifetime(turn) {} }
       let sockets = try await MulticastSockets.open(on: MulticastSockets.devices()) {
         continuation.yield(.response($0))
       }

@@ -4,6 +4,9 @@ internal import NIOCore
 
 /// Sends queries to the name servers of this machine over UDP, and over TCP if a response is too long.
 package struct DNSStubResolver: DNSClient {
+  /// Each query needs a socket.
+  static let turns = Turns(.queries, of: "DNS queries")
+
   private let files: any FileSystem
 
   /// Creates a resolver. It reads `/etc/resolv.conf` for each query, so that changes apply at once.
@@ -26,8 +29,10 @@ package struct DNSStubResolver: DNSClient {
   func answer(
     to question: DNSQuestion, from server: HostPort?, timeout: Duration
   ) async throws(NameResolutionError) -> DNSAnswer {
-    let deadline = NIODeadline.now() + TimeAmount(timeout)
     do throws(NameResolutionError.Reason) {
+      guard let turn = await Self.turns.take() else { throw .cancelled }
+      defer { withExtendedLifetime(turn) {} }
+      let deadline = NIODeadline.now() + TimeAmount(timeout)
       let configuration =
         if let server { ResolverConfiguration(server: server) } else { try await systemConfiguration(timeout: timeout) }
       var failure = NameResolutionError.Reason.notFound

@@ -42,7 +42,9 @@ private let systemCreateThread: CreateThread = unsafeBitCast(
 
 /// Replaces the C library's `pthread_create` in this process; see `DispatchThreads`. The numbers are pointers.
 @c(pthread_create)
-public func createThread(_ thread: UInt, _ attributes: UInt, _ function: @convention(c) (UInt) -> UInt, _ argument: UInt) -> CInt {
+public func createThread(
+  _ thread: UInt, _ attributes: UInt, _ function: @convention(c) (UInt) -> UInt, _ argument: UInt
+) -> CInt {
   // Dispatch passes the root queue as the argument, and has no use for the identity of the thread.
   if let pool = DispatchThreads.pool(for: argument), (try? pool.submit { _ = function(argument) }) != nil { return 0 }
   let code: CInt = systemCreateThread(thread, attributes, function, argument)

@@ -38,10 +38,13 @@ enum Runtime {
     let loopCount: Int = isAgent ? 2 : 1
     NIOSingletons.groupLoopCountSuggestion = loopCount
     _ = MultiThreadedEventLoopGroup.singleton
-    // The root queues of serial queues come first, because the others use them. This one runs Dispatch's timers.
-    try? DispatchThreads.reserve(1, for: DispatchQueue(label: "timers", qos: .userInteractive))
-    // One thread is for signals and the main actor, and one for the name lookups of each event loop.
-    try? DispatchThreads.reserve(1 + loopCount, for: DispatchQueue(label: "others"))
+    // Serial queues come first, because the other queues use them: one thread is for signals and the main actor, and
+    // one for the name lookups of each event loop.
+    let serial = DispatchQueue(label: "dkron")
+    try? DispatchThreads.reserve(1 + loopCount, for: serial)
+    // The first timer starts the thread of all timers, which never ends.
+    serial.asyncAfter(deadline: .now() + 1) {}
+    serial.sync {}
     // Tasks have the priority of the main task, or the default if an event loop has started them.
     for quality in [DispatchQoS.QoSClass.userInitiated, .default] {
       try? DispatchThreads.reserve(1, for: .global(qos: quality))
