@@ -136,8 +136,9 @@ extension AnsibleInventory {
     let line = line.prefix(300).dropFirst()
     let group = line.prefix { isInName($0) || $0 == "." || $0 == "-" }
     let kind = line[group.endIndex...].prefix { $0 != "]" }
+    let next = line[kind.endIndex...].dropFirst().first { !$0.separatesWords }
     guard !group.isEmpty, kind.isEmpty || kind == ":vars" || kind == ":children", kind.endIndex < line.endIndex,
-      line[kind.endIndex...].dropFirst().first(where: { !$0.separatesWords }) ?? ";" == ";", IPAddress(group) == nil
+      next == nil || next?.asciiValue == UInt8(ascii: ";"), IPAddress(group) == nil
     else { return nil }
     return (String(group), kind.isEmpty ? nil : kind.dropFirst())
   }
