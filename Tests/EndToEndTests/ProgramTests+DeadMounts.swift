@@ -18,7 +18,7 @@ extension ProgramTests {
         let entries = ["provider=exec command=./mount/list timeout=1s", "exec=echo 10.0.0.1"]
         try await program.start(["discover", "exec=sleep 600"] + entries, under: Self.wrapper) { command in
           try await command.waitForLine(containing: "10.0.0.1")
-          try await command.waitForLine(containing: "timed out after 1s while waiting for the program ./mount/list")
+          try await command.waitForLine(containing: "timed out after 1s")
           try await eventually("only sleep runs") {
             try await runTool("sh", ["-c", "cat /proc/\(command.id)/task/*/children"]).split(separator: " ").count == 1
           }
@@ -26,11 +26,15 @@ extension ProgramTests {
       }
     }
 
-    @Test("A file there is read again after a new mount, although its first read still hangs")
-    func remount() async throws {
+    @Test("A file there is read again after a new mount, however many reads still hang", arguments: [0, 100])
+    func remount(otherCount: Int) async throws {
       let seed = try LoopbackListener()
       try await Program.with { program in
-        let flags = ["--retry-join", "provider=file file=./mount/hosts timeout=1s", "--retry-interval", "1s"]
+        let names = (0..<otherCount).map(String.init) + ["hosts"]
+        let flags =
+          names.flatMap { ["--retry-join", "provider=file file=./mount/\($0) timeout=1s"] } + [
+            "--retry-interval", "1s",
+          ]
         try await program.withAgent(flags, under: Self.wrapper) { agent in
           try await agent.waitForLine(containing: "join failed attempt=2 ")
           let mount = "\(program.folder)/mount"

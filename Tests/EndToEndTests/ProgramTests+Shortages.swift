@@ -8,7 +8,7 @@ enum ProcessLimit: String, CaseIterable, CustomTestStringConvertible {
   case threads = "nproc"
 
   var testDescription: String { rawValue }
-  var minimum: Int { self == .descriptors ? 32 : 16 }
+  var minimum: Int { self == .descriptors ? 32 : 20 }
   var cause: String { self == .descriptors ? "Too many open files" : "the limit of threads and processes is reached" }
   var remedy: String { self == .descriptors ? "ulimit -n" : "ulimit -u" }
 
@@ -31,7 +31,7 @@ enum ProcessLimit: String, CaseIterable, CustomTestStringConvertible {
 }
 
 extension ProgramTests {
-  @Suite("Too few descriptors or threads", .needsNetworkNamespaces)
+  @Suite("Too few descriptors or threads", .needsNetworkNamespaces, .needs("curl", "python3"))
   struct Shortages {
     @Test("With each limit, an agent either works, or exits with 75 and the remedy", arguments: ProcessLimit.allCases)
     func start(_ limit: ProcessLimit) async throws {
@@ -46,7 +46,7 @@ extension ProgramTests {
             guard agent.status != nil else { return try await agent.stop() }
             #expect(value < limit.minimum && agent.status == .code(75), "\(value): \(agent.errors)")
             #expect(agent.errors.contains(limit.remedy), "\(value)")
-            if value < 12 { #expect(agent.errors.contains("from \(value) to at least \(limit.minimum)")) }
+            #expect(agent.errors.contains("from \(value) to at least \(limit.minimum)"))
           }
         }
       }
@@ -58,6 +58,35 @@ extension ProgramTests {
         let entries = (1...40).map { "provider=exec command=\"echo 10.0.0.\($0)\"" }
         let result = try await program.run(["discover"] + entries, under: limit.wrapper(limit.minimum))
         #expect(result.status == .code(0) && result.output.count { $0 == "\n" } == 40, "\(result)")
+      }
+    }
+
+    @Test("Idle connections to many servers do not use up the descriptors")
+    func idleConnections() async throws {
+      let script = """
+        import http.server, os
+        class Hosts(http.server.BaseHTTPRequestHandler):
+            protocol_version = "HTTP/1.1"
+            def do_GET(self):
+                os.write(1, f"{self.headers['Connection']}\\n".encode())
+                self.wfile.write(b"HTTP/1.1 200 OK\\r\\nContent-Length: 8\\r\\n\\r\\n10.0.0.1")
+        server = http.server.ThreadingHTTPServer(("", 80), Hosts)
+        print("serving", flush=True)
+        server.serve_forever()
+        """
+      try await NetworkNamespaces.with("me") { network in
+        try await withProcess("python3", ["-c", script], on: network["me"]) { server in
+          try await server.waitForLine(containing: "serving")
+          let entries = (1...40).map { "provider=http url=http://127.0.0.\($0)/" }
+          let limit = ProcessLimit.descriptors.wrapper(32)
+          let result = try await Program.with {
+            try await $0.run(["discover"] + entries, under: limit, on: network["me"])
+          }
+          #expect(result.status == .code(0) && !result.errors.contains("failed"), "\(result)")
+          try await eventually("nearly all are closed", seen: { server.output }) {
+            server.output.split(separator: "\n").count { $0 == "close" } >= 36
+          }
+        }
       }
     }
 
@@ -73,14 +102,17 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without a free descriptor, the agent logs a stream that waits, and does not spin")
+    @Test("Without a free descriptor, the agent logs connections that wait, and does not spin")
     func accepting() async throws {
       try await NetworkNamespaces.with("me") { network in
-        try await GossipAgent.run(on: network["me"]) { agent in
+        try await GossipAgent.run(on: network["me"], ["--http-addr", "127.0.0.1:8080"]) { agent in
           try await runTool("prlimit", ["--pid", "\(agent.process.id)", "--nofile=3:"])
           let connect = "exec 3<>/dev/tcp/\(agent.host.address)/8946 4<>/dev/tcp/127.0.0.1/8080; sleep 600"
           try await withProcess("bash", ["-c", connect], on: agent.host) { _ in
-            #expect(try await agent.process.waitForLine(containing: "stream not accepted").contains("ulimit -n"))
+            #expect(
+              try await agent.process.waitForLine(containing: "not accepted address=127.0.0.1:8080").contains(
+                "ulimit -n"))
+            try await agent.process.waitForLine(containing: "not accepted address=\(agent.host.address):8946")
             // A loop that spins uses 200 ticks meanwhile. On a busy machine, the agent gets fewer, not more.
             let before = try ResourceUsage(of: agent.process.id).ticks
             try await ContinuousClock().sleep(for: .seconds(2))

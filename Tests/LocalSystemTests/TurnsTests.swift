@@ -27,13 +27,13 @@ struct TurnsTests {
   func cancellation() async throws {
     let turns = Turns(Share(1...1), of: "tests")
     var turn = await turns.take()
-    #expect(turn?.hasWaited == false)
+    #expect(turn != nil)
     let observer = ShortageObserver()
     let task = ShortageObserver.$current.withValue(observer) { Task { await turns.take() } }
     task.cancel()
     #expect(await task.value == nil)
     #expect(observer.shortage?.cause == "the limit of tests at a time, 1, was reached")
     turn = nil
-    #expect(await turns.take()?.hasWaited == false)
+    #expect(try await withDeadline(for: "a turn") { await turns.take() } != nil)
   }
 }

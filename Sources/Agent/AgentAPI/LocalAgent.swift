@@ -194,7 +194,8 @@ package struct LocalAgent: Sendable {
     case _ where isTimeout(error):
       CommandFailure(
         .unavailable,
-        "the agent at \(socket) did not answer within \(GoDuration.format(time)); restart it if its process hangs")
+        "the agent at \(socket) did not answer within \(GoDuration.format(time)); see its log, and restart it if its process hangs"
+      )
     case let error as IOError where error.errnoCode == EACCES || error.errnoCode == EPERM:
       CommandFailure(
         .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")

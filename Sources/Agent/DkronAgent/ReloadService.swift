@@ -50,7 +50,7 @@ struct ReloadService: Service {
     } catch {
       if Task.isCancelled { return }
       node.state.withLock { $0.hasReloadFailed = true }
-      let remedy = "the current settings stay in use; correct the configuration and send SIGHUP again"
+      let remedy = "the current settings stay in use; correct the problem and send SIGHUP again"
       logger.warning("cannot reload the configuration: \(error.message) | \(remedy)")
     }
   }

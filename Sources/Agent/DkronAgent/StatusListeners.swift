@@ -45,7 +45,8 @@ struct StatusListeners: Sendable {
     do {
       try await StatusServer(
         address: resolve(address), source: source, allowedNetworks: configuration[Settings.httpAllow],
-        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], onListening: onListening
+        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], logger: logger,
+        onListening: onListening
       ).run()
       return nil
     } catch {

@@ -7,7 +7,7 @@ internal import JoinDiscovery
 internal import JoinMembership
 package import JoinPrimitives
 internal import LocalSystem
-internal import Logging
+package import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
@@ -49,6 +49,7 @@ package struct StatusServer: Sendable {
   private let allowedNetworks: [Subnet]
   private let ownNames: @Sendable () async -> Set<String>
   private let servesMetrics: Bool
+  private let logger: Logger?
   private let onListening: @Sendable (Int?) async -> Void
 
   /// Creates a server.
@@ -56,10 +57,12 @@ package struct StatusServer: Sendable {
   /// - Parameters:
   ///   - allowedNetworks: other machines that may see the members.
   ///   - ownNames: returns the names of this machine in lowercase. Local callers may use them instead of an address.
+  ///   - logger: receives a warning if connections cannot be accepted.
   ///   - onListening: receives the port that was bound; nil for a socket.
   package init(
     address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [],
     ownNames: @escaping @Sendable () async -> Set<String> = { [] }, servesMetrics: Bool = false,
+    logger: Logger? = nil,
     onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) {
     self.address = address
@@ -69,6 +72,7 @@ package struct StatusServer: Sendable {
     let share: Share = if case .tcp = address { .httpConnections } else { .commandConnections }
     connections = ConnectionTable(limit: share.limit)
     self.servesMetrics = servesMetrics
+    self.logger = logger
     self.onListening = onListening
   }
 
@@ -94,9 +98,10 @@ package struct StatusServer: Sendable {
       ) { (request, writer: consuming ResponseWriter, channel) in
         let context: StatusContext = StatusContext(source: .init(channel: channel, logger: quiet))
         try await Self.respond(to: request, in: context, with: responder, writer: writer)
-      } onServerRunning: { [onListening] channel in
+      } onServerRunning: { channel in
         try? await channel.eventLoop.submit {
-          try channel.pipeline.syncOperations.addHandler(AcceptPause(), position: .first)
+          let pause = AcceptPause { logger?.warning("\($0)", metadata: ["address": "\(address)", "cause": "\($1)"]) }
+          try channel.pipeline.syncOperations.addHandler(pause, position: .first)
         }.get()
         await onListening(channel.localAddress?.port)
       }.run()

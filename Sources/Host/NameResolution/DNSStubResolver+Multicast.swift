@@ -16,6 +16,9 @@ extension DNSStubResolver {
   package func multicast(
     _ questions: [DNSQuestion], for duration: Duration, receive: ([[DNSRecord]]) async -> [DNSQuestion]?
   ) async throws(NameResolutionError) {
+    let name: String = questions.map { "\($0.name)" }.joined(separator: ", ")
+    guard let turn = await turns.take() else { throw NameResolutionError(name: name, reason: .cancelled) }
+    defer { withExtendedLifetime(turn) {} }
     let (events, continuation) = AsyncStream.makeStream(
       of: MulticastEvent.self, bufferingPolicy: .bufferingNewest(1024))
     let eventLoop = MultiThreadedEventLoopGroup.singleton.any()
@@ -28,8 +31,6 @@ extension DNSStubResolver {
       ticks.cancel()
     }
     do throws(NameResolutionError.Reason) {
-      guard let turn = await Self.turns.take() else { throw .cancelled }
-      defer { withExtendedLifetime(turn) {} }
       let sockets = try await MulticastSockets.open(on: MulticastSockets.devices()) {
         continuation.yield(.response($0))
       }
@@ -41,7 +42,7 @@ extension DNSStubResolver {
       }
       await sockets.close()
     } catch {
-      throw NameResolutionError(name: questions.map { "\($0.name)" }.joined(separator: ", "), reason: error)
+      throw NameResolutionError(name: name, reason: error)
     }
   }
 

@@ -5,12 +5,16 @@ internal import NIOCore
 /// Sends queries to the name servers of this machine over UDP, and over TCP if a response is too long.
 package struct DNSStubResolver: DNSClient {
   /// Each query needs a socket.
-  static let turns = Turns(.queries, of: "DNS queries")
+  private static let turns = Turns(.queries, of: "DNS queries")
+  /// Queries that may be needless must not delay the others.
+  private static let fallbackTurns = Turns(.fallbackQueries, of: "DNS queries")
 
+  let turns: Turns
   private let files: any FileSystem
 
   /// Creates a resolver. It reads `/etc/resolv.conf` for each query, so that changes apply at once.
-  package init(files: any FileSystem) {
+  package init(files: any FileSystem, isFallback: Bool = false) {
+    turns = isFallback ? Self.fallbackTurns : Self.turns
     self.files = files
   }
 
@@ -30,7 +34,7 @@ package struct DNSStubResolver: DNSClient {
     to question: DNSQuestion, from server: HostPort?, timeout: Duration
   ) async throws(NameResolutionError) -> DNSAnswer {
     do throws(NameResolutionError.Reason) {
-      guard let turn = await Self.turns.take() else { throw .cancelled }
+      guard let turn = await turns.take() else { throw .cancelled }
       defer { withExtendedLifetime(turn) {} }
       let deadline = NIODeadline.now() + TimeAmount(timeout)
       let configuration =

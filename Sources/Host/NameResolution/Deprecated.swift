@@ -8,7 +8,7 @@ extension SystemResolver {
   @_disfavoredOverload
   public convenience init(clock: any Clock<Duration> = ContinuousClock()) {
     self.init(
-      clock: clock, threads: Self.threadCount, dns: DNSStubResolver(files: DetachedFileSystem.local),
+      clock: clock, threads: Self.threadCount, dns: DNSStubResolver(files: DetachedFileSystem.local, isFallback: true),
       lookup: Self.getAddresses)
   }
 }

@@ -56,7 +56,10 @@ struct LongAnswerFallback: Sendable {
         if Task.isCancelled || failure != nil && hasEnded { break }
         if hasAsked { continue }
         hasAsked = true
-        group.addTask { .direct(await longAnswers(for: name, timeout: timeout)) }
+        // What these queries lack is not the cause of the system's answer.
+        group.addTask {
+          .direct(await ShortageObserver.$current.withValue(nil) { await longAnswers(for: name, timeout: timeout) })
+        }
       }
       return .failure(failure ?? .cancelled)
     }

@@ -36,7 +36,7 @@ public final class SystemResolver: NameResolver {
   /// The maximum number of lookups that run or wait for a thread.
   private static let maximumLookupCount = 4096
   /// The maximum number of threads for each kind of lookup.
-  static let threadCount: Int = 8
+  static var threadCount: Int { Share.resolverCalls.limit }
 
   private let clock: any Clock<Duration>
   private let fallback: LongAnswerFallback?
@@ -47,7 +47,8 @@ public final class SystemResolver: NameResolver {
   /// Creates a resolver that uses `getaddrinfo`.
   package convenience init() {
     self.init(
-      clock: ContinuousClock(), threads: Self.threadCount, dns: DNSStubResolver(files: DetachedFileSystem.local),
+      clock: ContinuousClock(), threads: Self.threadCount,
+      dns: DNSStubResolver(files: DetachedFileSystem.local, isFallback: true),
       lookup: Self.getAddresses)
   }
 

@@ -11,7 +11,7 @@ extension ProgramTests {
     /// Beside those of `BusyNetwork`: an address, names, a template, and a file and a program that hang.
     private static let moreEntries = [
       "127.0.0.1:1", "localhost:1", "{{ GetInterfaceIP \"lo\" }}:2", "provider=dns name=localhost port=1",
-      "provider=srv name=_a._tcp.missing.invalid timeout=1s", "provider=mdns service=_a._tcp timeout=1s",
+      "provider=srv service=a domain=missing.invalid timeout=1s", "provider=mdns service=_a._tcp timeout=1s",
       "provider=file file=./fifo timeout=1s", "provider=exec command=\"sleep 600\" timeout=1s",
     ]
     /// The entries that find the Serf agent, with a client certificate, a token, a file and a program.
@@ -22,6 +22,7 @@ extension ProgramTests {
       try await withNetwork { network in
         let user = Int.random(in: 100_000..<2_000_000_000)
         try await withAgent(in: network, under: limit.wrapper(1024, user: user)) { agent in
+          try await agent.waitForLine(containing: "gossip started")
           try await network.serf.waitFor("me", "alive")
           for value in Self.steps {
             try await limit.set(value, of: agent, user: user)

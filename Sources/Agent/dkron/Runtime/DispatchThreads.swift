@@ -11,13 +11,15 @@ import Synchronization
 ///
 /// Another executor does not help: timers, signals and the name lookups of SwiftNIO would still run on Dispatch.
 enum DispatchThreads {
+  /// With a lower limit of threads, lookups need those that are not reserved.
+  private static let plenty: Int = 64
   /// The pools by the address of their root queue, and the pool for the queue that `reserve` is waking.
   private static let pools = Mutex<(byQueue: [UInt: ThreadPool], next: (pool: ThreadPool, thread: pthread_t)?)>(
     ([:], nil))
 
   /// Gives the root queue of `queue` at least `count` threads, and at most two more. Call it before the queue is used.
   static func reserve(_ count: Int, for queue: DispatchQueue) throws(Shortage) {
-    let pool = ThreadPool(limit: count + 2)
+    let pool = ThreadPool(limit: count + (ProcessLimits.threads < plenty ? 0 : 2))
     try pool.reserve(count)
     pools.withLock { $0.next = (pool, pthread_self()) }
     queue.async {}

@@ -16,7 +16,7 @@ enum Runtime {
   }
 
   /// The least limits with which an agent works. docs/limits.md states them.
-  private static let minimum: (descriptors: Int, threads: Int) = (32, 16)
+  private static let minimum: (descriptors: Int, threads: Int) = (32, 20)
   /// The program has no use for more descriptors.
   private static let descriptorLimit: Int = 65536
 
@@ -31,6 +31,9 @@ enum Runtime {
     // The standard streams are open already.
     if !ProcessLimits.hasFreeDescriptors(minimum.descriptors - 3) {
       fail(failure(.descriptors, limit: ProcessLimits.descriptors, minimum: minimum.descriptors))
+    }
+    if isAgent, ProcessLimits.threads < minimum.threads {
+      fail(failure(.threads, limit: ProcessLimits.threads, minimum: minimum.threads))
     }
     // SwiftNIO traps if it gets no thread, so each refusal from here on ends the process in `noteRefusedThread`.
     startExit.withLock { $0 = Exit(fail: fail) }

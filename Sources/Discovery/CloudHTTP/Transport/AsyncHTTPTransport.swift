@@ -14,6 +14,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
   /// The maximum number of hosts in `addresses`.
   private static let addressLimit = 256
   private static let turns = Turns(.requests, of: "requests")
+  private static let kept = KeptConnections()
 
   private let rules: ProxyRules
   private let certificates: TrustedCertificates
@@ -95,8 +96,9 @@ public final class AsyncHTTPTransport: HTTPTransport {
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
-    // An idle connection has no turn, so it must not stay while turns are scarce.
-    if turn.hasWaited { clientRequest.headers.replaceOrAdd(name: "Connection", value: "close") }
+    if !Self.kept.keeps(request.socketPath ?? url.authority) {
+      clientRequest.headers.replaceOrAdd(name: "Connection", value: "close")
+    }
     let task = shared.client.execute(
       request: clientRequest, delegate: delegate, deadline: .now() + TimeAmount(request.timeout))
     let reader = ResponseReader(delegate: delegate, request: task, client: shared, turn: turn, errors: errors)

@@ -16,7 +16,7 @@ struct ClientSettings: Hashable, Sendable {
   }
 
   /// How long an idle connection stays open.
-  private static let idleTimeout = TimeAmount.seconds(30)
+  static let idleTimeout = TimeAmount.seconds(30)
   /// The maximum number of connections to one host.
   private static let connectionLimit = 64
 

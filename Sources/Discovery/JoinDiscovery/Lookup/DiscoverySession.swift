@@ -58,9 +58,16 @@ public struct DiscoverySession: Sendable {
     context.logger.debug(
       "lookup started", metadata: ["entry": "\(redactedEntry)", "timeout": "\(GoDuration.format(timeLimit))"])
     let collector = ResultCollector(source: lookup.source, maximum: lookup.maximum)
+    let warn: @Sendable (String) async -> Void = { warning in
+      var page = SeedPage(warnings: [UntrustedText.excerpt(warning, limit: 500)])
+      page.isPartial = true
+      if !Task.isCancelled, let newPage = try? collector.add(page) { try? await report(newPage) }
+    }
     let shortages = ShortageObserver()
     var error: DiscoveryError? = await ShortageObserver.$current.withValue(shortages) {
-      await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+      await PartialResults.$warn.withValue(warn) {
+        await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+      }
     }
     let results = collector.results
     error = (results.error ?? error).map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
@@ -97,33 +104,25 @@ public struct DiscoverySession: Sendable {
     _ lookup: Lookup, timeLimit: Duration, collector: ResultCollector,
     report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> DiscoveryError? {
-    @Sendable func accept(_ page: SeedPage) async throws(DiscoveryError) {
-      if Task.isCancelled { throw lookup.cancellationError }
-      let newPage = try collector.add(page)
-      do {
-        try await report(newPage)
-      } catch is CancellationError {
-        throw lookup.cancellationError
-      } catch {
-        let error = lookup.processingError(error)
-        collector.stop(error)
-        throw error
+    do throws(DiscoveryError) {
+      try await lookup.run(timeLimit) { page throws(DiscoveryError) in
+        if Task.isCancelled { throw lookup.cancellationError }
+        let newPage = try collector.add(page)
+        do {
+          try await report(newPage)
+        } catch is CancellationError {
+          throw lookup.cancellationError
+        } catch {
+          let error = lookup.processingError(error)
+          collector.stop(error)
+          throw error
+        }
+        // The provider ends its search when `report` throws.
+        if collector.isComplete { throw lookup.cancellationError }
       }
-      // The provider ends its search when `report` throws.
-      if collector.isComplete { throw lookup.cancellationError }
-    }
-    @Sendable func warn(_ warning: String) async {
-      var page = SeedPage(warnings: [UntrustedText.excerpt(warning, limit: 500)])
-      page.isPartial = true
-      try? await accept(page)
-    }
-    return await PartialResults.$warn.withValue(warn) {
-      do throws(DiscoveryError) {
-        try await lookup.run(timeLimit, accept)
-        return nil
-      } catch {
-        return collector.isComplete ? nil : error
-      }
+      return nil
+    } catch {
+      return collector.isComplete ? nil : error
     }
   }
 }
@@ -132,7 +131,7 @@ extension DiscoveryError {
   /// Returns this error with a shortage as its cause. Its own code and remedy would blame the entry or the server.
   fileprivate func caused(by shortage: Shortage?) -> DiscoveryError {
     // An answer of the server is no consequence of a shortage, and may ask for a pause.
-    guard let shortage, ![.denied, .throttled].contains(code) else { return self }
+    guard let shortage, ![.denied, .throttled].contains(code), retryAfter == nil, !isMissingName else { return self }
     let message: String =
       message.lowercased().contains(shortage.cause.lowercased()) ? message : "\(message): \(shortage.cause)"
     return DiscoveryError(code == .timedOut ? code : .unreachable, in: provider, message, remedy: shortage.remedy)

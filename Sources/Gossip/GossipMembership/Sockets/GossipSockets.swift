@@ -59,7 +59,8 @@ struct GossipSockets: Sendable {
       .serverChannelOption(.backlog, value: 256)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(AcceptPause(onFailure: context.rejections.noteUnaccepted))
+          let pause = AcceptPause { context.rejections.noteUnaccepted($0, cause: $1, at: channel.localAddress) }
+          try channel.pipeline.syncOperations.addHandler(pause)
         }
       }
       .childChannelInitializer { channel in

@@ -1,6 +1,5 @@
 internal import Glibc
 internal import GossipCore
-internal import LocalSystem
 internal import Logging
 internal import NIOCore
 internal import SeedDialing
@@ -11,7 +10,6 @@ final class RejectionLog: Sendable {
   private struct State {
     var throttle = LogThrottle<EnvelopeError>()
     var unsentThrottle = LogThrottle<CInt>()
-    var unacceptedThrottle = LogThrottle<CInt>()
     var rejected = 0
     var streamsRejected = 0
     var unsent = 0
@@ -48,12 +46,9 @@ final class RejectionLog: Sendable {
   }
 
   /// Logs why the streams of other members cannot be accepted.
-  func noteUnaccepted(_ error: IOError) {
-    let now: Duration = uptime()
-    guard let count = state.withLock({ $0.unacceptedThrottle.note(error.errnoCode, at: now) }) else { return }
-    let remedy: String = Shortage(errno: error.errnoCode).map { " | \($0.remedy)" } ?? ""
-    logger.warning(
-      "stream not accepted\(remedy)", metadata: ["cause": "\(SocketFailure.reason(of: error))", "count": "\(count)"])
+  func noteUnaccepted(_ message: String, cause: String, at address: SocketAddress?) {
+    let place: String = "\(address?.ipAddress ?? ""):\(address?.port ?? 0)"
+    logger.warning("\(message)", metadata: ["address": "\(place)", "cause": "\(cause)"])
   }
 
   /// Counts a packet that was not sent. Without an error, it is not logged.

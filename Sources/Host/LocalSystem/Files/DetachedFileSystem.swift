@@ -11,7 +11,9 @@ package final class DetachedFileSystem: FileSystem {
     /// The read that a further caller of each file waits for.
     var pending: [PendingRead.Key: PendingRead] = [:]
     /// The reads that occupy a thread, and since when.
-    var running: [ObjectIdentifier: DispatchTime] = [:]
+    var running: [ObjectIdentifier: (read: PendingRead, start: DispatchTime)] = [:]
+    /// The reads that wait because others of their mount occupy half of the threads.
+    var deferred: [PendingRead] = []
     /// The reads among them that wait for a FIFO.
     var pipes: Set<ObjectIdentifier> = []
     /// The number of callers that wait for longer than a moment.
@@ -19,7 +21,15 @@ package final class DetachedFileSystem: FileSystem {
 
     var hangingCount: Int {
       let now: DispatchTime = .now()
-      return running.values.count { $0 + DetachedFileSystem.patience <= now }
+      return running.values.count { $0.start + DetachedFileSystem.patience <= now }
+    }
+
+    /// The mounts that may occupy no further thread, since one that hangs must leave some for the others.
+    var busyMounts: Set<[Substring]> {
+      let limit: Int = Share.fileReads.limit / 2
+      guard running.count >= limit else { return [] }
+      let mounts: [[Substring]] = running.filter { !pipes.contains($0.key) }.map(\.value.read.mounts)
+      return Set(Dictionary(grouping: mounts, by: \.self).filter { $0.value.count >= limit }.keys)
     }
 
     mutating func removePending(_ read: PendingRead) {
@@ -99,18 +109,21 @@ package final class DetachedFileSystem: FileSystem {
         return state.waitCount <= Share.fileWaits.limit
       }
       defer { state.withLock { $0.waitCount -= 1 } }
-      var isCrowdedOut: Bool = false
+      var shortage: Shortage?
       func wait() {
         while !Task.isCancelled, .now() < deadline {
           threads.retry()
-          isCrowdedOut = read.start + Self.patience <= .now() && (!hasRoom || isStuckInQueue(read))
-          if isCrowdedOut || read.wait(until: min(deadline, .now() + .milliseconds(interval))) { return }
+          if read.start + Self.patience <= .now() {
+            if !hasRoom || isStuckInQueue(read) { shortage = Self.crowded }
+            if hasRoom, BlockingExecutor.shared.threads.isBlocked { shortage = .threads }
+          }
+          if shortage != nil || read.wait(until: min(deadline, .now() + .milliseconds(interval))) { return }
           interval = min(interval * 2, Self.checkInterval.longest)
         }
       }
       // Otherwise, entries that wait for files would occupy all threads of the executor.
       if hasRoom { BlockingExecutor.shared.threads.waiting(wait) } else { wait() }
-      if isCrowdedOut, read.result == nil { throw Self.crowded }
+      if let shortage, read.result == nil { throw shortage }
     }
     if case .failure(let error) = read.result, error.reason == .timedOut, files is LocalFileSystem {
       throw Self.crowded
@@ -130,7 +143,7 @@ package final class DetachedFileSystem: FileSystem {
   /// Reads the file, and passes the result to all callers that wait for it.
   private func complete(_ read: PendingRead) {
     let (id, path, limit) = (ObjectIdentifier(read), read.key.path, read.key.limit)
-    state.withLock { $0.running[id] = .now() }
+    guard begin(read) else { return }
     let result = Result { () throws(FileError) in
       guard let local = files as? LocalFileSystem else { return try files.read(path, limit: limit) }
       return try local.read(path, limit: limit) { hasWriter in waitsForPipe(read, hasWriter: hasWriter) }
@@ -141,15 +154,52 @@ package final class DetachedFileSystem: FileSystem {
       state.pipes.remove(id)
     }
     read.finish(with: result)
+    resumeDeferred()
+  }
+
+  /// Counts a read as running. If its mount is busy, defers it and returns false.
+  private func begin(_ read: PendingRead) -> Bool {
+    while true {
+      let others: [PendingRead] = state.withLock { $0.running.values.map(\.read) }
+      let isCrowded: Bool = others.count >= Share.fileReads.limit / 2
+      if isCrowded { for one in others + [read] { one.noteOrigin() } }
+      let mayBegin: Bool? = state.withLock { state in
+        // The mounts of reads that have begun meanwhile are unknown.
+        guard isCrowded || state.running.count < Share.fileReads.limit / 2 else { return nil }
+        guard state.busyMounts.contains(read.mounts) else {
+          state.running[ObjectIdentifier(read)] = (read, .now())
+          return true
+        }
+        for old in exchange(&state.deferred, with: []) {
+          if old.isAwaited { state.deferred.append(old) } else { state.removePending(old) }
+        }
+        state.deferred.append(read)
+        return false
+      }
+      if let mayBegin { return mayBegin }
+    }
+  }
+
+  /// Queues the first deferred read whose mount is no longer busy.
+  private func resumeDeferred() {
+    let read: PendingRead? = state.withLock { state in
+      guard !state.deferred.isEmpty else { return nil }
+      let busy: Set<[Substring]> = state.busyMounts
+      return state.deferred.firstIndex { !busy.contains($0.mounts) }.map { state.deferred.remove(at: $0) }
+    }
+    // The pool has a thread: this one.
+    if let read { try? threads.submit { [self] in complete(read) } }
   }
 
   /// Returns whether a read may go on waiting for a FIFO. Half of the threads remain for other files.
   private func waitsForPipe(_ read: PendingRead, hasWriter: Bool) -> Bool {
-    state.withLock { state in
-      let isNew: Bool = state.pipes.insert(ObjectIdentifier(read)).inserted
+    defer { resumeDeferred() }
+    return state.withLock { state in
+      let id = ObjectIdentifier(read)
+      if state.pipes.count < Share.fileReads.limit / 2 { state.pipes.insert(id) }
+      let isBrief: Bool = hasWriter && state.running[id].map { $0.start + Self.patience > .now() } == true
       // What a writer has begun stays for the next caller.
-      let isWanted: Bool = hasWriter || read.callerCount.load(ordering: .relaxed) > 0
-      if isWanted, !isNew || state.pipes.count <= Share.fileReads.limit / 2 { return true }
+      if hasWriter || read.isAwaited, state.pipes.contains(id) || isBrief { return true }
       state.removePending(read)
       return false
     }

@@ -16,11 +16,13 @@ struct FileID: Equatable {
 struct FileOrigin: Equatable {
   /// The limit of Linux for the links in one path.
   private static let linkLimit: Int = 40
+  /// The file systems that need no server.
+  private static let localTypes: [Substring?] = ["tmpfs", "proc", "ext4", "xfs", "btrfs", "zfs", "overlay"]
 
   private var path: String = ""
   /// The numbers and devices of the mounts on the path.
-  private var mounts: [Substring] = []
-  /// Nil unless the file is on the root file system or in memory.
+  private(set) var mounts: [Substring] = []
+  /// Nil unless the file is on the root file system or another local one.
   private var file: FileID?
 
   /// Returns nil if the mounts are unknown: `/proc` is missing, or no descriptor is free.
@@ -38,7 +40,7 @@ struct FileOrigin: Equatable {
       let point: String = path.split(separator: " ", omittingEmptySubsequences: false).joined(separator: "\\040")
       for mount in table where mount[4] == point {
         mounts += [mount[0], mount[2]]
-        answers = ["tmpfs", "proc"].contains(mount.drop { $0 != "-" }.dropFirst().first)
+        answers = Self.localTypes.contains(mount.drop { $0 != "-" }.dropFirst().first)
       }
       guard answers, linkCount < Self.linkLimit, let target = Self.target(ofLink: path) else { continue }
       linkCount += 1

@@ -34,6 +34,12 @@ final class PendingRead: Sendable {
     return new != old
   }
 
+  /// The mounts on the path; empty before `noteOrigin`.
+  var mounts: [Substring] { state.withLock { $0.origin?.mounts ?? [] } }
+
+  /// Whether a caller waits.
+  var isAwaited: Bool { callerCount.load(ordering: .relaxed) > 0 }
+
   /// Whether the read has hung for so long that another one is worth a thread.
   var isDueAgain: Bool { start + .seconds(pause) <= .now() }
 

@@ -28,7 +28,7 @@ final class ProgramRun: Sendable {
   /// How long a caller waits for the end of a killed program. Some mounts do not even release a killed process.
   private static let killTimeout: DispatchTimeInterval = .seconds(1)
   /// How many such runs of one program may remain. More would in time use up the turns of all programs.
-  private static let stuckLimit: Int = 4
+  private static var stuckLimit: Int { min(4, Share.programs.limit / 2) }
   /// The runs that have a thread; nil after `killAll`.
   private static let active = Mutex<[ProgramRun]?>([])
 
@@ -71,7 +71,7 @@ final class ProgramRun: Sendable {
         throw .program(.cancelled)
       }
       guard stuckCount < Self.stuckLimit else {
-        throw .program(.notStarted("\(stuckCount) earlier runs hang on a disk or file server"))
+        throw .program(.notStarted("an earlier run still hangs on a disk or file server"))
       }
       do throws(Shortage) {
         try DetachedThread.start { [self] in

@@ -7,21 +7,28 @@ package import NIOCore
 /// `AcceptBackoffHandler` does not prevent that: it delays the next read, but the failed one is still pending.
 package final class AcceptPause: ChannelInboundHandler {
   package typealias InboundIn = any Channel
+  /// Receives the message and the cause for a line of the log.
+  package typealias Warning = @Sendable (_ message: String, _ cause: String) -> Void
 
   private static let duration: TimeAmount = .milliseconds(250)
 
-  private let onFailure: (IOError) -> Void
+  private let warn: Warning
+  private var nextWarning: NIODeadline = .distantPast
 
-  /// Creates a handler, which must be the first one of its channel.
-  package init(onFailure: @escaping (IOError) -> Void = { _ in }) {
-    self.onFailure = onFailure
+  /// Creates a handler, which must be the first one of its channel. It warns at most once a minute.
+  package init(warn: @escaping Warning) {
+    self.warn = warn
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
     guard let error = error as? IOError, [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(error.errnoCode) else {
       return context.fireErrorCaught(error)
     }
-    onFailure(error)
+    if nextWarning <= context.eventLoop.now {
+      nextWarning = context.eventLoop.now + .minutes(1)
+      let shortage: Shortage = Shortage(errno: error.errnoCode) ?? Shortage("no memory is free", remedy: "free some")
+      warn("connection not accepted | \(shortage.remedy)", shortage.cause)
+    }
     let channel: any Channel = context.channel
     _ = channel.setOption(.autoRead, value: false)
     context.eventLoop.scheduleTask(in: Self.duration) { _ = channel.setOption(.autoRead, value: true) }

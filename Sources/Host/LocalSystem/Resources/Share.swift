@@ -1,6 +1,6 @@
 /// How much of one kind of work may go on at the same time, so that it leaves descriptors and threads for the others.
 ///
-/// Together, the shares take 15/16 of the descriptors. docs/limits.md lists them.
+/// docs/limits.md lists the shares.
 package struct Share: Sendable {
   /// Connections to seeds.
   package static let dials = Share(1...4096, descriptorsForEach: 4)
@@ -14,8 +14,12 @@ package struct Share: Sendable {
   package static let requests = Share(2...1024, descriptorsForEach: 8)
   /// DNS queries that do not go through the system's resolver.
   package static let queries = Share(2...1024, descriptorsForEach: 16)
+  /// DNS queries beside those of the system's resolver, for answers that are too long for it.
+  package static let fallbackQueries = Share(2...64, descriptorsForEach: 64)
+  /// Calls of the system's resolver, for one choice of address families.
+  package static let resolverCalls = Share(2...8, descriptorsForEach: 64, threadsForEach: 8)
   /// Programs. Each needs two descriptors, a thread and at least one process.
-  static let programs = Share(1...256, descriptorsForEach: 32, threadsForEach: 12)
+  static let programs = Share(2...256, descriptorsForEach: 32, threadsForEach: 8)
   /// Threads that read files.
   static let fileReads = Share(2...64, descriptorsForEach: 16, threadsForEach: 4)
   /// Threads that wait for a file that hangs.

@@ -5,13 +5,10 @@ internal import Synchronization
 package final class Turns: Sendable {
   /// The right to work, which ends when the object is released.
   package final class Turn: Sendable {
-    /// Whether the share was used up when the task asked.
-    package let hasWaited: Bool
     private let turns: Turns
 
-    fileprivate init(of turns: Turns, hasWaited: Bool) {
+    fileprivate init(of turns: Turns) {
       self.turns = turns
-      self.hasWaited = hasWaited
     }
 
     deinit { turns.admit { $0.takenCount -= 1 } }
@@ -45,7 +42,7 @@ package final class Turns: Sendable {
       state.lastID += 1
       return state.lastID
     }
-    guard let id else { return Turn(of: self, hasWaited: false) }
+    guard let id else { return Turn(of: self) }
     let isAdmitted: Bool = await withTaskCancellationHandler {
       await withCheckedContinuation { task in
         admit { $0.waiting.append((id, task)) }
@@ -54,7 +51,7 @@ package final class Turns: Sendable {
     } onCancel: {
       cancel(id)
     }
-    if isAdmitted { return Turn(of: self, hasWaited: true) }
+    if isAdmitted { return Turn(of: self) }
     Shortage("the limit of \(noun) at a time, \(limit), was reached", remedy: share.remedy).note()
     return nil
   }

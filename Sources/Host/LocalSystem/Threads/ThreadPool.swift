@@ -41,6 +41,12 @@ package final class ThreadPool: Sendable {
     }
   }
 
+  /// Whether work is queued while all threads are in `waiting`, and no further one starts.
+  var isBlocked: Bool {
+    retry()
+    return state.withLock { !$0.queue.isEmpty && $0.threadCount <= $0.waitingCount }
+  }
+
   /// Queues work. Throws if the pool has no thread, and cannot start one.
   package func submit(_ work: @escaping @Sendable () -> Void) throws(Shortage) {
     try state.withLock { state throws(Shortage) in
