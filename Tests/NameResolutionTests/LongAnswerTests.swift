@@ -122,7 +122,7 @@ struct LongAnswerTests {
   func service(example: Example) async throws {
     try await Self.withServer(example) { dns, warning in
       let warnings = AwaitableValue<[String]>([])
-      await PartialResults.$warn.withValue({ text in warnings.change { $0.append(text) } }) {
+      await PartialResults.$current.withValue(PartialResults(warn: { text in warnings.change { $0.append(text) } })) {
         do {
           let question = DNSQuestion(DNSName(labels: ["db"]), .srv)
           let records: [DNSRecord] = try await dns.records(for: question, from: nil, timeout: .seconds(60))

@@ -29,7 +29,7 @@ struct DNSAnswer: Sendable {
   /// Tells the current lookup if records are missing.
   func warnIfTruncated() async {
     guard isTruncated else { return }
-    await PartialResults.warn(
+    await PartialResults.current?.warn(
       "the DNS answer for \(name) is cut off, so addresses are missing; allow TCP to the name server \(server)")
   }
 }

@@ -58,14 +58,14 @@ public struct DiscoverySession: Sendable {
     context.logger.debug(
       "lookup started", metadata: ["entry": "\(redactedEntry)", "timeout": "\(GoDuration.format(timeLimit))"])
     let collector = ResultCollector(source: lookup.source, maximum: lookup.maximum)
-    let warn: @Sendable (String) async -> Void = { warning in
+    let partial = PartialResults { warning in
       var page = SeedPage(warnings: [UntrustedText.excerpt(warning, limit: 500)])
       page.isPartial = true
       if !Task.isCancelled, let newPage = try? collector.add(page) { try? await report(newPage) }
     }
     let shortages = ShortageObserver()
     var error: DiscoveryError? = await ShortageObserver.$current.withValue(shortages) {
-      await PartialResults.$warn.withValue(warn) {
+      await PartialResults.$current.withValue(partial) {
         await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
       }
     }
