@@ -26,7 +26,7 @@ package final class AcceptPause: ChannelInboundHandler {
     }
     if nextWarning <= context.eventLoop.now {
       nextWarning = context.eventLoop.now + .minutes(1)
-      let shortage: Shortage = Shortage(errno: error.errnoCode) ?? Shortage("no memory is free", remedy: "free some")
+      let shortage = Shortage(errno: error.errnoCode) ?? Shortage("no memory is free", remedy: "free some")
       warn("connection not accepted | \(shortage.remedy)", shortage.cause)
     }
     let channel: any Channel = context.channel
