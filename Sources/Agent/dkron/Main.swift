@@ -12,6 +12,8 @@ enum Main {
   static func main() async {
     // Otherwise, the agent would end together with the program that reads its log.
     signal(SIGPIPE, SIG_IGN)
+    // A write beyond the limit of file sizes (ulimit -f) then fails like one to a full disk.
+    signal(SIGXFSZ, SIG_IGN)
     // A parent process may have ignored this signal. The system would then discard the exit codes of credential
     // programs.
     signal(SIGCHLD, SIG_DFL)
