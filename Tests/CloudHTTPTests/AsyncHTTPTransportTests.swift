@@ -75,6 +75,19 @@ struct AsyncHTTPTransportTests {
     }
   }
 
+  @Test("Connections stay open only to a limited number of servers")
+  func keptConnections() async throws {
+    try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { proxy in
+      try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": proxy.url("")]) { transport in
+        for number in Array(0...128) + [0] {
+          _ = try await transport.send(CloudRequest(url: "http://server-\(number).test/")).body.collect(limit: 100)
+        }
+      }
+      let closes = proxy.requests.map { $0.header("connection") == "close" }
+      #expect(closes.first == false && closes.suffix(2) == [true, false])
+    }
+  }
+
   @Test("A redirect is not followed, but returned as a response")
   func redirect() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(302, headers: [("Location", "/other")]) }) { server in

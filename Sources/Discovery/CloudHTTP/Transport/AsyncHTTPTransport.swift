@@ -14,12 +14,12 @@ public final class AsyncHTTPTransport: HTTPTransport {
   /// The maximum number of hosts in `addresses`.
   private static let addressLimit = 256
   private static let turns = Turns(.requests, of: "requests")
-  private static let kept = KeptConnections()
 
   private let rules: ProxyRules
   private let certificates: TrustedCertificates
   private let resolver: (any NameResolver)?
   private let clients = HTTPClientCache()
+  private let kept = KeptConnections()
   /// Addresses by host name, which `resolver` found after a connection attempt had timed out.
   private let addresses = Mutex<[String: String]>([:])
 
@@ -96,7 +96,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
-    if !Self.kept.keeps(request.socketPath ?? url.authority) {
+    if !kept.keeps(request.socketPath ?? url.authority) {
       clientRequest.headers.replaceOrAdd(name: "Connection", value: "close")
     }
     let task = shared.client.execute(
