@@ -30,7 +30,7 @@ struct LocalAgentTests {
       }
       #expect(await errorMessage()?.hasPrefix("no agent answers at \(folder)/dkron.sock; start one") == true)
       let listener = try listen(at: "\(folder)/dkron.sock")
-      #expect(await errorMessage()?.contains("did not answer within 300ms; restart it") == true)
+      #expect(await errorMessage()?.contains("did not answer within 300ms; see its log, and restart it") == true)
       close(listener)
       #expect(await errorMessage()?.hasPrefix("no agent answers at \(folder)/dkron.sock; start one") == true)
     }
