@@ -30,11 +30,10 @@ extension ProgramTests {
     func remount(otherCount: Int) async throws {
       let seed = try LoopbackListener()
       try await Program.with { program in
-        let names = (0..<otherCount).map(String.init) + ["hosts"]
+        // On a slow machine, the last file needs longer than a second to get its turn.
+        let files = (0..<otherCount).map { "\($0) timeout=1s" } + ["hosts timeout=5s"]
         let flags =
-          names.flatMap { ["--retry-join", "provider=file file=./mount/\($0) timeout=1s"] } + [
-            "--retry-interval", "1s",
-          ]
+          files.flatMap { ["--retry-join", "provider=file file=./mount/\($0)"] } + ["--retry-interval", "1s"]
         try await program.withAgent(flags, under: Self.wrapper) { agent in
           try await agent.waitForLine(containing: "join failed attempt=2 ")
           let mount = "\(program.folder)/mount"
