@@ -20,7 +20,9 @@ extension ProgramTests {
           try await command.waitForLine(containing: "10.0.0.1")
           try await command.waitForLine(containing: "timed out after 1s")
           try await eventually("only sleep runs") {
-            try await runTool("sh", ["-c", "cat /proc/\(command.id)/task/*/children"]).split(separator: " ").count == 1
+            // `cat` fails if a thread ends meanwhile.
+            let children = try? await runTool("sh", ["-c", "cat /proc/\(command.id)/task/*/children"])
+            return children?.split(separator: " ").count == 1
           }
         }
       }
