@@ -185,7 +185,6 @@ let package = Package(
         "NodeAddress", "SeedDialing", logging,
       ]),
     Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
-    Folder.gossip.library("MessagePack"),
 
     Folder.host.library(
       "NodeAddress",
@@ -196,6 +195,7 @@ let package = Package(
 
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
+    Folder.support.library("MessagePack"),
     Folder.support.library("YAMLTree", ["CLibYAML", "JoinPrimitives"]),
     .systemLibrary(name: "CGlibc", path: "\(Folder.support.rawValue)/CGlibc"),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),

@@ -20,7 +20,7 @@ struct ModuleTests {
 
   /// The folders of `Sources`, each with the others that it may import.
   private static let folders: [String: [String]] = [
-    "Agent": ["Join", "Discovery", "Gossip", "Host", "Support"], "Join": ["Discovery", "Gossip", "Host", "Support"],
+    "Agent": ["Join", "Discovery", "Gossip", "Host", "Support"], "Join": ["Discovery", "Host", "Support"],
     "Gossip": ["Join", "Host", "Support"], "Discovery": ["Host", "Support"], "Host": ["Support"], "Support": [],
   ]
 
