@@ -91,7 +91,7 @@ struct CoordinateTests {
       #expect(!estimate.update(.milliseconds(10), to: "far", at: far, random: &random), "\(name)")
       #expect(estimate.coordinate == NetworkCoordinate(), "\(name)")
     }
-    #expect(estimate.roundTrips.isEmpty)
+    #expect(estimate.neighbors.isEmpty)
     var farthest = NetworkCoordinate()
     farthest.position[0] = 100
     #expect(estimate.update(.milliseconds(10), to: "far", at: farthest, random: &random))
@@ -140,8 +140,7 @@ struct CoordinateTests {
     test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n3")))
     test.step(.forceLeave(name: "n2", prune: true))
     #expect(test.status("n2") == nil)
-    #expect(test.node.coordinateEstimate.roundTrips.keys.sorted() == ["n3"])
-    #expect(test.node.coordinateEstimate.memberCoordinates.keys.sorted() == ["n3"])
+    #expect(test.node.coordinateEstimate.neighbors.keys.sorted() == ["n3"])
   }
 
   @Test("The latest three round trips to each of 2000 members are stored")
@@ -153,7 +152,7 @@ struct CoordinateTests {
         _ = estimate.update(.milliseconds(milliseconds), to: "n\(member)", at: NetworkCoordinate(), random: &random)
       }
     }
-    #expect(estimate.roundTrips.count == 2000)
-    #expect(estimate.roundTrips.values.allSatisfy { $0 == [0.002, 0.003, 0.004] })
+    #expect(estimate.neighbors.count == 2000)
+    #expect(estimate.neighbors.values.allSatisfy { $0.roundTrips == [0.002, 0.003, 0.004] })
   }
 }

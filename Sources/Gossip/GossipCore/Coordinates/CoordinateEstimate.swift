@@ -1,29 +1,37 @@
 internal import JoinPrimitives
 
-/// The coordinate of this node. Each measured round trip moves it a little, by the Vivaldi algorithm with the constants
-/// of Serf.
+/// The coordinate of this node, by the Vivaldi algorithm (https://doi.org/10.1145/1015467.1015471).
+///
+/// Each measurement is a spring between two nodes, whose length at rest is their round trip. The constants are those of
+/// Serf, because all members of a cluster share one space.
 struct CoordinateEstimate: Sendable {
-  /// The greatest influence of one measurement on the position and its error.
-  private static let maximumWeight = 0.25
-  /// Smaller numbers are not used as divisors.
-  private static let zeroThreshold = 1e-6
-  /// Longer round trips are ignored, in seconds.
-  private static let longestRoundTrip = 10.0
-  /// A pull towards the origin keeps all coordinates from drifting away. A greater value makes it weaker.
-  private static let gravity = 150.0
-  /// The number of latest round trips to a member. Their median counts.
-  private static let medianWindow = 3
-  /// The number of measurements for the adjustment.
-  private static let adjustmentWindow = 20
+  /// What was last measured of a member.
+  struct Neighbor: Sendable {
+    var coordinate: NetworkCoordinate
+    /// The latest three round trips, in seconds.
+    var roundTrips: [Double]
+
+    /// The median, which a single slow answer does not change.
+    var roundTrip: Double { roundTrips.sorted()[roundTrips.count / 2] }
+  }
+
+  /// The round trips that count, in seconds.
+  private static let validRoundTrips: ClosedRange<Double> = 0...10
+  /// The greatest part of its tension that a spring loses in one measurement.
+  private static let damping: Double = 0.25
+  /// At this distance from the origin, a node is pulled back by 1 s in each measurement. So clusters do not drift.
+  private static let gravityRadius: Double = 150
+  private static let residualCount: Int = 20
 
   private(set) var coordinate = NetworkCoordinate()
-  /// The latest round trips to each member, in seconds.
-  private(set) var roundTrips: [String: [Double]] = [:]
-  /// The last coordinate of each member in `roundTrips`.
-  private(set) var memberCoordinates: [String: NetworkCoordinate] = [:]
-  /// How much longer the latest round trips were than estimated, in seconds. The oldest is replaced first.
-  private var adjustmentSamples: [Double] = []
-  private var nextSample = 0
+  private(set) var neighbors: [String: Neighbor] = [:]
+  /// The parts of the latest round trips that positions and heights do not explain.
+  private var residuals: [Double] = []
+
+  /// The latencies of the neighbors, by name.
+  var latencies: [String: MemberLatency] {
+    neighbors.mapValues { MemberLatency(roundTrip: .seconds($0.roundTrip), coordinate: $0.coordinate) }
+  }
 
   /// Adds a round trip to a member. Returns false if it or the member's coordinate is invalid.
   ///
@@ -31,86 +39,34 @@ struct CoordinateEstimate: Sendable {
   mutating func update(
     _ roundTrip: Duration, to name: String, at other: NetworkCoordinate, random: inout SeededGenerator
   ) -> Bool {
-    let seconds = roundTrip / .seconds(1)
-    guard (0...Self.longestRoundTrip).contains(seconds), other.isWithinLimits, other.error >= 0, other.height >= 0
+    let seconds: Double = roundTrip / .seconds(1)
+    guard Self.validRoundTrips.contains(seconds), other.isWithinLimits, other.error >= 0, other.height >= 0
     else { return false }
-    memberCoordinates[name] = other
-    let median = addRoundTrip(seconds, to: name)
-    updatePosition(max(median, Self.zeroThreshold), to: other, &random)
-    updateAdjustment(median, to: other)
+    let neighbor = Neighbor(coordinate: other, roundTrips: (neighbors[name]?.roundTrips ?? []).suffix(2) + [seconds])
+    neighbors[name] = neighbor
+
+    let restLength: Double = max(neighbor.roundTrip, NetworkCoordinate.resolution)
+    let compression: Double = restLength - coordinate.distance(to: other)
+    // Of two nodes, the one that is less sure of its position gives way.
+    let share: Double =
+      Self.damping * coordinate.error / max(coordinate.error + other.error, NetworkCoordinate.resolution)
+    var next: NetworkCoordinate = coordinate.moved(by: share * compression, awayFrom: other, random: &random)
+    next.error = min(next.error + share * (abs(compression) / restLength - next.error), NetworkCoordinate.maximumError)
+
+    residuals = residuals.suffix(Self.residualCount - 1) + [neighbor.roundTrip - next.geometricDistance(to: other)]
+    // The other half belongs to the neighbors.
+    next.adjustment = residuals.reduce(0, +) / Double(Self.residualCount) / 2
+
     let origin = NetworkCoordinate()
-    let pull = coordinate.distance(to: origin) / Self.gravity
-    applyForce(-pull * pull, from: origin, &random)
-    if !coordinate.isWithinLimits {
-      coordinate = NetworkCoordinate()
-      adjustmentSamples = []
-      nextSample = 0
-    }
+    let drift: Double = next.distance(to: origin) / Self.gravityRadius
+    next = next.moved(by: -drift * drift, awayFrom: origin, random: &random)
+    (coordinate, residuals) = next.isWithinLimits ? (next, residuals) : (origin, [])
     return true
   }
 
   /// Removes the round trips to a member, and its coordinate.
   mutating func forget(_ name: String) {
-    roundTrips[name] = nil
-    memberCoordinates[name] = nil
-  }
-
-  /// The latencies of the members in `roundTrips`, by name.
-  var latencies: [String: MemberLatency] {
-    memberCoordinates.reduce(into: [:]) { latencies, member in
-      let median = roundTrips[member.key].map(Self.median)
-      latencies[member.key] = MemberLatency(roundTrip: median.map { .seconds($0) }, coordinate: member.value)
-    }
-  }
-
-  private static func median(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
-
-  /// Adds a round trip, and returns the median of the latest ones.
-  private mutating func addRoundTrip(_ seconds: Double, to name: String) -> Double {
-    let latest = Array((roundTrips[name, default: []] + [seconds]).suffix(Self.medianWindow))
-    roundTrips[name] = latest
-    return Self.median(latest)
-  }
-
-  /// Moves towards the other node if it is nearer than estimated, and away from it otherwise. The node with the greater
-  /// error moves farther. Also updates the error.
-  private mutating func updatePosition(
-    _ seconds: Double, to other: NetworkCoordinate, _ random: inout SeededGenerator
-  ) {
-    let distance = coordinate.distance(to: other)
-    let weight = Self.maximumWeight * coordinate.error / max(coordinate.error + other.error, Self.zeroThreshold)
-    let relativeError = abs(distance - seconds) / seconds
-    coordinate.error = min(
-      NetworkCoordinate.maximumError, weight * relativeError + coordinate.error * (1 - weight))
-    applyForce(weight * (seconds - distance), from: other, &random)
-  }
-
-  private mutating func updateAdjustment(_ seconds: Double, to other: NetworkCoordinate) {
-    let sample = seconds - coordinate.rawDistance(to: other)
-    if adjustmentSamples.count < Self.adjustmentWindow {
-      adjustmentSamples.append(sample)
-    } else {
-      adjustmentSamples[nextSample] = sample
-      nextSample = (nextSample + 1) % Self.adjustmentWindow
-    }
-    // Each of the two nodes adds half of the difference.
-    coordinate.adjustment = adjustmentSamples.reduce(0, +) / Double(2 * Self.adjustmentWindow)
-  }
-
-  private mutating func applyForce(
-    _ force: Double, from other: NetworkCoordinate, _ random: inout SeededGenerator
-  ) {
-    var direction = zip(coordinate.position, other.position).map { $0 - $1 }
-    let distance = direction.length
-    if distance > Self.zeroThreshold {
-      coordinate.height = max(
-        NetworkCoordinate.minimumHeight, (coordinate.height + other.height) * force / distance + coordinate.height)
-    } else {
-      // The positions are the same, so the direction is random.
-      direction = direction.map { _ in random.fraction() - 0.5 }
-    }
-    let length = direction.length
-    for (dimension, part) in direction.enumerated() { coordinate.position[dimension] += part / length * force }
+    neighbors[name] = nil
   }
 }
 

@@ -1,3 +1,4 @@
+internal import JoinPrimitives
 internal import MessagePack
 
 /// The position of a node in a space where distances are round trips, in seconds. Acks contain it.
@@ -5,6 +6,8 @@ package struct NetworkCoordinate: Sendable, Hashable {
   /// All nodes of a cluster must have the same number of dimensions.
   static let dimensions = 8
   static let minimumHeight = 1e-5
+  /// Points that are closer count as one.
+  static let resolution: Double = 1e-6
   /// The error of a node without measurements.
   static let maximumError = 1.5
   /// The limit for each part of a coordinate: ten times the longest round trip that is measured. It keeps invalid
@@ -23,16 +26,27 @@ package struct NetworkCoordinate: Sendable, Hashable {
   /// Whether all parts are within the limit.
   var isWithinLimits: Bool { (position + [error, adjustment, height]).allSatisfy { abs($0) <= Self.maximumPart } }
 
-  /// The distance without the adjustments.
-  func rawDistance(to other: NetworkCoordinate) -> Double {
-    position.distance(to: other.position) + height + other.height
+  /// The way down from one node, across to the other, and up to it.
+  func geometricDistance(to other: NetworkCoordinate) -> Double {
+    height + position.distance(to: other.position) + other.height
   }
 
-  /// The estimated round trip between two nodes.
+  /// The estimated round trip between two nodes. Adjustments that would leave nothing of it do not count.
   func distance(to other: NetworkCoordinate) -> Double {
-    let distance = rawDistance(to: other)
-    let adjusted = distance + adjustment + other.adjustment
-    return adjusted > 0 ? adjusted : distance
+    let (way, offset) = (geometricDistance(to: other), adjustment + other.adjustment)
+    return way + (offset > -way ? offset : 0)
+  }
+
+  /// Returns this coordinate after a step on the line through another one, or in any direction if they are one point.
+  func moved(by step: Double, awayFrom other: NetworkCoordinate, random: inout SeededGenerator) -> NetworkCoordinate {
+    var moved: NetworkCoordinate = self
+    let gap: Double = position.distance(to: other.position)
+    let isApart: Bool = gap > Self.resolution
+    let anchor: [Double] = isApart ? other.position : position.map { $0 + random.fraction() - 0.5 }
+    let stretch: Double = step / position.distance(to: anchor)
+    moved.position = zip(position, anchor).map { own, anchor in own + (own - anchor) * stretch }
+    if isApart { moved.height = max(height + (height + other.height) * stretch, Self.minimumHeight) }
+    return moved
   }
 }
 
@@ -76,6 +90,4 @@ extension [Double] {
   func distance(to other: [Double]) -> Double {
     zip(self, other).reduce(0.0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }.squareRoot()
   }
-
-  var length: Double { reduce(0.0) { $0 + $1 * $1 }.squareRoot() }
 }

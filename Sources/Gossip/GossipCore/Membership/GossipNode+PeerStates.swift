@@ -80,23 +80,34 @@ extension GossipNode {
 
 extension GossipNode {
   /// Handles the message that a node does not answer.
-  mutating func handleSuspect(_ accusation: Accusation) {
-    guard let peer = peers[accusation.node], accusation.incarnation >= peer.incarnation else { return }
-    if var suspicion = suspicions[peer.name] {
-      guard suspicion.confirm(by: accusation.from) else { return }
-      suspicions[peer.name] = suspicion
-      timers.schedule(.suspicion(peer.name), at: suspicion.deadline)
-      broadcast(.suspect(accusation), about: peer.name)
-      return
+  mutating func handleSuspect(_ accusation: Accusation) { handle(accusation, claiming: .suspect) }
+
+  /// Handles the message that a node is dead. A node that sends it about itself has left.
+  mutating func handleDead(_ accusation: Accusation) {
+    handle(accusation, claiming: accusation.from == accusation.node ? .left : .dead)
+  }
+
+  /// Applies the precedence of SWIM: at the same incarnation, dead outranks suspect, which outranks alive. Only what is
+  /// news to this node is passed on.
+  private mutating func handle(_ accusation: Accusation, claiming claim: PeerState) {
+    let name: String = accusation.node
+    guard let peer = peers[name], !peer.state.isDeadOrLeft, peer.incarnation <= accusation.incarnation else { return }
+    if name == configuration.name { return refute(accusation.incarnation, by: accusation.from) }
+    let isConfirmation: Bool = claim == peer.state
+    if isConfirmation, suspicions[name]?.confirm(by: accusation.from) != true { return }
+
+    broadcast(claim == .suspect ? .suspect(accusation) : .dead(accusation), about: name)
+    if !isConfirmation {
+      peers.update(name) { ($0.state, $0.incarnation, $0.since) = (claim, accusation.incarnation, now) }
     }
-    guard peer.state == .alive else { return }
-    if peer.name == configuration.name { return refute(accusation.incarnation, by: accusation.from) }
-    broadcast(.suspect(accusation), about: peer.name)
-    setState(.suspect, by: accusation)
-    counters.suspicions += 1
-    let suspicion = Suspicion(by: accusation.from, size: peers.count, timing: configuration.timing, now: now)
-    suspicions[peer.name] = suspicion
-    timers.schedule(.suspicion(peer.name), at: suspicion.deadline)
+    if claim.isDeadOrLeft {
+      clearSuspicion(of: name)
+      roster.noteDeath(of: name, now: now)
+    } else if !isConfirmation {
+      counters.suspicions += 1
+      suspicions[name] = Suspicion(by: accusation.from, size: peers.count, timing: configuration.timing, now: now)
+    }
+    if let deadline = suspicions[name]?.deadline { timers.schedule(.suspicion(name), at: deadline) }
   }
 
   /// Declares a suspect dead after it has not refuted in time.
@@ -107,25 +118,6 @@ extension GossipNode {
 
   private mutating func clearSuspicion(of name: String) {
     if suspicions.removeValue(forKey: name) != nil { timers.cancel(.suspicion(name)) }
-  }
-
-  /// Handles the message that a node is dead. A node that sends it about itself has left.
-  mutating func handleDead(_ accusation: Accusation) {
-    guard let peer = peers[accusation.node], accusation.incarnation >= peer.incarnation else { return }
-    clearSuspicion(of: peer.name)
-    guard !peer.state.isDeadOrLeft else { return }
-    if peer.name == configuration.name { return refute(accusation.incarnation, by: accusation.from) }
-    broadcast(.dead(accusation), about: peer.name)
-    setState(accusation.from == peer.name ? .left : .dead, by: accusation)
-    roster.noteDeath(of: peer.name, now: now)
-  }
-
-  private mutating func setState(_ state: PeerState, by accusation: Accusation) {
-    peers.update(accusation.node) { peer in
-      peer.state = state
-      peer.incarnation = accusation.incarnation
-      peer.since = now
-    }
   }
 
   /// Refutes a message about this node: broadcasts that it is alive, with a higher incarnation.

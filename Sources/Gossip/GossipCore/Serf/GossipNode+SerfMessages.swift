@@ -5,11 +5,10 @@ extension GossipNode {
   /// Handles a Serf message. New intents, events and queries are passed on unchanged.
   mutating func handleSerfMessage(_ bytes: [UInt8]) {
     do throws(WireError) {
-      switch try SerfMessage(decoding: bytes) {
-      case .leave(let intent): if handleLeaveIntent(intent) { broadcast(bytes, in: .intents) }
-      case .join(let intent):
-        if roster.apply(.join, intent.time, of: intent.node, now: now) { broadcast(bytes, in: .intents) }
-      case .userEvent(let event): if recordIfNew(event) { broadcast(bytes, in: .events) }
+      let message = try SerfMessage(decoding: bytes)
+      switch message {
+      case .leave, .join: if absorb(message) { broadcast(bytes, in: .intents) }
+      case .userEvent: if absorb(message) { broadcast(bytes, in: .events) }
       case .query(let query): handleQuery(query, bytes)
       case .queryResponse(let response): handleQueryResponse(response)
       case .relay(let relay): handleRelay(relay)
@@ -59,26 +58,42 @@ extension GossipNode {
       return
     }
     counters.malformed += state.malformedEntries
-    // These are the times of the sender's next messages.
-    if state.time > 0 { roster.witness(state.time - 1) }
-    if state.eventTime > 0 { userEvents.witness(state.eventTime - 1) }
-    if state.queryTime > 0 { queries.witness(state.queryTime - 1) }
-    let left = Set(state.leftMembers)
-    for name in state.leftMembers {
-      let time = state.statusTimes[name] ?? 0
-      _ = handleLeaveIntent(LeaveIntent(time: time == .max ? time : time + 1, node: name))
+    let latest = state.latestTimes
+    queries.witness(latest.query)
+    userEvents.witness(latest.event)
+    roster.witness(latest.intent)
+    // A state counts as the messages that have led to it, but none of them is passed on.
+    for message in state.history(withEvents: !isOwnJoin) { _ = absorb(message) }
+    if isOwnJoin { userEvents.ignore(before: state.eventTime) }
+  }
+
+  /// Applies an intent or a user event. Returns whether it is new.
+  private mutating func absorb(_ message: SerfMessage) -> Bool {
+    switch message {
+    case .leave(let intent): handleLeaveIntent(intent)
+    case .join(let intent): roster.apply(.join, intent.time, of: intent.node, now: now)
+    case .userEvent(let event): recordIfNew(event)
+    case .query, .queryResponse, .relay, .state: false
     }
-    for (name, time) in state.statusTimes.sorted(by: { $0.key < $1.key }) where !left.contains(name) {
-      _ = roster.apply(.join, time, of: name, now: now)
+  }
+}
+
+extension SerfState {
+  /// The times of the latest messages that the sender knows. Its clocks are one ahead.
+  fileprivate var latestTimes: (intent: UInt64, event: UInt64, query: UInt64) {
+    (max(time, 1) - 1, max(eventTime, 1) - 1, max(queryTime, 1) - 1)
+  }
+
+  /// Returns the last intent of each member by name, and then the user events.
+  fileprivate func history(withEvents: Bool) -> [SerfMessage] {
+    var intents: [String: SerfMessage] = [:]
+    for (name, time) in statusTimes { intents[name] = .join(JoinIntent(time: time, node: name)) }
+    for name in leftMembers {
+      intents[name] = .leave(LeaveIntent(time: min(statusTimes[name] ?? 0, .max - 1) + 1, node: name))
     }
-    if isOwnJoin {
-      userEvents.ignore(before: state.eventTime)
-    } else {
-      for slot in state.events {
-        for event in slot.events {
-          _ = recordIfNew(UserEventMessage(time: slot.time, name: event.name, payload: event.payload))
-        }
-      }
+    let userEvents: [SerfMessage] = (withEvents ? events : []).flatMap { slot in
+      slot.events.map { .userEvent(UserEventMessage(time: slot.time, name: $0.name, payload: $0.payload)) }
     }
+    return intents.sorted { $0.key < $1.key }.map(\.value) + userEvents
   }
 }

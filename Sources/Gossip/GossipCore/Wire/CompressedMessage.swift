@@ -106,92 +106,78 @@ enum LZW {
     throw .truncated
   }
 
-  /// Compresses bytes. Go's encoder returns the same bytes.
+  /// Compresses bytes: always the longest known phrase first, and a new table before the last code would be assigned.
   static func encode(_ bytes: [UInt8]) -> [UInt8] {
-    var writer = CodeWriter()
-    writer.write(clear)
-    guard let start = bytes.first else {
-      writer.write(end)
-      return writer.finish()
-    }
-    var table: CodeTable = CodeTable(forInputOf: bytes.count)
-    var code = Int(start)
-    for byte in bytes.dropFirst() {
-      let key = code << 8 | Int(byte)
-      if let longer = table[key] {
-        code = longer
-        continue
+    let codesPerTable: Int = maximumCode - end
+    var codes: [Int] = [clear]
+    var phrases = Phrases(forInputOf: bytes.count)
+    var position: Int = 0
+    while position < bytes.count {
+      codes.append(phrases.takeLongest(of: bytes, at: &position))
+      if codes.count % (codesPerTable + 1) == 0 {
+        codes.append(clear)
+        phrases = Phrases(forInputOf: bytes.count - position)
       }
-      writer.write(code)
-      code = Int(byte)
-      if let newCode = writer.addCode() { table.insert(newCode, for: key) } else { table.removeAll() }
     }
-    writer.write(code)
-    // The decoder adds a code here, too, which can change the width of the end code.
-    _ = writer.addCode()
-    writer.write(end)
-    return writer.finish()
+    codes.append(end)
+    return pack(codes)
   }
 
-  /// A hash table of codes, with keys of 20 bits. With a `Dictionary`, hashing would take most of the time.
-  private struct CodeTable {
-    /// Each is a key and its code, or 0. At least half of them are free.
-    private var slots: [UInt32]
+  /// Joins codes, the lowest bit first. Each code adds a phrase, and is as wide as the highest code before it needs.
+  private static func pack(_ codes: [Int]) -> [UInt8] {
+    var output = [UInt8](repeating: 0, count: codes.count * maximumWidth / 8 + 3)
+    var (offset, highest) = (0, end)
+    for code in codes {
+      let shifted: Int = code << (offset % 8)
+      for part in 0..<3 { output[offset / 8 + part] |= UInt8(truncatingIfNeeded: shifted >> (8 * part)) }
+      offset += Int.bitWidth - highest.leadingZeroBitCount
+      highest = code == clear ? end : highest + 1
+    }
+    output.removeLast(output.count - (offset + 7) / 8)
+    return output
+  }
+
+  /// The phrases of more than one byte, in chained buckets. With a `Dictionary`, hashing would take most of the time.
+  private struct Phrases {
+    private struct Phrase {
+      let prefix: UInt16
+      let lastByte: UInt8
+      /// The code of the next phrase in the bucket; 0 at its end.
+      let next: UInt16
+    }
+
+    /// In the order of their codes.
+    private var phrases: [Phrase] = []
+    /// The code of the first phrase of each bucket.
+    private var buckets: [UInt16]
 
     init(forInputOf count: Int) {
-      slots = Array(repeating: 0, count: 2 << (Int.bitWidth - min(count, maximumCode).leadingZeroBitCount))
+      buckets = Array(repeating: 0, count: 1 << (Int.bitWidth - min(count, maximumCode).leadingZeroBitCount))
+      phrases.reserveCapacity(min(count, maximumCode))
     }
 
-    subscript(key: Int) -> Int? {
-      let slot: Int = Int(slots[index(of: key)])
-      return slot == 0 ? nil : slot & maximumCode
-    }
-
-    mutating func insert(_ code: Int, for key: Int) { slots[index(of: key)] = UInt32(key << maximumWidth | code) }
-
-    mutating func removeAll() { slots = Array(repeating: 0, count: slots.count) }
-
-    /// Returns the slot that has the key, or the free one for it.
-    private func index(of key: Int) -> Int {
-      let mask: Int = slots.count - 1
-      var index: Int = (key &* 0x9E37_79B1) >> 16 & mask
-      while slots[index] != 0, Int(slots[index]) >> maximumWidth != key { index = (index + 1) & mask }
-      return index
-    }
-  }
-
-  /// Writes codes of the current width.
-  private struct CodeWriter {
-    private var output: [UInt8] = []
-    private var bits = 0
-    private var bitCount = 0
-    private var width = 9
-    private var highestCode = LZW.end
-
-    mutating func write(_ code: Int) {
-      bits |= code << bitCount
-      bitCount += width
-      while bitCount >= 8 {
-        output.append(UInt8(truncatingIfNeeded: bits))
-        bits >>= 8
-        bitCount -= 8
+    /// Skips the longest phrase at a position, and returns its code. With the next byte, it becomes a new phrase.
+    mutating func takeLongest(of bytes: [UInt8], at position: inout Int) -> Int {
+      var code = UInt16(bytes[position])
+      position += 1
+      while position < bytes.count {
+        let byte: UInt8 = bytes[position]
+        let bucket: Int = (Int(code) &* 37 &+ Int(byte) &* 1021) & (buckets.count - 1)
+        var match: UInt16 = buckets[bucket]
+        while match != 0, case let phrase = phrases[Int(match) - end - 1],
+          (phrase.prefix, phrase.lastByte) != (code, byte)
+        {
+          match = phrase.next
+        }
+        guard match != 0 else {
+          phrases.append(Phrase(prefix: code, lastByte: byte, next: buckets[bucket]))
+          buckets[bucket] = UInt16(end + phrases.count)
+          break
+        }
+        code = match
+        position += 1
       }
-    }
-
-    /// Returns a new code, and widens the codes if needed. If the table is full, writes a clear code and returns nil.
-    mutating func addCode() -> Int? {
-      highestCode += 1
-      if highestCode == 1 << width { width += 1 }
-      guard highestCode == maximumCode else { return highestCode }
-      write(LZW.clear)
-      width = 9
-      highestCode = LZW.end
-      return nil
-    }
-
-    mutating func finish() -> [UInt8] {
-      if bitCount > 0 { output.append(UInt8(truncatingIfNeeded: bits)) }
-      return output
+      return Int(code)
     }
   }
 }
