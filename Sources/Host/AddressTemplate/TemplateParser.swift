@@ -58,91 +58,100 @@ struct TemplateOperand {
 
 /// Parses a template. As in Go, the names in parts that are never evaluated are checked, too.
 struct TemplateParser {
+  /// A block whose `end` has not been read yet.
+  private struct OpenBlock {
+    var block: TemplateBlock
+    let offset: Int
+    let outerVariables: Set<String>
+    /// Whether it is an `else if`, whose `end` also closes the block before it.
+    let isChained: Bool
+    var isInElse: Bool = false
+  }
+
   private var scanner: TemplateScanner
   private var variables: Set<String> = ["$"]
-  private var rangeDepth = 0
+  /// The nodes outside of all blocks.
+  private var nodes: [TemplateNode] = []
+  /// The innermost one is last.
+  private var openBlocks: [OpenBlock] = []
+  /// The number of open blocks and parentheses.
   private var depth = 0
 
   static func parse(_ text: String) throws(TemplateError) -> [TemplateNode] {
     var parser = TemplateParser(scanner: TemplateScanner(text))
-    let (nodes, terminator) = try parser.parseNodes()
-    if let terminator {
-      throw TemplateError("'\(terminator.word)' without 'if', 'with' or 'range'", at: terminator.offset)
+    while true {
+      let text = try parser.scanner.readText()
+      if !text.isEmpty { parser.add(.text(text)) }
+      guard parser.scanner.isInAction else { break }
+      try parser.readAction()
     }
-    return nodes
+    guard let open = parser.openBlocks.last else { return parser.nodes }
+    throw TemplateError("'\(open.block.keyword)' without '{{ end }}'", at: open.offset)
   }
 
   private init(scanner: TemplateScanner) { self.scanner = scanner }
 
-  /// Parses nodes up to the end of the template, or up to the keyword `else` or `end`, which it returns.
-  private mutating func parseNodes() throws(TemplateError) -> ([TemplateNode], (word: String, offset: Int)?) {
-    var nodes: [TemplateNode] = []
-    while true {
-      let text = try scanner.readText()
-      if !text.isEmpty { nodes.append(.text(text)) }
-      guard scanner.isInAction else { return (nodes, nil) }
-      scanner.skipSpaces()
-      let start = scanner
-      let word = (try? scanner.readName()) ?? ""
-      switch word {
-      case "end", "else": return (nodes, (word, start.offset))
-      case "if": nodes.append(.block(try parseBlock(.if, at: start.offset)))
-      case "with": nodes.append(.block(try parseBlock(.with, at: start.offset)))
-      case "range": nodes.append(.block(try parseBlock(.range, at: start.offset)))
-      case "break", "continue":
-        guard rangeDepth > 0 else { throw TemplateError("'\(word)' outside of 'range'", at: start.offset) }
-        nodes.append(word == "break" ? .breakRange : .continueRange)
-        try expectActionEnd()
-      case "define", "block", "template":
-        throw TemplateError("'\(word)' is not supported in address templates", at: start.offset)
-      default:
+  /// Reads everything from after `{{` to after `}}`.
+  private mutating func readAction() throws(TemplateError) {
+    scanner.skipSpaces()
+    let start = scanner
+    let word = (try? scanner.readName()) ?? ""
+    switch word {
+    case "end" where openBlocks.isEmpty, "else" where openBlocks.isEmpty:
+      throw TemplateError("'\(word)' without 'if', 'with' or 'range'", at: start.offset)
+    case "end": closeBlock()
+    case "else": try openElse(at: start.offset)
+    case "break", "continue":
+      guard openBlocks.contains(where: { $0.block.keyword == .range && !$0.isInElse }) else {
+        throw TemplateError("'\(word)' outside of 'range'", at: start.offset)
+      }
+      add(word == "break" ? .breakRange : .continueRange)
+    case "define", "block", "template":
+      throw TemplateError("'\(word)' is not supported in address templates", at: start.offset)
+    default:
+      if let keyword = TemplateBlock.Keyword(rawValue: word) {
+        try openBlock(keyword, at: start.offset, isChained: false)
+      } else {
         scanner = start
-        nodes.append(.action(try parsePipeline()))
-        try expectActionEnd()
+        add(.action(try parsePipeline()))
       }
     }
-  }
-
-  /// Skips the end of an action, `}}`. Throws if there is something else.
-  private mutating func expectActionEnd() throws(TemplateError) {
     scanner.skipSpaces()
     guard scanner.skipActionEnd() else { throw scanner.unexpectedCharacterError }
   }
 
-  /// Parses a block after its keyword.
-  private mutating func parseBlock(
-    _ keyword: TemplateBlock.Keyword, at offset: Int
-  ) throws(TemplateError) -> TemplateBlock {
-    let outerVariables = variables
+  /// Adds a node to the branch that is being read.
+  private mutating func add(_ node: TemplateNode) {
+    guard let last = openBlocks.indices.last else { return nodes.append(node) }
+    if openBlocks[last].isInElse { return openBlocks[last].block.elseNodes.append(node) }
+    openBlocks[last].block.nodes.append(node)
+  }
+
+  private mutating func openBlock(_ keyword: TemplateBlock.Keyword, at offset: Int, isChained: Bool)
+    throws(TemplateError)
+  {
     try increaseDepth()
-    defer {
-      variables = outerVariables
+    let outerVariables = variables
+    let block = TemplateBlock(keyword: keyword, pipeline: try parsePipeline(isRange: keyword == .range))
+    openBlocks.append(OpenBlock(block: block, offset: offset, outerVariables: outerVariables, isChained: isChained))
+  }
+
+  private mutating func openElse(at offset: Int) throws(TemplateError) {
+    let last = openBlocks.count - 1
+    if exchange(&openBlocks[last].isInElse, with: true) { throw TemplateError("unexpected second 'else'", at: offset) }
+    scanner.skipSpaces()
+    let start = scanner
+    guard openBlocks[last].block.keyword == .if, try scanner.readName() == "if" else { return scanner = start }
+    try openBlock(.if, at: start.offset, isChained: true)
+  }
+
+  private mutating func closeBlock() {
+    while let open = openBlocks.popLast() {
+      variables = open.outerVariables
       depth -= 1
+      add(.block(open.block))
+      if !open.isChained { return }
     }
-    var block = TemplateBlock(keyword: keyword, pipeline: try parsePipeline(isRange: keyword == .range))
-    try expectActionEnd()
-    if keyword == .range { rangeDepth += 1 }
-    var (nodes, terminator) = try parseNodes()
-    if keyword == .range { rangeDepth -= 1 }
-    block.nodes = nodes
-    if terminator?.word == "else" {
-      scanner.skipSpaces()
-      let start = scanner
-      if keyword == .if, try scanner.readName() == "if" {
-        // The same `end` closes both blocks.
-        block.elseNodes = [.block(try parseBlock(.if, at: start.offset))]
-        return block
-      }
-      scanner = start
-      try expectActionEnd()
-      (block.elseNodes, terminator) = try parseNodes()
-      if let terminator, terminator.word == "else" {
-        throw TemplateError("unexpected second 'else'", at: terminator.offset)
-      }
-    }
-    guard terminator != nil else { throw TemplateError("'\(keyword)' without '{{ end }}'", at: offset) }
-    try expectActionEnd()
-    return block
   }
 
   private mutating func increaseDepth() throws(TemplateError) {
