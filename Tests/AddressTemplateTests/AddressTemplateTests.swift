@@ -29,6 +29,20 @@ private let interfaces = [
 @Suite("Address templates")
 struct AddressTemplateTests {
   @Test(
+    "Equal addresses keep their order, and another one can only win a tie among more than twelve",
+    arguments: [
+      (40, nil, "10.0.0.1"), (13, "10.0.0.7", "10.0.0.7"), (12, "10.0.0.7", "10.0.0.1"), (13, "10.1.0.1", "10.0.0.1"),
+    ] as [(Int, String?, String)])
+  func ties(count: Int, winner: String?, expected: String) throws {
+    let addresses = [("10.1.0.1", 28)] + (1..<count).map { ("10.0.0.\($0)", 24) }
+    let machine = [interface("eth0", [.up], addresses)]
+    let tieWinner = winner.flatMap { IPAddress($0) }
+    #expect(try AddressTemplate.render("{{ GetPrivateIP }}", interfaces: machine, tieWinner: tieWinner) == expected)
+    let all = try AddressTemplate.render(#"{{ GetPrivateInterfaces | join "address" " " }}"#, interfaces: machine)
+    #expect(all == (addresses.dropFirst() + addresses.prefix(1)).map(\.0).joined(separator: " "))
+  }
+
+  @Test(
     "A template has the same result as with go-sockaddr",
     arguments: [
       ("plain", "plain"),

@@ -21,6 +21,29 @@ extension ProgramTests {
       }
     }
 
+    @Test("After a tie among more than twelve addresses, the sidecar uses the one at which the port is open")
+    func tie() async throws {
+      try await NetworkNamespaces.with("a", "b") { network in
+        let host = network["a"]
+        // With their large subnet, these addresses come first. The host's own one is the last of them.
+        let addresses = (1...13).map { "172.20.0.\($0)" } + ["\(host.address)"]
+        let commands = addresses.map { "ip address add \($0)/12 dev eth0 noprefixroute" }
+        try await host.run("sh", "-ec", commands.joined(separator: ";"))
+        let (a, b) = (try SerfAgent("a", on: host), try SerfAgent("b", on: network["b"]))
+        let flags = [
+          "--membership", "sidecar", "--bind-addr", "{{ GetPrivateIP }}:7946", "--retry-join", "\(b.address)",
+        ]
+        try await Program.with { program in
+          #expect(try await program.run(["template", "{{ GetPrivateIP }}"], on: host).output == "172.20.0.1\n")
+          try await a.run { _ in
+            try await b.run { _ in
+              try await program.withAgent(flags, on: host) { _ = try await $0.waitForLine(containing: "peers=b@") }
+            }
+          }
+        }
+      }
+    }
+
     @Test("A program that was killed while it left is alive again after its restart, and can leave")
     func leaving() async throws {
       try await NetworkNamespaces.with("a", "b") { network in

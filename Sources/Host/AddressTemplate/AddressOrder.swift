@@ -10,6 +10,9 @@ struct AddressOrder {
   static let size = AddressOrder(key: .size)
   static let `default` = AddressOrder(key: .default)
 
+  /// In a longer list, Go does not define the order of equal elements.
+  private static let longestStableList: Int = 12
+
   let key: Key
   var isDescending = false
 
@@ -28,11 +31,19 @@ struct AddressOrder {
     return orders
   }
 
-  /// Returns the addresses sorted by the first key. Each further key sorts those that are equal so far.
+  /// Returns the addresses sorted by the first key. Each further key sorts those that are equal so far, and those that
+  /// are equal in all keys stay in their order.
   static func sort(
     _ addresses: [InterfaceAddress], by orders: [AddressOrder], _ localAddresses: LocalAddresses
   ) -> [InterfaceAddress] {
-    GoSort.sort(addresses) { left, right in
+    var addresses: [InterfaceAddress] = addresses
+    if addresses.count > longestStableList, let winner = localAddresses.tieWinner {
+      let isWinner = { (own: InterfaceAddress) in
+        (own.address.family, own.address.value) == (winner.family, winner.value)
+      }
+      addresses = addresses.filter(isWinner) + addresses.filter { !isWinner($0) }
+    }
+    return addresses.sorted { left, right in
       for order in orders {
         let result = order.compare(left, right, localAddresses)
         if result != 0 { return result < 0 }

@@ -1,11 +1,11 @@
-internal import JoinPrimitives
+package import JoinPrimitives
 internal import LocalSystem
 
 /// Templates that find addresses of this machine, such as `{{ GetPrivateIP }}`.
 ///
 /// The language is Go's text/template with the functions of HashiCorp's go-sockaddr
 /// (https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template). A template has the same result as with go-sockaddr,
-/// or an error if it uses an unsupported feature (see docs/address-templates.md).
+/// except for ties in long lists, or an error if it uses an unsupported feature (see docs/address-templates.md).
 @_documentation(visibility: internal)
 public enum AddressTemplate {
   /// The maximum length of a template in characters.
@@ -19,13 +19,16 @@ public enum AddressTemplate {
   static let maximumCommands = 20_000
 
   /// Returns `text` with each `{{ … }}` replaced by its result, which is empty if no address matches.
+  ///
+  /// - Parameter tieWinner: The address that comes before its equals where go-sockaddr leaves their order open.
   package static func render(
-    _ text: String, interfaces: [NetworkInterface]
+    _ text: String, interfaces: [NetworkInterface], tieWinner: IPAddress? = nil
   ) throws(TemplateError) -> String {
     guard text.unicodeScalars.count <= maximumLength else {
       throw TemplateError("the template is longer than \(maximumLength) characters", at: maximumLength)
     }
-    return try TemplateEvaluator.evaluate(try TemplateParser.parse(text), LocalAddresses(interfaces))
+    return try TemplateEvaluator.evaluate(
+      try TemplateParser.parse(text), LocalAddresses(interfaces, tieWinner: tieWinner))
   }
 
   /// Evaluates an endpoint, which is a host with or without a port: `{{ GetPrivateIP }}:8946`.
@@ -33,9 +36,9 @@ public enum AddressTemplate {
   /// Returns nil if the template leaves the host empty. An IPv6 address gets brackets if a port follows. An endpoint
   /// without `{{ … }}` is returned unchanged.
   package static func evaluateEndpoint(
-    _ text: String, interfaces: [NetworkInterface]
+    _ text: String, interfaces: [NetworkInterface], tieWinner: IPAddress? = nil
   ) throws(TemplateError) -> String? {
-    let result = try render(text, interfaces: interfaces)
+    let result = try render(text, interfaces: interfaces, tieWinner: tieWinner)
     guard let lastTemplateEnd = text.ranges(of: "}}").last?.upperBound else { return result }
     let suffix = text[lastTemplateEnd...]
     let hasPort = suffix.hasPrefix(":") && suffix.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }

@@ -1,3 +1,4 @@
+internal import JoinPrimitives
 internal import LocalSystem
 
 /// The functions that a template can call.
@@ -162,8 +163,11 @@ struct LocalAddresses {
   let all: [InterfaceAddress]
   /// The name of the interface with the IPv4 default gateway. go-sockaddr ignores other default routes.
   let defaultInterfaceName: String?
+  /// The address that comes before its equals where go-sockaddr leaves their order open.
+  let tieWinner: IPAddress?
 
-  init(_ interfaces: [NetworkInterface]) {
+  init(_ interfaces: [NetworkInterface], tieWinner: IPAddress? = nil) {
+    self.tieWinner = tieWinner
     all = interfaces.flatMap { interface in
       interface.assignedAddresses.map { InterfaceAddress(address: SubnetAddress($0), interface: interface) }
     }
