@@ -14,6 +14,9 @@ let strict: [SwiftSetting] =
     .enableUpcomingFeature("MemberImportVisibility"),
   ] + (tools == "fuzz" ? [.unsafeFlags(["-sanitize=fuzzer", "-enable-testing"])] : [])
 
+/// The condition for everything that only the trait `Clouds` needs.
+let clouds: TargetDependencyCondition? = .when(traits: ["Clouds"])
+
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
@@ -75,6 +78,12 @@ let package = Package(
       targets: ["AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "NameResolution"]),
     .library(name: "RetryJoin", targets: ["RetryJoin", "JoinMembership"]),
   ],
+  traits: [
+    .trait(
+      name: "Clouds",
+      description: "All providers except dns, mdns and srv, and the HTTP client. Needs Expat and LibYAML."),
+    .default(enabledTraits: ["Clouds"]),
+  ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
@@ -128,8 +137,9 @@ let package = Package(
     Folder.join.library(
       "PeerDiscovery",
       [
-        "AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
-        "LocalSystem", "NameResolution", "NodeAddress", "RetryJoin", lifecycle, logging,
+        "AddressTemplate", "DNSProviders", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
+        "NameResolution", "NodeAddress", "RetryJoin", lifecycle, logging, .target(name: "CloudHTTP", condition: clouds),
+        .target(name: "JoinProviders", condition: clouds),
       ]
     ),
     Folder.join.library(
@@ -147,11 +157,12 @@ let package = Package(
     ),
 
     Folder.discovery.library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
+    Folder.discovery.library("DNSProviders", ["JoinDiscovery", "JoinPrimitives"]),
     Folder.discovery.library(
       "JoinProviders",
       [
-        "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "SSHAgent",
-        "YAMLTree", logging,
+        "CloudHTTP", "CloudSigning", "DNSProviders", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
+        "LocalSystem", "SSHAgent", "YAMLTree", logging,
       ]
     ),
     Folder.discovery.library(
@@ -235,8 +246,8 @@ let package = Package(
     tests(
       "JoinProviders",
       [
-        "CloudHTTP", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinProviders",
-        "JoinTestKit", "PeerDiscovery", "SSHAgent",
+        "CloudHTTP", "CloudSigning", "DNSProviders", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
+        "JoinProviders", "JoinTestKit", "PeerDiscovery", "SSHAgent",
       ],
       fixtures: true
     ),
@@ -285,8 +296,8 @@ let package = Package(
     tests(
       "Dkron",
       [
-        "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "JoinTestKit", "dkron",
-        argumentParser,
+        "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinPrimitives", "JoinProviders",
+        "JoinTestKit", "dkron", argumentParser,
       ]),
     tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),
     tests("StatusServer", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", "StatusServer"]),
@@ -319,9 +330,9 @@ if tools != nil {
     .executableTarget(
       name: "fuzz",
       dependencies: [
-        "AddressTemplate", "AgentConfiguration", "CFuzzer", "CloudHTTP", "GossipCore", "GossipMembership",
-        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit",
-        "LocalSystem", "MessagePack", "NameResolution", "YAMLTree",
+        "AddressTemplate", "AgentConfiguration", "CFuzzer", "CloudHTTP", "DNSProviders", "GossipCore",
+        "GossipMembership", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
+        "JoinTestKit", "LocalSystem", "MessagePack", "NameResolution", "YAMLTree",
       ],
       path: "Fuzz/Targets", swiftSettings: strict),
   ]

@@ -2,7 +2,7 @@ import Dispatch
 import JoinDiscovery
 import JoinPrimitives
 
-@testable import JoinProviders
+@testable import DNSProviders
 @testable import NameResolution
 
 /// Tests the parsers for what lookups receive.

@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@testable import JoinProviders
+@testable import DNSProviders
 
 /// Tests the providers `dns` and `srv`.
 @Suite struct DNSTests {

@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@testable import JoinProviders
+@testable import DNSProviders
 
 @Suite struct MulticastDNSTests {
   private static let entry = "provider=mdns service=_dkron._tcp"

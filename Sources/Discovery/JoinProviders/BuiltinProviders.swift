@@ -1,16 +1,20 @@
+import DNSProviders
 public import JoinDiscovery
 
 /// The cloud providers that this package includes.
 @_documentation(visibility: internal)
 public enum BuiltinProviders {
-  /// All providers. Add a new one here.
-  public static let registry = ProviderRegistry([
+  /// All providers, sorted by name.
+  public static let registry = ProviderRegistry(
+    (clouds + ProviderRegistry.dns.providers).sorted { $0.declaration.name < $1.declaration.name })
+
+  /// The providers of the trait `Clouds`. Add a new one here, and its name to `Builtins` in `PeerDiscovery`.
+  private static let clouds: [any DiscoveryProvider.Type] = [
     Aliyun.self,
     AWS.self,
     Azure.self,
     Consul.self,
     DigitalOcean.self,
-    DNS.self,
     ExecList.self,
     FileList.self,
     GCE.self,
@@ -18,7 +22,6 @@ public enum BuiltinProviders {
     HTTPList.self,
     Kubernetes.self,
     Linode.self,
-    MulticastDNS.self,
     Nomad.self,
     OCI.self,
     OpenStack.self,
@@ -26,10 +29,9 @@ public enum BuiltinProviders {
     Proxmox.self,
     Scaleway.self,
     SoftLayer.self,
-    SRV.self,
     TencentCloud.self,
     Triton.self,
     VSphere.self,
     Vultr.self,
-  ])
+  ]
 }

@@ -1,7 +1,5 @@
-import CloudHTTP
 public import JoinDiscovery
 public import JoinPrimitives
-import JoinProviders
 import LocalSystem
 public import Logging
 import NameResolution
@@ -24,9 +22,9 @@ public struct Discovery: Sendable {
   /// Looks up parsed entries.
   package let session: DiscoverySession
   let logger: Logger
-  private let transport: AsyncHTTPTransport
+  private let builtins: Builtins
 
-  /// Creates an instance with all built-in providers.
+  /// Creates an instance with all built-in providers. Without the trait `Clouds`, these are `dns`, `mdns` and `srv`.
   ///
   /// - Parameters:
   ///   - providers: Your own providers. A provider replaces the built-in one with the same name. Two of your own with
@@ -35,22 +33,21 @@ public struct Discovery: Sendable {
   ///   - logger: Receives failed lookups as warnings, and each request at debug level. No line contains a secret.
   public init(providers: [any DiscoveryProvider.Type] = [], environment: [String: String]? = nil, logger: Logger) {
     let names = providers.map { $0.declaration.name }
-    let builtins = BuiltinProviders.registry.providers.filter { !names.contains($0.declaration.name) }
+    let others = Builtins.registry.providers.filter { !names.contains($0.declaration.name) }
     let process = Environment.process
     let variables: Environment = Environment(environment ?? process.variables, hostName: process.hostName)
-    // With this resolver, a host is found even if the name server answers queries for only one address family.
-    let transport: AsyncHTTPTransport = AsyncHTTPTransport(
-      environment: variables, files: DetachedFileSystem.local, resolver: SystemResolver())
-    self.init(ProviderRegistry(builtins + providers), environment: variables, transport: transport, logger: logger)
+    self.init(
+      ProviderRegistry(others + providers, needingTrait: Builtins.registry.needingTrait), environment: variables,
+      builtins: Builtins(environment: variables, logger: logger), logger: logger)
   }
 
-  private init(_ registry: ProviderRegistry, environment: Environment, transport: AsyncHTTPTransport, logger: Logger) {
-    self.transport = transport
+  private init(_ registry: ProviderRegistry, environment: Environment, builtins: Builtins, logger: Logger) {
+    self.builtins = builtins
     self.logger = logger
     session = DiscoverySession(
       registry: registry,
       context: DiscoveryContext(
-        http: LoggingTransport(transport, clock: ContinuousClock(), logger: logger), resolver: SystemResolver(),
+        http: builtins.http, resolver: SystemResolver(),
         dns: DNSStubResolver(files: DetachedFileSystem.local), files: DetachedFileSystem.local,
         commands: LocalCommandRunner(), environment: environment, logger: logger),
       expandTemplate: LocalTemplates.expand)
@@ -58,11 +55,11 @@ public struct Discovery: Sendable {
 
   /// Returns an instance that shares the connections, but reads all credentials again.
   func renewed() -> Discovery {
-    Discovery(session.registry, environment: session.environment, transport: transport, logger: logger)
+    Discovery(session.registry, environment: session.environment, builtins: builtins, logger: logger)
   }
 
   /// Closes the connections now, and not when they have been idle for some time.
-  package func closeConnections() async { await transport.shutdown() }
+  package func closeConnections() async { await builtins.closeConnections() }
 
   /// Returns the seeds of some entries.
   ///

@@ -3,12 +3,6 @@
 // Their modules are not exported whole, because they also have the names of the first release. Some of those, such as
 // `Environment` and `HTTPRequest`, would be ambiguous in a program that also imports Hummingbird.
 
-@_exported public import struct CloudHTTP.Authorization
-@_exported public import struct CloudHTTP.CloudClient
-@_exported public import struct CloudHTTP.ErrorClassification
-@_exported public import struct CloudHTTP.ListPage
-@_exported public import struct CloudHTTP.LossyArray
-@_exported public import struct CloudHTTP.ServiceEndpoint
 @_exported public import struct JoinDiscovery.CloudRequest
 @_exported public import struct JoinDiscovery.DiscoveryContext
 @_exported public import struct JoinDiscovery.DiscoveryError
@@ -40,3 +34,12 @@
 @_exported public import struct JoinPrimitives.Seed
 @_exported public import struct RetryJoin.RetryJoinExhausted
 @_exported public import struct RetryJoin.RetryJoinStatus
+
+#if Clouds
+  @_exported public import struct CloudHTTP.Authorization
+  @_exported public import struct CloudHTTP.CloudClient
+  @_exported public import struct CloudHTTP.ErrorClassification
+  @_exported public import struct CloudHTTP.ListPage
+  @_exported public import struct CloudHTTP.LossyArray
+  @_exported public import struct CloudHTTP.ServiceEndpoint
+#endif

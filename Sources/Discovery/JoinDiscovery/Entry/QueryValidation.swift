@@ -209,9 +209,17 @@ struct QueryValidation {
   private mutating func reportUnknownProvider(_ name: String) {
     let registry = validator.registry
     let index = pairs.firstIndex { $0.key == "provider" } ?? 0
-    let nearest = registry.nearestName(to: name)
+    if registry.needingTrait.contains(name) {
+      return report(
+        .unknownProvider, "the provider '\(name)' needs the trait Clouds, without which this program was built",
+        at: positions[index].value, remedy: ProviderRegistry.traitRemedy)
+    }
+    // The name that was meant may be one of the missing providers.
+    let nearest = registry.needingTrait.isEmpty ? registry.nearestName(to: name) : nil
     let alternatives =
-      registry.names.isEmpty ? "this program has no providers" : "use one of \(registry.names.joined(separator: ", "))"
+      (registry.names.isEmpty
+        ? "this program has no providers" : "use one of \(registry.names.joined(separator: ", "))")
+      + (registry.needingTrait.isEmpty ? "" : "; for the other providers, \(ProviderRegistry.traitRemedy)")
     report(
       .unknownProvider, "there is no provider '\(mask.redacted(pairs[index]).value)'", at: positions[index].value,
       corrected: nearest.map { corrected(at: index, EntryPair(key: "provider", value: $0)) },

@@ -35,7 +35,7 @@ public enum OptionRule: Sendable, Equatable {
   }
 
   /// The rule as a sentence for help and docs.
-  var sentence: String {
+  package var sentence: String {
     switch self {
     case .together(let keys): "\(keys.list("and")) go together: give all of them or none."
     case .incompatible(let key, let others): "\(key.shownKey) cannot be used with \(others.list("or"))."

@@ -5,10 +5,20 @@ import JoinPrimitives
 public struct ProviderRegistry: Sendable {
   /// The providers in the order of their registration.
   public let providers: [any DiscoveryProvider.Type]
+  /// The names of the built-in providers that are missing, because the package was built without the trait `Clouds`.
+  package let needingTrait: Set<String>
+
+  /// How a developer gets those providers.
+  package static let traitRemedy: String = "add \"Clouds\" to the traits of the dependency on dkron in Package.swift"
 
   /// Creates a registry. Two providers with the same name are a programming error.
   public init(_ providers: [any DiscoveryProvider.Type]) {
+    self.init(providers, needingTrait: [])
+  }
+
+  package init(_ providers: [any DiscoveryProvider.Type], needingTrait: Set<String>) {
     self.providers = providers
+    self.needingTrait = needingTrait
     precondition(Set(names).count == names.count, "two providers have the same name: \(names)")
   }
 

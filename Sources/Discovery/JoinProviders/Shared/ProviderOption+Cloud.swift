@@ -37,11 +37,3 @@ extension ProviderOption where Value == String {
     return Self(spec) { $0.lowercased().isDNSLabel ? $0.lowercased() : nil }
   }
 }
-
-extension StringProtocol {
-  /// Whether the text is a label of a host name (RFC 1123): up to 63 lower-case letters, digits and inner hyphens.
-  var isDNSLabel: Bool {
-    (1...63).contains(utf8.count) && !hasPrefix("-") && !hasSuffix("-")
-      && unicodeScalars.allSatisfy { ("a"..."z") ~= $0 || ("0"..."9") ~= $0 || $0 == "-" }
-  }
-}

@@ -106,3 +106,11 @@ package struct DNSRecord: Hashable, Sendable {
     self.content = content
   }
 }
+
+extension StringProtocol {
+  /// Whether the text is a label of a host name (RFC 1123): up to 63 lower-case letters, digits and inner hyphens.
+  package var isDNSLabel: Bool {
+    (1...63).contains(utf8.count) && !hasPrefix("-") && !hasSuffix("-")
+      && unicodeScalars.allSatisfy { ("a"..."z") ~= $0 || ("0"..."9") ~= $0 || $0 == "-" }
+  }
+}

@@ -1,12 +1,10 @@
-import JoinDiscovery
-
 extension Sequence where Element: Sendable {
   /// Transforms all elements, at most eight at the same time, and returns the results in the order of the elements.
   ///
   /// If the service returns an error for one element, the others are still transformed. Then `failures` contains the
   /// error, and `outputs` has no result for this element. Throws an error that would repeat for the other elements, for
   /// example if the service cannot be reached.
-  func concurrentMap<Output: Sendable>(
+  package func concurrentMap<Output: Sendable>(
     _ transform: @escaping @Sendable (Element) async throws(DiscoveryError) -> Output
   ) async throws(DiscoveryError) -> (outputs: [Output], failures: [DiscoveryError]) {
     let elements = Array(self)
