@@ -7,9 +7,14 @@ import Glibc
 import LocalSystem
 import Logging
 
+#if !Clouds
+  #error("cannot build the program without the trait Clouds; only the libraries work without it")
+#endif
+
 @main
 enum Main {
   static func main() async {
+    ProgramName.set(from: ProcessArguments.all.first ?? "")
     // Otherwise, the agent would end together with the program that reads its log.
     signal(SIGPIPE, SIG_IGN)
     // A write beyond the limit of file sizes (ulimit -f) then fails like one to a full disk.
