@@ -12,7 +12,7 @@ extension ProgramTests {
       ["version"], ["--help"], ["agent", "--help"], ["agent", "--print-config"], ["completion", "bash"],
       ["discover", "--probe", "127.0.0.1:1"], ["force-leave", "x"], ["health"], ["join", "127.0.0.1"], ["join-status"],
       ["members"], ["providers", "aws"], ["template", "{{ GetInterfaceIP \"lo\" }}"], ["validate", "provider=asw"],
-      ["generate-docs", "--help"], ["keygen", "--bytes", "20"], ["memebrs"],
+      ["keygen", "--bytes", "20"], ["memebrs"],
     ]
 
     @Test("Without /proc, a command has the same output and exit code as with it", arguments: commands)

@@ -31,24 +31,3 @@ package struct CommandFailure: Error, Sendable {
   /// All problems, each on its own lines.
   package var message: String { problems.joined(separator: "\n") }
 }
-
-/// The exit codes of the program, which follow `sysexits.h` where it has a code.
-package enum ExitCode: Int32, Sendable {
-  /// Success.
-  case success = 0
-  /// `agent`: the last allowed attempt to join has failed; `join-status`: not joined yet; `join`: joined no member;
-  /// `doctor`: there are problems.
-  case notJoined = 1
-  /// `join-status`: the agent gave up.
-  case gaveUp = 2
-  /// An unknown flag or subcommand.
-  case usage = 64
-  /// For example, a lookup failed and nothing was found, no agent answers, or the HTTP server cannot start.
-  case unavailable = 69
-  /// A bug in this program.
-  case software = 70
-  /// A temporary problem, such as a missing address or a port in use. A restart may help.
-  case temporary = 75
-  /// An invalid value, key or entry.
-  case configuration = 78
-}

@@ -16,7 +16,7 @@ struct Dkron: AsyncParsableCommand {
       AgentCommand.self, DoctorCommand.self, Discover.self, Template.self, Validate.self, Providers.self, Members.self,
       JoinStatusCommand.self, Monitor.self, Health.self, Join.self, Leave.self, ForceLeave.self, Keys.self, Keygen.self,
       Completion.self,
-      VersionCommand.self, GenerateDocs.self,
+      VersionCommand.self,
     ]
   )
 }

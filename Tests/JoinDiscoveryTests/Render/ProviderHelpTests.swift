@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinTestKit
 import Testing
 
 @Suite("Provider help and documentation")

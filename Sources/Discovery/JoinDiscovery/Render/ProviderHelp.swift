@@ -37,7 +37,7 @@ extension ProviderDeclaration {
 
 extension OptionSpec {
   /// The key and its aliases for help and docs. A key that is a prefix, such as `tag.`, is shown as `tag.NAME`.
-  var shownKeys: [String] { keys.map(\.shownKey) }
+  package var shownKeys: [String] { keys.map(\.shownKey) }
 
   fileprivate var usage: String {
     "\(shownKeys[0])=\(choices.isEmpty ? placeholder : choices.joined(separator: "|"))"

@@ -1,24 +1,21 @@
-import ArgumentParser
 import Foundation
 import JoinDiscovery
 import JoinProviders
+import JoinTestKit
 import Testing
-
-@testable import dkron
 
 @Suite("Generated documents")
 struct GeneratedDocumentsTests {
   private static let repository = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
+    .deletingLastPathComponent().deletingLastPathComponent()
 
-  /// Calls `body` with a temporary folder that contains a table of exit codes and these files in `docs/providers`, and
-  /// with the documents for it.
+  /// Calls `body` with a temporary folder that contains these files in `docs/providers`, and with the documents for it.
   private func withProviders(_ files: [String: String], _ body: (URL, GeneratedDocuments) throws -> Void) throws {
     let root = FileManager.default.temporaryDirectory.appending(path: "docs-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: root) }
     let providers = root.appending(path: "docs/providers")
     try FileManager.default.createDirectory(at: providers.appending(path: "notes"), withIntermediateDirectories: true)
-    for (name, text) in files.merging(["../operation.md": "\n| 0 | success |\n"], uniquingKeysWith: { $1 }) {
+    for (name, text) in files {
       try text.write(to: providers.appending(path: name), atomically: true, encoding: .utf8)
     }
     try body(root, GeneratedDocuments(in: root.path, registry: .gullAndTern))
@@ -27,7 +24,9 @@ struct GeneratedDocumentsTests {
   @Test("The generated files are up to date, and each provider has notes")
   func fresh() throws {
     let documents = try GeneratedDocuments(in: Self.repository.path, registry: BuiltinProviders.registry)
-    #expect(documents.problems() == [])
+    // scripts/generate-docs sets the variable.
+    let isWriting = ProcessInfo.processInfo.environment["DKRON_WRITE_DOCS"] != nil
+    #expect(try (isWriting ? documents.write() : documents.problems()) == [])
   }
 
   @Test("If a provider has no notes, the other files are still written")
@@ -42,7 +41,7 @@ struct GeneratedDocumentsTests {
       #expect(page.contains("| `tag` | TEXT |"))
       #expect(page.hasSuffix("\n\n## Mistakes\n\nNone.\n\n\(ProviderPages.notice)\n"))
       #expect(try text("docs/options.md").contains("`DKRON_RETRY_JOIN`"))
-      #expect(try text("docs/dkron.1").contains("\n.TP\n0\nsuccess\n"))
+      #expect(try text("docs/dkron.1").contains("\n.TP\n75\ntoo few descriptors or threads to start\n"))
       #expect(try text("config/dkron.schema.json").contains(##""$ref": "#/definitions/tern""##))
     }
   }
@@ -56,12 +55,13 @@ struct GeneratedDocumentsTests {
       let unknownPage = "docs/providers/auk.md has no provider; remove it"
       #expect(
         documents.problems() == [
-          "config/dkron.schema.json is missing; run 'dkron generate-docs'",
-          "docs/dkron.1 is missing; run 'dkron generate-docs'",
-          "docs/options.md is out of date; run 'dkron generate-docs'",
-          "docs/providers/README.md is missing; run 'dkron generate-docs'",
-          "docs/providers/gull.md is out of date; run 'dkron generate-docs'",
-          "docs/providers/tern.md is missing; run 'dkron generate-docs'", unknownPage,
+          "config/dkron.schema.json is missing; run 'scripts/generate-docs'",
+          "docs/dkron.1 is missing; run 'scripts/generate-docs'",
+          "docs/operation.md is missing; run 'scripts/generate-docs'",
+          "docs/options.md is out of date; run 'scripts/generate-docs'",
+          "docs/providers/README.md is missing; run 'scripts/generate-docs'",
+          "docs/providers/gull.md is out of date; run 'scripts/generate-docs'",
+          "docs/providers/tern.md is missing; run 'scripts/generate-docs'", unknownPage,
         ])
       let rest = try documents.write()
       #expect(rest == [unknownPage])
@@ -77,13 +77,6 @@ struct GeneratedDocumentsTests {
   @Test("The schema allows other spellings, the key $schema and keys without a value", arguments: schemaParts)
   func tolerantSchema(_ part: String) {
     #expect(ConfigurationSchema(registry: .gullAndTern).text.contains(part))
-  }
-
-  @Test("The command generate-docs exists, but the help does not list it")
-  func hidden() throws {
-    let command = try Dkron.parseAsRoot(["generate-docs", "--check"])
-    #expect(command is GenerateDocs)
-    #expect(!Dkron.helpMessage().contains("generate-docs"))
   }
 }
 

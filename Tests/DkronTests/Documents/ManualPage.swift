@@ -1,22 +1,27 @@
+import AgentAPI
 import AgentConfiguration
 import JoinDiscovery
 
+@testable import dkron
+
 /// The manual page `docs/dkron.1`, in the syntax of man(7).
 enum ManualPage {
-  /// Returns the page. `exitCodes` contains the codes with their meanings.
-  static func text(exitCodes: [(code: String, meaning: String)]) throws -> String {
+  static func text() throws -> String {
+    let exitCodes = ExitCode.allCases.flatMap { code in
+      code.meanings.map { item("\(code.rawValue)", paragraph($0.replacing(/\[(.*?)\]\(.*?\)/) { $0.output.1 })) }
+    }
     let root = try CommandHelp.read(Dkron.self)
     let common = try CommandHelp.read(LocalAgentOptions.self).visibleArguments
     let commands = root.visibleSubcommands.map { section(for: $0, in: "dkron", omitting: common) }
     let parts =
       [introduction, paragraph(root.discussion ?? ""), ".SH COMMANDS"] + commands
       + [".SH COMMON OPTIONS", paragraph(commonOptionsNote)] + common.map(item)
-      + [files, ".SH EXIT STATUS"] + exitCodes.map { item($0.code, paragraph($0.meaning)) } + [examples]
+      + [files, ".SH EXIT STATUS"] + exitCodes + [examples]
     return parts.joined(separator: "\n") + "\n"
   }
 
   private static let introduction = #"""
-    .\" Written by `dkron generate-docs` from the declarations of the commands and settings.
+    .\" Written by `scripts/generate-docs` from the declarations of the commands and settings.
     .TH DKRON 1
     .nh
     .ad l

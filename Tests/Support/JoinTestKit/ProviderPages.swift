@@ -1,7 +1,10 @@
+package import JoinDiscovery
+
 /// The Markdown pages in `docs/providers`. Each provider's page consists of a generated part and of handwritten notes.
 package struct ProviderPages: Sendable {
   /// The mark of a generated page. On a provider's page, it is the last line, because DocC needs the title first.
-  package static let notice = "<!-- Written by `dkron generate-docs` from the provider's declaration and its notes. -->"
+  package static let notice =
+    "<!-- Written by `scripts/generate-docs` from the provider's declaration and its notes. -->"
 
   /// The pages by file name. `README.md` lists all providers.
   package let pages: [String: String]

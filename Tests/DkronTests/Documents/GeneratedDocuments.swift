@@ -1,6 +1,7 @@
 import AgentAPI
 import FoundationEssentials
 import JoinDiscovery
+import JoinTestKit
 
 /// The files in `docs` and `config` that are generated from the declarations of settings, commands and providers.
 struct GeneratedDocuments {
@@ -23,12 +24,11 @@ struct GeneratedDocuments {
       Self.text(at: root.appending(path: "\(Self.providerFolder)/notes/\(name).md"))
     }
     let operation = Self.text(at: root.appending(path: "docs/operation.md")) ?? ""
-    // The only table there that begins with numbers.
-    let exitCodes = operation.matches(of: /\n\| ([0-9]+) \| (.+) \|/).map { (String($0.output.1), String($0.output.2)) }
-    missingTexts = pages.problems + (exitCodes.isEmpty ? ["docs/operation.md has no table of exit codes; add it"] : [])
+    missingTexts = pages.problems
     var files = [
       "docs/options.md": try OptionsPage.text(),
-      "docs/dkron.1": try ManualPage.text(exitCodes: exitCodes),
+      "docs/dkron.1": try ManualPage.text(),
+      "docs/operation.md": Self.endingWithExitCodes(operation),
       "config/dkron.schema.json": ConfigurationSchema(registry: registry).text,
     ]
     for (name, page) in pages.pages { files["\(Self.providerFolder)/\(name)"] = page }
@@ -39,9 +39,9 @@ struct GeneratedDocuments {
   func problems() -> [String] {
     let stale = files.sorted { $0.key < $1.key }.compactMap { path, content -> String? in
       guard let found = Self.text(at: root.appending(path: path)) else {
-        return "\(path) is missing; run 'dkron generate-docs'"
+        return "\(path) is missing; run 'scripts/generate-docs'"
       }
-      return found == content ? nil : "\(path) is out of date; run 'dkron generate-docs'"
+      return found == content ? nil : "\(path) is out of date; run 'scripts/generate-docs'"
     }
     return missingTexts + stale + unknownPages.map { "\($0) has no provider; remove it" }
   }
@@ -50,14 +50,24 @@ struct GeneratedDocuments {
   func write() throws -> [String] {
     for (path, content) in files {
       let file = root.appending(path: path)
-      do {
-        try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-        try Data(content.utf8).write(to: file, options: .atomic)
-      } catch {
-        throw CommandFailure(.configuration, "cannot write \(file.path): \(error); use another folder")
-      }
+      try FileManager.default.createDirectory(at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
+      try Data(content.utf8).write(to: file, options: .atomic)
     }
     return problems()
+  }
+
+  /// Returns a page with the section of the exit codes, which replaces an earlier one.
+  private static func endingWithExitCodes(_ page: String) -> String {
+    let rows = ExitCode.allCases.flatMap { code in code.meanings.map { "| \(code.rawValue) | \($0) |\n" } }
+    return page.replacing(/(?ms)^## Exit codes\n.*?(?=^#|\z)/, with: "") + """
+      ## Exit codes
+
+      <!-- Written by `scripts/generate-docs` from Sources/Agent/AgentAPI/ExitCode.swift. -->
+
+      | code | meaning |
+      |---|---|
+      \(rows.joined())
+      """
   }
 
   private var unknownPages: [String] {

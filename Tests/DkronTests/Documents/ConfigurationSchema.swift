@@ -28,7 +28,7 @@ struct ConfigurationSchema {
     let providers = registry.providers.map { $0.declaration }
     let schema: JSONValue = [
       "$schema": "http://json-schema.org/draft-07/schema#",
-      "$comment": "Written by `dkron generate-docs` from the declarations of the settings and providers.",
+      "$comment": "Written by `scripts/generate-docs` from the declarations of the settings and providers.",
       "title": "Configuration of dkron agent",
       "type": "object",
       "properties": .object(settings),

@@ -1,5 +1,8 @@
 import AgentConfiguration
 import JoinDiscovery
+import JoinTestKit
+
+@testable import dkron
 
 /// The page `docs/options.md`, which lists the settings of the agent.
 enum OptionsPage {
@@ -19,7 +22,7 @@ enum OptionsPage {
   }
 
   private static let introduction = """
-    <!-- Written by `dkron generate-docs` from the declarations in Sources/Agent/AgentConfiguration/Settings. -->
+    <!-- Written by `scripts/generate-docs` from the declarations in Sources/Agent/AgentConfiguration/Settings. -->
 
     # Options
 

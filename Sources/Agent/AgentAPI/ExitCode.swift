@@ -1,0 +1,43 @@
+/// The exit codes of the program, which follow `sysexits.h` where it has a code.
+package enum ExitCode: Int32, Sendable, CaseIterable {
+  case success = 0
+  case notJoined = 1
+  case gaveUp = 2
+  case usage = 64
+  case unavailable = 69
+  case software = 70
+  case temporary = 75
+  case configuration = 78
+
+  /// When a command ends with this code, in Markdown. The manual page and `docs/operation.md` show these texts.
+  package var meanings: [String] {
+    switch self {
+    case .success: ["success; also if `discover` finds nothing, except with `--format ip`"]
+    case .notJoined:
+      [
+        "`agent`: the last allowed attempt to join has failed; `join-status`: not joined yet; `join`: joined no member",
+        "`doctor`: there is a problem, also in the configuration",
+      ]
+    case .gaveUp: ["`join-status`: the agent has given up joining"]
+    case .usage: ["unknown flag or subcommand"]
+    case .unavailable:
+      [
+        "no agent answers",
+        "`agent`: the configured `http-addr` cannot be used",
+        "`discover`: a lookup failed and nothing was found; with `--format file_sd`, any lookup failed",
+        "`discover --probe`: no address answers",
+        "`force-leave`: the member is unknown or still alive, or [a sidecar refuses it](sidecar.md#see-the-cluster)",
+        "`join`: a lookup failed and nothing was found",
+        "`keys`: a member has not carried out the change",
+        "`leave`: the leave timed out",
+      ]
+    case .software: ["a bug in `dkron`; please report it"]
+    case .temporary:
+      [
+        "a temporary problem, for example no network address yet, or a `bind-addr` or `data-dir` in use; try again later",
+        "too few [descriptors or threads](limits.md#descriptors-and-threads) to start",
+      ]
+    case .configuration: ["an invalid option, key or entry"]
+    }
+  }
+}
