@@ -24,6 +24,8 @@ let package = Package(
       name: "JoinCluster", dependencies: [discovery, gossip, lifecycle, logging], swiftSettings: strict),
     .executableTarget(
       name: "PeerList", dependencies: [discovery, gossip, hummingbird, logging], swiftSettings: strict),
+    .executableTarget(
+      name: "WrappedDriver", dependencies: [discovery, gossip, lifecycle, logging], swiftSettings: strict),
     .target(name: "Guides", dependencies: [discovery, gossip, logging], swiftSettings: strict),
   ]
 )

@@ -1,6 +1,7 @@
 import AgentAPI
 import AgentConfiguration
 import JoinDiscovery
+import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import NodeAddress
@@ -57,8 +58,9 @@ struct LoopbackAddressTests {
       node: nil, logger: log.logger)
     let session = DiscoverySession(
       registry: ProviderRegistry([]), context: DiscoveryContext.test(resolver: resolver))
-    let source = MonitoredSource(
-      source: EntrySource(try JoinEntry.parse("db.example"), session: session), monitor: monitor)
+    let source = PreparingSource(
+      source: EntrySource(try JoinEntry.parse("db.example"), session: session),
+      capabilities: DriverCapabilities(prepare: monitor.add))
     let seen = AwaitableValue(0)
     for _ in 1...2 {
       _ = await source.lookUp { page in seen.change { $0 += page.seeds.count } }

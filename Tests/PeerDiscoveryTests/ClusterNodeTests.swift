@@ -11,6 +11,7 @@ struct ClusterNodeTests {
   /// A driver that cannot start, or that never finishes leaving.
   private struct BrokenDriver: MembershipDriver {
     var startError: MembershipError?
+    var listsMembers = true
     let events = AsyncStream<MembershipEvent> { _ in }
     let localMember: Member? = nil
 
@@ -19,7 +20,14 @@ struct ClusterNodeTests {
       await suspendUntilCancelled()
     }
 
-    func members() -> [Member] { [Member(name: "me", address: .loopbackV4, port: 1)] }
+    func members() async throws -> [Member] {
+      if !listsMembers {
+        await suspendUntilCancelled()
+        throw NoAnswer()
+      }
+      return [Member(name: "me", address: .loopbackV4, port: 1)]
+    }
+
     func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { AsyncStream { _ in } }
     func setTags(_ tags: [String: String]) {}
     func leave() async { await suspendUntilCancelled() }
@@ -51,6 +59,37 @@ struct ClusterNodeTests {
     try await eventually("the phase joined") { node.status.phase == .joined }
     await node.leave()
     try await run
+  }
+
+  @Test("The driver prepares for the seeds before they are dialed, and its own addresses are not dialed")
+  func capabilities() async throws {
+    let (own, peer) = (try #require(IPAddress("10.0.0.1")), try #require(IPAddress("10.0.0.2")))
+    let addresses = LocalAddresses(bound: try HostPort(parsing: "0.0.0.0:7000"), interfaces: [own])
+    let prepared = AwaitableValue<[String]>([])
+    let (gate, opener) = AsyncStream.makeStream(of: Never.self)
+    let driver = ScriptedMembership(
+      localMember: Member(name: "me", address: .loopbackV4, port: 7000),
+      capabilities: DriverCapabilities(localAddresses: { addresses }) { seeds, entry in
+        prepared.change { $0.append("\(entry): \(seeds.map(\.endpoint))") }
+        if entry == "10.0.0.2" { for await _ in gate {} }
+      })
+    let node = try await makeNode("10.0.0.1", "10.0.0.2", driver: driver)
+    async let run: Void = node.run()
+    try await prepared.waitUntil { $0.count == 2 }
+    #expect(prepared.current.sorted() == ["10.0.0.1: [10.0.0.1]", "10.0.0.2: [10.0.0.2]"])
+    #expect(driver.dials == [])
+    opener.finish()
+    #expect(try await driver.waitForDials(count: 1).first == [Seed(peer, port: 7000)])
+    await node.leave()
+    try await run
+  }
+
+  @Test("A node ends although its driver never lists the members")
+  func hangingList() async throws {
+    let node = try await makeNode(driver: BrokenDriver(listsMembers: false), configuration: .init(leaveTimeout: .zero))
+    await node.leave()
+    try await withDeadline(for: "the end of the node") { try await node.run() }
+    #expect(node.members == [])
   }
 
   @Test("leave() makes the driver leave, and ends the node and all streams of members")

@@ -107,13 +107,13 @@ struct PeersFileTests {
   func peerLimit() throws {
     try withFolder {
       let peers = TreeDictionary(
-        uniqueKeysWithValues: (0..<200).map { (Seed.host(UInt8($0), port: 1).endpoint, "\($0)") })
+        uniqueKeysWithValues: (0..<200).map { (Seed.host(UInt8($0), port: 1).endpoint, ["\($0)"]) })
       try file().store(PeersFile.selection(of: peers))
       guard case .peers(let seeds, let names) = file().load() else {
         Issue.record("the file was discarded")
         return
       }
-      #expect(seeds.count == 128 && Set(names.times.keys) == Set(seeds.compactMap { peers[$0.endpoint] }))
+      #expect(seeds.count == 128 && Set(names.times.keys) == Set(seeds.compactMap { peers[$0.endpoint]?.first }))
     }
   }
 

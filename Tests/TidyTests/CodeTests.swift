@@ -52,7 +52,11 @@ struct CodeTests {
       exceptions: [
         "Sources/Discovery/JoinDiscovery/Exports.swift", "Sources/Join/PeerDiscovery/Exports.swift",
         "Sources/Discovery/JoinProviders/Exports.swift", "Sources/Host/AddressTemplate/Exports.swift",
+        "Sources/Join/RetryJoin/Exports.swift",
       ]),
+    Ban(code: "driver as? ", reason: "add the ability to DriverCapabilities", folders: ["Sources/Join"]),
+    Ban(code: "driver is ", reason: "add the ability to DriverCapabilities", folders: ["Sources/Join"]),
+    Ban(code: "@section(", reason: "a library installs no hook", exceptions: ["Sources/Agent/dkron"]),
     Ban(code: "as? Gossip", reason: "let the driver adopt a protocol"),
     Ban(code: "as? SerfMembership", reason: "let the driver adopt a protocol"),
     Ban(code: "import StatusServer", reason: "commands use AgentAPI", folders: ["Sources/Agent/dkron"]),

@@ -40,7 +40,8 @@ struct LibraryTests {
 
   @Test("PeerDiscovery exports the public types of the modules below it, and no name of the first release")
   func exports() throws {
-    let exported = try Repository.file("Sources/Join/PeerDiscovery/Exports.swift").lines(with: "@_exported").map(\.text)
+    let exported = try Repository.file("Sources/Join/PeerDiscovery/Exports.swift").lines(with: "@_exported")
+      .map { $0.text.trimmingCharacters(in: .whitespaces) }
     let expected = Self.publicTypes.filter { !$0.line.file.contains(/\/Peer(Discovery|Gossip)\//) }.map {
       "@_exported public import \($0.kind) \($0.line.file.split(separator: "/")[2]).\($0.name)"
     }
@@ -80,7 +81,8 @@ struct LibraryTests {
     for article in articles {
       let blocks = article.text.matches(of: /(?s)```swift\n(.*?)```/).map { Self.unindented($0.1) }
       // Parts of a manifest cannot be compiled there.
-      for block in blocks where !block.contains(".product(") && !examples.contains(where: { $0.contains(block) }) {
+      for block in blocks
+      where !block.contains(/\.product\(|\.package\(/) && !examples.contains(where: { $0.contains(block) }) {
         Issue.record("\(article.path): this code is not in Examples:\n\(block)")
       }
     }

@@ -17,6 +17,10 @@ actor HandshakeDriver: MembershipDriver {
     (events, eventInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(256))
   }
 
+  nonisolated var capabilities: DriverCapabilities {
+    DriverCapabilities(probe: { [handshake] seed in (try? await handshake(seed.endpoint)) != nil })
+  }
+
   var localMember: Member? { local }
 
   func members() -> [Member] { [local] + peers.values.sorted { $0.name < $1.name } }

@@ -1,12 +1,24 @@
 internal import GossipCore
 internal import GossipMembership
 package import JoinMembership
+internal import NodeAddress
+internal import PeerDiscovery
 package import PeerGossip
 internal import SidecarMembership
 internal import StatusServer
+internal import StubMembership
 
 // What a membership driver may offer in addition to `MembershipDriver` and `MemberVersionSource`. The agent works with
 // a driver that adopts none of these protocols.
+
+/// A driver that chooses its addresses on this machine, so that the status can say what is wrong with them.
+protocol AddressOwner {
+  var addressMonitor: AddressMonitor? { get }
+}
+
+extension ClusterNode {
+  var addressMonitor: AddressMonitor? { (driver as? any AddressOwner)?.addressMonitor }
+}
 
 /// A driver with gossip keys, for `dkron keys`.
 protocol KeyRingOwner: MembershipDriver {
@@ -28,7 +40,12 @@ protocol WatchedDriver {
   func waitForResponse() async
 }
 
-extension GossipDriver: KeyRingOwner, StatisticsSource, WatchedDriver, MemberVersionSource, ProblemSource {
+extension StubMembership: AddressOwner {}
+
+extension GossipDriver: AddressOwner, KeyRingOwner, StatisticsSource, WatchedDriver, MemberVersionSource, ProblemSource
+{
+  var addressMonitor: AddressMonitor? { monitor }
+
   func requestKeys(_ request: KeyRingRequest) async throws -> [String: KeyRingResponse] {
     try await node.requestKeys(request)
   }

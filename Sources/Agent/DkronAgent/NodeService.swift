@@ -137,6 +137,7 @@ final class NodeService: Service {
     } catch {
       logger.warning("cannot change the tags: \(error)")
     }
+    node.addressMonitor?.replaceSeeds(with: KnownSeeds(configuration.entries.map(\.entry)))
     node.reload(configuration.entries.map(\.entry), configuration: ClusterNode.Configuration(configuration))
   }
 

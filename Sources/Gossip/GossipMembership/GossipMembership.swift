@@ -8,7 +8,7 @@ internal import Synchronization
 /// A node of the cluster that implements the protocols of memberlist and Serf.
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
-package final class GossipMembership: MembershipDriver, DialingDriver, GuardedDriver, LiveMemberSource {
+package final class GossipMembership: MembershipDriver {
   /// The most exchanges of one join that run at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"
@@ -51,9 +51,9 @@ package final class GossipMembership: MembershipDriver, DialingDriver, GuardedDr
 
   package var isAccepted: Bool { snapshot.isAccepted }
 
-  package var liveMembers: LiveMembers { snapshot.liveMembers }
-
-  package var prober: any SeedProber { dialer }
+  package var capabilities: DriverCapabilities {
+    DriverCapabilities(probe: dialer.isUp, liveMembers: { [snapshot] in snapshot.liveMembers })
+  }
 
   /// The statistics of the node and its sockets; nil before the node runs.
   package var statistics: GossipStatistics? {

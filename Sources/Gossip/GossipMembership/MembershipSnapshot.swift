@@ -12,25 +12,8 @@ final class MembershipSnapshot: Sendable {
     var local: Member?
     var members: MemberDirectory = MemberDirectory()
     var live: LiveMembers = LiveMembers()
-    /// The names of the other live members. A node with a new name can have the address of one that has not failed yet.
-    var liveNames: [HostPort: [String]] = [:]
     var isAccepted = false
     var statistics: GossipStatistics?
-
-    mutating func removeLive(_ member: Member) {
-      let rest: [String] = liveNames[member.endpoint, default: []].filter { $0 != member.name }
-      liveNames[member.endpoint] = rest.isEmpty ? nil : rest
-      if rest.isEmpty { live.endpoints.remove(member.endpoint) }
-      live.names[member.endpoint] = rest.last
-      live.count -= 1
-    }
-
-    mutating func addLive(_ member: Member) {
-      liveNames[member.endpoint, default: []].append(member.name)
-      live.endpoints.insert(member.endpoint)
-      live.names[member.endpoint] = member.name
-      live.count += 1
-    }
   }
 
   let events: AsyncStream<MembershipEvent>
@@ -56,7 +39,7 @@ final class MembershipSnapshot: Sendable {
   /// Returns the name of the other member that is alive at an address; nil before a member has accepted this node.
   func joinedName(at endpoint: HostPort) -> String? {
     state.withLock { state in
-      state.isAccepted ? state.liveNames[endpoint]?.filter { state.members[$0]?.status == .alive }.min() : nil
+      state.isAccepted ? state.live.names[endpoint]?.filter { state.members[$0]?.status == .alive }.min() : nil
     }
   }
 
@@ -65,8 +48,8 @@ final class MembershipSnapshot: Sendable {
     let (local, members): (Member, MemberDirectory) = (node.localMember, node.directory)
     state.withLock { state in
       for name in Set(changes.map(\.member.name)) where name != local.name {
-        if let old = state.members[name], old.isLive { state.removeLive(old) }
-        if let new = members[name], new.isLive { state.addLive(new) }
+        if let old = state.members[name] { state.live.remove(old) }
+        if let new = members[name] { state.live.insert(new) }
       }
       state.local = local
       state.members = members

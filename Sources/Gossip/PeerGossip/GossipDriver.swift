@@ -4,6 +4,7 @@ public import JoinPrimitives
 public import Logging
 package import NodeAddress
 import SeedDialing
+import Synchronization
 
 /// A membership driver that makes this process a gossip node.
 ///
@@ -21,7 +22,10 @@ import SeedDialing
 public final class GossipDriver: MembershipDriver {
   /// The node, for the requests that only the agent makes.
   package let node: GossipMembership
-  private let monitor: AddressMonitor
+  /// Knows the addresses, and changes them.
+  package let monitor: AddressMonitor
+  /// Whether the capability `prepare` shows the seeds to the monitor.
+  private let seesLookups: Atomic<Bool> = Atomic(false)
 
   /// Creates a driver, and chooses its address. The port is bound when the driver runs.
   ///
@@ -74,16 +78,31 @@ public final class GossipDriver: MembershipDriver {
   /// The events of the driver, which only `ClusterNode` reads. Use its `memberUpdates` instead.
   public var events: AsyncStream<MembershipEvent> { node.events }
 
-  /// Dials many seeds at the same time, and joins through a few of those that answer. `ClusterNode` calls this method.
+  /// The optional abilities of the driver. A driver that wraps this one returns them as its own.
+  public var capabilities: DriverCapabilities {
+    var capabilities: DriverCapabilities = node.capabilities
+    capabilities.localAddresses = { [monitor] in
+      let chosen: NodeAddresses = monitor.addresses
+      return LocalAddresses(bound: chosen.bound, advertised: chosen.advertised, interfaces: chosen.interfaceAddresses)
+    }
+    capabilities.prepare = { [self] seeds, entry in
+      seesLookups.store(true, ordering: .sequentiallyConsistent)
+      await monitor.add(seeds, from: entry)
+    }
+    return capabilities
+  }
+
+  /// Dials many seeds at the same time, and joins through a few of those that answer.
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { join(seeds, in: JoinContext()) }
 
-  package func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
-    if monitor.seesLookups { return node.join(seeds, in: context) }
-    // Another driver wraps this one, so the `ClusterNode` cannot show the seeds to the monitor.
+  /// Joins with what a `ClusterNode` knows about the seeds. A driver that wraps this one calls this method.
+  public func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
+    if seesLookups.load(ordering: .sequentiallyConsistent) { return node.join(seeds, in: context) }
+    // A driver that wraps this one may not pass its capabilities on.
     return node.join(
       AsyncStream { [monitor] in
         guard let page = await seeds.first(where: { _ in true }) else { return nil }
-        await monitor.add(page, from: "found through the entries")
+        await monitor.add(page.filter { context.terms($0).source == .entry }, from: "found through the entries")
         return page
       }, in: context)
   }
@@ -109,12 +128,6 @@ public final class GossipDriver: MembershipDriver {
   public func forceLeave(_ name: String, prune: Bool) async throws {
     try await node.forceLeave(name, prune: prune)
   }
-}
-
-extension GossipDriver: AddressOwner, DialingDriver, GuardedDriver, LiveMemberSource {
-  package var prober: any SeedProber { node.prober }
-  package var liveMembers: LiveMembers { node.liveMembers }
-  package var addressMonitor: AddressMonitor? { monitor }
 }
 
 extension GossipMembership: MovableNode {

@@ -92,9 +92,16 @@ public final class SidecarDriver: MembershipDriver {
   /// The events of the driver, which only `ClusterNode` reads. Use its `memberUpdates` instead.
   public var events: AsyncStream<MembershipEvent> { sidecar.events }
 
-  /// Dials many seeds at the same time, and introduces the program to a few of those that answer. `ClusterNode` calls
-  /// this method.
+  /// The optional abilities of the driver. A driver that wraps this one returns them as its own.
+  public var capabilities: DriverCapabilities { DriverCapabilities(probe: sidecar.dialer.isUp, reportsRecovery: true) }
+
+  /// Dials many seeds at the same time, and introduces the program to a few of those that answer.
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { join(seeds, in: JoinContext()) }
+
+  /// Joins with what a `ClusterNode` knows about the seeds. A driver that wraps this one calls this method.
+  public func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
+    sidecar.join(seeds, in: context)
+  }
 
   /// Changes nothing, because only the program can change its tags.
   ///
@@ -141,12 +148,6 @@ extension SidecarDriver.Configuration {
   }
 }
 
-extension SidecarDriver: MemberVersionSource, RecoveryReporter, DialingDriver, GuardedDriver {
-  package var prober: any SeedProber { sidecar.dialer }
-
-  package func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
-    sidecar.join(seeds, in: context)
-  }
-
+extension SidecarDriver: MemberVersionSource {
   package func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
 }

@@ -4,12 +4,6 @@ package import Logging
 internal import NameResolution
 internal import Synchronization
 
-/// A membership driver whose addresses were chosen on this machine.
-package protocol AddressOwner: Sendable {
-  /// Knows the addresses, and needs the seeds before they are dialed.
-  var addressMonitor: AddressMonitor? { get }
-}
-
 /// A node that can change its address while it runs.
 package protocol MovableNode: Sendable {
   /// Whether another member has accepted this node at its address.
@@ -29,7 +23,6 @@ package final class AddressMonitor: Sendable {
     var addresses: NodeAddresses
     var seeds: KnownSeeds
     var fault: String?
-    var seesLookups: Bool = false
     /// Whether a warning that other members may not reach this node was logged.
     var hasWarned = false
     /// The lookups that wait for the next check. A lookup continues when its stream finishes.
@@ -64,12 +57,6 @@ package final class AddressMonitor: Sendable {
   /// The reason why other members cannot reach this node; nil if no problem is known.
   package var fault: String? { state.withLock { $0.fault } }
 
-  /// Whether a node adds the seeds of each lookup, so that the driver need not add those that it dials.
-  package var seesLookups: Bool {
-    get { state.withLock { $0.seesLookups } }
-    set { state.withLock { $0.seesLookups = newValue } }
-  }
-
   /// Replaces the known seeds after a reload of the configuration.
   package func replaceSeeds(with seeds: KnownSeeds) {
     state.withLock { $0.seeds = seeds }
@@ -77,7 +64,7 @@ package final class AddressMonitor: Sendable {
   }
 
   /// Adds the seeds that an entry has found. Before this node knows a member, waits until its address has been checked.
-  package func add(_ seeds: [Seed], from entry: String) async {
+  @Sendable package func add(_ seeds: [Seed], from entry: String) async {
     let addresses = addresses
     if let error = seeds.lazy.compactMap({ addresses.loopbackError(for: $0.endpoint, from: entry) }).first {
       warnOnce(error)

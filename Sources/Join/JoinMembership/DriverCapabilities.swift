@@ -1,54 +1,73 @@
-package import HashTreeCollections
-package import JoinPrimitives
+public import JoinPrimitives
 
-// What the drivers of this package can do beyond `MembershipDriver`.
+/// The optional abilities of a membership driver.
+///
+/// A node works without any of them. A driver that wraps another one returns the capabilities of that driver.
+/// See <doc:WritingAMembershipDriver>.
+public struct DriverCapabilities: Sendable {
+  /// Returns whether a seed is up, at little cost and without joining it.
+  ///
+  /// Between two attempts, the node probes the seeds that have failed, and dials one as soon as it is up. It begins
+  /// up to 16 probes every 750 ms, and cancels each after 10 s. With nil, a seed waits for the next attempt.
+  public var probe: (@Sendable (Seed) async -> Bool)?
 
-/// A driver that sends ``MembershipEvent/available`` again only if a failed join may succeed now. Other
-/// drivers may repeat that event without a reason.
-package protocol RecoveryReporter {}
+  /// Whether a repeated ``MembershipEvent/available`` means that a failed join may succeed now.
+  ///
+  /// The node then starts its next attempt at once. With false, it does so only after
+  /// ``MembershipEvent/unavailable(reason:)``.
+  public var reportsRecovery: Bool
 
-/// A driver that can find out at little cost whether a seed is up. The retry loop does so between its attempts.
-package protocol DialingDriver {
-  var prober: any SeedProber { get }
-}
+  /// Returns the other live members, without listing them.
+  ///
+  /// The node calls it after each event. With nil, it goes through ``MembershipDriver/members()`` each time.
+  public var liveMembers: (@Sendable () -> LiveMembers)?
 
-/// Tests whether seeds accept connections.
-package protocol SeedProber: Sendable {
-  /// Returns one outcome for each seed. A seed that accepts a connection counts as joined.
-  func probe(_ seeds: [Seed]) -> AsyncStream<SeedOutcome>
-}
+  /// Returns the addresses at which this node listens and is reached.
+  ///
+  /// The node does not dial them. With nil, it knows only the address of ``MembershipDriver/localMember``.
+  public var localAddresses: (@Sendable () -> LocalAddresses)?
 
-/// A driver that reads the state of a seed first, and then applies `JoinTerms`.
-package protocol GuardedDriver {
-  func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome>
-}
+  /// Receives each page of seeds, and its entry without secrets. The seeds are dialed after it has returned.
+  ///
+  /// A driver can use it to choose an address that reaches the seeds. It must end soon, also when it is cancelled.
+  public var prepare: (@Sendable (_ seeds: [Seed], _ entry: String) async -> Void)?
 
-/// A driver that keeps `LiveMembers` up to date, so that the retry loop need not list all members after each change.
-package protocol LiveMemberSource {
-  var liveMembers: LiveMembers { get }
-}
-
-/// The other live members of a node. There are none before one of them has accepted the node.
-package struct LiveMembers: Sendable {
-  package var count: Int = 0
-  /// A change of a tree does not copy it, even if others have kept its earlier value.
-  package var endpoints: TreeSet<HostPort> = []
-  /// The name of a member at each of them.
-  package var names: TreeDictionary<HostPort, String> = [:]
-
-  package init() {}
-
-  /// Keeps those of the other members that are live.
-  package init(among others: [Member]) {
-    let live: [Member] = others.filter(\.isLive)
-    count = live.count
-    endpoints = TreeSet(live.map(\.endpoint))
-    names = TreeDictionary(live.map { ($0.endpoint, $0.name) }) { $1 }
+  /// Creates capabilities from the values of its properties. By default, there are none.
+  public init(
+    probe: (@Sendable (Seed) async -> Bool)? = nil, reportsRecovery: Bool = false,
+    liveMembers: (@Sendable () -> LiveMembers)? = nil, localAddresses: (@Sendable () -> LocalAddresses)? = nil,
+    prepare: (@Sendable (_ seeds: [Seed], _ entry: String) async -> Void)? = nil
+  ) {
+    self.probe = probe
+    self.reportsRecovery = reportsRecovery
+    self.liveMembers = liveMembers
+    self.localAddresses = localAddresses
+    self.prepare = prepare
   }
 }
 
-extension Member {
-  /// Whether the member is alive or leaving. A leaving one counts until it has left, so that a node does not lose its
-  /// cluster early and dial that member again.
-  package var isLive: Bool { status == .alive || status == .leaving }
+/// What a node knows about the seeds of one join.
+///
+/// A driver that wraps another one passes it on. It also tells the drivers of `PeerGossip` where each seed comes from,
+/// so that they keep other clusters apart.
+public struct JoinContext: Sendable {
+  /// Returns the terms for a seed at this moment.
+  package let terms: @Sendable (Seed) -> JoinTerms
+  private let isLookingUp: @Sendable () -> Bool
+
+  /// Whether a lookup still runs at this moment, and so may add seeds.
+  ///
+  /// A driver may wait for them if the choice of its first peer matters, as before the election of a leader.
+  public var expectsSeeds: Bool { isLookingUp() }
+
+  /// Creates the context of a join without lookups.
+  public init() {
+    self.init { _ in JoinTerms() }
+  }
+
+  package init(terms: @escaping @Sendable (Seed) -> JoinTerms, expectsSeeds: @escaping @Sendable () -> Bool = { false })
+  {
+    self.terms = terms
+    isLookingUp = expectsSeeds
+  }
 }

@@ -1,4 +1,4 @@
-package import JoinPrimitives
+import JoinPrimitives
 
 /// Decides whether a seed is joined, after its state was read and before anything is sent to it.
 package struct JoinTerms: Sendable, Equatable {
@@ -93,25 +93,4 @@ package enum ExchangeResult: Sendable, Equatable {
   case finished(SeedOutcome.Result)
   /// The seed was only read, and is tried again after the others.
   case postponed(SeedRank)
-}
-
-/// What the caller of a join knows about its seeds.
-package struct JoinContext: Sendable {
-  /// Returns the terms for a seed at this moment.
-  package let terms: @Sendable (Seed) -> JoinTerms
-  /// Returns whether a lookup still runs, and so may add seeds.
-  package let expectsSeeds: @Sendable () -> Bool
-
-  package init(
-    terms: @escaping @Sendable (Seed) -> JoinTerms = { _ in JoinTerms() },
-    expectsSeeds: @escaping @Sendable () -> Bool = { false }
-  ) {
-    self.terms = terms
-    self.expectsSeeds = expectsSeeds
-  }
-
-  /// Joins through a driver, which gets this context if it can use it.
-  package func join(_ seeds: AsyncStream<[Seed]>, with driver: any MembershipDriver) -> AsyncStream<SeedOutcome> {
-    (driver as? any GuardedDriver)?.join(seeds, in: self) ?? driver.join(seeds)
-  }
 }

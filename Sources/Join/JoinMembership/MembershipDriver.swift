@@ -39,6 +39,14 @@ public protocol MembershipDriver: Sendable {
   ///   outcome was reported. When its reader stops, all dials end.
   func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome>
 
+  /// Joins like ``join(_:)``, with what the node knows about the seeds. This is the method that the node calls.
+  ///
+  /// The default calls ``join(_:)``. A driver that wraps another one passes the context on.
+  func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome>
+
+  /// The optional abilities of the layer, which never change. By default, it has none.
+  var capabilities: DriverCapabilities { get }
+
   /// Replaces the tags of this node.
   ///
   /// - Throws: ``MembershipError`` if the tags are invalid, or if the layer has no tags.
@@ -70,6 +78,12 @@ public protocol MembershipDriver: Sendable {
 extension MembershipDriver {
   /// True, for layers that list members only once one of them has accepted this node.
   public var isAccepted: Bool { get async { true } }
+
+  /// Ignores the context, for layers that treat all seeds alike.
+  public func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> { join(seeds) }
+
+  /// None of the optional abilities.
+  public var capabilities: DriverCapabilities { DriverCapabilities() }
 
   /// Throws, for layers that cannot make members leave.
   public func forceLeave(_ name: String, prune: Bool) async throws {

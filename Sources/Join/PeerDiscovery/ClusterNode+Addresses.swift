@@ -15,31 +15,31 @@ extension KnownSeeds {
 }
 
 extension LocalNode {
-  /// Creates the description of a node whose addresses were chosen on this machine.
-  init(_ member: Member?, at chosen: NodeAddresses, _ configuration: ClusterNode.Configuration) {
+  /// Creates the description of a node whose driver knows its addresses.
+  init(_ member: Member?, at addresses: LocalAddresses, _ configuration: ClusterNode.Configuration) {
     // Port 0 means any free port, which only the running driver knows.
-    let port: UInt16? = chosen.boundPort == 0 ? member?.port : chosen.boundPort
+    var addresses: LocalAddresses = addresses
+    if let bound = addresses.bound, bound.port == 0 { addresses.bound = HostPort(host: bound.host, port: member?.port) }
+    if addresses.advertised?.port ?? 0 == 0 { addresses.advertised = member?.endpoint }
+    let port: UInt16? = addresses.bound?.port
     let ownPort: UInt16? = configuration.joinsAtBoundPort ? port : member?.port
     let isPortAssumed: Bool = configuration.joinPort == nil && ownPort == port && port != NodeAddresses.defaultPort
     self.init(
       joinPort: configuration.joinPort ?? ownPort, usualPort: isPortAssumed ? NodeAddresses.defaultPort : nil,
-      addresses: LocalAddresses(
-        bound: HostPort(chosen.boundAddress, port: port),
-        advertised: chosen.advertisedPort == 0 ? member?.endpoint : chosen.advertised,
-        interfaces: chosen.interfaceAddresses))
+      addresses: addresses)
   }
 }
 
-/// An entry that reports its seeds only after the address of this node has been checked with them.
-struct MonitoredSource: LoopSource {
+/// An entry that reports its seeds only after the driver has prepared for them.
+struct PreparingSource: LoopSource {
   let source: EntrySource
-  let monitor: AddressMonitor?
+  let capabilities: DriverCapabilities
 
   var entry: LoopEntry { source.entry }
 
   func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await source.lookUp { [monitor, label = entry.label] page in
-      await monitor?.add(page.seeds, from: label)
+    await source.lookUp { [capabilities, label = entry.label] page in
+      await capabilities.prepare?(page.seeds, label)
       try await report(page)
     }
   }
@@ -48,9 +48,9 @@ struct MonitoredSource: LoopSource {
 extension Discovery {
   /// Returns the sources with which the retry loop or a manual join looks up these entries.
   func sources(
-    of entries: [JoinEntry], _ monitor: AddressMonitor?, _ localNode: @escaping @Sendable () async -> LocalNode
+    of entries: [JoinEntry], _ capabilities: DriverCapabilities, _ localNode: @escaping @Sendable () async -> LocalNode
   ) -> [any LoopSource] {
     let session: DiscoverySession = session.with { await localNode().joinPort }
-    return entries.map { MonitoredSource(source: EntrySource($0, session: session), monitor: monitor) }
+    return entries.map { PreparingSource(source: EntrySource($0, session: session), capabilities: capabilities) }
   }
 }

@@ -3,12 +3,11 @@ public import JoinMembership
 package import JoinPrimitives
 import LocalSystem
 import Logging
-package import NodeAddress
 public import RetryJoin
 public import ServiceLifecycle
 import Synchronization
 
-/// A program that follows a `ClusterNode` itself, and asks its driver for the members.
+/// Learns what happens in a `ClusterNode`. It does not change how the node runs.
 package protocol NodeObserver: Sendable {
   /// Receives each event of the driver.
   func driverDidSend(_ event: MembershipEvent)
@@ -31,17 +30,19 @@ package protocol NodeObserver: Sendable {
 /// You or a `ServiceGroup` call ``run()`` of the node. The node calls `run()` and `leave()` of its driver.
 /// See <doc:JoiningACluster>.
 public final class ClusterNode: Service {
+  /// How long the driver may take to list the members after it has left.
+  private static let lastReadTimeout: Duration = .seconds(1)
+
   /// The membership layer.
   package let driver: any MembershipDriver
-  /// The addresses of a driver that has chosen them on this machine.
-  package let addressMonitor: AddressMonitor?
+  private let capabilities: DriverCapabilities
   private let discovery: Discovery
   private let localNode: @Sendable () async -> LocalNode
   private let loop: RetryJoinService
   private let leaveTimeout: Duration
   private let observer: (any NodeObserver)?
   private let hasLeftLate: Atomic<Bool> = Atomic(false)
-  private let memberList = MemberList()
+  private let memberList = MemberList(clock: ContinuousClock())
   private let hasStarted = Atomic(false)
   /// Finishes when the node should leave.
   private let leaveRequest = AsyncStream.makeStream(of: Never.self)
@@ -69,34 +70,37 @@ public final class ClusterNode: Service {
   /// Creates a node with valid entries.
   ///
   /// - Parameters:
-  ///   - interfaces: The addresses of the machine on which a driver without an `addressMonitor` listens.
+  ///   - interfaces: The addresses of the machine on which a driver without `localAddresses` listens.
   ///   - peersFile: Stores the live members, which are dialed if an entry cannot be looked up.
-  ///   - observer: Takes the place of `members` and `memberUpdates`, which stay empty.
   package init(
     joining entries: [JoinEntry], driver: any MembershipDriver, discovery: Discovery, configuration: Configuration,
     interfaces: [IPAddress] = [], peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil
   ) {
-    let monitor: AddressMonitor? = (driver as? any AddressOwner)?.addressMonitor
-    monitor?.seesLookups = true
+    capabilities = driver.capabilities
     self.driver = driver
     self.discovery = discovery
     self.observer = observer
-    addressMonitor = monitor
     leaveTimeout = configuration.leaveTimeout
-    localNode = {
+    localNode = { [capabilities] in
       let member: Member? = await driver.localMember
-      return monitor.map { LocalNode(member, at: $0.addresses, configuration) }
+      return capabilities.localAddresses.map { LocalNode(member, at: $0(), configuration) }
         ?? LocalNode(member, joinPort: configuration.joinPort, interfaces: interfaces)
     }
     let jitterSeed = UInt64.random(in: .min ... .max)
     loop = RetryJoinService(
-      sources: discovery.sources(of: entries, monitor, localNode), driver: driver, configuration: configuration.loop,
+      sources: discovery.sources(of: entries, capabilities, localNode), driver: driver,
+      configuration: configuration.loop,
       seed: jitterSeed, logger: discovery.logger, localNode: localNode, peersFile: peersFile,
-      observe: { [memberList] event in observer?.driverDidSend(event) ?? memberList.invalidate() },
+      observe: { [memberList] event in
+        memberList.invalidate()
+        observer?.driverDidSend(event)
+      },
       onResult: { observer?.attemptDidEnd() }, onFailure: { observer?.nodeWillEnd(after: $0) })
   }
 
   /// All known members, including this node and those that have failed or left. Empty until the driver runs.
+  ///
+  /// Changes that follow each other closely are collected for 1 ms per member, and for at most 1 s.
   public var members: [Member] { memberList.current }
 
   /// A new stream that yields ``members`` at once, and again after each change.
@@ -118,6 +122,9 @@ public final class ClusterNode: Service {
     let isFirstCall = !hasStarted.exchange(true, ordering: .sequentiallyConsistent)
     precondition(isFirstCall, "a ClusterNode runs only once; create a new node with a new driver")
     defer { memberList.finish() }
+    if capabilities.probe == nil {
+      discovery.logger.debug("the driver has no probe | a seed that starts late waits for the next attempt")
+    }
     // Each task returns whether the node has stopped.
     try await withThrowingTaskGroup(of: Bool.self) { group in
       group.addTask { [driver] in
@@ -128,16 +135,13 @@ public final class ClusterNode: Service {
         try await loop.run()
         return false
       }
-      if observer == nil {
-        group.addTask { [self] in
-          await memberList.follow(driver)
-          return true
-        }
-      }
       group.addTask { [self] in
-        await leaveOnRequest()
-        memberList.stopFollowing()
-        return observer != nil
+        await followUntilLeft()
+        if Task.isCancelled { return true }
+        _ = try? await withTimeLimit(Self.lastReadTimeout, clock: ContinuousClock()) {
+          await self.memberList.read(self.driver)
+        }
+        return true
       }
       do {
         while try await group.next() == false {}
@@ -161,7 +165,9 @@ public final class ClusterNode: Service {
     for await _ in memberUpdates {}
   }
 
-  private func leaveOnRequest() async {
+  /// Keeps `members` up to date until the node has left, or the task is cancelled.
+  private func followUntilLeft() async {
+    async let _: Void = memberList.follow(driver)
     await withGracefulShutdownHandler {
       for await _ in leaveRequest.stream {}
     } onGracefulShutdown: {
@@ -182,13 +188,14 @@ extension ClusterNode {
 
   /// Replaces the entries, and the intervals and limits of joining. All credentials are read again.
   package func reload(_ entries: [JoinEntry], configuration: Configuration) {
-    addressMonitor?.replaceSeeds(with: KnownSeeds(entries))
-    loop.reload(discovery.renewed().sources(of: entries, addressMonitor, localNode), configuration: configuration.loop)
+    loop.reload(discovery.renewed().sources(of: entries, capabilities, localNode), configuration: configuration.loop)
   }
 
   /// Returns all addresses that entries find. Throws `CompleteLookup.Failure` if some may be missing.
   package func findAll(_ entries: [JoinEntry], with lookup: CompleteLookup) async throws -> Set<HostPort> {
-    try await lookup.run(discovery.renewed().sources(of: entries, nil, localNode), joinPort: await localNode().joinPort)
+    // These seeds are not dialed, so the driver does not prepare for them.
+    let sources: [any LoopSource] = discovery.renewed().sources(of: entries, DriverCapabilities(), localNode)
+    return try await lookup.run(sources, joinPort: await localNode().joinPort)
   }
 
   /// Joins through other entries once, and starts the loop again if it has given up.
@@ -196,7 +203,7 @@ extension ClusterNode {
     loop.resume()
     let orderSeed: UInt64 = .random(in: .min ... .max)
     return await ManualJoin(
-      discovery.renewed().sources(of: entries, addressMonitor, localNode), driver: driver, seed: orderSeed,
+      discovery.renewed().sources(of: entries, capabilities, localNode), driver: driver, seed: orderSeed,
       dialLimit: dialLimit, localNode: localNode
     ).run(within: limit)
   }

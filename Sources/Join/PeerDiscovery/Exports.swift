@@ -21,6 +21,10 @@
 @_exported public import struct JoinDiscovery.TLSOptions
 @_exported public import enum JoinDiscovery.UntrustedText
 @_exported public import enum JoinDiscovery.ValueOrigin
+@_exported public import struct JoinMembership.DriverCapabilities
+@_exported public import struct JoinMembership.JoinContext
+@_exported public import struct JoinMembership.LiveMembers
+@_exported public import struct JoinMembership.LocalAddresses
 @_exported public import struct JoinMembership.Member
 @_exported public import protocol JoinMembership.MembershipDriver
 @_exported public import struct JoinMembership.MembershipError

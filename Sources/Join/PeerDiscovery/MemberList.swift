@@ -10,8 +10,17 @@ final class MemberList: Sendable {
     var isFinished = false
   }
 
+  /// A larger cluster changes more often, and takes longer to list. So changes are collected for longer.
+  private static let pausePerMember: Duration = .milliseconds(1)
+  private static let longestPause: Duration = .seconds(1)
+
+  private let clock: any Clock<Duration>
   private let state = Mutex(State())
   private let invalidations = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+  init(clock: any Clock<Duration>) {
+    self.clock = clock
+  }
 
   var current: [Member] { state.withLock { $0.members } }
 
@@ -33,24 +42,24 @@ final class MemberList: Sendable {
     invalidations.continuation.yield()
   }
 
-  /// Makes `follow` read the members for the last time, and return.
-  func stopFollowing() {
-    invalidate()
-    invalidations.continuation.finish()
-  }
-
-  /// Reads the members of a driver now and after each invalidation, until it is stopped or cancelled.
+  /// Reads the members of a driver now and after each invalidation, until the task is cancelled.
   func follow(_ driver: any MembershipDriver) async {
     invalidate()
     for await _ in invalidations.stream {
-      // While the driver is unavailable, the last list is the best one.
-      guard let members = try? await driver.members(), members != current else { continue }
-      let readers = state.withLock { state in
-        state.members = members
-        return state.readers.values
-      }
-      for reader in readers { reader.yield(members) }
+      await read(driver)
+      try? await clock.sleep(for: min(Self.pausePerMember * current.count, Self.longestPause))
     }
+  }
+
+  /// Reads the members of a driver, and reports them if they have changed.
+  func read(_ driver: any MembershipDriver) async {
+    // While the driver is unavailable, the last list is the best one.
+    guard let members = try? await driver.members(), members != current else { return }
+    let readers = state.withLock { state in
+      state.members = members
+      return state.readers.values
+    }
+    for reader in readers { reader.yield(members) }
   }
 
   /// Ends all streams.

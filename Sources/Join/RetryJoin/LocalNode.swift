@@ -1,5 +1,5 @@
-package import JoinMembership
-public import JoinPrimitives
+public import JoinMembership
+package import JoinPrimitives
 
 /// The facts about this node that decide which seeds are dialed.
 @_documentation(visibility: internal)
@@ -22,49 +22,6 @@ public struct LocalNode: Sendable, Equatable {
   package init(_ member: Member?, joinPort: UInt16? = nil, interfaces: [IPAddress] = []) {
     self.init(
       joinPort: joinPort ?? member?.port, addresses: LocalAddresses(bound: member?.endpoint, interfaces: interfaces))
-  }
-}
-
-/// The addresses of this node and its machine. Seeds that lead to this node are not dialed.
-///
-/// Other addresses can lead to this node, too, for example that of a load balancer. The membership driver detects this
-/// after it has dialed them.
-@_documentation(visibility: internal)
-public struct LocalAddresses: Sendable, Equatable {
-  /// The address and port that this node listens on; nil while it does not.
-  public var bound: HostPort?
-  /// The address and port that this node advertises to other members.
-  public var advertised: HostPort?
-  /// The addresses of the machine's interfaces.
-  public var interfaces: [IPAddress]
-
-  /// Creates a list of addresses.
-  public init(bound: HostPort? = nil, advertised: HostPort? = nil, interfaces: [IPAddress] = []) {
-    self.bound = bound
-    self.advertised = advertised
-    self.interfaces = interfaces
-  }
-
-  /// Whether this address and port lead to this node.
-  public func contains(_ address: IPAddress, port: UInt16) -> Bool {
-    for local in [bound, advertised] {
-      guard let local, case .address(let localAddress) = local.host, local.port == port else { continue }
-      if localAddress.matches(address) { return true }
-    }
-    guard let bound, case .address(let wildcard) = bound.host, wildcard.isUnspecified, bound.port == port else {
-      return false
-    }
-    // A socket on 0.0.0.0 accepts only IPv4, one on :: accepts both.
-    guard wildcard.family == .v6 || address.family == .v4 else { return false }
-    return address.isOnMachine(with: interfaces)
-  }
-
-  /// Whether this is the node's own port on any address of its machine.
-  ///
-  /// A seed there that refuses connections is this node. For example, Debian's hosts file gives the machine's own
-  /// name the address 127.0.1.1. A seed that accepts them is another node.
-  func isOwnPort(_ address: IPAddress, port: UInt16) -> Bool {
-    bound?.port == port && address.isOnMachine(with: interfaces)
   }
 }
 

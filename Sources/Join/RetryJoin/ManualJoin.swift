@@ -76,7 +76,7 @@ private actor RunningJoin {
         }
       }
       let context = JoinContext(terms: { _ in JoinTerms(source: .command) })
-      for await outcome in context.join(seeds, with: driver) { handle(outcome) }
+      for await outcome in driver.join(seeds, in: context) { handle(outcome) }
     }
   }
 

@@ -118,8 +118,8 @@ public struct PeersFile: Sendable {
 
   /// Returns the peers to store. The order of a tree is random and stable, so they are from many subnets, and most
   /// changes of a large cluster do not affect them.
-  static func selection(of names: TreeDictionary<HostPort, String>) -> [HostPort: String] {
-    Dictionary(uniqueKeysWithValues: names.prefix(peerLimit).map { ($0.key, $0.value) })
+  static func selection(of names: TreeDictionary<HostPort, [String]>) -> [HostPort: String] {
+    Dictionary(uniqueKeysWithValues: names.prefix(peerLimit).map { ($0.key, $0.value.last ?? "") })
   }
 
   /// Replaces the file.

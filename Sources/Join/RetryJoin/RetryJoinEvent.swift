@@ -37,7 +37,7 @@ package enum RetryJoinEvent: Sendable, Equatable {
 
 /// Decides which events of a driver become `driverRecovered`.
 struct RecoveryFilter {
-  /// Whether the driver is a `RecoveryReporter`.
+  /// Whether the driver has the capability `reportsRecovery`.
   let countsRepeats: Bool
   /// Nil before the driver has said either.
   var isAvailable: Bool?

@@ -2,10 +2,14 @@ import HashTreeCollections
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import LocalSystem
 import Synchronization
 
 /// Runs a `RetryJoinStateMachine`: passes events to it, and performs its actions.
 actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
+  /// The longest time that one probe of a driver may take.
+  private static var probeTimeout: Duration { .seconds(10) }
+
   private let service: RetryJoinService
   private let clock: C
   /// Only the loop changes the machine. The status is read from other threads.
@@ -142,7 +146,7 @@ extension RetryJoinLoop {
       let (stream, continuation) = AsyncStream.makeStream(of: [Seed].self)
       let context = JoinContext(terms: terms(for:)) { self.machine.withLock { $0.expectsSeeds } }
       let task = start { [service] in
-        for await outcome in context.join(stream, with: service.driver) { await self.report(.seedOutcome(outcome)) }
+        for await outcome in service.driver.join(stream, in: context) { await self.report(.seedOutcome(outcome)) }
         await self.closeJoin()
       }
       join = (continuation, task)
@@ -165,8 +169,18 @@ extension RetryJoinLoop {
   }
 
   private func probe(_ seeds: [Seed]) {
-    guard let prober = (service.driver as? any DialingDriver)?.prober else { return }
-    start { for await outcome in prober.probe(seeds) { await self.report(.probeOutcome(outcome)) } }
+    guard let probe = service.capabilities.probe else { return }
+    start { [clock] in
+      await withTaskGroup(of: Void.self) { group in
+        for (index, seed) in seeds.enumerated() {
+          if index >= Share.dials.limit { await group.next() }
+          group.addTask {
+            let isUp = (try? await withTimeLimit(Self.probeTimeout, clock: clock) { await probe(seed) }) == true
+            await self.report(.probeOutcome(SeedOutcome(seed: seed, result: isUp ? .joined(name: nil) : .timedOut)))
+          }
+        }
+      }
+    }
   }
 
   private func setTimer(to next: (timer: RetryJoinTimer, at: C.Instant)?) {
@@ -197,7 +211,7 @@ extension RetryJoinLoop {
         await peersFile?.write(peers, on: clock)
       }
       group.addTask { [service] in
-        var filter: RecoveryFilter = RecoveryFilter(countsRepeats: service.driver is any RecoveryReporter)
+        var filter: RecoveryFilter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
         for await event in service.driver.events {
           change.yield()
           service.observe(event)
@@ -222,7 +236,7 @@ extension RetryJoinLoop {
   /// Returns the other live members; nil if the driver cannot list them at the moment.
   private func liveMembers() async -> LiveMembers? {
     let driver = service.driver
-    if let source = driver as? any LiveMemberSource { return source.liveMembers }
+    if let live = service.capabilities.liveMembers { return await driver.isAccepted ? live() : LiveMembers() }
     guard let members = try? await driver.members() else { return nil }
     guard await driver.isAccepted else { return LiveMembers() }
     let localName = await driver.localMember?.name

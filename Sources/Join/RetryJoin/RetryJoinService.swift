@@ -23,6 +23,7 @@ public final class RetryJoinService: Service {
 
   let sources: [any LoopSource]
   let driver: any MembershipDriver
+  let capabilities: DriverCapabilities
   let logger: Logger
   let localNode: @Sendable () async -> LocalNode
   let observe: @Sendable (MembershipEvent) -> Void
@@ -62,6 +63,7 @@ public final class RetryJoinService: Service {
   ) {
     self.sources = sources
     self.driver = driver
+    capabilities = driver.capabilities
     self.configuration = configuration
     self.seed = seed
     self.clock = clock
@@ -116,7 +118,7 @@ public final class RetryJoinService: Service {
 
   func makeMachine<Instant>(startingAt now: Instant) -> RetryJoinStateMachine<Instant> {
     RetryJoinStateMachine(
-      entries: sources.map(\.entry), configuration: configuration, canProbe: driver is any DialingDriver, seed: seed,
+      entries: sources.map(\.entry), configuration: configuration, canProbe: capabilities.probe != nil, seed: seed,
       now: now)
   }
 

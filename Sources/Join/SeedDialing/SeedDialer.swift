@@ -4,7 +4,7 @@ internal import LocalSystem
 internal import NIOCore
 
 /// Opens TCP connections to seeds to find out which of them answer.
-package struct SeedDialer: SeedProber {
+package struct SeedDialer: Sendable {
   enum ConnectResult: Sendable {
     case accepted(SeedConnection?)
     case failed(SeedOutcome.Result)
@@ -55,6 +55,11 @@ package struct SeedDialer: SeedProber {
     } catch {
       return .failed(SocketFailure.result(of: error))
     }
+  }
+
+  /// Returns whether a seed accepts a connection.
+  @Sendable package func isUp(_ seed: Seed) async -> Bool {
+    if case .accepted = await connect(to: seed) { true } else { false }
   }
 
   /// Connects to all seeds, and reports each result as soon as it is known. A seed that accepts counts as joined.

@@ -106,7 +106,7 @@ package struct SeedJoin: Sendable {
       group.addTask { await send(.rampIntervalPassed, after: JoinSchedule.rampInterval, to: events) }
     }
     while true {
-      if schedule.reviewPostponed(expectsSeeds: context.expectsSeeds) {
+      if schedule.reviewPostponed(expectsSeeds: { context.expectsSeeds }) {
         group.addTask { await send(.patienceIntervalPassed, after: JoinSchedule.patienceInterval, to: events) }
       }
       guard let seed = schedule.nextExchange() else { return }

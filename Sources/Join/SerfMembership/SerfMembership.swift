@@ -7,7 +7,7 @@ package import SeedDialing
 /// members. It never stops the agent.
 ///
 /// A seed counts as joined if the agent lists another live member after the join.
-package actor SerfMembership: MembershipDriver, MemberVersionSource, DialingDriver {
+package actor SerfMembership: MembershipDriver, MemberVersionSource {
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
   nonisolated let configuration: SerfMembershipConfiguration
@@ -36,7 +36,7 @@ package actor SerfMembership: MembershipDriver, MemberVersionSource, DialingDriv
     (events, eventInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(256))
   }
 
-  package nonisolated var prober: any SeedProber { dialer }
+  package nonisolated var capabilities: DriverCapabilities { DriverCapabilities(probe: dialer.isUp) }
 
   /// The agent's own node.
   package var localMember: Member? { localName.flatMap { table[$0] } }

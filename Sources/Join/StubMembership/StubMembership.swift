@@ -8,7 +8,7 @@ package import SeedDialing
 /// TCP port accepts connections. Every member has the tag `driver=stub`, and every log line says `stub`.
 ///
 /// It notices a failed member only when it dials that member again.
-package actor StubMembership: MembershipDriver, AddressOwner, DialingDriver {
+package actor StubMembership: MembershipDriver {
   private static let mark = ["driver": "stub"]
 
   package nonisolated let events: AsyncStream<MembershipEvent>
@@ -64,7 +64,13 @@ package actor StubMembership: MembershipDriver, AddressOwner, DialingDriver {
     }
   }
 
-  package nonisolated var prober: any SeedProber { dialer }
+  package nonisolated var capabilities: DriverCapabilities {
+    guard let monitor = addressMonitor else { return DriverCapabilities(probe: dialer.isUp) }
+    let fixed: NodeAddresses = monitor.addresses
+    let addresses = LocalAddresses(
+      bound: fixed.bound, advertised: fixed.advertised, interfaces: fixed.interfaceAddresses)
+    return DriverCapabilities(probe: dialer.isUp, localAddresses: { addresses }, prepare: monitor.add)
+  }
 
   package func setTags(_ tags: [String: String]) {
     local = Member(name: local.name, address: local.address, port: local.port, tags: tags.merging(Self.mark) { $1 })

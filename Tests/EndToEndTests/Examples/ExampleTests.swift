@@ -44,6 +44,23 @@ struct ExampleTests {
     }
   }
 
+  @Test("A driver that wraps GossipDriver joins a seed that starts late, without waiting for its next attempt")
+  func wrappedDriver() async throws {
+    try await NetworkNamespaces.with("early", "late") { network in
+      try await withProcess(path("WrappedDriver"), ["\(network["late"].address)"], on: network["early"]) { early in
+        // The next attempt is an hour later.
+        try await eventually("the first attempt") { (early.output + early.errors).contains("join failed") }
+        try await GossipAgent.run(on: network["late"]) { late in
+          try await late.process.waitForLine(containing: "address=\(network["early"].address):8946")
+          early.send(SIGTERM)
+          try await early.expectExit(.code(0))
+          try await late.process.waitForLine(containing: "member left")
+        }
+        #expect((early.output + early.errors).contains("join started"))
+      }
+    }
+  }
+
   @Test("PeerList joins JoinCluster although its default route leads to another network, and sees it leave")
   func cluster() async throws {
     try await NetworkNamespaces.with("web", "other") { network in

@@ -21,13 +21,15 @@ package final class ScriptedMembership: MembershipDriver {
     var openJoinCount = 0
   }
 
+  package let capabilities: DriverCapabilities
   private let state: AwaitableValue<State>
   /// An event for each change of the members.
   package let events: AsyncStream<MembershipEvent>
   private let eventInput: AsyncStream<MembershipEvent>.Continuation
 
   /// Creates a layer that lists only the local member. Seeds without an answer time out.
-  package init(localMember: Member, answers: [HostPort: Answer] = [:]) {
+  package init(localMember: Member, answers: [HostPort: Answer] = [:], capabilities: DriverCapabilities = .init()) {
+    self.capabilities = capabilities
     state = AwaitableValue(State(localMember: localMember, members: [localMember], answers: answers))
     (events, eventInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(256))
   }
