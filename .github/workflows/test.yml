@@ -19,7 +19,12 @@ jobs:
       fail-fast: false
       matrix:
         # Stages that share a build are in one job.
-        stages: [format tests, linters, servers, documentation examples compatibility benchmarks, package release]
+        stages:
+          - format tests
+          - linters
+          - servers
+          - documentation examples compatibility benchmarks without-clouds
+          - package release
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
