@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinPrimitives
 
 @testable import DNSProviders
+@testable import JoinProviders
 @testable import NameResolution
 
 /// Tests the parsers for what lookups receive.
