@@ -7,10 +7,6 @@ import Glibc
 import LocalSystem
 import Logging
 
-#if !Clouds
-  #error("cannot build the program without the trait Clouds; only the libraries work without it")
-#endif
-
 @main
 enum Main {
   static func main() async {

@@ -5,6 +5,10 @@ import NIOCore
 import NIOHTTP1
 import Synchronization
 
+#if !Clouds
+  #error("the program dkron and the product JoinDiscovery need the trait Clouds; turn it on, or use PeerDiscovery")
+#endif
+
 /// Sends HTTP requests with AsyncHTTPClient.
 ///
 /// `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` select the proxy. `SSL_CERT_FILE` and `SSL_CERT_DIR` select the root
