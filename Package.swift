@@ -39,6 +39,8 @@ let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
+let expat: Target.Dependency = .target(name: "CExpat", condition: clouds)
+let libYAML: Target.Dependency = .target(name: "CLibYAML", condition: clouds)
 
 /// The places of the targets. docs/architecture.md describes them.
 enum Folder: String {
@@ -171,7 +173,7 @@ let package = Package(
     Folder.discovery.library(
       "CloudHTTP",
       [
-        "CExpat", "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
+        expat, "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
         asyncHTTPClient, logging, nioCore, nioHTTP1, nioHTTPCompression, nioPosix, nioSSL, nioTLS,
       ]
     ),
@@ -210,7 +212,7 @@ let package = Package(
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
     Folder.support.library("MessagePack"),
-    Folder.support.library("YAMLTree", ["CLibYAML", "JoinPrimitives"]),
+    Folder.support.library("YAMLTree", [libYAML, "JoinPrimitives"]),
     .systemLibrary(name: "CGlibc", path: "\(Folder.support.rawValue)/CGlibc"),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
