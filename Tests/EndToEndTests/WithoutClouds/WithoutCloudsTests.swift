@@ -24,7 +24,8 @@ struct WithoutCloudsTests {
     #expect(libraries.contains("libcrypto") && !libraries.contains(/libexpat|libyaml/), "\(libraries)")
   }
 
-  @Test("An entry names the trait if its provider needs it", arguments: BuiltinProviders.registry.names + ["asw"])
+  @Test(
+    "An entry names the trait if its provider needs it", arguments: BuiltinProviders.registry.names + ["asw", "dsn"])
   func entry(provider: String) async throws {
     try await NetworkNamespaces.with("me") { network in
       let entry = "provider=\(provider) token=canary"
@@ -32,7 +33,8 @@ struct WithoutCloudsTests {
       let text = result.output + result.errors
       #expect(result.status == .code(1))
       #expect(!text.contains("canary"))
-      let isThere = ["dns", "mdns", "srv"].contains(provider)
+      #expect(text.contains("did you mean dns?") == (provider == "dsn"), "\(text)")
+      let isThere = ["dns", "mdns", "srv", "dsn"].contains(provider)
       #expect(text.contains(#"add "Clouds" to the traits"#) == !isThere, "\(text)")
       #expect(text.contains("the provider '\(provider)' needs the trait") == (!isThere && provider != "asw"), "\(text)")
     }

@@ -214,8 +214,7 @@ struct QueryValidation {
         .unknownProvider, "the provider '\(name)' needs the trait Clouds, without which this program was built",
         at: positions[index].value, remedy: ProviderRegistry.traitRemedy)
     }
-    // The name that was meant may be one of the missing providers.
-    let nearest = registry.needingTrait.isEmpty ? registry.nearestName(to: name) : nil
+    let nearest = registry.nearestName(to: name)
     let alternatives =
       (registry.names.isEmpty
         ? "this program has no providers" : "use one of \(registry.names.joined(separator: ", "))")

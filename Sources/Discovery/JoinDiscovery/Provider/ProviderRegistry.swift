@@ -34,7 +34,11 @@ public struct ProviderRegistry: Sendable {
   /// whose title or summary contains it as a proper name, or else one with a similar name.
   public func nearestName(to name: String) -> String? {
     let matches = providers.map { $0.declaration }.filter { $0.properNames.contains(name.lowercased()) }
-    return matches.count == 1 ? matches.first?.name : nearestSpelling(of: name, among: names)
+    if matches.count == 1 { return matches.first?.name }
+    // The name that was meant may be that of a missing provider.
+    return nearestSpelling(of: name, among: names + needingTrait.sorted()).flatMap {
+      needingTrait.contains($0) ? nil : $0
+    }
   }
 }
 
