@@ -27,8 +27,7 @@ die() {
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
-# Continuous integration has no editor, and so needs no index.
-swift_build() { swift build --explicit-target-dependency-import-check error ${CI:+--disable-index-store} "$@"; }
+swift_build() { swift build --explicit-target-dependency-import-check error "$@"; }
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
