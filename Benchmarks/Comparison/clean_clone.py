@@ -7,7 +7,7 @@ from harness import REPOSITORY, Settings, run, say
 from results import BenchmarkError, Report, Row, Target
 
 CLONE = REPOSITORY / ".build-bench" / "clone"
-DURATION = Target(must=20, goal=12)
+DURATION = Target(must=20, goal=10)
 
 
 def measure(settings: Settings) -> Report:

@@ -26,11 +26,11 @@ FOREIGN_CPU_LIMIT = 3
 # The work, unit and target of each figure of a round.
 FIGURES = {
     "forming": (f"{SIZE} agents start at once: until all see all", "s", Target(1.0, 0.5, is_ratio=True)),
-    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", Target(1.0, 0.5, is_ratio=True)),
+    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", Target(0.6, 0.4, is_ratio=True)),
     "forming_traffic": ("traffic of all until all see all", "MB", None),
-    "idle_cpu": ("idle member, CPU", "ms/s", Target(0.8, 0.5, is_ratio=True)),
-    "resident": ("idle member, resident memory", "MB", Target(must=37, goal=25)),
-    "private": ("idle member, private memory", "MB", Target(must=4.8, goal=4)),
+    "idle_cpu": ("idle member, CPU", "ms/s", Target(0.55, 0.25, is_ratio=True)),
+    "resident": ("idle member, resident memory", "MB", Target(must=30, goal=15)),
+    "private": ("idle member, private memory", "MB", Target(must=4.8, goal=3)),
     "idle_traffic": ("idle member, sent traffic", "B/s", None),
 }
 

@@ -14,8 +14,8 @@ SILENT_RUNS = 5
 SILENT_SEEDS = 999
 REFUSING_SEEDS = 100_000
 
-LATE_JOIN = Target(must=1.5, goal=1)
-SILENT_JOIN = Target(must=1, goal=0.3)
+LATE_JOIN = Target(must=1, goal=0.3)
+SILENT_JOIN = Target(must=0.5, goal=0.15)
 
 
 def spread(first: float, last: float, count: int) -> list[float]:

@@ -20,11 +20,11 @@ CREDENTIALS = {"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "exa
 # The runs of dkron and of the peer, by the size of the fleet.
 RUNS = {10: (21, 21), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
 
-SMALL_CPU = Target(must=1.0, goal=0.5, is_ratio=True)
-BUNDLE_CPU = Target(must=1.1, goal=1.0, is_ratio=True)
-LARGE_CPU = Target(must=0.15, goal=0.07, is_ratio=True)
-LARGE_MEMORY = Target(must=45, goal=30)
-PACKET_CPU = Target(must=0.25, goal=0.1, is_ratio=True)
+SMALL_CPU = Target(must=0.8, goal=0.4, is_ratio=True)
+BUNDLE_CPU = Target(must=1.1, goal=0.7, is_ratio=True)
+LARGE_CPU = Target(must=0.1, goal=0.05, is_ratio=True)
+LARGE_MEMORY = Target(must=40, goal=25)
+PACKET_CPU = Target(must=0.3, goal=0.1, is_ratio=True)
 
 
 @dataclass(frozen=True)

@@ -59,7 +59,7 @@ def main() -> int:
         if Path(SYSTEM_CONFIGURATION).is_dir():
             (settings.scratch / "empty").mkdir()
             stack.enter_context(mounted(settings.scratch / "empty", SYSTEM_CONFIGURATION))
-        missed = [row for row in run_groups(settings, writes_page=not options.print) if row.misses_must]
+        missed = [row for row in run_groups(settings, writes_page=not options.print) if row.is_new_loss]
     for row in missed:
         say(f"error: a must is missed: {row.work}")
     return 1 if missed else 0

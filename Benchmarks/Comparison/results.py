@@ -15,6 +15,8 @@ class Target:
     must: float
     goal: float
     is_ratio: bool = False
+    # For a must that is known to be missed: up to this limit, the row does not fail the benchmark.
+    known: float | None = None
 
 
 @dataclass(frozen=True)
@@ -30,22 +32,31 @@ class Row:
         return self.dkron / self.peer if self.peer else None
 
     @property
-    def misses_must(self) -> bool:
-        return self.target is not None and not self._is_within(self.target.must)
+    def is_new_loss(self) -> bool:
+        """Whether the row misses its must, and by more than is known."""
+        return self.target is not None and not self._is_within(max(self.target.must, self.target.known or 0))
 
     def cells(self) -> list[str]:
         peer = "" if self.peer is None else f"{number(self.peer)} {self.unit}"
         ratio = "" if self.ratio is None else f"{number(self.ratio)}x"
-        limits = [self._verdict(self.target.must), self._verdict(self.target.goal)] if self.target else ["", ""]
+        limits = [self._must_verdict(self.target), self._verdict(self.target.goal)] if self.target else ["", ""]
         return [self.work, f"{number(self.dkron)} {self.unit}", peer, ratio, *limits]
 
     def _is_within(self, limit: float) -> bool:
         figure = self.ratio if self.target and self.target.is_ratio else self.dkron
         return figure is not None and figure <= limit
 
+    def _with_unit(self, limit: float) -> str:
+        return f"{limit:g}x" if self.target and self.target.is_ratio else f"{limit:g} {self.unit}"
+
     def _verdict(self, limit: float) -> str:
-        unit = "x" if self.target and self.target.is_ratio else f" {self.unit}"
-        return f"{limit:g}{unit}: {'yes' if self._is_within(limit) else 'NO'}"
+        return f"{self._with_unit(limit)}: {'yes' if self._is_within(limit) else 'NO'}"
+
+    def _must_verdict(self, target: Target) -> str:
+        if target.known is None or self._is_within(target.must):
+            return self._verdict(target.must)
+        extent = "known up to" if self._is_within(target.known) else "beyond the known"
+        return f"{self._verdict(target.must)}, {extent} {self._with_unit(target.known)}"
 
 
 @dataclass
