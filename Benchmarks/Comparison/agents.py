@@ -1,4 +1,4 @@
-"""Starts agents of dkron or Serf, and follows their logs to learn which members they see."""
+"""Starts agents of dkron or Serf, and sidecars, and follows their logs to learn which members they see."""
 
 import json
 import os
@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Self
 
@@ -37,6 +37,14 @@ class Dkron:
         return {member["Name"] for member in json.loads(output) if member["statusText"] == "alive"}
 
 
+class Sidecar(Dkron):
+    """Joins the Serf agent that has its address."""
+
+    def agent_command(self, address: str, seeds: Sequence[str]) -> list[str]:
+        options = ["--membership=sidecar", f"--sidecar-addr={address}:{PORT}", f"--http-addr={address}:8947"]
+        return [self._program, "agent", *options, f"--data-dir={address}", *(f"--retry-join={s}" for s in seeds)]
+
+
 class Serf:
     name = "Serf"
     joined = re.compile(r" EventMemberJoin: (\S+)")
@@ -62,21 +70,20 @@ Program = Dkron | Serf
 class Agent:
     """A running agent. Its name is its address."""
 
-    def __init__(self, program: Program, address: str, process: subprocess.Popen[bytes]) -> None:
-        self.address, self.process = address, process
+    def __init__(self, program: Program, address: str, process: subprocess.Popen[bytes], host: Sequence[str]) -> None:
+        self.program, self.address, self.process, self.host = program, address, process, host
         # The other live members, each with the time at which the log named it.
         self.members: dict[str, float] = {}
         self.last_lines: deque[str] = deque(maxlen=20)
-        self._program = program
         self._unfinished_line = b""
 
     def take_log(self, data: bytes) -> None:
         *lines, self._unfinished_line = (self._unfinished_line + data).split(b"\n")
         for line in map(bytes.decode, lines):
             self.last_lines.append(line)
-            if (match := self._program.joined.search(line)) and match[1] != self.address:
+            if (match := self.program.joined.search(line)) and match[1] != self.address:
                 self.members[match[1]] = time.monotonic()
-            elif match := self._program.gone.search(line):
+            elif match := self.program.gone.search(line):
                 self.members.pop(match[1], None)
 
     def cpu_seconds(self) -> float:
@@ -90,11 +97,11 @@ class Agent:
 
 
 class Agents:
-    """Agents of one program, which end with the `with` block."""
+    """Agents that end with the `with` block. They run one program, unless `start` names another."""
 
-    def __init__(self, settings: Settings, program: Program) -> None:
+    def __init__(self, settings: Settings, program: Program, variables: Mapping[str, str] | None = None) -> None:
         self._program = program
-        self._environment = settings.environment
+        self._environment = {**settings.environment, **(variables or {})}
         self._folder = Path(tempfile.mkdtemp(dir=settings.scratch))
         self._selector = selectors.DefaultSelector()
         self._agents: list[Agent] = []
@@ -109,9 +116,17 @@ class Agents:
             agent.process.communicate(timeout=30)
         self._selector.close()
 
-    def start(self, address: str, seeds: Sequence[str] = (), gate: int | None = None) -> Agent:
-        """Starts an agent: at once, or when the pipe `gate` is closed."""
-        command = self._program.agent_command(address, seeds)
+    def start(
+        self,
+        address: str,
+        seeds: Sequence[str] = (),
+        gate: int | None = None,
+        program: Program | None = None,
+        host: Sequence[str] = (),
+    ) -> Agent:
+        """Starts an agent: at once, or when the pipe `gate` is closed. The command `host` enters its network."""
+        program = program or self._program
+        command = [*host, *program.agent_command(address, seeds)]
         process = subprocess.Popen(
             command if gate is None else ["sh", "-c", 'read -r line; exec "$@"', "sh", *command],
             cwd=self._folder,
@@ -121,9 +136,15 @@ class Agents:
             stderr=subprocess.STDOUT,
         )
         assert process.stdout
-        self._agents.append(Agent(self._program, address, process))
+        self._agents.append(Agent(program, address, process, host))
         self._selector.register(process.stdout, selectors.EVENT_READ, self._agents[-1])
         return self._agents[-1]
+
+    def kill(self, agent: Agent) -> None:
+        """Ends an agent, which cannot tell the others."""
+        assert agent.process.stdout
+        self._selector.unregister(agent.process.stdout)
+        agent.process.kill()
 
     def watch(self, deadline: float, until: Callable[[], object] = lambda: False) -> bool:
         """Reads the logs until a condition holds, or until a monotonic time. Returns whether the condition holds."""
@@ -142,11 +163,18 @@ class Agents:
         if not self.watch(time.monotonic() + seconds, condition):
             raise self.failure(agent, f"has not {event} after {seconds:g} s")
 
+    def expect_all(self, agents: Sequence[Agent], event: str, seconds: float, test: Callable[[Agent], bool]) -> None:
+        """Reads the logs until all of some agents pass a test at the same time. Fails after some seconds."""
+        if not self.watch(time.monotonic() + seconds, lambda: all(map(test, agents))):
+            last = next(agent for agent in agents if not test(agent))
+            waited = f" after {seconds:g} s" if seconds else ""
+            raise self.failure(last, f"has not {event}{waited}, and sees {sorted(last.members)}")
+
     def ask_for_members(self, agent: Agent) -> set[str]:
         """Returns the live members that the `members` command prints, including the agent itself."""
-        command = self._program.members_command(agent.address)
-        return self._program.live_members(run(*command, folder=self._folder, environment=self._environment))
+        command = [*agent.host, *agent.program.members_command(agent.address)]
+        return agent.program.live_members(run(*command, folder=self._folder, environment=self._environment))
 
     def failure(self, agent: Agent, problem: str) -> BenchmarkError:
-        message = f"cannot measure {self._program.name}: the agent {agent.address} {problem}; its log ends with:"
+        message = f"cannot measure {agent.program.name}: the agent {agent.address} {problem}; its log ends with:"
         return BenchmarkError("\n".join([message, *agent.last_lines]))

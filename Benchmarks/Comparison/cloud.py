@@ -14,6 +14,8 @@ from results import BenchmarkError
 HOSTS = ("ec2.us-east-1.amazonaws.com", "metal.example.com")
 SYSTEM_FOLDER = "/etc/ssl/certs"
 SYSTEM_BUNDLE = "ca-certificates.crt"
+SERVER_LOG = "server.log"
+CREDENTIALS = {"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "example", "PACKET_AUTH_TOKEN": "example"}
 
 
 class Certificates:
@@ -58,7 +60,7 @@ class Certificates:
 def local_cloud(folder: Path) -> Iterator[Certificates]:
     """Runs the server, and lets the names of the clouds lead to it."""
     certificates = Certificates(folder)
-    hosts, log = folder / "hosts", folder / "server.log"
+    hosts, log = folder / "hosts", folder / SERVER_LOG
     hosts.write_text("".join(f"127.0.0.1 {host}\n" for host in ("localhost", *HOSTS)))
     command = [sys.executable, "-B", str(SOURCES / "server.py"), str(certificates.server), str(certificates.server_key)]
     with (

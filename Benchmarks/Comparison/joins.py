@@ -1,10 +1,14 @@
-"""The group `joins`: one agent joins through seeds that start late, never answer, or refuse connections."""
+"""The group `joins`: one agent joins through seeds that start late, never answer, refuse, or come in slow pages."""
 
 import socket
+import tempfile
 import time
+from pathlib import Path
 from statistics import median
 
 from agents import PORT, Agent, Agents, Dkron, Program, Serf
+from cloud import CREDENTIALS, SERVER_LOG, local_cloud
+from fleets import private_address
 from harness import Settings, say
 from network import addresses, private_network, silenced
 from results import Report, Row, Target
@@ -13,9 +17,13 @@ LATE_PAIRS = 10
 SILENT_RUNS = 5
 SILENT_SEEDS = 999
 REFUSING_SEEDS = 100_000
+SLOW_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=slow-10000"
+# A lookup has ended if it has requested no page for so long.
+QUIET_SECONDS = 4
 
 LATE_JOIN = Target(must=1, goal=0.3)
 SILENT_JOIN = Target(must=0.5, goal=0.15)
+PAGES = Target(must=2, goal=1)
 
 
 def spread(first: float, last: float, count: int) -> list[float]:
@@ -94,6 +102,30 @@ def refused_attempt(settings: Settings) -> tuple[float, float]:
         return agent.cpu_seconds(), agent.megabytes("VmHWM")
 
 
+def pages_read(settings: Settings) -> int:
+    """Returns how many pages an agent requests in its first lookup, if the first page has a live seed."""
+    say("joins: dkron with a query of 10 slow pages")
+    folder = Path(tempfile.mkdtemp(dir=settings.scratch))
+
+    def requests() -> int:
+        return (folder / SERVER_LOG).read_text().count("page of lookup 1\n")
+
+    with (
+        local_cloud(folder) as certificates,
+        certificates.installed(),
+        Agents(settings, Dkron(settings), {**CREDENTIALS, "AWS_EC2_METADATA_DISABLED": "true"}) as agents,
+    ):
+        seed, _ = start_seed(agents, private_address(500))
+        agent = agents.start("10.1.0.1", [SLOW_QUERY])
+        wait_for_join(agents, agent, seed.address)
+        pages = 0
+        while pages < (pages := requests()):
+            agents.watch(time.monotonic() + QUIET_SECONDS)
+        if pages == 0:
+            raise agents.failure(agent, "has joined, but the server has logged no page")
+        return pages
+
+
 def measure(settings: Settings) -> Report:
     dkron, serf = Dkron(settings), Serf()
     commands = [["dkron", *dkron.agent_command("IP", ["ENTRY"])[1:]], serf.agent_command("IP", ["SEED"])]
@@ -120,4 +152,10 @@ def measure(settings: Settings) -> Report:
             work = f"first attempt with {REFUSING_SEEDS:,} seeds that refuse"
             report.rows += [Row(f"{work}, CPU", "s", median(cpu)), Row(f"{work}, peak memory", "MB", median(memory))]
             report.runs.append(f"{count} with seeds that refuse")
+
+        if settings.includes("joins/pages"):
+            count = settings.runs or 1
+            work = "pages that a joining node reads, of 10 that take 1 s each"
+            report.rows.append(Row(work, "", median(pages_read(settings) for _ in range(count)), target=PAGES))
+            report.runs.append(f"{count} with slow pages")
     return report

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from statistics import median
 
-from cloud import local_cloud
+from cloud import CREDENTIALS, local_cloud
 from fleets import private_address
 from harness import SOURCES, Settings, run, say
 from plot import Panel, log_log_plot
@@ -15,7 +15,6 @@ from results import BenchmarkError, Report, Row, Target
 PEER = "go-discover"
 EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
 PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
-CREDENTIALS = {"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "example", "PACKET_AUTH_TOKEN": "example"}
 
 # The runs of dkron and of the peer, by the size of the fleet.
 RUNS = {10: (21, 21), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}

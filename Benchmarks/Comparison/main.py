@@ -7,6 +7,7 @@ from pathlib import Path
 
 import clean_clone
 import cluster
+import healing
 import joins
 import lookups
 import page
@@ -18,6 +19,7 @@ GROUPS = {
     "lookups": lookups.measure,
     "cluster": cluster.measure,
     "joins": joins.measure,
+    "healing": healing.measure,
     "scale": scale.measure,
     "tests": clean_clone.measure,
 }

@@ -3,7 +3,8 @@
 They are not in 127.0.0.0/8, because dkron takes such a seed for itself if nothing listens there.
 """
 
-from collections.abc import Iterator
+import re
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from ipaddress import IPv4Address
 from pathlib import Path
@@ -36,6 +37,17 @@ def silenced(hosts: list[str]) -> Iterator[None]:
         yield
     finally:
         run("nft", "delete table ip bench")
+
+
+@contextmanager
+def udp_counter(source: str) -> Iterator[Callable[[], int]]:
+    """Yields a function that returns the size of the UDP packets from an address so far, with their IP headers."""
+    rule = f"ip saddr {source} ip protocol udp counter"
+    run("nft", f"table ip sent {{ chain output {{ type filter hook output priority 0; {rule}; }}; }}")
+    try:
+        yield lambda: int(re.findall(r" bytes (\d+)", run("nft", "list table ip sent"))[0])
+    finally:
+        run("nft", "delete table ip sent")
 
 
 def transferred_bytes() -> int:

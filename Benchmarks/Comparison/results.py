@@ -40,14 +40,14 @@ class Row:
         peer = "" if self.peer is None else f"{number(self.peer)} {self.unit}"
         ratio = "" if self.ratio is None else f"{number(self.ratio)}x"
         limits = [self._must_verdict(self.target), self._verdict(self.target.goal)] if self.target else ["", ""]
-        return [self.work, f"{number(self.dkron)} {self.unit}", peer, ratio, *limits]
+        return [self.work, f"{number(self.dkron)} {self.unit}".rstrip(), peer, ratio, *limits]
 
     def _is_within(self, limit: float) -> bool:
         figure = self.ratio if self.target and self.target.is_ratio else self.dkron
         return figure is not None and figure <= limit
 
     def _with_unit(self, limit: float) -> str:
-        return f"{limit:g}x" if self.target and self.target.is_ratio else f"{limit:g} {self.unit}"
+        return f"{limit:g}x" if self.target and self.target.is_ratio else f"{limit:g} {self.unit}".rstrip()
 
     def _verdict(self, limit: float) -> str:
         return f"{self._with_unit(limit)}: {'yes' if self._is_within(limit) else 'NO'}"
@@ -78,8 +78,8 @@ class Report:
 
 
 def number(value: float) -> str:
-    """Returns a figure with three significant digits, or more before the point."""
-    return f"{value:,.0f}" if value >= 99.95 else f"{value:#.3g}"
+    """Returns a figure with three significant digits, or more before the point. A count stays whole."""
+    return f"{value:,.0f}" if isinstance(value, int) or value >= 99.95 else f"{value:#.3g}"
 
 
 def aligned(table: Sequence[Sequence[str]]) -> str:

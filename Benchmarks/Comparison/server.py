@@ -1,11 +1,14 @@
 """Answers like the APIs of EC2 and Packet, at port 443: server.py CERTIFICATE KEY
 
 A request chooses the size of its fleet with the digits after the last hyphen of its tag value or project.
+If a tag value begins with `slow-`, each page takes a second, and its request is logged as `page of lookup NUMBER`.
 """
 
+import itertools
 import json
 import ssl
 import sys
+import time
 from collections.abc import Iterable, Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl, urlsplit
@@ -14,6 +17,10 @@ from fleets import ec2_reservation, packet_device
 
 LARGEST_PAGE = 1000
 PACKET_DEFAULT_PAGE = 10
+SLOW_PAGE_SECONDS = 1
+
+# A page token has the number of its lookup, since lookups can overlap.
+lookup_numbers = itertools.count(1)
 
 
 def fleet_size(name: str) -> int:
@@ -25,7 +32,10 @@ def describe_instances(form: dict[str, str]) -> Iterator[str]:
     tag_filter = next(key for key, value in form.items() if value == "tag:cluster")
     cluster = form[tag_filter.replace("Name", "Value.1")]
     size = fleet_size(cluster)
-    start = int(form.get("NextToken", 0))
+    lookup, start = map(int, form["NextToken"].split("-")) if "NextToken" in form else (next(lookup_numbers), 0)
+    if cluster.startswith("slow-"):
+        sys.stderr.write(f"page of lookup {lookup}\n")
+        time.sleep(SLOW_PAGE_SECONDS)
     end = min(size, start + min(int(form["MaxResults"]), LARGEST_PAGE)) if "MaxResults" in form else size
     yield (
         '<?xml version="1.0" encoding="UTF-8"?>\n'
@@ -34,7 +44,7 @@ def describe_instances(form: dict[str, str]) -> Iterator[str]:
     )
     for first in range(start, end, 100):
         yield "".join(ec2_reservation(index, cluster) for index in range(first, min(first + 100, end)))
-    token = f"<nextToken>{end}</nextToken>" if end < size else ""
+    token = f"<nextToken>{lookup}-{end}</nextToken>" if end < size else ""
     yield f"</reservationSet>{token}</DescribeInstancesResponse>"
 
 

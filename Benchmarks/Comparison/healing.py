@@ -1,0 +1,163 @@
+"""The group `healing`: how long members stay apart after all servers were replaced, or after a partition."""
+
+import time
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
+from statistics import median
+
+from agents import Agent, Agents, Dkron, Program, Serf, Sidecar
+from halves import connected_halves, partitioned
+from harness import Settings, say
+from network import addresses, private_network
+from results import Report, Row, Target, number
+
+WORKERS = 12
+SERVERS = 3
+REPLACEMENT_RUNS = 3
+# The frequent checks that follow a join have ended by then.
+REPLACEMENT_AGE = 185
+REPLACEMENT_DELAY = 20
+# One fixed delay can meet a check of the workers, and so hide how long they wait between two.
+LATER_DELAYS = (25, 45)
+
+HALF_SIZE = 3
+PARTITION_RUNS = 5
+PARTITION_AGE = 45
+PARTITION_SECONDS = 50
+SERF_RECONNECT_SECONDS = 30
+
+# The seconds between the starts of two clusters, which would otherwise slow each other.
+START_GAP = 3
+FORMING_LIMIT = 60
+FAILURE_LIMIT = 60
+HEALING_LIMIT = 300
+
+NEW_SERVERS = Target(must=10, goal=3)
+PARTITION_OF_MEMBERS = Target(must=1.0, goal=0.25, is_ratio=True)
+PARTITION_WITH_SIDECARS = Target(must=1.0, goal=0.25, is_ratio=True)
+
+
+def seeing_exactly(members: Sequence[Agent]) -> Callable[[Agent], bool]:
+    """Returns a test of whether one of some members sees the others, and no more."""
+    names = {member.address for member in members}
+    return lambda agent: agent.members.keys() == names - {agent.address}
+
+
+def confirm(agents: Agents, asked: Sequence[Agent], members: Sequence[Agent]) -> None:
+    """Fails unless the `members` command agrees with the logs. A member may first have to refute a suspicion."""
+    names = {member.address for member in members}
+    for agent in asked:
+        agents.expect_all([agent], "listed all as alive", 30, lambda agent: names <= agents.ask_for_members(agent))
+
+
+def dkron_node(address: str, is_server: bool) -> Serf:
+    """Returns a Serf agent with the tags of a Dkron that has finished its start."""
+    tags = ["role=dkron", "dc=dc1", "region=global", "version=4.1.2", "port=6868", f"rpc_addr={address}:6868"]
+    return Serf(*(f"-tag={tag}" for tag in tags + (["server=true", f"expect={SERVERS}"] if is_server else [])))
+
+
+def replace_servers(settings: Settings, index: int, delay: float) -> float:
+    """Returns the seconds from the start of new servers until each of them lists all workers."""
+    host_list = settings.scratch / f"servers-{index}.txt"
+    with Agents(settings, Sidecar(settings)) as agents:
+
+        def start(hosts: list[str], are_servers: bool) -> tuple[list[Agent], list[Agent]]:
+            if are_servers:
+                draft = host_list.with_suffix(".new")
+                draft.write_text("\n".join(hosts) + "\n")
+                draft.replace(host_list)
+            nodes = [agents.start(host, program=dkron_node(host, are_servers)) for host in hosts]
+            return nodes, [agents.start(host, [f"provider=file file={host_list}"]) for host in hosts]
+
+        old, old_sidecars = start(addresses(f"10.1.{index}.1", SERVERS), are_servers=True)
+        workers, _ = start(addresses(f"10.2.{index}.1", WORKERS), are_servers=False)
+        agents.expect_all(old + workers, "seen all", FORMING_LIMIT, seeing_exactly(old + workers))
+        agents.watch(time.monotonic() + REPLACEMENT_AGE)
+        agents.expect_all(old + workers, "kept all members", 0, seeing_exactly(old + workers))
+
+        for agent in old_sidecars + old:
+            agents.kill(agent)
+        has_noticed = seeing_exactly(workers)
+        agents.expect(workers[0], "lost the servers", FAILURE_LIMIT, lambda: any(map(has_noticed, workers)))
+        agents.watch(time.monotonic() + delay)
+        agents.expect_all(workers, "lost only the servers", 0, has_noticed)
+
+        since, names = time.monotonic(), {worker.address for worker in workers}
+        new, _ = start(addresses(f"10.3.{index}.1", SERVERS), are_servers=True)
+        agents.expect_all(new, "seen all workers", HEALING_LIMIT, lambda server: names <= server.members.keys())
+        seconds = time.monotonic() - since
+        confirm(agents, new, workers)
+    return seconds
+
+
+def end_partition(settings: Settings, program: Program, has_sidecars: bool, age: float) -> float:
+    """Cuts a cluster of some age in two, and returns the seconds from the end of that until all see all."""
+    with connected_halves() as halves, Agents(settings, program) as agents:
+        seeds = halves[0].addresses(2) + halves[1].addresses(1)
+        start = time.monotonic()
+        sides: list[list[Agent]] = []
+        for half in halves:
+            hosts = half.addresses(HALF_SIZE)
+            sides.append([agents.start(host, [] if has_sidecars else seeds, host=half.host) for host in hosts])
+            for host in hosts if has_sidecars else []:
+                agents.start(host, seeds, program=Sidecar(settings), host=half.host)
+        members = sides[0] + sides[1]
+        agents.watch(start + age)
+        agents.expect_all(members, "seen all before the partition", 0, seeing_exactly(members))
+
+        with partitioned(halves):
+            agents.watch(time.monotonic() + PARTITION_SECONDS)
+            for side in sides:
+                agents.expect_all(side, "lost exactly the other half", 0, seeing_exactly(side))
+        since = time.monotonic()
+        agents.expect_all(members, "seen all after the partition", HEALING_LIMIT, seeing_exactly(members))
+        seconds = time.monotonic() - since
+        confirm(agents, members, members)
+    return seconds
+
+
+def times_of(name: str, runs: Sequence[Future[float]]) -> list[float]:
+    times = [run.result() for run in runs]
+    say(f"healing: {name}: {', '.join(map(number, times))} s")
+    return times
+
+
+def measure(settings: Settings) -> Report:
+    """Runs all clusters at the same time, since they mostly wait."""
+    dkron, sidecar, serf = Dkron(settings), Sidecar(settings), Serf()
+    commands = [["dkron", *program.agent_command("IP", ["ENTRY"])[1:]] for program in (dkron, sidecar)]
+    report = Report("Serf", [" ".join(command) for command in [*commands, serf.agent_command("IP", ["SEED"])]])
+    replacements = (settings.runs or REPLACEMENT_RUNS) if settings.includes("healing/servers") else 0
+    partitions = (settings.runs or PARTITION_RUNS) if settings.includes("healing/partition") else 0
+    kinds: list[tuple[Program, bool]] = [(dkron, False), (serf, True), (serf, False)]
+    delays = [REPLACEMENT_DELAY] * replacements + list(LATER_DELAYS) if replacements else []
+    say(f"healing: {len(delays)} clusters that lose their servers, and {partitions * len(kinds)} with a partition")
+
+    with private_network(), ThreadPoolExecutor(len(delays) + partitions * len(kinds)) as pool:
+
+        def begin(scenario: Callable[..., float], *arguments: object) -> Future[float]:
+            time.sleep(START_GAP)
+            return pool.submit(scenario, settings, *arguments)
+
+        replaced = [begin(replace_servers, index, delay) for index, delay in enumerate(delays)]
+        # The ages cover one period of the timer with which Serf tries to reach failed members.
+        ages = [PARTITION_AGE + SERF_RECONNECT_SECONDS * (index + 0.5) / partitions for index in range(partitions)]
+        members, sidecars, alone = ([begin(end_partition, *kind, age) for age in ages] for kind in kinds)
+
+        if replacements:
+            work = f"new servers start: until they list all {WORKERS} workers"
+            seconds = median(times_of("new servers", replaced[:replacements]))
+            report.rows.append(Row(work, "s", seconds, target=NEW_SERVERS))
+            work = f"the same, {' or '.join(map(str, LATER_DELAYS))} s after the failure, maximum"
+            report.rows.append(Row(work, "s", max(times_of("later servers", replaced[replacements:]))))
+            report.runs.append(f"{replacements} with new servers, 1 for each later start")
+        if partitions:
+            peer = median(times_of("partition, Serf alone", alone))
+            for name, runs, target in [
+                ("dkron members", members, PARTITION_OF_MEMBERS),
+                ("Serf with sidecars", sidecars, PARTITION_WITH_SIDECARS),
+            ]:
+                work = f"a partition of {PARTITION_SECONDS} s ends: until all see all, {name}"
+                report.rows.append(Row(work, "s", median(times_of(f"partition, {name}", runs)), peer, target))
+            report.runs.append(f"{partitions} partitions for each kind of cluster")
+    return report
