@@ -40,31 +40,18 @@ enum LZW {
   private static let maximumWidth = 12
   private static let maximumCode = 1 << maximumWidth - 1
 
-  /// The bytes of a code: those of an earlier code, and one more.
-  private struct Entry {
-    let prefix: Int
-    let suffix: UInt8
-    let length: Int
-  }
-
   /// Decompresses bytes. Throws if the result has more than `limit` bytes.
   static func decode(_ bytes: some Collection<UInt8>, limit: Int) throws(WireError) -> [UInt8] {
     var output: [UInt8] = []
-    // Starts empty, since most packets need only a few entries.
-    var table: [Entry] = []
+    output.reserveCapacity(min(bytes.count * 2, limit))
+    // The place in the output at which each phrase has first occurred.
+    var table: [Range<Int>] = []
+    table.reserveCapacity(min(bytes.count, maximumCode))
     var width = 9
-    /// Nil at the start, after a clear code, and while the table is full. No entry is added then.
-    var previous: Int?
+    // Nil at the start, after a clear code, and while the table is full. No entry is added then.
+    var previous: Range<Int>?
     var bits = 0
     var bitCount = 0
-
-    func entry(_ code: Int) -> Entry { table[code - end - 1] }
-    func first(of code: Int) -> UInt8 {
-      var code = code
-      while code > end { code = entry(code).prefix }
-      return UInt8(truncatingIfNeeded: code)
-    }
-    func length(of code: Int) -> Int { code < clear ? 1 : entry(code).length }
 
     for byte in bytes {
       bits |= Int(byte) << bitCount
@@ -83,22 +70,16 @@ enum LZW {
       // A code can also refer to the entry that it adds.
       let newCode = end + 1 + table.count
       guard code < newCode || code == newCode && previous != nil else { throw .badCompression }
-      if let previous {
-        let suffix = first(of: code == newCode ? previous : code)
-        table.append(Entry(prefix: previous, suffix: suffix, length: length(of: previous) + 1))
+      if let previous { table.append(previous.lowerBound..<previous.upperBound + 1) }
+      let phrase: Range<Int>? = code < clear ? nil : table[code - end - 1]
+      let start: Int = output.count
+      guard start + (phrase?.count ?? 1) <= limit else { throw .tooLong(limit: limit) }
+      if let phrase {
+        for index in phrase { output.append(output[index]) }
+      } else {
+        output.append(UInt8(code))
       }
-      let length = length(of: code)
-      guard output.count + length <= limit else { throw .tooLong(limit: limit) }
-      var rest = code
-      var index = output.count + length
-      output.append(contentsOf: repeatElement(0, count: length))
-      while rest > end {
-        index -= 1
-        output[index] = entry(rest).suffix
-        rest = entry(rest).prefix
-      }
-      output[index - 1] = UInt8(truncatingIfNeeded: rest)
-      previous = code
+      previous = start..<output.count
       if end + 1 + table.count == 1 << width {
         if width < maximumWidth { width += 1 } else { previous = nil }
       }
