@@ -55,6 +55,65 @@ extension JoinTests {
     #expect(test.openedStreams.count == exchanges)
   }
 
+  @Test("A node that joins a large cluster passes on only itself")
+  func largeCluster() async {
+    var simulation = GossipSimulation(seed: 1)
+    simulation.startCluster(of: 40)
+    let node = simulation.start("node", at: 99)
+    for seed in 0..<3 { simulation.join(node, to: seed) }
+    simulation.run(for: .milliseconds(300))
+    let statistics = simulation.machines[node].node.statistics
+    #expect(statistics.merges == 3 && statistics.queuedStates == 1)
+    #expect(await simulation.run(atMost: .seconds(3)) { $0.hasConverged })
+  }
+
+  /// Returns separate clusters of these sizes, whose gossip has ended. They make no regular push/pulls.
+  private func clusters(_ sizes: Int...) async -> GossipSimulation {
+    var timing = GossipTiming.lan
+    timing.pushPullInterval = .seconds(1_000_000)
+    var simulation = GossipSimulation(seed: 1, timing: timing)
+    for size in sizes {
+      let first = simulation.machines.count
+      for index in first..<first + size {
+        _ = simulation.start("n\(index)", at: index + 1)
+        if index > first { simulation.join(index, to: first) }
+      }
+    }
+    _ = await simulation.run(atMost: .seconds(15)) { _ in false }
+    simulation.network.delay = Duration.milliseconds(1)...Duration.milliseconds(1)
+    return simulation
+  }
+
+  @Test("If two clusters merge, the news is passed on", arguments: [5, 20])
+  func merge(size: Int) async {
+    var simulation = await clusters(size, 20)
+    simulation.join(0, to: size)
+    simulation.run(for: .milliseconds(30))
+    let queued = [0, size].map { simulation.machines[$0].node.statistics.queuedStates }
+    #expect(queued[0] >= 20 && queued[1] >= size)
+  }
+
+  @Test("A few nodes that join a large cluster give each other its state instead", arguments: [2, 4])
+  func fewJoin(size: Int) async {
+    var simulation = await clusters(size, 20)
+    simulation.join(0, to: size)
+    simulation.run(for: .milliseconds(30))
+    #expect(
+      simulation.machines.prefix(size).allSatisfy {
+        $0.node.members.count == size + 20 && $0.node.statistics.queuedStates < size
+      })
+  }
+
+  @Test("A new node that joins two clusters at once makes each known to the other")
+  func bridge() async {
+    var simulation = await clusters(20, 20)
+    let node = simulation.start("node", at: 99)
+    for seed in [0, 20] { simulation.join(node, to: seed) }
+    simulation.run(for: .milliseconds(30))
+    let counts = [0, 20].map { simulation.machines[$0].node.members.count }
+    #expect(counts.max() == 41 && simulation.machines[node].node.statistics.queuedStates >= 20)
+  }
+
   @Test("Nodes that start together know each other within seconds, even if gossip misses some", arguments: 1...3)
   func burst(seed: Int) async {
     var timing = GossipTiming.lan

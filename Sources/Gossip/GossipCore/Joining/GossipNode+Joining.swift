@@ -162,6 +162,8 @@ extension GossipNode {
       return finishJoin(id, .otherCluster(reason: conflict))
     }
     if let warning { log(.clustersMerged(warning: warning)) }
+    // Another seed may have brought these members after the announcement, and this node has not passed them on.
+    if departure.isRunning, hasManyMembers(missingIn: state) { open(.pushPull(isJoin: true), to: join.seed) }
     // Every member passes each intent on, so the seeds of one attempt share one.
     if !isAnnouncingJoin { announceJoin() }
     scheduleCatchUp(after: configuration.timing.probeInterval)

@@ -2,7 +2,9 @@
 
 extension GossipNode {
   /// Handles the message that a node is alive.
-  mutating func handleAlive(_ message: Alive, from sender: PeerAddress? = nil) {
+  ///
+  /// - Parameter passesOn: whether the members get the message by gossip if it is news to this node.
+  mutating func handleAlive(_ message: Alive, from sender: PeerAddress? = nil, passesOn: Bool = true) {
     var alive = message
     alive.address = message.address.withPort(ifMissing: configuration.address.port)
     guard !alive.node.isEmpty, !alive.versions.memberlist.isInvalid, alive.incarnation > 0 else { return }
@@ -20,7 +22,7 @@ extension GossipNode {
     // The member now has this address, so an earlier claim was no conflict.
     logLimiter.forgetClaim(of: alive.node, by: alive.address)
     clearSuspicion(of: alive.node)
-    broadcast(.alive(alive), about: alive.node)
+    if passesOn { broadcast(.alive(alive), about: alive.node) }
     var peer = Peer(
       name: alive.node, address: alive.address, meta: alive.meta, versions: alive.versions,
       incarnation: alive.incarnation, state: .alive, since: now)

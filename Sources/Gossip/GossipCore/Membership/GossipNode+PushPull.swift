@@ -1,4 +1,7 @@
 extension GossipNode {
+  /// The number of members from which news of them no longer fits into one packet.
+  private static let manyMembers: Int = 16
+
   mutating func beginPushPull() {
     timers.schedule(.pushPull, at: now + configuration.timing.pushPullInterval(for: peers.count))
     exchangeState()
@@ -48,13 +51,14 @@ extension GossipNode {
     counters.merges += 1
     // Looked up only once, because a hostile state may list this node many times.
     let reporter = reporter(at: sender, in: state)
+    let companions: [Peer]? = fewCompanions(learningOf: state)
     for node in state.nodes {
       switch node.state {
       case .alive:
         handleAlive(
           Alive(
             incarnation: node.incarnation, node: node.name, address: node.address, meta: node.meta,
-            versions: node.versions))
+            versions: node.versions), passesOn: companions == nil)
       case .left: handleDead(Accusation(incarnation: node.incarnation, node: node.name, from: node.name))
       // A dead node becomes a suspect first, so that it can refute.
       case .dead, .suspect:
@@ -63,7 +67,29 @@ extension GossipNode {
       }
     }
     mergeSerfState(state.userState, isOwnJoin: isOwnJoin)
+    if departure.isRunning {
+      for companion in companions ?? [] { open(.pushPull(isJoin: false), to: companion.address) }
+    }
     return nil
+  }
+
+  /// If a state brings many members to a node that has none or only a few, returns those few; nil otherwise.
+  ///
+  /// Only they lack the news, so they get the full state. Gossip would go to random members, which nearly all have it.
+  private mutating func fewCompanions(learningOf state: PushPull) -> [Peer]? {
+    guard state.nodes.count >= Self.manyMembers,
+      state.nodes.count(where: { $0.state == .alive && peers[$0.name] == nil }) >= Self.manyMembers
+    else { return nil }
+    let few: Int = configuration.timing.gossipFanout
+    let companions: [Peer] = peers.sample(few + 1, random: &random) { !$0.state.isDeadOrLeft }
+    return companions.count <= few ? companions : nil
+  }
+
+  /// Returns whether a state lacks many of the live members of this node.
+  func hasManyMembers(missingIn state: PushPull) -> Bool {
+    guard peers.count > Self.manyMembers else { return false }
+    let names: Set<String> = Set(state.nodes.lazy.map(\.name))
+    return peers.others.count { $0.state == .alive && !names.contains($0.name) } >= Self.manyMembers
   }
 
   /// The name of the member that has sent a state, for the log; its address if the name is unclear, since the port of
