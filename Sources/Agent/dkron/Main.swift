@@ -31,6 +31,9 @@ enum Main {
     }
     if !isAgent { CommandSignals.handle() }
     do {
+      if isAgent, let plain = PlainAgentFlags(arguments.dropFirst()) {
+        return try await AgentCommand.run(flags: plain.values, configFile: plain.configFile)
+      }
       if let failure = ArgumentSpelling.failure(in: arguments) { throw failure }
       var command = try await Dkron.asyncParseAsRoot(arguments)
       if var asynchronous = command as? any AsyncParsableCommand {

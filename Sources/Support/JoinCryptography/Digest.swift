@@ -34,7 +34,7 @@ package enum Digest {
   /// Returns the SHA-256 digest of a message, 32 bytes.
   package static func sha256(_ message: [UInt8]) -> [UInt8] {
     var digest = [UInt8](repeating: 0, count: 32)
-    let result = EVP_Digest(message, message.count, &digest, nil, EVP_sha256(), nil)
+    let result = sha256_without_setup(message, message.count, &digest)
     precondition(result == 1, "libcrypto has no SHA-256")
     return digest
   }

@@ -25,10 +25,14 @@ struct AgentCommand: AsyncParsableCommand {
     if let argument = unexpected.first(where: { !$0.isEmpty }) {
       throw CommandFailure(.usage, Self.error(forUnexpected: argument))
     }
+    try await Self.run(flags: flags.values, configFile: config.path, printConfig: printConfig)
+  }
+
+  static func run(flags: [FlagValue], configFile: String?, printConfig: Bool = false) async throws {
     let reloadSignals = await ReloadSignals()
     let environment = CommandEnvironment()
-    let load = { @Sendable [flags = flags.values, file = config.path] () async throws(CommandFailure) in
-      try await environment.load(flags: flags, configFile: file)
+    let load = { @Sendable () async throws(CommandFailure) in
+      try await environment.load(flags: flags, configFile: configFile)
     }
     let loaded = try await load()
     if printConfig {
