@@ -63,7 +63,7 @@ struct LoopbackAddressTests {
       capabilities: DriverCapabilities(prepare: monitor.add))
     let seen = AwaitableValue(0)
     for _ in 1...2 {
-      _ = await source.lookUp { page in seen.change { $0 += page.seeds.count } }
+      _ = await source.lookUp(demand: nil) { page in seen.change { $0 += page.seeds.count } }
     }
     #expect(seen.current == 2)
     #expect(log.entries.count { $0.text.contains("cannot join 10.0.0.7 (db.example): ") } == 1)

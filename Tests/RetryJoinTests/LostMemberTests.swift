@@ -1,6 +1,7 @@
 import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
+import JoinTestKit
 import Testing
 
 @testable import RetryJoin
@@ -13,7 +14,12 @@ struct LostMemberTests {
 
   /// Returns a node with the members 2 and 3, whose early checks are over.
   private func settled(interval: Duration = .seconds(900), seed: UInt64 = 1) -> TestLoop {
-    var loop = TestLoop.started(["a"], RetryJoinConfiguration(rejoinInterval: interval), seed: seed)
+    var loop = TestLoop()
+    loop.machine = RetryJoinStateMachine(
+      entries: ["a"], configuration: RetryJoinConfiguration(rejoinInterval: interval), canProbe: true, seed: seed,
+      now: loop.now)
+    loop.send(.started)
+    loop.send(.local(.sample))
     loop.answer(0)
     loop.send(members(2, 3))
     for _ in 1...9 {
@@ -31,23 +37,94 @@ struct LostMemberTests {
     loop.send(members(2, 3, 4))
     #expect(try #require(loop.remaining(.rejoinCheck)) > .seconds(800))
     loop.send(isReplaced ? members(2, 4, 9) : members(2, 4))
-    #expect(try #require(loop.remaining(.rejoinCheck)) < .seconds(6))
+    #expect(try #require(loop.remaining(.rejoinCheck)) < .seconds(7))
   }
 
-  @Test("The checks become rarer, and each dials a seed that was down")
-  func later() throws {
+  /// Returns the times of a node's lookups in the hour after it has lost three members, two seconds apart.
+  private func lookupsAfterLoss(others: Int, interval: Duration = .seconds(900), seed: UInt64) -> [Duration] {
+    var loop = settled(interval: interval, seed: seed)
+    for live in (others...others + 3).reversed() {
+      loop.advance(by: .seconds(2))
+      loop.send(.members(live: live))
+    }
+    let start = loop.now
+    var times: [Duration] = []
+    while let wait = loop.remaining(.rejoinCheck), start.duration(to: loop.now) + wait < .seconds(3600) {
+      guard !loop.lookups(in: loop.fire(.rejoinCheck)).isEmpty else { continue }
+      times.append(start.duration(to: loop.now))
+      loop.answer(0)
+    }
+    return times
+  }
+
+  @Test("The checks become rarer, but are never further apart than the interval", arguments: [60, 900])
+  func later(interval: Int) {
+    for seed in 1...20 as ClosedRange<UInt64> {
+      let times = lookupsAfterLoss(others: 2, interval: .seconds(interval), seed: seed)
+      let gaps = zip(times, times.dropFirst()).map { $1 - $0 }
+      #expect(zip(times, gaps).allSatisfy { $1 <= min(.seconds(interval), $0 * 1.25 + .seconds(12)) })
+      #expect(gaps.last ?? .zero >= .seconds(interval) * 0.9)
+    }
+  }
+
+  @Test("The hour after a loss costs about 140 lookups in a cluster of any size", arguments: [10, 1000])
+  func cost(size: Int) {
+    let lookups = (0..<size).reduce(0) { $0 + lookupsAfterLoss(others: size - 1, seed: UInt64($1)).count }
+    #expect((115...165).contains(lookups))
+  }
+
+  @Test("Twelve nodes take turns, so one of them looks soon after any moment", arguments: [(20, 2), (60, 5)])
+  func turns(moment: Int, meanWait: Int) {
+    let waits = (0..<20).map { cluster in
+      let times = (0..<12).flatMap { lookupsAfterLoss(others: 11, seed: UInt64(cluster * 12 + $0)) }
+      return times.map { $0 - .seconds(moment) }.filter { $0 >= .zero }.min() ?? .seconds(3600)
+    }
+    #expect(waits.reduce(.zero, +) / waits.count < .seconds(meanWait))
+  }
+
+  /// Returns a node whose first check after a loss has found seeds that are down.
+  private func probing(_ seeds: [Seed]) -> TestLoop {
     var loop = settled()
     loop.send(members(2))
-    var elapsed = Duration.zero
-    for expected in [5, 10, 20, 40, 80, 160, 320, 640] {
-      elapsed += try #require(loop.remaining(.rejoinCheck))
-      #expect(elapsed > .seconds(expected) * 0.9 && elapsed < .seconds(expected) * 1.1)
-      loop.fire(.rejoinCheck)
-      loop.answer(0, [.host(5)])
-      loop.finish([.host(5, port: 8946)], .refused)
+    loop.fire(.rejoinCheck)
+    loop.answer(0, seeds)
+    loop.finish(seeds, .timedOut)
+    loop.clearActions()
+    return loop
+  }
+
+  @Test(
+    "A seed that was down is joined as soon as a probe reaches it, unless it is a member", arguments: [true, false])
+  func endOfPartition(isMember: Bool) {
+    let seed = Seed.host(3, port: 8946)
+    var loop = probing([seed])
+    #expect(loop.fire(.probe) == [.probe([seed])])
+    if isMember { loop.send(members(2, 3)) }
+    loop.send(.probeOutcome(SeedOutcome(seed: seed, result: .joined(name: nil))))
+    loop.fire(.gather)
+    loop.finish([seed], .joined(name: "c"))
+    #expect(loop.lookups(in: loop.actions).isEmpty && loop.dials == (isMember ? [] : [[seed]]))
+    #expect(loop.reports.map { $0.peers.map(\.name) } == (isMember ? [] : [["c"]]))
+  }
+
+  @Test("Four seeds are probed at a time, for at most a minute, and only after a loss")
+  func probeLimits() {
+    var loop = probing((1...100).map { Seed.host(3, port: $0) })
+    let start = loop.now
+    for _ in 0..<200 {
+      guard case .probe(let seeds)? = loop.fire(.probe).first else { break }
+      #expect(seeds.count == 4)
+      for seed in seeds { loop.send(.probeOutcome(SeedOutcome(seed: seed, result: .timedOut))) }
     }
-    #expect(loop.dials.count == 8)
-    #expect(try #require(loop.remaining(.rejoinCheck)) > .seconds(800))
+    #expect((.seconds(59) ... .seconds(61)).contains(start.duration(to: loop.now)) && loop.remaining(.probe) == nil)
+    #expect(settled().remaining(.probe) == nil)
+  }
+
+  @Test("The probes end with the next check, even if other nodes make it")
+  func othersProbe() {
+    var loop = probing([.host(3, port: 8946)])
+    loop.send(.members(live: 100_000, at: [Seed.host(2, port: 8946).endpoint]))
+    #expect(loop.fire(.rejoinCheck).isEmpty && loop.fire(.probe).isEmpty && loop.remaining(.probe) == nil)
   }
 
   @Test("If rejoin-interval is 0, there is no check")
@@ -68,9 +145,9 @@ struct LostMemberTests {
     return loop.lookups(in: loop.actions).count
   }
 
-  @Test("A member that flaps causes six checks, and then one a minute", arguments: [1, 7, 30, 100])
+  @Test("A member that flaps causes ten checks, and then one a minute", arguments: [1, 7, 30, 100])
   func flapping(period: Int) {
-    #expect((55...67).contains(lookupsWhileFlapping(every: period, others: 2, seed: 1)))
+    #expect((55...72).contains(lookupsWhileFlapping(every: period, others: 2, seed: 1)))
   }
 
   @Test("In a large cluster, about eight nodes take part in each of them")

@@ -20,6 +20,7 @@ final class ScriptedSource: LoopSource {
     var answers: [Answer]
     var lookupCount = 0
     var runningCount = 0
+    var demand: PageDemand.Source?
   }
 
   let entry: LoopEntry
@@ -36,15 +37,21 @@ final class ScriptedSource: LoopSource {
   /// The number of lookups that still run.
   var runningCount: Int { state.current.runningCount }
 
+  /// Whether the caller of the last lookup needs further pages; nil if it always reads them.
+  var demand: PageDemand? { get async { await state.current.demand?() } }
+
   /// Waits until exactly `count` lookups are running.
   func waitForRunningLookups(count: Int) async throws {
     try await state.waitUntil { $0.runningCount == count }
   }
 
-  func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
+  func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
+    -> EntryReport
+  {
     let answer = state.change { state in
       state.lookupCount += 1
       state.runningCount += 1
+      state.demand = demand
       return state.answers.count > 1 ? state.answers.removeFirst() : state.answers[0]
     }
     defer { state.change { $0.runningCount -= 1 } }

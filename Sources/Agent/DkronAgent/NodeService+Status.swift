@@ -145,7 +145,7 @@ extension JoinStatus.Entry {
   fileprivate init(_ entry: RetryJoinStatus.Entry) {
     self.init(
       entry: entry.entry, result: AttemptLine.describe(entry), found: entry.found, seeds: entry.seeds?.counts,
-      error: entry.error)
+      error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil)
   }
 }
 

@@ -24,7 +24,8 @@ extension CloudClient {
   ///   - read: Handles one page. It returns the URL of the next page, or nil after the last one.
   /// - Throws: ``DiscoveryError`` if a request fails, a page cannot be decoded, or the list repeats a page or has more
   ///   than 1,000 pages. A URL with another scheme, host or port than `firstURL` is also an error, because every
-  ///   request contains the credentials.
+  ///   request contains the credentials. If a node has joined through the seeds so far, and needs no further page, the
+  ///   error has the code `cancelled`; pass it on.
   public func pages<Content: Decodable & Sendable>(
     of type: Content.Type, from firstURL: String, headers: [(name: String, value: String)] = [],
     tls: TLSOptions = TLSOptions(), authorizedBy authorization: Authorization?,
@@ -47,6 +48,7 @@ extension CloudClient {
         return ListPage(content: content, number: number, headers: response.headers)
       }
       next = try pages.advance(toURL: try await read(page), sameOriginAs: firstURL)
+      if next != nil { try await PageGate.pass() }
     }
   }
 }
@@ -100,7 +102,10 @@ package struct PaginationGuard: Sendable {
   ) async throws(DiscoveryError) {
     var pages = PaginationGuard(provider: provider)
     var token: String?
-    repeat { token = try pages.advance(to: try await read(token)) } while token != nil
+    repeat {
+      token = try pages.advance(to: try await read(token))
+      if token != nil { try await PageGate.pass() }
+    } while token != nil
   }
 
   private func error(_ message: String) -> DiscoveryError {

@@ -64,7 +64,25 @@ package struct RaftGroup: Sendable, Hashable, CustomStringConvertible {
   package var description: String { (product.name ?? "") + (place.isEmpty ? "" : " in '\(place.prefix(64))'") }
 }
 
+extension Member {
+  /// Whether this is a server of Dkron, Consul or Nomad.
+  package var isServer: Bool { RaftGroup(of: self) != nil || Product(of: self) == .consulWAN }
+}
+
 extension Collection<Member> {
+  /// Returns whether the servers that a node needs are alive. If it needs none itself, those of all live members count.
+  /// A program without servers lacks none.
+  package func hasServers(for local: Member?) -> Bool {
+    let groups: Set<RaftGroup> =
+      local.flatMap(RaftGroup.init(serving:)).map { [$0] }
+      ?? Set(lazy.filter(\.isLive).compactMap(RaftGroup.init(serving:)))
+    return groups.allSatisfy { group in
+      let servers: [Member] = filter { $0.isLive && RaftGroup(of: $0) == group }
+      // Servers that were added to a running cluster need not expect any.
+      return servers.formCluster || !servers.isEmpty && servers.expectedServers == nil
+    }
+  }
+
   /// The number of servers that these servers wait for before their first election; nil if none says so.
   package var expectedServers: Int? {
     compactMap { $0.tags["expect"].flatMap { Int($0) } }.filter { $0 > 0 }.max()

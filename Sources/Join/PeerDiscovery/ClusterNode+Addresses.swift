@@ -37,8 +37,10 @@ struct PreparingSource: LoopSource {
 
   var entry: LoopEntry { source.entry }
 
-  func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await source.lookUp { [capabilities, label = entry.label] page in
+  func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
+    -> EntryReport
+  {
+    await source.lookUp(demand: demand) { [capabilities, label = entry.label] page in
       await capabilities.prepare?(page.seeds, label)
       try await report(page)
     }

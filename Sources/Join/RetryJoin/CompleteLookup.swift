@@ -24,7 +24,7 @@ package actor CompleteLookup {
     if let failure, hold.remaining(at: .now) != nil { throw failure }
     let found = Found()
     for source in sources {
-      let report: EntryReport = await source.lookUp { page in
+      let report: EntryReport = await source.lookUp(demand: nil) { page in
         found.state.withLock { state in
           state.endpoints.formUnion(page.seeds.map { HostPort($0.address, port: $0.port ?? joinPort) })
           if page.isPartial { state.isPartial = true }

@@ -29,7 +29,9 @@ private struct AdaptedSource: LoopSource {
 
   var entry: LoopEntry { LoopEntry(identity: source.text, kind: .other, label: source.text) }
 
-  func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
+  func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
+    -> EntryReport
+  {
     await source.lookUp(report: report)
   }
 }

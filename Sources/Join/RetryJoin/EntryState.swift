@@ -23,7 +23,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// `lastError` in words, created once because the status is read often.
   var lastErrorText: String?
   /// The result of the last successful lookup.
-  var lastAnswer: (found: Int, summary: String)?
+  var lastAnswer: (found: Int, summary: String, hasSkippedPages: Bool)?
   /// Whether the lookup found seeds while none were wanted.
   var hasDroppedSeeds = false
   private var warnings: Set<String> = []

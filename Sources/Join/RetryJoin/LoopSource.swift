@@ -55,8 +55,9 @@ package protocol LoopSource: Sendable {
   /// Looks up the entry, and reports each page of seeds as it comes.
   ///
   /// The function has a time limit of its own, and ends soon after its task is cancelled. The result contains the error
-  /// of a failed lookup.
-  func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport
+  /// of a failed lookup. Without `demand`, all pages are read.
+  func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
+    -> EntryReport
 }
 
 /// An entry of the configuration, looked up through a discovery session.
@@ -76,6 +77,12 @@ public struct EntrySource: LoopSource {
 
   /// Looks up the entry within the time that the entry allows.
   public func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await session.lookUp(configured, report: report)
+    await lookUp(demand: nil, report: report)
+  }
+
+  package func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
+    -> EntryReport
+  {
+    await session.lookUp(configured, demand: demand, report: report)
   }
 }

@@ -71,7 +71,7 @@ private actor RunningJoin {
     await withDiscardingTaskGroup { group in
       for (index, source) in sources.enumerated() {
         group.addTask {
-          let report = await source.lookUp { await self.add($0, from: index) }
+          let report = await source.lookUp(demand: nil) { await self.add($0, from: index) }
           if !Task.isCancelled { await self.finishLookup(of: index, with: report) }
         }
       }

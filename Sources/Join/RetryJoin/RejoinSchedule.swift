@@ -6,16 +6,26 @@ import JoinPrimitives
 /// follow once per rejoin interval. Each node takes part in a check by chance, so that even in a large cluster only
 /// about eight nodes do so.
 ///
-/// When a member is lost, the early checks begin again, since new nodes may replace it. However many members are lost,
-/// only a few of these checks follow each other closely, and then one per minute.
+/// When a member is lost, new nodes may replace it. The time after that is divided into rounds, which grow until they
+/// reach the interval. Each node has its check at a random moment of a round, so the cluster looks about eight times in
+/// each. However many members are lost, only a few rounds follow each other closely, and then one per minute.
 struct RejoinSchedule: Sendable {
+  /// The rounds after the loss of a member. All times count from the join.
+  private struct Loss: Sendable {
+    let time: Duration
+    var nextRound: Duration
+  }
+
   private static let expectedParticipants = 8.0
   private static let firstWait = Duration.seconds(5)
   /// The shortest wait between later checks, as a part of the interval. The longest is the interval.
   static let shortestWait = 0.9
-  /// The number of checks after losses that need not keep the pace.
-  private static let lossBurst: Int = 6
-  /// The time between further ones.
+  /// The time from a loss to the first round. A member that has left still answers for a moment.
+  private static let lossDelay: Duration = .seconds(2)
+  private static let shortestRound: Duration = .seconds(5)
+  /// The number of rounds that need not keep the pace.
+  private static let lossBurst: Int = 10
+  /// The least length of further ones.
   private static let lossPace: Duration = .seconds(60)
 
   private let interval: Duration
@@ -23,8 +33,10 @@ struct RejoinSchedule: Sendable {
   private var nextEarlyCheck = firstWait
   /// Whether this node takes part in the next check in any case, because perhaps no other node has its entries.
   private(set) var hasNewEntries: Bool
-  /// Whether the next check is an early one after the loss of a member.
-  private(set) var followsLoss: Bool = false
+  private var loss: Loss?
+  /// The moment of the next check within its round, from 0 to 1. It stays if a further loss moves the round, because
+  /// the earliest of many random moments would be the same for all nodes.
+  private var position: Double?
   /// The time since the join at which the checks after losses would have ended, had they all kept the pace.
   private var pacedTime: Duration = .zero
 
@@ -34,29 +46,44 @@ struct RejoinSchedule: Sendable {
     self.hasNewEntries = hasNewEntries
   }
 
-  /// Begins the early checks again.
-  mutating func recordLoss() {
-    nextEarlyCheck = Self.firstWait
-    followsLoss = true
+  /// Whether the next check belongs to a round after the loss of a member.
+  var followsLoss: Bool { loss != nil }
+
+  /// Begins the rounds again, at a time since the join. They replace the early checks.
+  mutating func recordLoss(at age: Duration) {
+    nextEarlyCheck = interval
+    loss = Loss(time: age, nextRound: age + Self.lossDelay)
   }
 
   /// Records that a check is due at a time since the join, whether this node takes part or not.
   mutating func recordCheck(at age: Duration) {
     if followsLoss { pacedTime = max(pacedTime, age) + Self.lossPace }
+    position = nil
   }
 
   /// Returns the time until the next check; nil if there is none. `age` is the time since the join.
   mutating func nextWait(at age: Duration, using random: inout SeededGenerator) -> Duration? {
     guard interval > .zero else { return nil }
-    guard nextEarlyCheck < interval else {
-      followsLoss = false
-      return random.duration(from: interval * Self.shortestWait, to: interval)
-    }
+    if let time = nextCheckAfterLoss(at: age, using: &random) { return min(time - age, interval) }
+    loss = nil
+    guard nextEarlyCheck < interval else { return random.duration(from: interval * Self.shortestWait, to: interval) }
     // Checks follow 5, 10, 20, 40 seconds after the join, so each wait but the first is half of that time.
     let wait = nextEarlyCheck == Self.firstWait ? nextEarlyCheck : nextEarlyCheck / 2
     nextEarlyCheck *= 2
-    let pause: Duration = pacedTime - age - Self.lossPace * (Self.lossBurst - 1)
-    return Backoff.spread(max(wait, min(pause, interval * Self.shortestWait)), using: &random)
+    return Backoff.spread(wait, using: &random)
+  }
+
+  /// Returns the time of the check in the next round; nil if no further round is shorter than the interval.
+  private mutating func nextCheckAfterLoss(at age: Duration, using random: inout SeededGenerator) -> Duration? {
+    guard let loss else { return nil }
+    let pacedStart: Duration = pacedTime - Self.lossPace * (Self.lossBurst - 1)
+    let start: Duration = max(loss.nextRound, age, pacedStart)
+    let length: Duration = max((start - loss.time) / 2, start == pacedStart ? Self.lossPace : Self.shortestRound)
+    guard length < interval else { return nil }
+    self.loss?.nextRound = start + length
+    let position: Double = position ?? random.fraction()
+    self.position = position
+    return start + length * position
   }
 
   /// Returns true if this node takes part in the check that is due. Its entries are no longer new afterwards.

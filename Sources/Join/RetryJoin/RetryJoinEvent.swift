@@ -67,7 +67,7 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case isolation
   /// The next rejoin check is due.
   case rejoinCheck
-  /// Seeds that were down in the last attempt are probed.
+  /// Seeds that were down in the last attempt or rejoin check are probed.
   case probe
 }
 

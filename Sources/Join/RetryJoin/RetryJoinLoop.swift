@@ -132,12 +132,22 @@ extension RetryJoinLoop {
 
   private func lookUp(_ source: any LoopSource, at index: Int) {
     start {
-      let report = await source.lookUp { page in
+      let report = await source.lookUp(demand: self.pageDemand) { page in
         await self.report(.page(index, page.seeds))
         try Task.checkCancellation()
       }
       await self.report(.lookupFinished(index, report))
     }
+  }
+
+  @Sendable private nonisolated func pageDemand() async -> PageDemand {
+    let demand: PageDemand = machine.withLock { $0.pageDemand }
+    guard demand != .read else { return demand }
+    // A server must meet all other servers before an election.
+    let local: Member? = await service.driver.localMember
+    if local?.isServer == true { return .read }
+    guard demand == .skip else { return demand }
+    return (try? await service.driver.members())?.hasServers(for: local) == true ? .skip : .read
   }
 
   /// Adds seeds to the open join, or to a new one.
@@ -211,7 +221,7 @@ extension RetryJoinLoop {
         await peersFile?.write(peers, on: clock)
       }
       group.addTask { [service] in
-        var filter: RecoveryFilter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
+        var filter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
         for await event in service.driver.events {
           change.yield()
           service.observe(event)

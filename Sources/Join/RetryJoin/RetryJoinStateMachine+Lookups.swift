@@ -31,6 +31,18 @@ extension RetryJoinStateMachine {
     pollLocalNode(now)
   }
 
+  /// Whether the running lookups need further pages, whatever members the cluster has. A node can do without them only
+  /// if later rejoin checks read them.
+  var pageDemand: PageDemand {
+    guard configuration.rejoinInterval > .zero, !configuration.isOneShot else { return .read }
+    switch phase {
+    case .attempting, .waiting: return seeds.hasUnfinishedSeeds ? .undecided : .read
+    case .joined(let joined) where !joined.isPassive && joined.checkStart == nil && knowsMembers:
+      return liveMembers > 0 ? .skip : .undecided
+    case .joined, .idle, .exhausted, .stopped: return .read
+    }
+  }
+
   mutating func finishLookup(of index: Int, with report: EntryReport, _ now: Instant) {
     guard entries.indices.contains(index), entries[index].isRunning else { return }
     counters.count(report)
@@ -41,8 +53,8 @@ extension RetryJoinStateMachine {
     entries[index].lastError = report.error
     entries[index].lastErrorText = report.error.map { "\($0.message); \($0.remedy)" }
     if report.error == nil {
-      entries[index].lastAnswer = (report.found, report.summary)
-      otherClusters.completeLookup(of: index)
+      entries[index].lastAnswer = (report.found, report.summary, report.hasSkippedPages)
+      if !report.hasSkippedPages { otherClusters.completeLookup(of: index) }
     } else {
       readSavedPeers()
     }

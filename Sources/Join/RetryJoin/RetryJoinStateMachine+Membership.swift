@@ -20,6 +20,8 @@ extension RetryJoinStateMachine {
     limits = .lifted
     backoff.reset()
     recentResults = [:]
+    downSeeds? = DownSeeds()
+    timers[.probe] = nil
     removeUnwantedSeeds()
     timers[.joinReport] = now.advanced(by: Self.joinReportDelay)
     // The peer may fail before it is ever listed.
@@ -118,8 +120,8 @@ extension RetryJoinStateMachine {
       entries: entries.enumerated().map { index, entry in
         RetryJoinStatus.Entry(
           entry: entry.label, kind: entry.entry.kind, isRunning: entry.isRunning, found: entry.lastAnswer?.found,
-          error: entry.lastErrorText, heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary,
-          seeds: seedResults(of: index))
+          hasSkippedPages: entry.lastAnswer?.hasSkippedPages ?? false, error: entry.lastErrorText,
+          heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index))
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,

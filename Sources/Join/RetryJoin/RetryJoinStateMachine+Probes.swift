@@ -1,35 +1,53 @@
+import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
 // The back-off protects the APIs behind the entries, but a connect costs almost nothing. So between two attempts, the
 // loop probes the seeds that were down, and dials one as soon as it is up. Probes are neither logged nor counted.
+// After the loss of a member, it does the same between two rejoin checks, and so notices the end of a partition.
 extension RetryJoinStateMachine {
   private static var probeInterval: Duration { .milliseconds(750) }
 
   mutating func recordForProbes(_ outcome: SeedOutcome, from origins: [SeedOrigin], _ now: Instant) {
-    guard !isJoined, !origins.isEmpty else { return }
+    guard !origins.isEmpty, !isJoined || isProbing(now) else { return }
     downSeeds?.add(outcome, from: origins)
     scheduleProbe(now)
   }
 
+  private func isProbing(_ now: Instant) -> Bool {
+    switch phase {
+    case .waiting: true
+    case .joined(let joined): joined.probeEnd.map { now < $0 } ?? false
+    case .idle, .attempting, .exhausted, .stopped: false
+    }
+  }
+
   mutating func scheduleProbe(_ now: Instant) {
-    guard case .waiting = phase, downSeeds?.isEmpty == false, timers[.probe] == nil else { return }
+    guard isProbing(now), downSeeds?.isEmpty == false, timers[.probe] == nil else { return }
     timers[.probe] = now.advanced(by: Backoff.spread(Self.probeInterval, using: &random))
   }
 
   mutating func probeSeeds(_ now: Instant) {
+    let members: TreeSet<HostPort> = memberEndpoints
+    if isJoined { downSeeds?.remove(where: members.contains) }
     if let next = downSeeds?.next(), !next.isEmpty { send(.probe(next)) }
     scheduleProbe(now)
   }
 
   mutating func handleProbe(_ outcome: SeedOutcome, _ now: Instant) {
-    guard let origins = downSeeds?.finish(outcome), case .waiting = phase else { return }
+    guard let origins = downSeeds?.finish(outcome), isProbing(now) else { return }
+    if case .joined(var joined) = phase {
+      if memberEndpoints.contains(outcome.seed.endpoint) { return }
+      // The check goes on, so that the join is reported.
+      joined.checkStart = joined.checkStart ?? now
+      phase = .joined(joined)
+    }
     seeds.addAgain(outcome.seed, from: origins)
     gatherSeeds(now)
   }
 }
 
-/// The seeds of an attempt that may not have started yet, or were too busy. They are probed in turns.
+/// The seeds of an attempt or rejoin check that may not have started yet, or were too busy. They are probed in turns.
 struct DownSeeds: Sendable {
   private struct Record: Sendable {
     let seed: Seed
@@ -38,13 +56,17 @@ struct DownSeeds: Sendable {
 
   /// The most seeds. Further ones wait for the next attempt.
   static let limit: Int = 1024
-  /// The most probes at the same time.
-  static let probeLimit: Int = 16
 
+  /// The most probes at the same time.
+  private let probeLimit: Int
   private var waiting: [Record] = []
   private var probing: [HostPort: Record] = [:]
   /// Each seed is added once. One that accepts connections and still fails is thus dialed only one more time.
   private var added: Set<HostPort> = []
+
+  init(probeLimit: Int = 16) {
+    self.probeLimit = probeLimit
+  }
 
   var isEmpty: Bool { waiting.isEmpty && probing.isEmpty }
 
@@ -58,9 +80,14 @@ struct DownSeeds: Sendable {
     }
   }
 
+  /// Removes the seeds that have become members.
+  mutating func remove(where isMember: (HostPort) -> Bool) {
+    waiting.removeAll { isMember($0.seed.endpoint) }
+  }
+
   /// Returns the seeds to probe now.
   mutating func next() -> [Seed] {
-    let next: [Record] = Array(waiting.prefix(Self.probeLimit - probing.count))
+    let next: [Record] = Array(waiting.prefix(probeLimit - probing.count))
     waiting.removeFirst(next.count)
     for record in next { probing[record.seed.endpoint] = record }
     return next.map(\.seed)

@@ -6,6 +6,10 @@ import JoinPrimitives
 extension RetryJoinStateMachine {
   /// The most reasons for which `warnOfOtherCluster` remembers its warning.
   private static var otherClusterLimit: Int { 16 }
+  /// How long the seeds of a check after a loss are probed at most. Later, their addresses may belong to others.
+  private static var probeTime: Duration { .seconds(60) }
+  /// The most probes of a joined node at the same time. Its entries may find many machines that never become members.
+  private static var joinedProbeLimit: Int { 4 }
 
   mutating func scheduleRejoinCheck(_ now: Instant, after delay: Duration = .zero) {
     guard case .joined(var joined) = phase, !joined.isPassive, !configuration.isOneShot, !entries.isEmpty else {
@@ -16,10 +20,10 @@ extension RetryJoinStateMachine {
     timers[.rejoinCheck] = wait.map { now.advanced(by: $0 + delay) }
   }
 
-  /// Schedules early checks after a member has failed or left. A check that is due sooner is not put off.
+  /// Schedules frequent checks after a member has failed or left. A check that is due sooner is not put off.
   mutating func scheduleChecksAfterLoss(_ now: Instant) {
     guard case .joined(var joined) = phase, let due = timers[.rejoinCheck] else { return }
-    joined.schedule.recordLoss()
+    joined.schedule.recordLoss(at: joined.since.duration(to: now))
     phase = .joined(joined)
     recentResults = [:]
     scheduleRejoinCheck(now)
@@ -28,13 +32,16 @@ extension RetryJoinStateMachine {
 
   mutating func beginRejoinCheck(_ now: Instant) {
     guard case .joined(var due) = phase else { return }
+    let followsLoss: Bool = due.schedule.followsLoss
     due.schedule.recordCheck(at: due.since.duration(to: now))
     phase = .joined(due)
     scheduleRejoinCheck(now)
     guard case .joined(var joined) = phase, joined.checkStart == nil else { return }
     let isChosen = joined.schedule.isChosen(among: liveMembers, using: &random)
     if isChosen { joined.checkStart = now }
+    joined.probeEnd = isChosen && followsLoss ? now.advanced(by: Self.probeTime) : nil
     phase = .joined(joined)
+    downSeeds? = DownSeeds(probeLimit: Self.joinedProbeLimit)
     guard isChosen else { return }
     recentResults = recentResults.filter { now < $0.value.until }
     attempt = Attempt(number: attempt.number, startedAt: now)

@@ -36,6 +36,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     var schedule: RejoinSchedule
     /// The start of the current rejoin check; nil if none runs.
     var checkStart: Instant?
+    /// The time until which the seeds that were down in the last check are probed; nil if they are not.
+    var probeEnd: Instant?
   }
 
   /// Whether `retry-max` and `retry-deadline` apply.
@@ -74,7 +76,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// Holds for throttling at the last reload, by identity. An entry that is removed and comes back is still held.
   private var throttled: [String: Hold<Instant>] = [:]
   var seeds = SeedQueue()
-  /// The seeds to probe until the next attempt; nil if the driver cannot probe.
+  /// The seeds to probe until the next attempt or rejoin check; nil if the driver cannot probe.
   var downSeeds: DownSeeds?
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
@@ -191,7 +193,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
       return
     }
     joined.isPassive = false
-    joined.checkStart = nil
+    (joined.checkStart, joined.probeEnd) = (nil, nil)
     joined.schedule = RejoinSchedule(
       interval: configuration.rejoinInterval, hasNewEntries: hasNewEntries || joined.schedule.hasNewEntries)
     phase = .joined(joined)
@@ -215,7 +217,7 @@ extension RetryJoinStateMachine {
     case (.gather, _), (.localPoll, _): true
     case (.attemptEnd, .attempting), (.wait, .waiting), (.probe, .waiting): true
     case (.deadline, .idle), (.deadline, .attempting), (.deadline, .waiting): true
-    case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined): true
+    case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined), (.probe, .joined): true
     default: false
     }
   }

@@ -34,6 +34,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     public let isRunning: Bool
     /// The number of seeds that the last successful lookup has found; nil before the first.
     public let found: Int?
+    /// Whether that lookup has not read its list to the end, because this node had joined.
+    public let hasSkippedPages: Bool
     /// The error of the last lookup, with the remedy.
     public let error: String?
     /// The time until the entry may be looked up again, for example after throttling; nil if there is no such wait.

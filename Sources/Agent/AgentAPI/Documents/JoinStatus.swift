@@ -26,16 +26,20 @@ package struct JoinStatus: Codable, Sendable {
     package var seeds: [String: Int]?
     /// The error of the last lookup, with the remedy.
     package var error: String?
+    /// True if the last successful lookup has not read its list to the end, because this node had joined; else nil.
+    package var hasSkippedPages: Bool?
 
     /// Creates a result.
     package init(
-      entry: String, result: String, found: Int? = nil, seeds: [String: Int]? = nil, error: String? = nil
+      entry: String, result: String, found: Int? = nil, seeds: [String: Int]? = nil, error: String? = nil,
+      hasSkippedPages: Bool? = nil
     ) {
       self.entry = entry
       self.result = result
       self.found = found
       self.seeds = seeds
       self.error = error
+      self.hasSkippedPages = hasSkippedPages
     }
   }
 

@@ -47,9 +47,10 @@ public struct DiscoverySession: Sendable {
   ///
   /// `timeout` replaces the entry's own deadline: for a cloud query, its `timeout=` or the default of the provider; for
   /// a host or template, `hostTimeout`. When the deadline passes, the lookup is cancelled. The result contains no
-  /// secrets.
+  /// secrets. Without `demand`, all pages are read.
   package func lookUp(
-    _ entry: JoinEntry, timeout: Duration? = nil, report: @escaping @Sendable (SeedPage) async throws -> Void
+    _ entry: JoinEntry, timeout: Duration? = nil, demand: PageDemand.Source? = nil,
+    report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> EntryReport {
     let stopwatch = Stopwatch.start(context.clock)
     let redactedEntry = entry.redacted(using: registry)
@@ -64,11 +65,18 @@ public struct DiscoverySession: Sendable {
       if !Task.isCancelled, let newPage = try? collector.add(page) { try? await report(newPage) }
     }
     let shortages = ShortageObserver()
+    let gate: PageGate? = demand.map {
+      PageGate($0, for: lookup, timeLimit: timeLimit, collector: collector, clock: context.clock)
+    }
     var error: DiscoveryError? = await ShortageObserver.$current.withValue(shortages) {
       await PartialResults.$current.withValue(partial) {
-        await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+        await PageGate.$current.withValue(gate) {
+          await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+        }
       }
     }
+    let hasSkippedPages: Bool = gate?.hasSkipped == true
+    if hasSkippedPages, error?.code == .cancelled, !Task.isCancelled { error = nil }
     let results = collector.results
     error = (results.error ?? error).map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
     let entryReport = EntryReport(
@@ -76,7 +84,7 @@ public struct DiscoverySession: Sendable {
       // Without a `rowCount`, the noun is never shown.
       rowNoun: lookup.rowNoun ?? "address",
       skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
-      elapsed: stopwatch.elapsed)
+      elapsed: stopwatch.elapsed, hasSkippedPages: hasSkippedPages)
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
   }

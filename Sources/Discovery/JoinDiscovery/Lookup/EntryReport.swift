@@ -19,11 +19,14 @@ public struct EntryReport: Sendable, Equatable {
   public let error: DiscoveryError?
   /// How long the lookup took.
   public let elapsed: Duration
+  /// Whether a list was not read to its end, because this node has joined.
+  package let hasSkippedPages: Bool
 
   /// Creates a report.
   package init(
     entry: String, found: Int, rowCount: Int? = nil, rowNoun: String = "machine", skipped: [String: Int] = [:],
-    origin: String? = nil, warnings: [String] = [], error: DiscoveryError? = nil, elapsed: Duration = .zero
+    origin: String? = nil, warnings: [String] = [], error: DiscoveryError? = nil, elapsed: Duration = .zero,
+    hasSkippedPages: Bool = false
   ) {
     self.entry = entry
     self.found = found
@@ -37,6 +40,7 @@ public struct EntryReport: Sendable, Equatable {
     self.warnings = warnings
     self.error = error
     self.elapsed = elapsed
+    self.hasSkippedPages = hasSkippedPages
   }
 
   /// Compares all properties.
@@ -45,6 +49,7 @@ public struct EntryReport: Sendable, Equatable {
       && left.rowNoun == right.rowNoun
       && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
       && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
+      && left.hasSkippedPages == right.hasSkippedPages
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
@@ -55,7 +60,8 @@ public struct EntryReport: Sendable, Equatable {
   }
 
   private var foundSummary: String {
-    let details = [rowSummary, skippedSummary, origin].compactMap(\.self)
+    let rest: String? = hasSkippedPages ? "list not read to its end, since this node has joined" : nil
+    let details = [rowSummary, skippedSummary, rest, origin].compactMap(\.self)
     return details.isEmpty ? "\(found) found" : "\(found) found (\(details.joined(separator: "; ")))"
   }
 

@@ -7,8 +7,11 @@ struct RegionSearch: Sendable {
     @Sendable (AWSRegion, _ report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError)
     -> Void
 
-  /// All pages of a region before an error, if one occurred.
-  private typealias Result = (region: AWSRegion, pages: [SeedPage], error: DiscoveryError?)
+  private enum Event: Sendable {
+    /// The search of its region goes on when `handled` is finished.
+    case page(SeedPage, handled: AsyncStream<Never>.Continuation)
+    case end(AWSRegion, DiscoveryError?)
+  }
 
   private let regions: [AWSRegion]
   private let search: Search
@@ -22,34 +25,45 @@ struct RegionSearch: Sendable {
   func run(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {
     if regions.count == 1 { return try await search(regions[0], report) }
     var errors: [AWSRegion: DiscoveryError] = [:]
-    let reportError: DiscoveryError? = await withTaskGroup(of: Result.self) { group in
-      for region in regions { group.addTask { await result(of: region) } }
-      for await (region, pages, error) in group {
-        errors[region] = error
-        do throws(DiscoveryError) {
-          for page in pages { try await report(page) }
-        } catch {
-          group.cancelAll()
-          return error
+    let (events, input) = AsyncStream.makeStream(of: Event.self)
+    let reportError: DiscoveryError? = await withTaskGroup(of: Void.self) { group in
+      defer { group.cancelAll() }
+      for region in regions { group.addTask { await run(in: region, input) } }
+      var running: Int = regions.count
+      for await event in events {
+        switch event {
+        case .page(let page, let handled):
+          do throws(DiscoveryError) { try await report(page) } catch { return error }
+          handled.finish()
+        case .end(let region, let error):
+          errors[region] = error
+          running -= 1
+          if running == 0 { return nil }
         }
       }
-      return nil
+      return DiscoveryError(
+        .cancelled, in: AWS.declaration.name, "the lookup was cancelled", remedy: "no action needed")
     }
     if let reportError { throw reportError }
-    let failedRegions = regions.filter { errors[$0] != nil }
+    let failedRegions = regions.filter { errors[$0].map { $0.code != .cancelled } == true }
+    // A region whose further pages were skipped must not hide the error of another one.
+    if failedRegions.isEmpty, let error = errors.values.first { throw error }
     guard let first = failedRegions.first, var error = errors[first] else { return }
     error.message = "cannot search \(failedRegions.map(\.name).joined(separator: ", ")): \(error.message)"
     throw error
   }
 
-  private func result(of region: AWSRegion) async -> Result {
-    // `report` can only be called in the task of the caller.
-    var pages: [SeedPage] = []
+  /// Searches one region. `report` can only be called in the task of the caller, so the pages go there as events.
+  private func run(in region: AWSRegion, _ events: AsyncStream<Event>.Continuation) async {
     do throws(DiscoveryError) {
-      try await search(region) { pages.append($0) }
-      return (region, pages, nil)
+      try await search(region) { page in
+        let (signal, handled) = AsyncStream.makeStream(of: Never.self)
+        events.yield(.page(page, handled: handled))
+        for await _ in signal {}
+      }
+      events.yield(.end(region, nil))
     } catch {
-      return (region, pages, error)
+      events.yield(.end(region, error))
     }
   }
 }
