@@ -33,6 +33,7 @@ FAILURE_LIMIT = 60
 HEALING_LIMIT = 300
 
 NEW_SERVERS = Target(must=10, goal=3)
+LATER_SERVERS = Target(must=15, goal=5)
 PARTITION_OF_MEMBERS = Target(must=1.0, goal=0.25, is_ratio=True)
 PARTITION_WITH_SIDECARS = Target(must=1.0, goal=0.25, is_ratio=True)
 
@@ -149,7 +150,8 @@ def measure(settings: Settings) -> Report:
             seconds = median(times_of("new servers", replaced[:replacements]))
             report.rows.append(Row(work, "s", seconds, target=NEW_SERVERS))
             work = f"the same, {' or '.join(map(str, LATER_DELAYS))} s after the failure, maximum"
-            report.rows.append(Row(work, "s", max(times_of("later servers", replaced[replacements:]))))
+            seconds = max(times_of("later servers", replaced[replacements:]))
+            report.rows.append(Row(work, "s", seconds, target=LATER_SERVERS))
             report.runs.append(f"{replacements} with new servers, 1 for each later start")
         if partitions:
             peer = median(times_of("partition, Serf alone", alone))

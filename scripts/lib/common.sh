@@ -15,6 +15,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root" || exit 1
 tools="$root/.build-tools"
 release_program="$root/.build-release/release/dkron"
+function_order="$root/scripts/lib/function-order.txt"
 export PATH="$PATH:/usr/sbin:/sbin"
 
 say() { printf '%s\n' "$*" >&2; }
