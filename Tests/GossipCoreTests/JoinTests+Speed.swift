@@ -104,6 +104,17 @@ extension JoinTests {
       })
   }
 
+  @Test(
+    "A companion gets no state if nothing was learned, or if it may be dead",
+    arguments: [(1, PeerState.alive, 1), (0, .alive, 0), (1, .dead, 0)] as [(UInt32, PeerState, Int)])
+  func noEcho(incarnation: UInt32, companion: PeerState, exchanges: Int) throws {
+    var test = TestNode()
+    test.addMembers(2)
+    let nodes = [TestNode.record(2, state: companion)] + (10..<26).map { TestNode.record($0, incarnation: incarnation) }
+    _ = try test.receiveOnStream(.pushPull(PushPull(isJoin: false, nodes: nodes)))
+    #expect(test.openedStreams.count == exchanges)
+  }
+
   @Test("A new node that joins two clusters at once makes each known to the other")
   func bridge() async {
     var simulation = await clusters(20, 20)

@@ -34,6 +34,18 @@ struct FurtherPagesTests {
     #expect(!loop.status.entries[0].hasSkippedPages)
   }
 
+  @Test("If a list has brought no peer before its end was skipped, the next check reads it", arguments: [true, false])
+  func unreadList(hasPeer: Bool) {
+    var loop = TestLoop.started()
+    loop.findSeeds(0, [Self.seed])
+    loop.finish([Self.seed], hasPeer ? .joined(name: "b") : .refused)
+    loop.send(.members(live: 60_000))
+    loop.send(.lookupFinished(0, EntryReport(entry: "", found: 1, hasSkippedPages: true)))
+    #expect(loop.fire(.rejoinCheck).contains(.startLookup(0)) == !hasPeer)
+    loop.fail(0)
+    #expect(!loop.fire(.rejoinCheck).contains(.startLookup(0)))
+  }
+
   @Test(
     "A node without rejoin checks reads all, without a wait",
     arguments: [RetryJoinConfiguration(rejoinInterval: .zero), .oneShot()])

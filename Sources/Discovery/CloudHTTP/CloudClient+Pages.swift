@@ -14,6 +14,8 @@ public struct ListPage<Content: Sendable>: HTTPMessage, Sendable {
 extension CloudClient {
   /// Reads a list of JSON pages with GET requests, one page after the other.
   ///
+  /// If a node has joined through the seeds that were reported so far, it may return before the last page.
+  ///
   /// - Parameters:
   ///   - type: The type of one page.
   ///   - firstURL: The URL of the first page.
@@ -24,8 +26,7 @@ extension CloudClient {
   ///   - read: Handles one page. It returns the URL of the next page, or nil after the last one.
   /// - Throws: ``DiscoveryError`` if a request fails, a page cannot be decoded, or the list repeats a page or has more
   ///   than 1,000 pages. A URL with another scheme, host or port than `firstURL` is also an error, because every
-  ///   request contains the credentials. If a node has joined through the seeds so far, and needs no further page, the
-  ///   error has the code `cancelled`; pass it on.
+  ///   request contains the credentials.
   public func pages<Content: Decodable & Sendable>(
     of type: Content.Type, from firstURL: String, headers: [(name: String, value: String)] = [],
     tls: TLSOptions = TLSOptions(), authorizedBy authorization: Authorization?,
@@ -48,7 +49,7 @@ extension CloudClient {
         return ListPage(content: content, number: number, headers: response.headers)
       }
       next = try pages.advance(toURL: try await read(page), sameOriginAs: firstURL)
-      if next != nil { try await PageGate.pass() }
+      if next != nil, await !PageGate.wantsNextPage() { return }
     }
   }
 }
@@ -104,7 +105,7 @@ package struct PaginationGuard: Sendable {
     var token: String?
     repeat {
       token = try pages.advance(to: try await read(token))
-      if token != nil { try await PageGate.pass() }
+      if token != nil, await !PageGate.wantsNextPage() { return }
     } while token != nil
   }
 

@@ -50,6 +50,7 @@ extension RetryJoinStateMachine {
       send(.warn("lookup warning | \(entries[index].label): \(warning)"))
     }
     entries[index].lookup = .ended(report)
+    entries[index].hasUnreadPages = report.hasSkippedPages
     entries[index].lastError = report.error
     entries[index].lastErrorText = report.error.map { "\($0.message); \($0.remedy)" }
     if report.error == nil {

@@ -37,7 +37,10 @@ extension RetryJoinStateMachine {
     phase = .joined(due)
     scheduleRejoinCheck(now)
     guard case .joined(var joined) = phase, joined.checkStart == nil else { return }
-    let isChosen = joined.schedule.isChosen(among: liveMembers, using: &random)
+    // The rest of a list that has brought no peer may have another part of the cluster, and no other node this entry.
+    let hasDoubts: Bool = entries.indices.contains { entries[$0].hasUnreadPages && seeds.lacksPeer(.entry($0)) }
+    for index in entries.indices { entries[index].hasUnreadPages = false }
+    let isChosen: Bool = joined.schedule.isChosen(among: liveMembers, using: &random) || hasDoubts
     if isChosen { joined.checkStart = now }
     joined.probeEnd = isChosen && followsLoss ? now.advanced(by: Self.probeTime) : nil
     phase = .joined(joined)

@@ -66,7 +66,7 @@ public struct DiscoverySession: Sendable {
     }
     let shortages = ShortageObserver()
     let gate: PageGate? = demand.map {
-      PageGate($0, for: lookup, timeLimit: timeLimit, collector: collector, clock: context.clock)
+      PageGate($0, timeLimit: timeLimit, collector: collector, clock: context.clock)
     }
     var error: DiscoveryError? = await ShortageObserver.$current.withValue(shortages) {
       await PartialResults.$current.withValue(partial) {
@@ -75,8 +75,6 @@ public struct DiscoverySession: Sendable {
         }
       }
     }
-    let hasSkippedPages: Bool = gate?.hasSkipped == true
-    if hasSkippedPages, error?.code == .cancelled, !Task.isCancelled { error = nil }
     let results = collector.results
     error = (results.error ?? error).map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
     let entryReport = EntryReport(
@@ -84,7 +82,7 @@ public struct DiscoverySession: Sendable {
       // Without a `rowCount`, the noun is never shown.
       rowNoun: lookup.rowNoun ?? "address",
       skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
-      elapsed: stopwatch.elapsed, hasSkippedPages: hasSkippedPages)
+      elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true)
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
   }

@@ -11,7 +11,7 @@ package enum PageDemand: Sendable, Equatable {
   package typealias Source = @Sendable () async -> PageDemand
 }
 
-/// Ends a lookup between two pages of a list, if its caller needs no more.
+/// Ends a list between two pages, if the caller of the lookup needs no more.
 ///
 /// The public protocol for providers knows nothing of this, so the gate goes through the task.
 package final class PageGate: Sendable {
@@ -23,33 +23,30 @@ package final class PageGate: Sendable {
 
   private let demand: PageDemand.Source
   private let collector: ResultCollector
-  private let endError: DiscoveryError
   private let clock: any Clock<Duration>
   private let state: Mutex<(remainingWaits: Int, hasSkipped: Bool)>
 
   init(
-    _ demand: @escaping PageDemand.Source, for lookup: Lookup, timeLimit: Duration, collector: ResultCollector,
-    clock: any Clock<Duration>
+    _ demand: @escaping PageDemand.Source, timeLimit: Duration, collector: ResultCollector, clock: any Clock<Duration>
   ) {
     self.demand = demand
     self.collector = collector
     self.clock = clock
-    endError = lookup.cancellationError
     state = Mutex((Int(min(Self.patience, timeLimit / 10) / Self.askInterval), false))
   }
 
   /// Whether a page was not read.
   var hasSkipped: Bool { state.withLock { $0.hasSkipped } }
 
-  /// Returns when the next page of a list may be requested. Throws an error with the code `cancelled` if it is skipped.
-  package static func pass() async throws(DiscoveryError) {
+  /// Returns whether the next page of a list is read. If not, the provider goes on as after the last one.
+  package static func wantsNextPage() async -> Bool {
     // Before the first seed, the list may be one that the provider needs to find any.
-    guard let gate = current, gate.collector.results.found > 0 else { return }
+    guard let gate = current, gate.collector.results.found > 0 else { return true }
     var demand: PageDemand = await gate.demand()
     while demand == .undecided, await gate.wait() { demand = await gate.demand() }
-    guard demand == .skip else { return }
+    guard demand == .skip else { return true }
     gate.state.withLock { $0.hasSkipped = true }
-    throw gate.endError
+    return false
   }
 
   /// Waits for a moment. Returns false if the patience is used up, or the task is cancelled.

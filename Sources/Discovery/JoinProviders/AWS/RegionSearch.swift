@@ -45,9 +45,7 @@ struct RegionSearch: Sendable {
         .cancelled, in: AWS.declaration.name, "the lookup was cancelled", remedy: "no action needed")
     }
     if let reportError { throw reportError }
-    let failedRegions = regions.filter { errors[$0].map { $0.code != .cancelled } == true }
-    // A region whose further pages were skipped must not hide the error of another one.
-    if failedRegions.isEmpty, let error = errors.values.first { throw error }
+    let failedRegions = regions.filter { errors[$0] != nil }
     guard let first = failedRegions.first, var error = errors[first] else { return }
     error.message = "cannot search \(failedRegions.map(\.name).joined(separator: ", ")): \(error.message)"
     throw error

@@ -36,7 +36,7 @@ struct AzureClient: Sendable {
       let page: Page<Row> = try await get(url)
       try await read(page.value)
       next = try pages.advance(toURL: page.nextLink, sameOriginAs: firstURL)
-      if next != nil { try await PageGate.pass() }
+      if next != nil, await !PageGate.wantsNextPage() { return }
     }
   }
 

@@ -52,6 +52,7 @@ extension GossipNode {
     // Looked up only once, because a hostile state may list this node many times.
     let reporter = reporter(at: sender, in: state)
     let companions: [Peer]? = fewCompanions(learningOf: state)
+    let formerCount: Int = peers.count
     for node in state.nodes {
       switch node.state {
       case .alive:
@@ -67,8 +68,11 @@ extension GossipNode {
       }
     }
     mergeSerfState(state.userState, isOwnJoin: isOwnJoin)
-    if departure.isRunning {
-      for companion in companions ?? [] { open(.pushPull(isJoin: false), to: companion.address) }
+    // Records that are rejected would be news in each reply again.
+    if let companions, departure.isRunning, peers.count >= formerCount + Self.manyMembers {
+      for companion in companions where peers[companion.name]?.state == .alive {
+        open(.pushPull(isJoin: false), to: companion.address)
+      }
     }
     return nil
   }
