@@ -34,6 +34,16 @@ struct FurtherPagesTests {
     #expect(!loop.status.entries[0].hasSkippedPages)
   }
 
+  @Test("The seeds of a page that was requested are dialed even after the join", arguments: [true, false])
+  func latePage(isRequested: Bool) {
+    var loop = TestLoop.started(["a"], RetryJoinConfiguration(rejoinInterval: .zero))
+    loop.findSeeds(0, [Self.seed])
+    if isRequested { loop.send(.pageRequested(0)) }
+    loop.finish([Self.seed], .joined(name: "b"))
+    loop.findSeeds(0, [.host(3)])
+    #expect(loop.dials.count == (isRequested ? 2 : 1))
+  }
+
   @Test("If a list has brought no peer before its end was skipped, the next check reads it", arguments: [true, false])
   func unreadList(hasPeer: Bool) {
     var loop = TestLoop.started()

@@ -67,7 +67,7 @@ struct AttemptLog {
     case .savedPeers(let seeds) where !seeds.isEmpty:
       logger.debug("saved peers loaded", metadata: ["count": "\(seeds.count)"])
     case .savedPeers, .started, .local, .lookupFinished, .membersUnknown, .driverRecovered, .timerFired, .reloaded,
-      .manualJoin, .stopRequested, .probeOutcome:
+      .manualJoin, .stopRequested, .probeOutcome, .pageRequested:
       break
     }
   }

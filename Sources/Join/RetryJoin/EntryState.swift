@@ -26,6 +26,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var lastAnswer: (found: Int, summary: String, hasSkippedPages: Bool)?
   /// Whether the lookup found seeds while none were wanted.
   var hasDroppedSeeds = false
+  /// Whether the lookup may have asked for a further page, whose seeds have not come yet.
+  var expectsPage = false
   /// Whether a lookup has skipped pages, and no rejoin check was due since.
   var hasUnreadPages = false
   private var warnings: Set<String> = []

@@ -11,6 +11,8 @@ package enum RetryJoinEvent: Sendable, Equatable {
   case local(LocalNode)
   /// A lookup has found seeds.
   case page(Int, [Seed])
+  /// A lookup may ask a cloud for a further page of its list.
+  case pageRequested(Int)
   /// A lookup has ended, after its last page.
   case lookupFinished(Int, EntryReport)
   /// The peers file was read; empty if it cannot be used.

@@ -132,7 +132,11 @@ extension RetryJoinLoop {
 
   private func lookUp(_ source: any LoopSource, at index: Int) {
     start {
-      let report = await source.lookUp(demand: self.pageDemand) { page in
+      let report = await source.lookUp {
+        let demand: PageDemand = await self.pageDemand()
+        if demand != .skip { await self.report(.pageRequested(index)) }
+        return demand
+      } report: { page in
         await self.report(.page(index, page.seeds))
         try Task.checkCancellation()
       }
@@ -140,7 +144,7 @@ extension RetryJoinLoop {
     }
   }
 
-  @Sendable private nonisolated func pageDemand() async -> PageDemand {
+  private nonisolated func pageDemand() async -> PageDemand {
     let demand: PageDemand = machine.withLock { $0.pageDemand }
     guard demand != .read else { return demand }
     // A server must meet all other servers before an election.

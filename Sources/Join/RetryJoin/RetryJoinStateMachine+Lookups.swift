@@ -7,7 +7,7 @@ extension RetryJoinStateMachine {
   mutating func startLookup(_ index: Int, _ now: Instant) {
     seeds.forgetPeer(of: .entry(index))
     if entries[index].isRunning { return }
-    entries[index].hasDroppedSeeds = false
+    (entries[index].hasDroppedSeeds, entries[index].expectsPage) = (false, false)
     if entries[index].hold.remaining(at: now) != nil {
       entries[index].lookup = .held
       return readSavedPeers()
@@ -21,6 +21,8 @@ extension RetryJoinStateMachine {
     guard entries.indices.contains(index), case .running(let found) = entries[index].lookup else { return }
     entries[index].lookup = .running(found: found + page.count)
     otherClusters.receive(page, joinPort: seeds.local?.joinPort)
+    // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
+    if !page.isEmpty, exchange(&entries[index].expectsPage, with: false) { seeds.forgetPeer(of: .entry(index)) }
     guard isWanted(.entry(index)) else {
       entries[index].hasDroppedSeeds = true
       return

@@ -130,6 +130,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .started: start(now)
     case .local(let local): update(local, now)
     case .page(let index, let page): receive(page, from: index, now)
+    case .pageRequested(let index): if entries.indices.contains(index) { entries[index].expectsPage = true }
     case .lookupFinished(let index, let report): finishLookup(of: index, with: report, now)
     case .savedPeers(let peers): dialSavedPeers(peers, now)
     case .seedOutcome(let outcome): handle(outcome, now)

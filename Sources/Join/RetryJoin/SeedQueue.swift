@@ -219,7 +219,7 @@ struct SeedQueue: Sendable {
     { [originsWithPeer] in $0 != .savedPeers && !originsWithPeer.contains($0) }
   }
 
-  /// Makes an origin lack a peer again, when it is looked up anew.
+  /// Makes an origin lack a peer again, when it is looked up anew or has a further page.
   mutating func forgetPeer(of origin: SeedOrigin) { originsWithPeer.remove(origin) }
 
   /// Queues a seed again that the driver did not need, if one of its entries lacks a peer. Returns whether it did.
