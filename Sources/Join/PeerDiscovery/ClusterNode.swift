@@ -167,7 +167,8 @@ public final class ClusterNode: Service {
 
   /// Keeps `members` up to date until the node has left, or the task is cancelled.
   private func followUntilLeft() async {
-    async let _: Void = memberList.follow(driver)
+    // An observer asks the driver when it needs the members. In a large cluster, each list takes a noticeable time.
+    async let _: Void = observer == nil ? memberList.follow(driver) : ()
     await withGracefulShutdownHandler {
       for await _ in leaveRequest.stream {}
     } onGracefulShutdown: {
