@@ -135,8 +135,8 @@ struct LostMemberTests {
   }
 
   /// Returns the lookups of a node in an hour, in which one of its members fails and returns with a period.
-  private func lookupsWhileFlapping(every period: Int, others: Int, seed: UInt64) -> Int {
-    var loop = settled(seed: seed)
+  private func lookupsWhileFlapping(every period: Int, others: Int, interval: Int = 900, seed: UInt64) -> Int {
+    var loop = settled(interval: .seconds(interval), seed: seed)
     for second in 0..<3600 {
       if second % period == 0 { for live in [others, others - 1] { loop.send(.members(live: live)) } }
       loop.advance(by: .seconds(1))
@@ -145,9 +145,9 @@ struct LostMemberTests {
     return loop.lookups(in: loop.actions).count
   }
 
-  @Test("A member that flaps causes ten checks, and then one a minute", arguments: [1, 7, 30, 100])
-  func flapping(period: Int) {
-    #expect((55...72).contains(lookupsWhileFlapping(every: period, others: 2, seed: 1)))
+  @Test("A member that flaps causes ten checks, and then one a minute", arguments: [1, 7, 30, 100], [60, 900])
+  func flapping(period: Int, interval: Int) {
+    #expect((55...72).contains(lookupsWhileFlapping(every: period, others: 2, interval: interval, seed: 1)))
   }
 
   @Test("In a large cluster, about eight nodes take part in each of them")

@@ -27,9 +27,9 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Whether the lookup found seeds while none were wanted.
   var hasDroppedSeeds = false
   /// Whether the lookup may have asked for a further page, whose seeds have not come yet.
-  var expectsPage = false
+  var expectsPage: Bool = false
   /// Whether a lookup has skipped pages, and no rejoin check was due since.
-  var hasUnreadPages = false
+  var hasUnreadPages: Bool = false
   private var warnings: Set<String> = []
 
   init(_ entry: LoopEntry) {

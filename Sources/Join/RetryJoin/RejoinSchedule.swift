@@ -78,8 +78,9 @@ struct RejoinSchedule: Sendable {
     guard let loss else { return nil }
     let pacedStart: Duration = pacedTime - Self.lossPace * (Self.lossBurst - 1)
     let start: Duration = max(loss.nextRound, age, pacedStart)
-    let length: Duration = max((start - loss.time) / 2, start == pacedStart ? Self.lossPace : Self.shortestRound)
-    guard length < interval else { return nil }
+    let usualLength: Duration = max((start - loss.time) / 2, Self.shortestRound)
+    guard usualLength < interval else { return nil }
+    let length: Duration = start == pacedStart ? max(usualLength, Self.lossPace) : usualLength
     self.loss?.nextRound = start + length
     let position: Double = position ?? random.fraction()
     self.position = position
