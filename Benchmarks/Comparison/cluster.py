@@ -25,10 +25,10 @@ FOREIGN_CPU_LIMIT = 3
 
 # The work, unit and target of each figure of a round.
 FIGURES = {
-    "forming": (f"{SIZE} agents start at once: until all see all", "s", Target(1.0, 0.5, is_ratio=True)),
-    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", Target(0.6, 0.4, is_ratio=True)),
+    "forming": (f"{SIZE} agents start at once: until all see all", "s", Target(1.0, 0.5, is_ratio=True, known=1.7)),
+    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", Target(0.6, 0.4, is_ratio=True, known=1.1)),
     "forming_traffic": ("traffic of all until all see all", "MB", None),
-    "idle_cpu": ("idle member, CPU", "ms/s", Target(0.55, 0.25, is_ratio=True)),
+    "idle_cpu": ("idle member, CPU", "ms/s", Target(0.55, 0.25, is_ratio=True, known=0.85)),
     "resident": ("idle member, resident memory", "MB", Target(must=30, goal=15)),
     "private": ("idle member, private memory", "MB", Target(must=4.8, goal=3)),
     "idle_traffic": ("idle member, sent traffic", "B/s", None),
