@@ -92,7 +92,7 @@ extension GossipNode {
   /// Returns whether a state lacks many of the live members of this node.
   func hasManyMembers(missingIn state: PushPull) -> Bool {
     guard peers.count > Self.manyMembers else { return false }
-    let names: Set<String> = Set(state.nodes.lazy.map(\.name))
+    let names = Set(state.nodes.lazy.map(\.name))
     return peers.others.count { $0.state == .alive && !names.contains($0.name) } >= Self.manyMembers
   }
 
