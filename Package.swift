@@ -5,10 +5,13 @@ import PackageDescription
 /// The value `benchmarks` adds the programs in Benchmarks and Fuzz. `fuzz` also instruments all targets for libFuzzer.
 let tools: String? = Context.environment["DKRON_TOOLS"]
 
+/// The scripts set this variable. Without it, a new warning of a compiler or a dependency does not stop the build.
+let warnings: [SwiftSetting] =
+  Context.environment["DKRON_WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
+
 let strict: [SwiftSetting] =
-  [
+  warnings + [
     .swiftLanguageMode(.v6),
-    .treatAllWarnings(as: .error),
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),

@@ -2,6 +2,9 @@
 
 import PackageDescription
 
+let strict: [SwiftSetting] =
+  Context.environment["DKRON_WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
+
 let package = Package(
   name: "without-clouds",
   dependencies: [
@@ -18,6 +21,6 @@ let package = Package(
         .product(name: "Logging", package: "swift-log"),
         .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
       ],
-      swiftSettings: [.treatAllWarnings(as: .error)])
+      swiftSettings: strict)
   ]
 )
