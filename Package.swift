@@ -5,6 +5,9 @@ import PackageDescription
 /// The value `benchmarks` adds the programs in Benchmarks and Fuzz. `fuzz` also instruments all targets for libFuzzer.
 let tools: String? = Context.environment["DKRON_TOOLS"]
 
+/// The commit that `dkron version` shows. `scripts/release` sets the variable.
+let commit: String = Context.environment["DKRON_COMMIT"] ?? ""
+
 /// The scripts set this variable. Without it, a new warning of a compiler or a dependency does not stop the build.
 let warnings: [SwiftSetting] =
   Context.environment["DKRON_WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
@@ -109,7 +112,7 @@ let package = Package(
     .executableTarget(
       name: "dkron",
       dependencies: [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CGlibc", "DkronAgent", "JoinCryptography",
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CBuildInfo", "CGlibc", "DkronAgent", "JoinCryptography",
         "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress",
         "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging, nioCore, nioPosix,
       ],
@@ -118,6 +121,9 @@ let package = Package(
       // As a shared library, Dispatch finds the replacements in the folder Runtime only if the program exports them.
       linkerSettings: ["open", "pthread_create"].map { .unsafeFlags(["-Xlinker", "--export-dynamic-symbol=\($0)"]) }
     ),
+    .target(
+      name: "CBuildInfo", path: "\(Folder.agent.rawValue)/CBuildInfo",
+      cSettings: [.define("COMMIT", to: "\"\(commit)\"")]),
     Folder.agent.library(
       "DkronAgent",
       [

@@ -30,13 +30,11 @@ jobs:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with:
           persist-credentials: false
+          fetch-depth: 0 # the version of a package counts the commits
       - name: Compare the tag with the version of the program
         run: grep -F "current = \"${GITHUB_REF_NAME#v}\"" Sources/Support/JoinPrimitives/Version.swift
       - name: Build the packages
-        # The repository belongs to another user than root, so git would refuse to read it.
-        run: |
-          docker run --rm --volume "$PWD:/dkron" --workdir /dkron swift:6.3-bookworm \
-            sh -c 'git config --global --add safe.directory /dkron && scripts/package --yes'
+        run: docker run --rm --volume "$PWD:/dkron" --workdir /dkron swift:6.3-bookworm scripts/package --yes
       - name: Install the packages
         run: |
           docker run --rm --volume "$PWD/.build-package:/packages" debian:bookworm-slim \
@@ -44,7 +42,8 @@ jobs:
       - name: Build the image
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(dpkg --print-architecture)"
-          docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --tag "$image" .
+          docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+            --build-arg "DKRON_COMMIT=${GITHUB_SHA::12}" --tag "$image" .
           docker run --rm "$image" version
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker push "$image"

@@ -11,7 +11,7 @@ struct Dkron: AsyncParsableCommand {
     abstract: ProgramName.isSidecar
       ? "Join a running Dkron, Consul, Nomad or Alertmanager to its cluster." : "Join machines into a cluster.",
     discussion: "To start, run '\(ProgramName.current) agent --retry-join ADDRESS' on each machine.",
-    version: "dkron \(Version.current)",
+    version: VersionCommand.text(commit: VersionCommand.commit),
     subcommands: [
       AgentCommand.self, DoctorCommand.self, Discover.self, Template.self, Validate.self, Providers.self, Members.self,
       JoinStatusCommand.self, Monitor.self, Health.self, Join.self, Leave.self, ForceLeave.self, Keys.self, Keygen.self,

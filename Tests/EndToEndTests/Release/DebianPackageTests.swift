@@ -77,7 +77,7 @@ struct DebianPackageTests {
         try await machine.run("sh", "-ec", "echo 'encrypt: MDEyMzQ1Njc4OWFiY2RlZg==' >/etc/dkron/dkron.yml")
         try await machine.run("systemctl", "enable", "--now", "dkron")
       }
-      try await machine.run("sh", "-ec", "dpkg --install /packages/dkron-sidecar_\(Version.current)_*.deb")
+      try await machine.run("sh", "-ec", "dpkg --install /packages/dkron-sidecar_*.deb")
       try await machine.run("usermod", "--append", "--groups", "dkron", "dkron-sidecar")
       try await machine.run(
         "sed", "-i", "s/^# sidecar-dkron/sidecar-dkron/; /^retry-join:/a\\  - \(peer.host.address)",
