@@ -43,13 +43,16 @@ compiler_options() {
   ' "${2:-.}/.build/debug/description.json"
 }
 
-# build_release COMMIT: builds the program of a release, and so its libraries, in .build-releases/COMMIT.
-build_release() {
+# extract_release COMMIT: writes the files of a release into .build-releases/COMMIT.
+extract_release() {
   local folder="$root/.build-releases/$1"
   git cat-file -e "$1^{commit}" 2>/dev/null ||
     die "cannot find the commit $1; use a clone with the whole history, or run 'git fetch --unshallow'"
-  mkdir -p "$folder" && git archive "$1" | tar -x -C "$folder" && swift build --package-path "$folder" --product dkron
+  mkdir -p "$folder" && git archive "$1" | tar -x -C "$folder"
 }
+
+# build_release COMMIT: builds the program of a release, and so its libraries, in that folder.
+build_release() { extract_release "$1" && swift build --package-path "$root/.build-releases/$1" --product dkron; }
 
 # build_tool KIND NAME OPTION...: builds a program of the kind `benchmarks` or `fuzz`, and prints its path.
 build_tool() {

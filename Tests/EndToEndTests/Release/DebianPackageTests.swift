@@ -3,6 +3,9 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
+/// The folder with the packages of the last release. `scripts/test` builds them, and sets this variable.
+private let previous = ProcessInfo.processInfo.environment["DKRON_PREVIOUS_PACKAGES"]
+
 @Suite("The Debian package", .realTime, .long, .needsReleaseProgram, .needsNetworkNamespaces, .needsDebianContainers)
 struct DebianPackageTests {
   @Test("The package installs the program and its user, does not start the agent, and can be removed completely")
@@ -92,21 +95,74 @@ struct DebianPackageTests {
     }
   }
 
-  /// Starts machines with systemd and installs the package there. `scripts/package` must have built the package.
-  private func withMachines(_ count: Int, _ body: ([DebianContainer]) async throws -> Void) async throws {
+  @Test(
+    "apt upgrades both packages of the last release without a question, and the agent keeps its keys and peers",
+    .skipped(because: previous == nil ? "cannot find the last release; run scripts/test --only long" : nil))
+  func upgrade() async throws {
+    try await withMachines(2, installing: "/previous/*.deb") { machines in
+      let machine = machines[0]
+      let configurations = ["/etc/dkron/dkron.yml", "/etc/dkron-sidecar/dkron-sidecar.yml"]
+      for (machine, peer) in zip(machines, machines.reversed()) {
+        try await machine.run(
+          "sh", "-ec",
+          """
+          echo \(peer.host.address) >/etc/dkron/hosts
+          sed -i '/^retry-join:/a\\  - provider=file file=/etc/dkron/hosts' \(configurations[0])
+          echo 'encrypt: \(Release.firstKey)' >>\(configurations[0])
+          echo 'sidecar-keyring-file: /etc/dkron-sidecar/keys' >>\(configurations[1])
+          systemctl enable --now dkron dkron-sidecar
+          """)
+      }
+      for machine in machines { try await machine.waitUntil("alive", at: machines) }
+      for step in [["install", Release.secondKey], ["use", Release.secondKey], ["remove", Release.firstKey]] {
+        try await machine.run(["dkron", "keys"] + step)
+      }
+      for machine in machines {
+        try await eventually("the peers file") { (try? await machine.run("ls", "/var/lib/dkron/join")) ?? "" != "" }
+        try await machine.run("rm", "/etc/dkron/hosts")
+      }
+
+      for machine in machines {
+        let before = try await machine.run(["cat"] + configurations)
+        let output = try await machine.run("sh", "-ec", "apt install --yes /packages/*.deb </dev/null 2>&1")
+        #expect(output.contains("2 upgraded") && !output.contains("warning"), "\(output)")
+        #expect(try await machine.run(["cat"] + configurations) == before)
+        for unit in ["dkron", "dkron-sidecar"] {
+          try await eventually("the start of the new \(unit)") {
+            try await machine.run("journalctl", "--unit=\(unit)").contains("version=\(Version.current)")
+          }
+        }
+        try await eventually("a join") { (try? await machine.run("dkron", "join-status")) != nil }
+        try await machine.waitUntil("alive", at: machines)
+        #expect(try await machine.journal().contains { $0.text.contains("dialing saved peers") })
+        let keys = try await machine.run("cat", "/var/lib/dkron/keyring.json")
+        #expect(try JSONDecoder().decode([String].self, from: Data(keys.utf8)) == [Release.secondKey])
+      }
+      try await machine.run("dpkg", "--purge", "dkron", "dkron-sidecar")
+      #expect(try await machine.run("find", "/", "-xdev", "-name", "*dkron*") == "")
+    }
+  }
+
+  /// Starts machines with systemd and installs packages there. `scripts/package` must have built them.
+  private func withMachines(
+    _ count: Int, installing packages: String = "/packages/dkron_*.deb",
+    _ body: ([DebianContainer]) async throws -> Void
+  ) async throws {
     let folder = BuiltTool.root.appending(path: ".build-package").path
     let files = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-    guard let file = files.first(where: { $0.hasPrefix("dkron_\(Version.current)_") && $0.hasSuffix(".deb") }) else {
+    guard files.contains(where: { $0.hasPrefix("dkron_\(Version.current)") && $0.hasSuffix(".deb") }) else {
       throw SetupError("cannot find the package in \(folder); run scripts/package")
     }
     try await NetworkNamespaces.with("one", "two", "three") { network in
-      let options = ["--boot", "--console=passive", "--bind-ro=\(folder):/packages"]
+      let options =
+        ["--boot", "--console=passive", "--bind-ro=\(folder):/packages"]
+        + (previous.map { ["--bind-ro=\($0):/previous"] } ?? [])
       try await DebianContainer.with(.machine, on: network.hosts.prefix(count), options) { machines in
         for machine in machines {
           try await eventually("the start of systemd", within: .seconds(180)) {
             (try? await machine.run("systemctl", "is-system-running", "--wait")) != nil
           }
-          try await machine.run("dpkg", "--install", "/packages/\(file)")
+          try await machine.run("sh", "-ec", "dpkg --install \(packages)")
         }
         try await body(machines)
       }
