@@ -1,5 +1,4 @@
 import ArgumentParser
-import JoinPrimitives
 import LocalSystem
 
 /// The command `dkron` with its subcommands.
