@@ -5,10 +5,9 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-/// The table in `docs/gossip-conformance.md` lists the numbered items.
 @Suite("Gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipAgainstSerfTests {
-  @Test("Item 18: a node joins a Serf agent, and both see each other as alive with their tags")
+  @Test("Serf: a node joins a Serf agent, and both see each other as alive with their tags")
   func joins() async throws {
     let serf = try SerfAgent("serf", options: ["-tag", "color=red"])
     let node = try GossipTestNode("node", tags: ["role": "agent", "dc": "x"])
@@ -41,7 +40,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 28: a node and a Serf agent see other agents join, fail and leave")
+  @Test("Serf: a node and a Serf agent see other agents join, fail and leave")
   func seesOthers() async throws {
     let (a, b, c) = (try SerfAgent("a"), try SerfAgent("b"), try SerfAgent("c"))
     let node = try GossipTestNode("node")
@@ -67,7 +66,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 26: after a leave, a Serf agent sees the node as left, not as failed")
+  @Test("Serf: after a leave, a Serf agent sees the node as left, not as failed")
   func leaves() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")
@@ -81,7 +80,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 23: a node that stops without a leave fails, and is alive with new tags after a restart")
+  @Test("Serf: a node that stops without a leave fails, and is alive with new tags after a restart")
   func comesBack() async throws {
     let serf = try SerfAgent("serf")
     let first = try GossipTestNode("node", tags: ["run": "1"])
@@ -93,7 +92,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 24: a node that has left can return at another address, and stays alive")
+  @Test("Serf: a node that has left can return at another address, and stays alive")
   func moves() async throws {
     let serf = try SerfAgent("serf")
     let first = try GossipTestNode("node")
@@ -142,7 +141,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 21: a Serf agent sees changed tags, and reports an update")
+  @Test("Serf: a Serf agent sees changed tags, and reports an update")
   func changesTags() async throws {
     let log = FileManager.default.temporaryDirectory.appending(path: "updates-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: log) }
@@ -161,7 +160,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 29: a paused Serf agent fails, and is alive again after it continues")
+  @Test("Serf: a paused Serf agent fails, and is alive again after it continues")
   func pauses() async throws {
     let (a, b) = (try SerfAgent("a"), try SerfAgent("b"))
     let node = try GossipTestNode("node")
@@ -183,7 +182,7 @@ struct GossipAgainstSerfTests {
   }
 
   @Test(
-    "Items 36 and 37: twenty seeds that never answer do not delay a live one, and the node recognizes itself", .alone)
+    "Serf: twenty seeds that never answer do not delay a live one, and the node recognizes itself", .alone)
   func silentSeeds() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")
@@ -206,7 +205,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 25: a second node with the same name is rejected with the reason, and the first one stays")
+  @Test("Serf: a second node with the same name is rejected with the reason, and the first one stays")
   func nameConflict() async throws {
     let serf = try SerfAgent("serf")
     let (first, second) = (try GossipTestNode("node"), try GossipTestNode("node"))
@@ -229,7 +228,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 40: in a cluster with Dkron's tags, a node has Dkron's version, and leaves")
+  @Test("Serf: in a cluster with Dkron's tags, a node has Dkron's version, and leaves")
   func dkron() async throws {
     let tags = ["-tag", "role=dkron", "-tag", "server=true", "-tag", "region=global", "-tag", "port=6868"]
     let serf = try SerfAgent("server", options: tags + ["-protocol=4"])
@@ -245,7 +244,7 @@ struct GossipAgainstSerfTests {
     }
   }
 
-  @Test("Item 33: only the node that matches the filter confirms a query of a Serf agent")
+  @Test("Serf: only the node that matches the filter confirms a query of a Serf agent")
   func query() async throws {
     let serf = try SerfAgent("serf")
     let (node, other) = (try GossipTestNode("node", tags: ["color": "blue"]), try GossipTestNode("other"))

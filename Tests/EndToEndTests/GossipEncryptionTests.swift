@@ -7,7 +7,6 @@ import JoinTestKit
 import Logging
 import Testing
 
-/// The table in `docs/gossip-conformance.md` lists the numbered items.
 @Suite("Encrypted gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipEncryptionTests {
   private static func key(_ byte: UInt8, count: Int = 32) -> [UInt8] { [UInt8](repeating: byte, count: count) }
@@ -41,7 +40,7 @@ struct GossipEncryptionTests {
   }
 
   @Test(
-    "Item 17: if the keys do not match, the join fails with the cause, and one warning has the remedy",
+    "Serf: if the keys do not match, the join fails with the cause, and one warning has the remedy",
     arguments: [
       Mismatch(
         agentKey: 1, nodeKey: 2, cause: "unknown encryption key",
@@ -73,7 +72,7 @@ struct GossipEncryptionTests {
     }
   }
 
-  @Test("Item 34: Serf's commands change the key of a running node, which keeps it after a restart")
+  @Test("Serf: Serf's commands change the key of a running node, which keeps it after a restart")
   func rotation() async throws {
     let (old, new) = (Self.key(1), Self.key(2, count: 16))
     let folder = FileManager.default.temporaryDirectory.appending(path: "keys-\(UUID().uuidString)")

@@ -29,7 +29,7 @@ extension ProgramTests {
     }
 
     @Test(
-      "Item 27: a killed agent is listed as failed, rejoins after a restart, and can force a failed member to leave")
+      "Serf: a killed agent is listed as failed, rejoins after a restart, and can force a failed member to leave")
     func killed() async throws {
       let serf = try SerfAgent("serf")
       let port = try FreePort.find()

@@ -44,7 +44,7 @@ struct CapturedPacketTests {
     #expect(Packet.encode(messages.map(\.encoded), isCompressed: false, isChecksummed: isChecksummed) == bytes)
   }
 
-  @Test("Items 12 and 19: a compressed packet of Serf 0.10.2 gives an alive message and an ack with a coordinate")
+  @Test("Serf: a compressed packet of Serf 0.10.2 gives an alive message and an ack with a coordinate")
   func compressedPacket() {
     let packet = Packet(decoding: CapturedPackets.ackWithAlive)
     #expect(packet.errors.isEmpty)
@@ -60,7 +60,7 @@ struct CapturedPacketTests {
     #expect(ack.payload.first == 1)
   }
 
-  @Test("Item 13: messages are compressed into the same bytes as by Go")
+  @Test("Serf: messages are compressed into the same bytes as by Go")
   func compression() throws {
     #expect(try LZW.decode(CapturedPackets.compressedAck, limit: 100) == CapturedPackets.uncompressedAck)
     #expect(LZW.encode(CapturedPackets.uncompressedAck) == CapturedPackets.compressedAck)
@@ -111,7 +111,7 @@ struct CapturedPacketTests {
     #expect(try decode(CapturedPackets.streamPing, inPiecesOf: piece) == .ping(ping))
   }
 
-  @Test("Item 20: numbers in signed formats are accepted, as Serf 0.10.2 sends them")
+  @Test("Serf: numbers in signed formats are accepted, as Serf 0.10.2 sends them")
   func signedNumbers() throws {
     let header = try PushPull.Header(wire: CapturedPackets.signedHeader)
     #expect(header == PushPull.Header(nodeCount: 1, userStateLength: 585, isJoin: true, origin: 0))

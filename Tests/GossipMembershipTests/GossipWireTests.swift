@@ -216,7 +216,7 @@ struct GossipWireTests {
     }
   }
 
-  @Test("Item 39: a node still answers after random packets and streams")
+  @Test("Serf: a node still answers after random packets and streams")
   func fuzz() async throws {
     let node = try TestNode()
     let messages = [ping(1, "node"), CapturedPackets.gossip, CapturedPackets.pushPullReply]

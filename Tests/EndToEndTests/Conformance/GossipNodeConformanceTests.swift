@@ -7,7 +7,6 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-/// The table in `docs/gossip-conformance.md` lists the numbered items.
 @Suite("Conformance: a node with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipNodeConformanceTests {
   private static func isAck(_ packet: [UInt8], of sequence: UInt32) -> Bool {
@@ -16,7 +15,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 18: a node and a Serf agent see each other as alive for ten minutes", .long)
+  @Test("Serf: a node and a Serf agent see each other as alive for ten minutes", .long)
   func staysAlive() async throws {
     let log = FileManager.default.temporaryDirectory.appending(path: "failures-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: log) }
@@ -36,7 +35,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 19: a node joins a cluster of Serf agents with the versions 3, 4 and 5 of Serf's protocol")
+  @Test("Serf: a node joins a cluster of Serf agents with the versions 3, 4 and 5 of Serf's protocol")
   func mixed() async throws {
     let agents = try ["five", "four", "three"].enumerated().map { index, name in
       try SerfAgent(name, options: ["-protocol=\(5 - index)"])
@@ -54,7 +53,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 22: a node refutes that it is suspect or dead, and a Serf agent never sees it as failed")
+  @Test("Serf: a node refutes that it is suspect or dead, and a Serf agent never sees it as failed")
   func refutes() async throws {
     let log = FileManager.default.temporaryDirectory.appending(path: "failures-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: log) }
@@ -88,7 +87,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 26: a node still answers pings for a moment after a Serf agent has seen its leave", .alone)
+  @Test("Serf: a node still answers pings for a moment after a Serf agent has seen its leave", .alone)
   func answersAfterLeave() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")
@@ -110,7 +109,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 31: an indirect ping is answered with the ack of the target, or with a nack if there is none")
+  @Test("Serf: an indirect ping is answered with the ack of the target, or with a nack if there is none")
   func indirectPing() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")
@@ -140,7 +139,7 @@ struct GossipNodeConformanceTests {
     }
   }
 
-  @Test("Item 35: a Serf agent sees tags of 512 bytes, and the node rejects longer ones")
+  @Test("Serf: a Serf agent sees tags of 512 bytes, and the node rejects longer ones")
   func tags() async throws {
     let serf = try SerfAgent("serf")
     let node = try GossipTestNode("node")
@@ -158,7 +157,7 @@ struct GossipNodeConformanceTests {
   }
 
   @Test(
-    "Item 39: a node survives 100,000 random packets and 1000 random streams",
+    "Serf: a node survives 100,000 random packets and 1000 random streams",
     .long)
   func hostile() async throws {
     let serf = try SerfAgent("serf")

@@ -6,7 +6,6 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-/// The table in `docs/gossip-conformance.md` lists the numbered items.
 @Suite("Conformance: packets and streams of memberlist", .realTime, .ownAddresses, .needsSerf)
 struct GossipWireConformanceTests {
   private static func ping(_ sequence: UInt32, _ node: String, answerTo source: PeerAddress? = nil) -> [UInt8] {
@@ -32,7 +31,7 @@ struct GossipWireConformanceTests {
     return seen.current
   }
 
-  @Test("Item 11: a Serf agent sends the ack to the address in the ping")
+  @Test("Serf: a Serf agent sends the ack to the address in the ping")
   func source() async throws {
     let serf = try SerfAgent("serf")
     try await serf.run { _ in
@@ -46,7 +45,7 @@ struct GossipWireConformanceTests {
     }
   }
 
-  @Test("Item 12: a compressed ack of a Serf agent can be read, even with much gossip in the packet")
+  @Test("Serf: a compressed ack of a Serf agent can be read, even with much gossip in the packet")
   func busyAck() async throws {
     let serf = try SerfAgent("serf")
     try await serf.run { _ in
@@ -90,7 +89,7 @@ struct GossipWireConformanceTests {
     return count > 0 ? encoded + [UInt8(truncatingIfNeeded: bits)] : encoded
   }
 
-  @Test("Item 13: a node and a Serf agent can read each other's compressed messages, up to 300 kB")
+  @Test("Serf: a node and a Serf agent can read each other's compressed messages, up to 300 kB")
   func compression() async throws {
     let serf = try SerfAgent("serf")
     try await serf.run { _ in
@@ -125,7 +124,7 @@ struct GossipWireConformanceTests {
   }
 
   @Test(
-    "Item 14: a Serf agent answers checksummed pings, compressed pings and compounds, and ignores wrong checksums")
+    "Serf: a Serf agent answers checksummed pings, compressed pings and compounds, and ignores wrong checksums")
   func envelopes() async throws {
     let serf = try SerfAgent("serf")
     func checked(_ sequence: UInt32) -> [UInt8] {
@@ -165,7 +164,7 @@ struct GossipWireConformanceTests {
   }
 
   @Test(
-    "Item 15: a Serf agent answers pings in both versions of encryption, but not with another key or none",
+    "Serf: a Serf agent answers pings in both versions of encryption, but not with another key or none",
     arguments: [16, 24, 32])
   func encryptedPings(keySize: Int) async throws {
     let (ring, other) = (try Self.ring(7, count: keySize), try Self.ring(8, count: keySize))
@@ -187,7 +186,7 @@ struct GossipWireConformanceTests {
     }
   }
 
-  @Test("Item 16: a Serf agent answers an encrypted push/pull, and reports an error if it is not encrypted correctly")
+  @Test("Serf: a Serf agent answers an encrypted push/pull, and reports an error if it is not encrypted correctly")
   func encryptedStreams() async throws {
     let ring = try Self.ring(7, count: 32)
     let serf = try SerfAgent("serf", options: Self.keyOption(ring))

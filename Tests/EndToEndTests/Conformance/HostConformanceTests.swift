@@ -3,10 +3,9 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-/// The table in `docs/gossip-conformance.md` lists the numbered items.
 @Suite("Conformance: nodes on separate hosts", .realTime, .needsSerf, .needsNetworkNamespaces)
 struct HostConformanceTests {
-  @Test("Item 6: the address of an agent that listens on all addresses is shown as IPv4")
+  @Test("Serf: the address of an agent that listens on all addresses is shown as IPv4")
   func mappedAddress() async throws {
     try await NetworkNamespaces.with("host") { network in
       let host = network["host"]
@@ -25,7 +24,7 @@ struct HostConformanceTests {
     }
   }
 
-  @Test("Item 30: a node that receives no UDP packets stays alive by pings over TCP, and the Serf agent logs it")
+  @Test("Serf: a node that receives no UDP packets stays alive by pings over TCP, and the Serf agent logs it")
   func onlyStreams() async throws {
     try await NetworkNamespaces.with("serf", "node") { network in
       let node = network["node"]
@@ -53,7 +52,7 @@ struct HostConformanceTests {
     }
   }
 
-  @Test("Item 32: a node passes on an event between two agents that cannot reach each other, and only once")
+  @Test("Serf: a node passes on an event between two agents that cannot reach each other, and only once")
   func relayedEvent() async throws {
     let log = FileManager.default.temporaryDirectory.appending(path: "events-\(UUID().uuidString)").path
     defer { try? FileManager.default.removeItem(atPath: log) }
@@ -89,7 +88,7 @@ struct HostConformanceTests {
   }
 
   @Test(
-    "Item 38: a cluster with both kinds of agents survives packet loss, and is complete again after a partition",
+    "Serf: a cluster with both kinds of agents survives packet loss, and is complete again after a partition",
     .long)
   func partition() async throws {
     try await NetworkNamespaces.with("s1", "n1", "s2", "n2", "s3", "n3") { network in

@@ -5,7 +5,6 @@ import Testing
 
 @testable import SerfMembership
 
-/// The table in `docs/gossip-conformance.md` lists the numbered items.
 @Suite("Conformance: Serf's RPC protocol", .realTime, .ownAddresses, .needsSerf)
 struct SerfRPCConformanceTests {
   private static let key = "canary-key"
@@ -38,7 +37,7 @@ struct SerfRPCConformanceTests {
     #expect(stats["agent"]?["name"]?.string == "serf", "after \(command)")
   }
 
-  @Test("Item 2: a command before the handshake ends the connection, and a new connection works")
+  @Test("Serf: a command before the handshake ends the connection, and a new connection works")
   func noHandshake() async throws {
     let serf = try SerfAgent("serf")
     try await serf.run { _ in
@@ -54,7 +53,7 @@ struct SerfRPCConformanceTests {
     }
   }
 
-  @Test("Item 3: a command without the key ends the connection; a wrong key is rejected, and the right one accepted")
+  @Test("Serf: a command without the key ends the connection; a wrong key is rejected, and the right one accepted")
   func key() async throws {
     let serf = try SerfAgent("serf", key: Self.key)
     try await serf.run { _ in
@@ -78,7 +77,7 @@ struct SerfRPCConformanceTests {
     .tags(set: ["color": String(repeating: "x", count: 600)], delete: []), .memberEvents, .stats,
   ]
 
-  @Test("Item 4: the connection can be used after each command, whether it succeeds or not")
+  @Test("Serf: the connection can be used after each command, whether it succeeds or not")
   func everyCommand() async throws {
     let serf = try SerfAgent("serf")
     try await serf.run { _ in
@@ -97,7 +96,7 @@ struct SerfRPCConformanceTests {
     }
   }
 
-  @Test("Item 9: a join without an answer ends at the deadline, and never receives the answer of another command")
+  @Test("Serf: a join without an answer ends at the deadline, and never receives the answer of another command")
   func hangingJoin() async throws {
     // With the profile `local`, the agent would wait only a second for the seed.
     let serf = try SerfAgent("serf", profile: "lan")
