@@ -64,7 +64,7 @@ struct LibraryTests {
   @Test("The documentation of the library lists the page of each provider")
   func providerPages() throws {
     let list = try Repository.file("Sources/Join/PeerDiscovery/PeerDiscovery.docc/BuiltInProviders.md").text
-    let names = Repository.files.compactMap { $0.path.wholeMatch(of: /docs\/providers\/notes\/(\w+)\.md/)?.1 }
+    let names = Repository.files.compactMap { $0.path.wholeMatch(of: /docs\/providers\/([a-z0-9]+)\.md/)?.1 }
     #expect(Set(list.matches(of: /<doc:(\w+)>/).map(\.1)) == Set(names))
   }
 

@@ -21,7 +21,7 @@ struct GeneratedDocuments {
     self.root = root
     pageNames = Set(registry.names.map { "\($0).md" } + ["README.md"])
     let pages = ProviderPages(for: registry) { name in
-      Self.text(at: root.appending(path: "\(Self.providerFolder)/notes/\(name).md"))
+      Self.text(at: root.appending(path: "\(Self.providerFolder)/\(name)"))
     }
     let operation = Self.text(at: root.appending(path: "docs/operation.md")) ?? ""
     missingTexts = pages.problems

@@ -14,7 +14,7 @@ struct GeneratedDocumentsTests {
     let root = FileManager.default.temporaryDirectory.appending(path: "docs-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: root) }
     let providers = root.appending(path: "docs/providers")
-    try FileManager.default.createDirectory(at: providers.appending(path: "notes"), withIntermediateDirectories: true)
+    try FileManager.default.createDirectory(at: providers, withIntermediateDirectories: true)
     for (name, text) in files {
       try text.write(to: providers.appending(path: name), atomically: true, encoding: .utf8)
     }
@@ -31,15 +31,15 @@ struct GeneratedDocumentsTests {
 
   @Test("If a provider has no notes, the other files are still written")
   func missingNotes() throws {
-    try withProviders(["notes/gull.md": "## Mistakes\n\nNone."]) { root, documents in
-      #expect(try documents.write() == ["tern has no notes; write docs/providers/notes/tern.md"])
+    try withProviders(["gull.md": "old\n\(ProviderPages.notice)\n\n## Mistakes\n\nNone.\n"]) { root, documents in
+      #expect(try documents.write() == ["tern has no notes; write them at the end of docs/providers/tern.md"])
       func text(_ path: String) throws -> String {
         try String(contentsOf: root.appending(path: path), encoding: .utf8)
       }
       let page = try text("docs/providers/gull.md")
       #expect(page.hasPrefix("# Gull Cloud\n"))
       #expect(page.contains("| `tag` | TEXT |"))
-      #expect(page.hasSuffix("\n\n## Mistakes\n\nNone.\n\n\(ProviderPages.notice)\n"))
+      #expect(page.hasSuffix("\n\n\(ProviderPages.notice)\n\n## Mistakes\n\nNone.\n") && !page.contains("old"))
       #expect(try text("docs/options.md").contains("`DKRON_RETRY_JOIN`"))
       #expect(try text("docs/dkron.1").contains("\n.TP\n75\ntoo few descriptors or threads to start\n"))
       #expect(try text("config/dkron.schema.json").contains(##""$ref": "#/definitions/tern""##))
@@ -48,10 +48,8 @@ struct GeneratedDocumentsTests {
 
   @Test("Missing, outdated and unknown files are errors, and writing corrects all but the unknown one")
   func staleness() throws {
-    let files = [
-      "notes/gull.md": "Notes.", "notes/tern.md": "Notes.", "gull.md": "old", "auk.md": "gone", "../options.md": "old",
-    ]
-    try withProviders(files) { _, documents in
+    let files = ["gull.md": "Notes.", "tern.md": "Notes.", "auk.md": "gone", "../options.md": "old"]
+    try withProviders(files) { root, documents in
       let unknownPage = "docs/providers/auk.md has no provider; remove it"
       #expect(
         documents.problems() == [
@@ -61,10 +59,12 @@ struct GeneratedDocumentsTests {
           "docs/options.md is out of date; run 'scripts/generate-docs'",
           "docs/providers/README.md is missing; run 'scripts/generate-docs'",
           "docs/providers/gull.md is out of date; run 'scripts/generate-docs'",
-          "docs/providers/tern.md is missing; run 'scripts/generate-docs'", unknownPage,
+          "docs/providers/tern.md is out of date; run 'scripts/generate-docs'", unknownPage,
         ])
       let rest = try documents.write()
       #expect(rest == [unknownPage])
+      let page = try String(contentsOf: root.appending(path: "docs/providers/gull.md"), encoding: .utf8)
+      #expect(page.hasSuffix("\(ProviderPages.notice)\n\nNotes."))
     }
   }
 

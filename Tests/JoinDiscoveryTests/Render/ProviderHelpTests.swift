@@ -83,10 +83,9 @@ struct ProviderHelpTests {
         """)
   }
 
-  @Test("The Markdown page contains the options as a table")
+  @Test("The Markdown page has a row for each option that is not a common one")
   func markdown() {
     let basic = BasicProvider.declaration
-    let addressSummary = "The kind of addresses to use. Default: all. Also written `address_type`."
     #expect(
       basic.markdown == """
         # Basic
@@ -97,23 +96,33 @@ struct ProviderHelpTests {
         dkron discover 'provider=basic token=@env:BASIC_TOKEN'
         ```
 
-        | option | value | required | default | environment | meaning |
-        |---|---|---|---|---|---|
-        | `provider` | `basic` | yes | | | The name of the provider. |
-        | `token` | SECRET | yes | | | The token. A secret. |
-        | `addr_type` | `private_v4`, `public_v4`, `private_v6`, `public_v6` | | | | \(addressSummary) |
-        | `subnet` | LIST | | | | The subnets that the address must be in. Default: any. A comma-separated list. |
-        | `port` | PORT | | | | \(ProviderDeclaration.port.spec.summary) |
-        | `max` | NUMBER | | | | The number of addresses after which the lookup ends. Default: all. |
-        | `timeout` | DURATION | | `1m` | | How long one lookup may take. |
+        | option | value | default | environment | meaning |
+        |---|---|---|---|---|
+        | `token` | SECRET | | | Required. The token. |
+
+        [Common options](README.md#common-options): `addr_type`, `subnet`, `port`, `max`, `timeout`.
 
         """)
     let dummy = DummyProvider.declaration.markdown
     #expect(
       dummy.contains(
-        "| `addr_type` | `private_v4`, `public_v4`, `private_v6`, `public_v6`, `hostname` | | `private_v4` | | Which address to return. "
+        "| `addr_type` | `private_v4`, `public_v4`, `private_v6`, `public_v6`, `hostname` | `private_v4` | | Which address to return. "
           + "Also written `address_type`. |"))
     #expect(dummy.contains("- endpoint needs region.\n"))
+  }
+
+  @Test(
+    "A common option has a row only with what differs from the usual form",
+    arguments: [
+      ("", [], "1m", nil), ("", ["WAIT"], "1m", "| `1m` | `WAIT` | |"), ("", [], "5s", "| `5s` | | |"),
+      (" Not at night.", [], "1m", "| `1m` | | Not at night. |"),
+    ] as [(String, [String], String, String?)])
+  func commonOption(addition: String, environment: [String], defaultValue: String, row: String?) {
+    var option = OptionSpec(key: "wait", summary: ProviderDeclaration.timeout.spec.summary + addition)
+    option.environment = environment
+    option.defaultValue = defaultValue
+    let page = ProviderDeclaration(name: "a", title: "A", summary: "A.", options: [option], example: "").markdown
+    #expect(page.firstMatch(of: /(?m)^\| `wait` \| TEXT (.*)$/).map { String($0.1) } == row)
   }
 
   @Test("Special characters in a declaration do not break the Markdown page")

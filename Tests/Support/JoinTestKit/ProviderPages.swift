@@ -1,82 +1,110 @@
 package import JoinDiscovery
 
-/// The Markdown pages in `docs/providers`. Each provider's page consists of a generated part and of handwritten notes.
+/// The Markdown pages in `docs/providers`. Each has a generated part, then `notice`, and then handwritten text.
 package struct ProviderPages: Sendable {
-  /// The mark of a generated page. On a provider's page, it is the last line, because DocC needs the title first.
-  package static let notice =
-    "<!-- Written by `scripts/generate-docs` from the provider's declaration and its notes. -->"
+  package static let notice = "<!-- `scripts/generate-docs` writes the part above. -->"
 
   /// The pages by file name. `README.md` lists all providers.
   package let pages: [String: String]
-  /// A message with a remedy for each provider without notes.
+  /// A message with a remedy for each provider's page without handwritten text.
   package let problems: [String]
 
-  /// Creates the pages of all providers. `notes` returns the notes of the provider with this name.
-  package init(for registry: ProviderRegistry, notes: (String) -> String?) {
-    var pages = ["README.md": Self.list(of: registry, notes: notes)]
+  /// Renews the generated part of all pages. `current` returns the page with a file name, if it exists.
+  package init(for registry: ProviderRegistry, current: (String) -> String?) {
+    var pages: [String: String] = [:]
     var problems: [String] = []
+    var list = ["# Providers", "", "| `provider=` | cloud | what it finds | tested against |", "|---|---|---|---|"]
     for declaration in registry.providers.map({ $0.declaration }) {
-      if let notes = notes(declaration.name), !notes.allSatisfy(\.isWhitespace) {
-        let finalNewline = notes.hasSuffix("\n") ? "" : "\n"
-        pages["\(declaration.name).md"] = "\(declaration.markdown)\n\(notes)\(finalNewline)\n\(Self.notice)\n"
-      } else {
-        problems.append("\(declaration.name) has no notes; write docs/providers/notes/\(declaration.name).md")
+      let file = "\(declaration.name).md"
+      let notes = Self.handwrittenPart(of: current(file))
+      if notes.allSatisfy(\.isWhitespace) {
+        problems.append("\(declaration.name) has no notes; write them at the end of docs/providers/\(file)")
       }
+      pages[file] = "\(declaration.markdown)\n\(Self.notice)\(notes)"
+      let reference = notes.firstMatch(of: /(?m)^Tested against (.*)\.$/)?.1 ?? "our own fake"
+      list.append(
+        "| [`\(declaration.name)`](\(file)) | \(declaration.title.escapedForMarkdown) "
+          + "| \(declaration.summary.escapedForMarkdown) | \(reference) |")
     }
+    pages["README.md"] =
+      list.joined(separator: "\n") + "\n\n\(Self.notice)\(Self.handwrittenPart(of: current("README.md")))"
     self.pages = pages
     self.problems = problems
   }
 
-  private static func list(of registry: ProviderRegistry, notes: (String) -> String?) -> String {
-    let rows = registry.providers.map { provider in
-      let declaration = provider.declaration
-      let reference: Substring =
-        notes(declaration.name)?.firstMatch(of: /(?m)^Tested against (.*)\.$/)?.1 ?? "our own fake"
-      return "| [`\(declaration.name)`](\(declaration.name).md) | \(declaration.title.escapedForMarkdown) "
-        + "| \(declaration.summary.escapedForMarkdown) | \(reference) |"
-    }
-    let head: [String] = [
-      notice, "", "# Providers", "",
-      "See also the [common options](../provider-options.md), and the formats of [host lists](../host-lists.md).",
-      "", "| `provider=` | cloud | what it finds | tested against |", "|---|---|---|---|",
-    ]
-    return (head + rows).joined(separator: "\n") + "\n"
+  /// Returns the text after the notice. A page without the notice counts as handwritten, so that nothing is lost.
+  private static func handwrittenPart(of page: String?) -> String {
+    guard let page else { return "\n" }
+    return page.firstRange(of: notice).map { String(page[$0.upperBound...]) } ?? "\n\n\(page)"
   }
 }
 
 extension ProviderDeclaration {
-  /// The generated part of the provider's page: summary, example, a table of the options, and the rules.
+  /// The rules of the common options, which `README.md` states.
+  private static let commonRules: [String] = [
+    "cert and key go together", "tag_key and tag_value go together", "The value of tag_key must differ",
+  ]
+
+  /// The generated part of the provider's page: summary, example, options and rules.
   package var markdown: String {
     // In a shell, a single quote cannot be escaped within single quotes.
     let shellExample = example.replacing("'", with: "'\\''")
     var lines = [
       "# \(title.escapedForMarkdown)", "", summary.escapedForMarkdown, "",
       "```sh", "dkron discover '\(shellExample)'", "```", "",
-      "| option | value | required | default | environment | meaning |", "|---|---|---|---|---|---|",
-      "| `provider` | `\(name)` | yes | | | The name of the provider. |",
+      "| option | value | default | environment | meaning |", "|---|---|---|---|---|",
     ]
-    lines += options.map(\.markdownRow)
-    if !rules.isEmpty { lines += [""] + rules.map { "- \($0.sentence.escapedForMarkdown)" } }
+    lines += options.compactMap(\.markdownRow)
+    let ownRules = rules.map(\.sentence).filter { !Self.commonRules.contains(where: $0.hasPrefix) }
+    if !ownRules.isEmpty { lines += [""] + ownRules.map { "- \($0.escapedForMarkdown)" } }
+    let common = options.filter { $0.commonForm != nil }.map { $0.shownKeys[0] }
+    lines += ["", "[Common options](README.md#common-options): \(OptionSpec.inlineCode(common))."]
     return lines.joined(separator: "\n") + "\n"
   }
 }
 
 extension OptionSpec {
-  fileprivate var markdownRow: String {
-    var meaning = [summary.escapedForMarkdown]
-    if isList { meaning.append("A comma-separated list.") }
-    if isSecret { meaning.append("A secret.") }
-    if !aliases.isEmpty { meaning.append("Also written \(Self.inlineCode(shownKeys.dropFirst())).") }
-    let defaults = [defaultValue].compactMap(\.self).filter { !$0.isEmpty }
+  /// The summaries of the options that `README.md` explains, each with the default that it states.
+  private static let commonForms: [(summary: String, defaultValue: String?)] = [
+    ("Which address of each machine to use.", "private_v4"), ("The kind of addresses to use. Default: all.", nil),
+    ("A required tag with its accepted values, for example tag.role=server,agent. Repeat it for other tags.", nil),
+    ("With tag_value, another way to write tag.NAME=VALUE: the NAME.", nil), ("The exact VALUE for tag_key.", nil),
+    ("The subnets that the address must be in. Default: any.", nil), (ProviderDeclaration.port.spec.summary, nil),
+    ("The number of addresses after which the lookup ends. Default: all.", nil),
+    ("How long one lookup may take.", "1m"),
+    ("A PEM file with the certificates of trusted issuers, instead of the system's.", nil),
+    ("A folder with such files.", nil), ("A PEM file with a client certificate.", nil),
+    ("A PEM file with the key of the client certificate.", nil), ("Whether to accept any certificate.", "false"),
+    ("The name in the certificate of the service. Default: the host of its URL.", nil),
+  ]
+
+  fileprivate var commonForm: (summary: String, defaultValue: String?)? {
+    Self.commonForms.first { summary.hasPrefix($0.summary) }
+  }
+
+  /// The row in the provider's table. A common option has only what differs here, and no row if nothing does.
+  fileprivate var markdownRow: String? {
+    let ownSummary = String(summary.dropFirst(commonForm?.summary.count ?? 0).drop { $0 == " " })
+    let ownAliases = shownKeys.dropFirst().filter { commonForm == nil || $0 != "address_type" }
+    var meaning = [isRequired ? "Required." : "", ownSummary.escapedForMarkdown].filter { !$0.isEmpty }
+    if !ownAliases.isEmpty { meaning.append("Also written \(Self.inlineCode(ownAliases)).") }
+    if let commonForm, meaning.isEmpty, environment.isEmpty, defaultValue == commonForm.defaultValue,
+      choices.allSatisfy({ AddressType(rawValue: $0) != nil })
+    {
+      return nil
+    }
+    if isSecret, placeholder != "SECRET" { meaning.append("A secret.") }
+    if isList, placeholder != "LIST" { meaning.append("A comma-separated list.") }
     let cells = [
-      "`\(shownKeys[0])`", choices.isEmpty ? placeholder : Self.inlineCode(choices), isRequired ? "yes" : "",
-      Self.inlineCode(defaults), Self.inlineCode(environment), meaning.joined(separator: " "),
+      "`\(shownKeys[0])`", choices.isEmpty ? placeholder : Self.inlineCode(choices),
+      Self.inlineCode([defaultValue].compactMap(\.self).filter { !$0.isEmpty }), Self.inlineCode(environment),
+      meaning.joined(separator: " "),
     ]
     return "|" + cells.map { $0.isEmpty ? " |" : " \($0) |" }.joined()
   }
 
   /// Returns the strings as inline code, separated by commas.
-  private static func inlineCode(_ strings: some Sequence<String>) -> String {
+  fileprivate static func inlineCode(_ strings: some Sequence<String>) -> String {
     strings.map { "`\($0)`" }.joined(separator: ", ")
   }
 }
