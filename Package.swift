@@ -321,7 +321,9 @@ let package = Package(
         "AgentAPI", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
         "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "NodeAddress",
         "PeerDiscovery", "RetryJoin", "StatusServer", logging,
-      ]),
+      ],
+      fixtures: true
+    ),
     tests(
       "EndToEnd",
       [

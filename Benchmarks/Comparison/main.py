@@ -36,7 +36,7 @@ def run_groups(settings: Settings, writes_page: bool) -> list[Row]:
     rows = []
     for group in groups:
         report = GROUPS[group](settings)
-        print(f"\n{aligned(report.table())}\n", flush=True)
+        print(f"\n{aligned(report.table(with_targets=True))}\n", flush=True)
         if group in written:
             page.write(group, report)
         rows += report.rows

@@ -71,9 +71,11 @@ class Report:
     # The text of each plot, by the name of its file.
     plots: dict[str, str] = field(default_factory=dict)
 
-    def table(self) -> list[list[str]]:
+    def table(self, *, with_targets: bool) -> list[list[str]]:
         """Returns the heading and the rows, without the columns that are empty."""
         table = [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in self.rows)]
+        if not with_targets:
+            table = [cells[:-2] for cells in table]
         return [list(cells) for cells in zip(*(column for column in zip(*table) if any(column[1:])))]
 
 

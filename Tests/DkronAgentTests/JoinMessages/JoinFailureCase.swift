@@ -8,7 +8,7 @@ import JoinTestKit
 
 /// A join that fails or finds only this node: an entry, and the answers of DNS, a cloud and the seeds.
 struct JoinFailureCase: Sendable {
-  /// The heading in `docs/join-messages.md`.
+  /// The heading in `Fixtures/join-messages.md`.
   let title: String
   var entry = "peers.example:8946"
   /// The port of this node, whose address is 10.0.0.1.

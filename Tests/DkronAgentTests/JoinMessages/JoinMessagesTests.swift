@@ -57,7 +57,7 @@ struct JoinMessagesTests {
     return lines.current
   }
 
-  @Test("docs/join-messages.md shows the current lines, which name the time until the next attempt and no secret")
+  @Test("The lines are as recorded, and name the time until the next attempt and no secret")
   func messages() async throws {
     var parts: [String] = []
     for failure in JoinFailureCase.all {
@@ -72,8 +72,9 @@ struct JoinMessagesTests {
       #expect(attempts.count { !$0.contains(" repeats=") } == 1, "\(failure.title): \(text)")
     }
     let all = parts.joined(separator: "\n\n")
-    let isCurrent = try DocumentPart("docs/join-messages.md", mark: "messages", fence: "text").matches(all)
-    #expect(isCurrent, "docs/join-messages.md is stale: \(DocumentPart.remedy). The messages are\n\(all)")
+    let file = "Tests/DkronAgentTests/Fixtures/join-messages.md"
+    let isCurrent = try DocumentPart(file, mark: "messages", fence: "text").matches(all)
+    #expect(isCurrent, "\(file) is stale: \(DocumentPart.remedy). The messages are\n\(all)")
   }
 }
 
