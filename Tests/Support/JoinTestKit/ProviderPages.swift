@@ -1,4 +1,5 @@
 package import JoinDiscovery
+internal import JoinPrimitives
 
 /// The Markdown pages in `docs/providers`. Each has a generated part, then `notice`, and then handwritten text.
 package struct ProviderPages: Sendable {
