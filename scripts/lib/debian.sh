@@ -4,6 +4,13 @@
 # common.sh defines `tools`. mmdebstrap replaces `$1` in the hooks.
 # shellcheck disable=SC2154,SC2016
 
+# Prints a line of sources.list for each Debian repository of this system.
+debian_sources() {
+  command -v apt-get >/dev/null || return 0
+  apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' \
+    'Created-By: Packages' 'Origin: Debian' 'Component: main' | sort -u
+}
+
 # Prints the RUN commands of the last stage in the Dockerfile.
 image_commands() {
   awk '/^FROM / { commands = "" }
@@ -22,7 +29,7 @@ build_debian_root() {
   as_root rm -rf "$folder" "$folder.recipe"
   # The first hook avoids a dependency on Perl. The second one deletes the host name of this machine, which mmdebstrap
   # copies, and the manuals and translations, which the base image of the Dockerfile does not have either.
-  debian_sources | sed 's/^deb-src/deb/' | as_root mmdebstrap --quiet --variant=minbase "${@:2}" \
+  debian_sources | as_root mmdebstrap --quiet --variant=minbase "${@:2}" \
     --hook-dir=/usr/share/mmdebstrap/hooks/maybe-merged-usr \
     --customize-hook='cd "$1" && rm -r etc/hostname usr/share/doc usr/share/locale usr/share/man' '' "$folder" - ||
     return
