@@ -18,7 +18,7 @@ COPY Tests Tests
 COPY Examples Examples
 COPY scripts scripts
 # The commit that `dkron version` shows. The history is not among the files of the build.
-ARG DKRON_COMMIT
+ARG SOURCE_COMMIT
 RUN scripts/release
 
 FROM debian:bookworm-slim

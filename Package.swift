@@ -6,11 +6,12 @@ import PackageDescription
 let tools: String? = Context.environment["DKRON_TOOLS"]
 
 /// The commit that `dkron version` shows. `scripts/release` sets the variable.
-let commit: String = Context.environment["DKRON_COMMIT"] ?? ""
+let commit: String = Context.environment["SOURCE_COMMIT"] ?? ""
 
 /// The scripts set this variable. Without it, a new warning of a compiler or a dependency does not stop the build.
+/// Neither name begins with `DKRON_`, because an agent would warn about an unknown setting.
 let warnings: [SwiftSetting] =
-  Context.environment["DKRON_WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
+  Context.environment["WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
 
 let strict: [SwiftSetting] =
   warnings + [

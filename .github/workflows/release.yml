@@ -43,7 +43,7 @@ jobs:
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(dpkg --print-architecture)"
           docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
-            --build-arg "DKRON_COMMIT=${GITHUB_SHA::12}" --tag "$image" .
+            --build-arg "SOURCE_COMMIT=${GITHUB_SHA::12}" --tag "$image" .
           docker run --rm "$image" version
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker push "$image"

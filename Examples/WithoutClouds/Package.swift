@@ -3,7 +3,7 @@
 import PackageDescription
 
 let strict: [SwiftSetting] =
-  Context.environment["DKRON_WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
+  Context.environment["WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
 
 let package = Package(
   name: "without-clouds",

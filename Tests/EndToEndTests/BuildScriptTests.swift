@@ -21,25 +21,26 @@ struct BuildScriptTests {
     }
   }
 
-  @Test("A later commit has a later package: in the same second, with a wrong clock, and in a shallow clone")
+  @Test("A later commit has a later package: in the same second, with a wrong clock, and without the history")
   func packageVersions() async throws {
     let versions = try await run(
       """
       echo 0.1.0
-      package_version 0.2.0
-      git init -q
+      git init -q && touch Package.swift && git add Package.swift
       for time in 1800000000 1800000000 1800000000 1800000000 1700000000 1800000001; do
         commit $time
         package_version 0.2.0
       done
       commit 1800000002
       git clone -q --depth 1 "file://$PWD" shallow
-      cd shallow
-      package_version 0.2.0
+      (cd shallow && package_version 0.2.0)
+      commit 1800000003
+      git archive --prefix=archive/ HEAD | tar -x
+      (cd archive && package_version 0.2.0)
       """)
     #expect(versions.count == 9)
-    #expect(versions[1] == "0.2.0")
-    #expect(versions[2].wholeMatch(of: /0\.2\.0\+20270115080000\.1\.g[0-9a-f]{7}/) != nil)
+    #expect(versions.last == "0.2.0+20270115080003")
+    #expect(versions[1].wholeMatch(of: /0\.2\.0\+20270115080000\.1\.g[0-9a-f]{7}/) != nil)
     for (earlier, later) in zip(versions, versions.dropFirst()) {
       try await runTool("dpkg", ["--compare-versions", earlier, "lt", later])
     }
@@ -71,9 +72,9 @@ struct BuildScriptTests {
     let lines = try await run(
       """
       swift() { echo 'Swift version \(compiler) (swift-\(compiler)-RELEASE)'; }
-      export DKRON_WARNINGS_AS_ERRORS=\(variable)
+      export WARNINGS_AS_ERRORS=\(variable)
       source "$lib/common.sh"
-      sh -c 'echo "${DKRON_WARNINGS_AS_ERRORS:-off}"'
+      sh -c 'echo "${WARNINGS_AS_ERRORS:-off}"'
       """)
     #expect(lines == [expected])
   }

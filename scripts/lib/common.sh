@@ -19,8 +19,8 @@ function_order="$root/scripts/lib/function-order.txt"
 export PATH="$PATH:/usr/sbin:/sbin"
 
 # Warnings are errors with the compiler that the project is tested with. A newer one may have warnings of its own.
-if [ -z "${DKRON_WARNINGS_AS_ERRORS:-}" ] && [[ $(swift --version 2>&1) =~ "Swift version 6.3"[^0-9] ]]; then
-  export DKRON_WARNINGS_AS_ERRORS=1
+if [ -z "${WARNINGS_AS_ERRORS:-}" ] && [[ $(swift --version 2>&1) =~ "Swift version 6.3"[^0-9] ]]; then
+  export WARNINGS_AS_ERRORS=1
 fi
 
 say() { printf '%s\n' "$*" >&2; }

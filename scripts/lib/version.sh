@@ -13,18 +13,15 @@ source_commit() {
 }
 
 # Prints the latest time of a commit in the history, in seconds since 1970. Unlike the time of the last commit, it
-# never goes back if a clock was wrong. Outside of a clone, prints the current time.
+# never goes back if a clock was wrong. In a source archive, the files have the time of its commit.
 source_time() {
-  if has_history; then own_git log --format=%ct | sort -n | tail -n 1; else date +%s; fi
+  if has_history; then own_git log --format=%ct | sort -n | tail -n 1; else date -r Package.swift +%s; fi
 }
 
 # package_version VERSION: prints VERSION+TIME.COUNT.gCOMMIT, which is later for a later commit. The time comes first,
-# because a shallow clone cannot count all commits. Outside of a clone, prints only VERSION.
+# because a shallow clone cannot count all commits, and a source archive has only the time.
 package_version() {
-  if has_history; then
-    printf '%s+%s.%s.g%.7s\n' "$1" "$(date -u -d "@$(source_time)" +%Y%m%d%H%M%S)" \
-      "$(own_git rev-list --count HEAD)" "$(own_git rev-parse HEAD)"
-  else
-    printf '%s\n' "$1"
-  fi
+  local commit=
+  if has_history; then commit=.$(own_git rev-list --count HEAD).g$(own_git rev-parse --short=7 HEAD); fi
+  printf '%s+%s%s\n' "$1" "$(date -u -d "@$(source_time)" +%Y%m%d%H%M%S)" "$commit"
 }

@@ -90,7 +90,7 @@ extension OptionSpec {
     var meaning = [isRequired ? "Required." : "", ownSummary.escapedForMarkdown].filter { !$0.isEmpty }
     if !ownAliases.isEmpty { meaning.append("Also written \(Self.inlineCode(ownAliases)).") }
     if let commonForm, meaning.isEmpty, environment.isEmpty, defaultValue == commonForm.defaultValue,
-      choices.allSatisfy({ AddressType(rawValue: $0) != nil })
+      choices.isEmpty || Set(choices).union(["hostname"]) == Set(AddressType.allCases.map(\.rawValue))
     {
       return nil
     }

@@ -33,7 +33,7 @@ struct TLSSettings: Sendable {
   /// Creates the options. `change` adds the variables.
   init(additionalRoots variable: String? = nil, change: (inout TLSSettings) -> Void = { _ in }) {
     additionalRootsVariable = variable
-    if let variable { roots.spec.summary += " \(variable) adds such a file to the system's." }
+    if let variable { roots.spec.summary += " \(variable) adds a PEM file of issuers to the system's." }
     change(&self)
   }
 
