@@ -6,7 +6,7 @@
 case " $* " in
   *" --help "* | *" -h "*)
     # The help of a script is the comment at its top.
-    sed -n '2,/^[^#]/{/^#/s/^# \{0,1\}//p}' "$0"
+    sed -n '2,/^\([^#]\|$\)/{/^#/s/^# \{0,1\}//p}' "$0"
     exit 0
     ;;
 esac
