@@ -7,7 +7,7 @@ global:
 
 rule_files: [alerts.yml]
 
-# The Alertmanager sends the alerts to you. Without one, see http://127.0.0.1:9090/alerts.
+# The Alertmanager sends the alerts to you. Without one, see the page Alerts at http://127.0.0.1:9090.
 alerting:
   alertmanagers:
     - static_configs:
@@ -18,6 +18,7 @@ scrape_configs:
   - job_name: dkron
     http_sd_configs:
       # The agent on this machine lists all members, also failed ones. Otherwise, their alerts would end at once.
+      # A sidecar has the port 8947.
       - url: http://127.0.0.1:8080/v1/sd?failed=true
       # If the network can split the cluster, also ask a member on the other side. Its http-allow must permit this.
       # - url: http://10.2.0.5:8080/v1/sd?failed=true
