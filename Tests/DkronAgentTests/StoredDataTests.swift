@@ -56,7 +56,8 @@ struct StoredDataTests {
         ).load()
       }
       let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
-      #expect(same == .peers([Seed(.loopbackV4, port: 8947)], names: SavedNames()))
+      let names = SavedNames(stored.contains("names") ? ["peer": Int64(written)] : [:], at: Int64(written))
+      #expect(same == .peers([Seed(.loopbackV4, port: 8947)], names: names))
       #expect(other == .discarded(reason: "the file belongs to another configuration or machine"))
     }
   }

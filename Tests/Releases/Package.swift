@@ -20,6 +20,14 @@ func program(_ name: String, of release: String, _ products: [String], _ others:
     swiftSettings: quiet)
 }
 
+/// The code of the articles, which is only compiled.
+func guides(of release: String) -> Target {
+  .target(
+    name: "Guides_\(release)",
+    dependencies: ["PeerDiscovery", "PeerGossip"].map { .product(name: $0, package: "dkron") } + [logging],
+    path: "\(release)/programs/Guides", swiftSettings: quiet)
+}
+
 let package = Package(
   name: "releases",
   dependencies: [
@@ -40,15 +48,17 @@ let package = Package(
     program("BesideHummingbird", of: "5d91a85", ["PeerDiscovery"], [hummingbird]),
     program("FindPeers", of: "5d91a85", ["PeerDiscovery"]),
     program("JoinCluster", of: "5d91a85", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
-    .target(
-      name: "Guides_5d91a85",
-      dependencies: ["PeerDiscovery", "PeerGossip"].map { .product(name: $0, package: "dkron") } + [logging],
-      path: "5d91a85/programs/Guides", swiftSettings: quiet),
+    guides(of: "5d91a85"),
 
     // The guides of this release are those of the one before.
     program("FindPeers", of: "ee3f8fd", ["PeerDiscovery"]),
     program("JoinCluster", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
     program("PeerList", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"], [hummingbird]),
     program("Sidecar", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"]),
+
+    // The other examples of this release are those of the one before.
+    program("WithoutClouds", of: "bac610e", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
+    program("WrappedDriver", of: "bac610e", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
+    guides(of: "bac610e"),
   ]
 )

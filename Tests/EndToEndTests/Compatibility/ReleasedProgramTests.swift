@@ -63,12 +63,13 @@ struct ReleasedProgramTests {
     }
   }
 
-  @Test("JoinCluster joins an agent, and leaves", arguments: ["5d91a85", "ee3f8fd"])
-  func joinCluster(release: String) async throws {
+  @Test(
+    "A program with a gossip node joins an agent, and leaves",
+    arguments: ["JoinCluster_5d91a85", "JoinCluster_ee3f8fd", "WithoutClouds_bac610e", "WrappedDriver_bac610e"])
+  func joinCluster(program: String) async throws {
     try await NetworkNamespaces.with("agent", "library") { network in
       try await GossipAgent.run(on: network["agent"]) { agent in
-        try await withProcess(path("JoinCluster_\(release)"), ["\(agent.host.address)"], on: network["library"]) {
-          node in
+        try await withProcess(path(program), ["\(agent.host.address)"], on: network["library"]) { node in
           let line = try await agent.process.waitForLine(containing: "address=\(network["library"].address):8946")
           #expect(line.contains("member joined"))
           node.send(SIGTERM)
