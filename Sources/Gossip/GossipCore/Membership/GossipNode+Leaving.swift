@@ -1,8 +1,8 @@
 internal import JoinMembership
 
 extension GossipNode {
-  /// How many times each message of a leave is sent at least. A member that misses the intent lists this node as failed
-  /// instead of left.
+  /// How many times each message of a leave is sent at least. A Serf agent that misses the intent lists this node as
+  /// failed instead of left.
   static let leaveTransmits = 4
 
   /// Begins to leave. The intent comes first, so that members list this node as left and not as failed.

@@ -1,3 +1,5 @@
+internal import JoinMembership
+
 // MARK: - Alive
 
 extension GossipNode {
@@ -32,7 +34,13 @@ extension GossipNode {
     } else {
       peers.insert(peer, random: &random)
     }
-    if known?.state.isDeadOrLeft ?? true { roster.add(peer) } else { roster.update(peer) }
+    if known?.state.isDeadOrLeft ?? true {
+      let hasReturned: Bool = roster[peer.name]?.member.status == .left
+      roster.add(peer)
+      if hasReturned || roster[peer.name]?.member.status == .leaving { doubt(peer.name) }
+    } else {
+      roster.update(peer)
+    }
     scheduleGossip()
   }
 
@@ -104,7 +112,7 @@ extension GossipNode {
     }
     if claim.isDeadOrLeft {
       clearSuspicion(of: name)
-      roster.noteDeath(of: name, now: now)
+      roster.noteDeath(of: name, hasLeft: claim == .left, now: now)
     } else if !isConfirmation {
       counters.suspicions += 1
       suspicions[name] = Suspicion(by: accusation.from, size: peers.count, timing: configuration.timing, now: now)

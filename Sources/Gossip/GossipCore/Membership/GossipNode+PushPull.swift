@@ -67,7 +67,7 @@ extension GossipNode {
         handleSuspect(Accusation(incarnation: node.incarnation, node: node.name, from: accuser))
       }
     }
-    mergeSerfState(state.userState, isOwnJoin: isOwnJoin)
+    mergeSerfState(of: state, isOwnJoin: isOwnJoin)
     // Records that are rejected would be news in each reply again.
     if let companions, departure.isRunning, peers.count >= formerCount + Self.manyMembers {
       for companion in companions where peers[companion.name]?.state == .alive {

@@ -38,6 +38,8 @@ package struct GossipNode: Sendable {
 
   // The Serf layer.
   var roster: MemberTable
+  /// Since when each running member may be listed as leaving somewhere.
+  var doubts: [String: GossipInstant] = [:]
   var userEvents: UserEvents = UserEvents()
   var queries: Queries = Queries()
   /// Whether the cluster has Dkron members, or this node joins one that has.
@@ -129,6 +131,7 @@ package struct GossipNode: Sendable {
       case .probeTimeout: probeIndirectly()
       case .probeEnd: endProbe()
       case .suspicion(let name): endSuspicion(of: name)
+      case .doubt(let name): challenge(name)
       case .relayedProbe(let sequence): endRelayedProbe(sequence)
       case .stream(let id): timeOut(id)
       case .joinRecheck(let id): recheckJoin(id)

@@ -20,6 +20,8 @@ enum GossipTimer: Sendable, Hashable {
   case probeEnd
   /// Declare a suspect dead, because it has not refuted in time.
   case suspicion(String)
+  /// Ask a member to announce that it runs, because other members may list it as leaving.
+  case doubt(String)
   /// End an unanswered ping on behalf of another member.
   case relayedProbe(UInt32)
   /// End a stream that takes too long.

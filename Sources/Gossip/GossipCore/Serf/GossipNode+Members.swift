@@ -6,12 +6,25 @@ internal import JoinPrimitives
 extension GossipNode {
   /// Handles an intent to leave. Returns whether it is new and must be passed on.
   mutating func handleLeaveIntent(_ intent: LeaveIntent) -> Bool {
+    // Even an old one shows that a member remembers a leave of this node.
+    if intent.node == configuration.name, departure.isRunning { doubt(intent.node) }
     guard roster.apply(.leave, intent.time, of: intent.node, prune: intent.prune, now: now) else { return false }
     if intent.prune, roster[intent.node] == nil { coordinateEstimate.forget(intent.node) }
-    guard intent.node == configuration.name else { return true }
-    // An operator has used force-leave, or members remember that this node left before it restarted.
+    guard intent.node == configuration.name else {
+      if roster[intent.node]?.member.status == .leaving { doubt(intent.node) }
+      return true
+    }
+    // A member has used force-leave, has a doubt, or remembers that this node left before it restarted.
     if departure.isRunning { announceJoin() }
     return false
+  }
+
+  /// Handles an intent to join. Returns whether it is new and must be passed on.
+  mutating func handleJoinIntent(_ intent: JoinIntent) -> Bool {
+    guard roster.apply(.join, intent.time, of: intent.node, now: now) else { return false }
+    // This run has not sent it. In the state of a Serf agent, a leaving member looks like one that has joined.
+    if intent.node == configuration.name { doubt(intent.node) }
+    return true
   }
 
   /// Broadcasts a join intent, which cancels older intents to leave.

@@ -7,7 +7,11 @@ extension GossipNode {
     do throws(WireError) {
       let message = try SerfMessage(decoding: bytes)
       switch message {
-      case .leave, .join: if absorb(message) { broadcast(bytes, in: .intents) }
+      case .leave: if absorb(message) { broadcast(bytes, in: .intents) }
+      case .join(let intent):
+        guard absorb(message) else { return }
+        broadcast(bytes, in: .intents)
+        settleDoubt(about: intent.node)
       case .userEvent: if absorb(message) { broadcast(bytes, in: .events) }
       case .query(let query): handleQuery(query, bytes)
       case .queryResponse(let response): handleQueryResponse(response)
@@ -51,9 +55,9 @@ extension GossipNode {
   ///
   /// - Parameter isOwnJoin: whether the state is the reply to a join of this node. Its events are then older than the
   ///   join, and are ignored.
-  mutating func mergeSerfState(_ bytes: [UInt8], isOwnJoin: Bool) {
-    if bytes.isEmpty { return }
-    guard let message = try? SerfMessage(decoding: bytes), case .state(let state) = message else {
+  mutating func mergeSerfState(of pushPull: PushPull, isOwnJoin: Bool) {
+    if pushPull.userState.isEmpty { return }
+    guard let message = try? SerfMessage(decoding: pushPull.userState), case .state(let state) = message else {
       counters.malformed += 1
       return
     }
@@ -63,15 +67,30 @@ extension GossipNode {
     userEvents.witness(latest.event)
     roster.witness(latest.intent)
     // A state counts as the messages that have led to it, but none of them is passed on.
-    for message in state.history(withEvents: !isOwnJoin) { _ = absorb(message) }
+    let outdated: Set<String> = outdatedLeaves(state.leftMembers, beside: pushPull.nodes)
+    for message in state.history(withEvents: !isOwnJoin) {
+      if case .leave(let intent) = message, outdated.contains(intent.node) { continue }
+      _ = absorb(message)
+    }
     if isOwnJoin { userEvents.ignore(before: state.eventTime) }
+  }
+
+  /// Returns the left members of a state whose leave would hit another run: they are unknown here, or are live with an
+  /// incarnation that the sender does not know.
+  private func outdatedLeaves(_ leftMembers: [String], beside nodes: [NodeState]) -> Set<String> {
+    var names = Set(leftMembers.filter { $0 != configuration.name && roster[$0]?.inactiveSince == nil })
+    if names.isEmpty { return names }
+    for node in nodes where names.contains(node.name) {
+      if let peer = peers[node.name], node.incarnation >= peer.incarnation { names.remove(node.name) }
+    }
+    return names
   }
 
   /// Applies an intent or a user event. Returns whether it is new.
   private mutating func absorb(_ message: SerfMessage) -> Bool {
     switch message {
     case .leave(let intent): handleLeaveIntent(intent)
-    case .join(let intent): roster.apply(.join, intent.time, of: intent.node, now: now)
+    case .join(let intent): handleJoinIntent(intent)
     case .userEvent(let event): recordIfNew(event)
     case .query, .queryResponse, .relay, .state: false
     }

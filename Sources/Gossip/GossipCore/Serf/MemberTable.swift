@@ -86,11 +86,11 @@ struct MemberTable: Sendable {
     if member != known { changes.append(MemberChange(kind: .updated, member: member)) }
   }
 
-  /// Handles a node that is dead. It has left if it announced that, and has failed otherwise.
-  mutating func noteDeath(of name: String, now: GossipInstant) {
+  /// Handles a dead node. It has left if it has announced that or says so itself, and has failed otherwise.
+  mutating func noteDeath(of name: String, hasLeft: Bool, now: GossipInstant) {
     switch records[name]?.member.status {
     case .leaving: setStatus(.left, of: name, now: now)
-    case .alive: setStatus(.failed, of: name, now: now)
+    case .alive: setStatus(hasLeft ? .left : .failed, of: name, now: now)
     case .left, .failed, nil: break
     }
   }
