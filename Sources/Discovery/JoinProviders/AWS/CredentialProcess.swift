@@ -48,7 +48,8 @@ struct CredentialProcess: Sendable, Equatable {
       throw AWS.error(
         error.reason == .cancelled ? .cancelled : .noCredentials,
         "the credential_process of \(origin) failed: \(error)",
-        remedy: "run the program by hand as the user of this process, and correct it or its command line")
+        remedy: error.remedy
+          ?? "run the program by hand as the user of this process, and correct it or its command line")
     }
     let provider = AWS.declaration.name
     guard (try? CloudJSON.decode(FormatVersion.self, from: json, provider: provider))?.version == 1,

@@ -211,7 +211,7 @@ struct SubjectTokenProgram: Sendable {
     } catch {
       throw GCE.subjectTokenError(
         "\(error)", code: error.reason == .cancelled ? .cancelled : .noCredentials,
-        remedy: "run the program by hand as the same user, and correct the problem")
+        remedy: error.remedy ?? "run the program by hand as the same user, and correct the problem")
     }
     // Errors show only the program's own error message, because the rest of its output may contain a token.
     guard let response = response(output) else {

@@ -110,7 +110,7 @@ struct ExecPlugin: Sendable, Hashable {
         (.noCredentials, "run it by hand with the environment of this process\(hint)")
       case .cancelled: (.cancelled, "no action needed: the lookup was cancelled")
       }
-    return Kubernetes.error(code, "the credential plugin failed: \(error)", remedy: remedy)
+    return Kubernetes.error(code, "the credential plugin failed: \(error)", remedy: error.remedy ?? remedy)
   }
 }
 

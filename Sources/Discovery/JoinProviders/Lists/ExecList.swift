@@ -33,7 +33,7 @@ enum ExecList: DiscoveryProvider {
         error.reason == .cancelled ? .cancelled : .badResponse, "\(error)",
         remedy: error.reason == .notFound
           ? "correct the name of the program, or write its full path"
-          : "run the program by hand as the user of this process, and correct the problem")
+          : error.remedy ?? "run the program by hand as the user of this process, and correct the problem")
     }
     let list = try HostList(
       output, source: "the output of \(words[0])", path: options[HostList.path], provider: declaration.name)

@@ -91,7 +91,7 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
     case notFound
     /// The user may not run the program.
     case denied
-    /// The program did not start. The string is the system's error message.
+    /// The program did not start, or cannot work here. The string is the cause.
     case notStarted(String)
     /// The program exited with this code, which is not 0.
     case exited(code: Int32)
@@ -111,12 +111,15 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
   public let reason: Reason
   /// The last part of the program's standard error on one line, without secrets.
   package let stderrTail: String
+  /// What to do; nil if that depends on the purpose of the program.
+  package let remedy: String?
 
   /// Creates an error.
-  package init(program: String, reason: Reason, stderrTail: String = "") {
+  package init(program: String, reason: Reason, stderrTail: String = "", remedy: String? = nil) {
     self.program = program
     self.reason = reason
     self.stderrTail = stderrTail
+    self.remedy = remedy
   }
 
   /// The program, the cause and `stderrTail`.

@@ -21,16 +21,19 @@ public struct LocalCommandRunner: CommandRunner {
       result = nil
     }
     let reason: CommandError.Reason
+    var remedy: String?
     switch result {
     case .success(let output): return output
     case _ where Task.isCancelled: reason = .cancelled
     case nil: reason = .timedOut(command.timeout)
     case .failure(.program(let cause)): reason = cause
+    case .failure(.fault(let fault)): (reason, remedy) = (.notStarted(fault.cause), fault.remedy)
     case .failure(.shortage(let shortage)):
       shortage.note()
       reason = .notStarted(shortage.cause)
     }
-    throw CommandError(program: command.program, reason: reason, stderrTail: Self.tail(of: run.errors, for: command))
+    throw CommandError(
+      program: command.program, reason: reason, stderrTail: Self.tail(of: run.errors, for: command), remedy: remedy)
   }
 
   /// Kills all programs with their process groups, and starts no further ones. A process calls this before it ends,

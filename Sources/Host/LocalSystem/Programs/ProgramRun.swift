@@ -7,6 +7,7 @@ internal import Synchronization
 final class ProgramRun: Sendable {
   enum Failure: Error {
     case program(CommandError.Reason)
+    case fault(ProgramFault)
     case shortage(Shortage)
   }
 
@@ -118,7 +119,7 @@ final class ProgramRun: Sendable {
     let process = try SpawnedProcess(command)
     if !enter(.running(process: process.id)) { kill() }
     var output: [UInt8] = []
-    process.readUntilExit { bytes in
+    let hasEnded: Bool = process.readUntilExit { bytes in
       if output.count <= command.outputLimit { output += bytes }
       if output.count > command.outputLimit { kill() }
     } errors: { bytes in
@@ -127,6 +128,8 @@ final class ProgramRun: Sendable {
     enter(.idle)
     let failure: CommandError.Reason? = process.reap()
     if output.count > command.outputLimit { throw .program(.tooMuchOutput(limit: command.outputLimit)) }
+    guard hasEnded else { throw .fault(.needsTerminal) }
+    if case .exited? = failure, let fault = ProgramFault.find(in: process.path, errors: errors) { throw .fault(fault) }
     if let failure { throw .program(failure) }
     return output
   }

@@ -8,8 +8,12 @@ struct SpawnedProcess: ~Copyable {
   private static let checkInterval: Int32 = 100
   /// The number of reads that empty a pipe of the largest size, 1 MiB.
   private static let finalReadLimit: Int = 64
+  /// The most processes of one program in which a stopped one is looked for.
+  private static let familyLimit: Int = 64
 
   let id: pid_t
+  /// The file that runs.
+  let path: String
   /// The ends of both pipes that this process reads.
   private let pipes: [Int32]
 
@@ -22,7 +26,9 @@ struct SpawnedProcess: ~Copyable {
       guard pipe2(&pipe, O_CLOEXEC) == 0 else { throw Self.failure(errno) }
       ends = (ends.read + [pipe[0]], ends.write + [pipe[1]])
     }
-    id = try Self.spawn(command, output: ends.write[0], errors: ends.write[1])
+    let started = try Self.spawn(command, output: ends.write[0], errors: ends.write[1])
+    id = started.id
+    path = started.path
     pipes = ends.read
     ends.read = []
   }
@@ -46,8 +52,9 @@ struct SpawnedProcess: ~Copyable {
     }
   }
 
-  /// Passes on what the process writes until it ends. Then kills what is left of its group.
-  func readUntilExit(output: (ArraySlice<UInt8>) -> Void, errors: (ArraySlice<UInt8>) -> Void) {
+  /// Passes on what the process writes until it ends. Then kills what is left of its group. Returns false if it
+  /// was killed because it waits for the terminal.
+  func readUntilExit(output: (ArraySlice<UInt8>) -> Void, errors: (ArraySlice<UInt8>) -> Void) -> Bool {
     var requests: [pollfd] = pipes.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
     var chunk = [UInt8](repeating: 0, count: 16384)
     /// Returns false if nothing has happened within the timeout.
@@ -67,9 +74,17 @@ struct SpawnedProcess: ~Copyable {
       }
       return requests.contains { $0.revents != 0 }
     }
-    while !hasExited(waits: requests.allSatisfy { $0.fd < 0 }) { _ = read(timeout: Self.checkInterval) }
+    var (isStopped, pause): (Bool, Int32) = (false, 0)
+    while !hasExited {
+      // Closed pipes usually mean that the process is about to end.
+      pause = requests.allSatisfy { $0.fd < 0 } ? min(pause * 2 + 1, Self.checkInterval) : 0
+      if read(timeout: pause > 0 ? pause : Self.checkInterval) || !waitsForTerminal { continue }
+      isStopped = true
+      Self.kill(id)
+    }
     Glibc.kill(-id, SIGKILL)
     for _ in 0..<Self.finalReadLimit { if !read(timeout: 0) { break } }
+    return !isStopped
   }
 
   /// Removes the ended process from the system. Returns nil if it has exited with code 0.
@@ -85,17 +100,39 @@ struct SpawnedProcess: ~Copyable {
     return signal != 0 ? .killed(signal: signal) : code != 0 ? .exited(code: code) : nil
   }
 
-  private func hasExited(waits: Bool) -> Bool {
+  private var hasExited: Bool {
     var status = siginfo_t()
-    guard waitid(P_PID, id_t(id), &status, WEXITED | WNOWAIT | (waits ? 0 : WNOHANG)) == 0 else {
+    guard waitid(P_PID, id_t(id), &status, WEXITED | WNOWAIT | WNOHANG) == 0 else {
       return errno != EINTR
     }
     return status.si_signo != 0
   }
 
+  /// Whether the kernel has stopped the program, because it has used the terminal from the background.
+  private var waitsForTerminal: Bool {
+    var status = siginfo_t()
+    if waitid(P_PID, id_t(id), &status, WSTOPPED | WNOWAIT | WNOHANG) == 0, status.si_signo != 0 {
+      return [SIGTTIN, SIGTTOU].contains(status._sifields._sigchld.si_status)
+    }
+    // A wrapper such as `timeout` ignores these signals, so only its child stops.
+    var family: [Substring] = ["\(id)"]
+    for index in 0..<Self.familyLimit where index < family.count {
+      let folder: String = "/proc/\(family[index])/task/\(family[index])"
+      let line: [Substring] = ProcFile.fields(of: "\(folder)/stat", count: 7).first ?? []
+      // After the name in parentheses come the state, the parent, the group, the session and the terminal.
+      guard let name = line.lastIndex(where: { $0.hasSuffix(")") }), name + 5 < line.count, line[name + 5] != "0"
+      else { continue }
+      if index > 0, line[name + 1] == "T" { return true }
+      family += ProcFile.fields(of: "\(folder)/children", count: 1).joined()
+    }
+    return false
+  }
+
   // MARK: - The start
 
-  private static func spawn(_ command: Command, output: Int32, errors: Int32) throws(ProgramRun.Failure) -> pid_t {
+  private static func spawn(_ command: Command, output: Int32, errors: Int32) throws(ProgramRun.Failure) -> (
+    id: pid_t, path: String
+  ) {
     let arguments: [String] = [command.program] + command.arguments
     let variables: [String] = command.environment.map { "\($0.key)=\($0.value)" }
     if (arguments + variables).contains(where: { $0.utf8.contains(0) }) { throw failure(EINVAL) }
@@ -126,18 +163,21 @@ struct SpawnedProcess: ~Copyable {
     // A descriptor counts as invalid if the limit has just sunk below it.
     if let code = codes.first(where: { $0 != 0 }) { throw failure(code == EBADF ? EMFILE : code) }
 
-    // Only the new process touches the files, because it can be killed if a mount hangs. A thread cannot.
-    var reason: CommandError.Reason = .notFound
+    // The new process touches each file first, because it can be killed if a mount hangs. A thread cannot.
+    var result: ProgramRun.Failure = .program(.notFound)
     for path in paths(of: command) {
       var id: pid_t = 0
       switch posix_spawn(&id, path, &actions, &attributes, lists[0], lists[1]) {
-      case 0: return id
-      case ENOENT, ENOTDIR, ELOOP, ENAMETOOLONG, ESTALE, ENOTCONN: continue
-      case EACCES, EPERM: reason = .denied
+      case 0: return (id, path)
+      // The missing file may also be the interpreter.
+      case ENOENT, ENOTDIR: if let fault = ProgramFault.find(in: path, after: ENOENT) { result = .fault(fault) }
+      case ELOOP, ENAMETOOLONG, ESTALE, ENOTCONN: continue
+      case EACCES, EPERM: result = .program(.denied)
+      case ENOEXEC: throw ProgramFault.find(in: path, after: ENOEXEC).map { .fault($0) } ?? failure(ENOEXEC)
       case let code: throw failure(code)
       }
     }
-    throw .program(reason)
+    throw result
   }
 
   /// Returns where the program may be. Relative folders in PATH are skipped: they depend on the working directory.
