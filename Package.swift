@@ -183,7 +183,7 @@ let package = Package(
     Folder.discovery.library(
       "CloudHTTP",
       [
-        expat, "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
+        expat, "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "NameResolution",
         asyncHTTPClient, logging, nioCore, nioHTTP1, nioHTTPCompression, nioPosix, nioSSL, nioTLS,
       ]
     ),

@@ -7,12 +7,12 @@ import Testing
 struct HTTPProxyTests {
   /// Sends a request through a proxy that always returns `answer`, and passes the result and the proxy to `check`.
   static func send(
-    _ url: String, credentials: String = "", proxyScheme: String = "http",
+    _ url: String, credentials: String = "",
     answer: FakeResponse = .text(200, "from the proxy"),
     _ check: (Result<String, HTTPTransportError>, FakeHTTPServer) throws -> Void
   ) async throws {
     try await withFakeHTTPServer(answering: { _ in answer }) { proxy in
-      let address = "\(proxyScheme)://\(credentials)127.0.0.1:\(proxy.port)"
+      let address = "http://\(credentials)127.0.0.1:\(proxy.port)"
       try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": address, "HTTPS_PROXY": address]) { transport in
         let result: Result<String, HTTPTransportError>
         do throws(HTTPTransportError) {
@@ -84,13 +84,18 @@ struct HTTPProxyTests {
     }
   }
 
-  @Test("An https request through an https proxy is an error")
-  func httpsProxy() async throws {
-    try await Self.send("https://cloud.example/", proxyScheme: "https") { result, proxy in
-      #expect(proxy.requests.isEmpty)
+  @Test(
+    "If a proxy opens no tunnel, nothing that it sends counts as the answer of the host",
+    arguments: [
+      (FakeResponse.close, "closed the connection"), (.silence, "did not connect to cloud.example:443 within"),
+      (.raw(Array("SSH-2.0\r\n\r\n".utf8)), "not valid HTTP"),
+      (.raw(Array("HTTP/1.1 200 OK\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".utf8)), "cloud.example:443"),
+    ])
+  func noTunnel(answer: FakeResponse, message: String) async throws {
+    try await Self.send("https://cloud.example/", answer: answer) { result, proxy in
       let error = #expect(throws: HTTPTransportError.self) { try result.get() }
-      #expect(error?.code == .misconfigured)
-      #expect(error?.message.contains("https requests through an https proxy are not supported") == true)
+      #expect(error?.message.contains(message) == true, "\(result)")
+      #expect(proxy.requests.map(\.method) == ["CONNECT"])
     }
   }
 

@@ -157,16 +157,16 @@ struct TLSTests {
   }
 
   @Test(
-    "If SSL_CERT_FILE or SSL_CERT_DIR contains no certificate, the error names the variable",
+    "If SSL_CERT_FILE or SSL_CERT_DIR contains no certificate, the error for an unknown issuer names the variable",
     arguments: [
       (["SSL_CERT_FILE": "/nonexistent/ca.pem"], "SSL_CERT_FILE: /nonexistent/ca.pem does not exist"),
       (["SSL_CERT_FILE": "/etc/hostname"], "SSL_CERT_FILE: no PEM certificate in /etc/hostname"),
       (["SSL_CERT_DIR": "/nonexistent"], "SSL_CERT_DIR: no PEM certificate in /nonexistent"),
     ])
   func invalidVariables(_ environment: [String: String], _ message: String) async throws {
-    let error = await AsyncHTTPTransportTests.failure(
-      of: CloudRequest(url: "https://127.0.0.1:1/"), environment: Environment(environment)
-    )
+    let error = try await withTLSServer { server in
+      await AsyncHTTPTransportTests.failure(of: CloudRequest(url: server.url), environment: Environment(environment))
+    }
     #expect(error?.code == .misconfigured)
     #expect(error?.message.hasPrefix(message) == true, "\(error?.message ?? "no error")")
   }

@@ -5,7 +5,7 @@ import Logging
 /// Sends the HTTP requests of a provider during one lookup.
 ///
 /// The client repeats a request after a temporary failure, and respects `Retry-After`. It uses the proxy in
-/// `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, and the root certificates of the system, `SSL_CERT_FILE` or
+/// `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, and the root certificates of the system, `SSL_CERT_FILE` and
 /// `SSL_CERT_DIR`. It does not follow redirects, because requests contain credentials. Its errors contain no secrets.
 public struct CloudClient: Sendable {
   /// The maximum size of one page of a list, in bytes.

@@ -128,7 +128,7 @@ extension DiscoveryError {
 }
 
 extension HTTPTransportError.Cause {
-  fileprivate func remedy(hasTLSOptions: Bool) -> String {
+  fileprivate func remedy(hasTLSOptions: Bool) -> String? {
     switch self {
     case .untrustedIssuer:
       (hasTLSOptions
@@ -152,6 +152,8 @@ extension HTTPTransportError.Cause {
       "use a client certificate that has not expired, from an issuer that the server trusts, with its intermediate certificates"
     case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
     case .socket: "check the path of the socket, its permissions, and that the service runs"
+    case .silentNameServers: "check that the name servers of this machine can be reached"
+    case .notConnected: nil
     case .stalled: "check the load of the service, any proxy, and the MTU: the network may lose large packets"
     }
   }

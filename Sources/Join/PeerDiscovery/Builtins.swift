@@ -5,7 +5,6 @@ import Logging
   import CloudHTTP
   import JoinProviders
   import LocalSystem
-  import NameResolution
 
   /// The providers and the HTTP client that `Discovery` brings with it.
   struct Builtins: Sendable {
@@ -15,8 +14,7 @@ import Logging
     private let client: AsyncHTTPTransport
 
     init(environment: Environment, logger: Logger) {
-      // With this resolver, a host is found even if the name server answers queries for only one address family.
-      client = AsyncHTTPTransport(environment: environment, files: DetachedFileSystem.local, resolver: SystemResolver())
+      client = AsyncHTTPTransport(environment: environment, files: DetachedFileSystem.local)
       http = LoggingTransport(client, clock: ContinuousClock(), logger: logger)
     }
 

@@ -27,7 +27,7 @@ package actor CompleteLookup {
       let report: EntryReport = await source.lookUp(demand: nil) { page in
         found.state.withLock { state in
           state.endpoints.formUnion(page.seeds.map { HostPort($0.address, port: $0.port ?? joinPort) })
-          if page.isPartial { state.isPartial = true }
+          if page.isPartial { (state.isPartial, state.cause) = (true, state.cause ?? page.partialCause) }
         }
       }
       if let error = report.error {
@@ -36,8 +36,8 @@ package actor CompleteLookup {
         self.failure = failure
         throw failure
       }
-      if found.state.withLock({ $0.isPartial }) {
-        let remedy: String = report.warnings.first ?? "remove max=, or see what 'dkron discover' skips"
+      if case (_, true, let cause) = found.state.withLock({ $0 }) {
+        let remedy: String = cause ?? report.warnings.first ?? "remove max=, or see what 'dkron discover' skips"
         throw Failure(description: "\(source.entry.label): the results may be incomplete; \(remedy)")
       }
     }
@@ -46,6 +46,6 @@ package actor CompleteLookup {
   }
 
   private final class Found: Sendable {
-    let state: Mutex<(endpoints: Set<HostPort>, isPartial: Bool)> = Mutex(([], false))
+    let state: Mutex<(endpoints: Set<HostPort>, isPartial: Bool, cause: String?)> = Mutex(([], false, nil))
   }
 }

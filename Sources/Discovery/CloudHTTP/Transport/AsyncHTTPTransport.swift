@@ -3,7 +3,7 @@ public import JoinDiscovery
 import JoinPrimitives
 import NIOCore
 import NIOHTTP1
-import Synchronization
+import NameResolution
 
 #if !Clouds
   #error("the program dkron and the product JoinDiscovery need the trait Clouds; turn it on, or use PeerDiscovery")
@@ -15,24 +15,17 @@ import Synchronization
 /// certificates. Redirects are returned as responses.
 @_documentation(visibility: internal)
 public final class AsyncHTTPTransport: HTTPTransport {
-  /// The maximum number of hosts in `addresses`.
-  private static let addressLimit = 256
   private static let turns = Turns(.requests, of: "requests")
 
   private let rules: ProxyRules
   private let certificates: TrustedCertificates
-  private let resolver: (any NameResolver)?
+  private let addresses: ServerAddresses
   private let clients = HTTPClientCache()
   private let kept = KeptConnections()
-  /// Addresses by host name, which `resolver` found after a connection attempt had timed out.
-  private let addresses = Mutex<[String: String]>([:])
 
   /// Creates a transport. Call `shutdown()` when it is no longer needed.
-  ///
-  /// AsyncHTTPClient waits for both the IPv4 and the IPv6 addresses of a host. If a name server does not answer for one
-  /// of the two families, this takes longer than the connect deadline. Then `resolver` looks up each family separately.
-  package init(environment: Environment, files: any FileSystem, resolver: (any NameResolver)? = nil) {
-    self.resolver = resolver
+  package init(environment: Environment, files: any FileSystem, resolver: any NameResolver = SystemResolver()) {
+    addresses = ServerAddresses(resolver: resolver, turns: Self.turns)
     rules = ProxyRules(environment)
     certificates = TrustedCertificates(environment, files: files)
   }
@@ -42,48 +35,35 @@ public final class AsyncHTTPTransport: HTTPTransport {
     await clients.shutdown()
   }
 
-  /// Sends a request; see `HTTPTransport`. If the host is not found or reached in time, tries an address from
-  /// `resolver`.
+  /// Sends a request; see `HTTPTransport`.
   public func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
     var settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
-    let canUseResolver: Bool = IPAddress(url.host) == nil && settings.route == .direct && request.socketPath == nil
-    guard let resolver, canUseResolver else { return try await send(request, url: url, settings: settings) }
-    let host: String = url.hostToResolve
-    settings.address = addresses.withLock { $0[host] }
-    do {
-      return try await send(request, url: url, settings: settings)
-    } catch {
-      // The host may have another address by now.
-      addresses.withLock { $0[host] = nil }
-      // Without a connection nothing was sent, so another attempt is safe.
-      let isTimeout: Bool = error == TransportErrorTranslator(request, url: url, settings: settings).connectTimeoutError
-      // Only `resolver` finds a name with a final dot in /etc/hosts.
-      guard isTimeout || error.code == .unresolvable && host != url.host else { throw error }
-      let address = await Self.address(of: host, from: resolver, timeout: request.connectTimeout)
-      addresses.withLock { addresses in
-        if addresses.count >= Self.addressLimit { addresses = [:] }
-        addresses[host] = address
-      }
-      guard let address, address != settings.address else { throw error }
-      settings.address = address
+    let server = ServerAddresses.Server(
+      host: settings.proxy?.host ?? url.hostToResolve, port: settings.proxy?.port ?? url.port)
+    guard request.socketPath == nil, IPAddress(server.host) == nil else {
       return try await send(request, url: url, settings: settings)
     }
-  }
-
-  /// Looks up each address family separately, and returns the first address; nil if none is found before the deadline.
-  private static func address(
-    of host: String, from resolver: any NameResolver, timeout: Duration
-  ) async -> String? {
-    await withTaskGroup(of: IPAddress?.self) { group in
-      for family in [IPAddress.Family.v4, .v6] {
-        group.addTask { try? await resolver.addresses(of: host, family: family, timeout: timeout).first }
+    var failure: HTTPTransportError?
+    while true {
+      let choice: (address: IPAddress, isReused: Bool)
+      do {
+        choice = try await addresses.address(of: server, for: request)
+      } catch {
+        throw TransportErrorTranslator(request, url: url, settings: settings).translate(error, didReceiveHead: false)
       }
-      defer { group.cancelAll() }
-      for await address in group { if let address { return "\(address)" } }
-      return nil
+      if let failure, choice.address == settings.address { throw failure }
+      settings.address = choice.address
+      do {
+        return try await send(request, url: url, settings: settings)
+      } catch {
+        if error.code != .cancelled { addresses.forget(server) }
+        // The server may have another address by now. Without a connection nothing was sent, so a second try is safe.
+        guard choice.isReused, failure == nil, error.cause == .notConnected else { throw error }
+        failure = error
+      }
     }
   }
 
@@ -108,6 +88,10 @@ public final class AsyncHTTPTransport: HTTPTransport {
     let reader = ResponseReader(delegate: delegate, request: task, client: shared, turn: turn, errors: errors)
     let head = try await reader.head()
     if case .forward(let proxy) = settings.route { try Self.checkResponse(head, of: proxy, errors: errors) }
+    if head.isEndedByClose {
+      await PartialResults.current?.note(
+        "\(errors.host) sends no Content-Length, so a response that was cut off looks complete; let it send one")
+    }
     return HTTPResponse(
       status: Int(head.status.code), headers: head.headers.map { (name: $0.name, value: $0.value) },
       body: HTTPBody { reader.nextChunk })
@@ -132,20 +116,19 @@ public final class AsyncHTTPTransport: HTTPTransport {
     headers.replaceOrAdd(name: "Host", value: url.authority)
     headers.replaceOrAdd(name: "User-Agent", value: "dkron/\(Version.current)")
     headers.replaceOrAdd(name: "Accept-Encoding", value: "gzip")
-    // The scheme is never https, because `TLSConnector` encrypts the connection.
-    let origin: String
-    switch settings.route {
-    case .forward(let proxy):
-      origin = "http://\(proxy.address)"
-      if let credentials = proxy.basicCredentials {
-        headers.replaceOrAdd(name: "Proxy-Authorization", value: "Basic \(credentials.reveal())")
-      }
-    case .direct, .tunnel:
-      let host: String = settings.address ?? url.hostToResolve
-      origin =
-        request.socketPath.map { "http+unix://\(PercentEncoding.encode($0))" }
-        ?? "http://\(host.contains(":") ? "[\(host)]" : host):\(url.port)"
+    if case .forward(let proxy) = settings.route, let credentials = proxy.basicCredentials {
+      headers.replaceOrAdd(name: "Proxy-Authorization", value: "Basic \(credentials.reveal())")
     }
+    let (host, port): (String, UInt16) =
+      switch settings.route {
+      case .direct: (settings.address?.description ?? url.hostToResolve, url.port)
+      case .socks: (url.hostToResolve, url.port)
+      case .forward(let proxy), .tunnel(let proxy, _): (settings.address?.description ?? proxy.host, proxy.port)
+      }
+    // The scheme is never https, because `TLSConnector` encrypts the connection.
+    let origin: String =
+      request.socketPath.map { "http+unix://\(PercentEncoding.encode($0))" }
+      ?? "http://\(host.contains(":") ? "[\(host)]" : host):\(port)"
     return try HTTPClient.Request(
       url: origin + url.target, method: HTTPMethod(rawValue: request.method), headers: headers,
       body: request.body.isEmpty ? nil : .byteBuffer(ByteBuffer(bytes: request.body)))
@@ -155,12 +138,20 @@ public final class AsyncHTTPTransport: HTTPTransport {
   private static func checkResponse(
     _ head: HTTPResponseHead, of proxy: ProxyServer, errors: TransportErrorTranslator
   ) throws(HTTPTransportError) {
-    if head.status == .proxyAuthenticationRequired { throw errors.proxyAuthenticationError }
+    if head.status == .proxyAuthenticationRequired { throw proxy.authenticationError }
     let proxyStatus = head.headers.first(name: "Proxy-Status").flatMap { $0.contains("error=") ? $0 : nil }
     guard let reason = head.headers.first(name: "X-Squid-Error") ?? proxyStatus else { return }
     throw HTTPTransportError(
       .proxy,
       "the proxy \(proxy.address) did not forward the request to \(errors.host): \(UntrustedText.excerpt(reason)), "
         + "status \(head.status.code)")
+  }
+}
+
+extension HTTPResponseHead {
+  /// Whether this is a success whose body ends only with the connection (RFC 9112, section 6.3).
+  fileprivate var isEndedByClose: Bool {
+    (200..<300).contains(status.code) && status != .noContent && !headers.contains(name: "Content-Length")
+      && headers[canonicalForm: "Transfer-Encoding"].last?.lowercased() != "chunked"
   }
 }

@@ -25,9 +25,6 @@ package struct CertificateFolder {
     self.path = path
   }
 
-  /// Whether the folder is empty, missing or not readable.
-  var isEmpty: Bool { Self.names(in: path).isEmpty }
-
   /// Returns the content of the links for a subject, whose numbers begin at 0.
   func pem(of subject: CertificateIndex.NameHash, in files: any FileSystem) -> String {
     var pem: [UInt8] = []

@@ -2,6 +2,7 @@ import AsyncHTTPClient
 import JoinDiscovery
 import JoinPrimitives
 import NIOCore
+import NIOHTTP1
 import NIOHTTPCompression
 
 /// The settings that identify an `HTTPClient`. Requests with equal settings share a client and its connections.
@@ -9,8 +10,10 @@ struct ClientSettings: Hashable, Sendable {
   /// How requests reach the host.
   enum Route: Hashable, Sendable {
     case direct
-    /// The proxy opens a tunnel to the host, with the CONNECT method or SOCKS.
-    case tunnel(ProxyServer)
+    /// The proxy opens a tunnel for TLS to a host and port, with the CONNECT method.
+    case tunnel(ProxyServer, target: String)
+    /// The proxy opens a tunnel to the host with SOCKS.
+    case socks(ProxyServer)
     /// The proxy reads the request and sends it to the host.
     case forward(ProxyServer)
   }
@@ -21,40 +24,28 @@ struct ClientSettings: Hashable, Sendable {
   private static let connectionLimit = 64
 
   let route: Route
-  /// The host or proxy that uses TLS; nil if neither does. So a connection only serves the name that it has verified.
+  /// The host if it uses TLS. So a connection only serves the name that it has verified.
   let tls: TLSPeer?
   let connectTimeout: Duration
   /// The maximum size of a decompressed body, in bytes. `ResponseDelegate` enforces the exact limit of each request.
   let decompressionLimit: Int
-  /// The address to connect to; nil for the host of the URL. A client never drops the pool of an address that it used.
-  var address: String?
+  /// The address of the host or proxy, if that has a name. A client never drops the pool of an address that it used.
+  var address: IPAddress?
 
   /// Determines the settings for a request.
   init(_ request: CloudRequest, url: URLParts, rules: ProxyRules) throws(HTTPTransportError) {
     let usesTLS = url.scheme == "https"
     let proxy =
       request.bypassesProxy || request.socketPath != nil ? nil : try Self.proxy(for: request, url: url, rules: rules)
-    if let proxy, proxy.kind == .https, usesTLS {
-      throw HTTPTransportError(
-        .misconfigured,
-        "\(proxy.source) names the proxy https://\(proxy.address), but https requests through an https proxy are not "
-          + "supported; write http:// if the proxy allows it")
-    }
-    if let proxy {
-      route = usesTLS || proxy.kind == .socks5 ? .tunnel(proxy) : .forward(proxy)
-    } else {
-      route = .direct
-    }
-    if usesTLS {
-      tls = TLSPeer(
-        name: request.tls.serverName?.withoutFinalDot ?? url.host, label: request.destination(url), options: request.tls
-      )
-    } else if let proxy, proxy.kind == .https {
-      tls = TLSPeer(
-        name: proxy.host.withoutFinalDot, label: "the proxy \(proxy.address)", options: TLSOptions(), isProxy: true)
-    } else {
-      tls = nil
-    }
+    let target: String = url.host == url.hostToResolve ? url.hostAndPort : "\(url.hostToResolve):\(url.port)"
+    route =
+      switch proxy {
+      case nil: .direct
+      case let proxy? where proxy.kind == .socks5: .socks(proxy)
+      case let proxy?: usesTLS ? .tunnel(proxy, target: target) : .forward(proxy)
+      }
+    let name: String = request.tls.serverName?.withoutFinalDot ?? url.host
+    tls = usesTLS ? TLSPeer(name: name, label: request.destination(url), options: request.tls) : nil
     connectTimeout = request.connectTimeout
     // Rounding up to the usual limits lets more requests share a client.
     let usualLimits = [CloudClient.textLimit, CloudClient.pageLimit]
@@ -72,13 +63,20 @@ struct ClientSettings: Hashable, Sendable {
   var proxy: ProxyServer? {
     switch route {
     case .direct: nil
-    case .tunnel(let proxy), .forward(let proxy): proxy
+    case .tunnel(let proxy, _), .socks(let proxy), .forward(let proxy): proxy
     }
+  }
+
+  /// The proxy if it uses TLS. The options of an entry do not apply to it.
+  private var proxyTLS: TLSPeer? {
+    guard let proxy, proxy.kind == .https else { return nil }
+    return TLSPeer(
+      name: proxy.host.withoutFinalDot, label: "the proxy \(proxy.address)", options: TLSOptions(), isProxy: true)
   }
 }
 
 extension ClientSettings {
-  /// Creates the configuration of the client. For TLS, this reads certificate files.
+  /// Creates the configuration of the client. For TLS, this parses certificates and keys.
   func configuration(trusting certificates: TrustedCertificates) throws(HTTPTransportError) -> HTTPClient.Configuration
   {
     var pool = HTTPClient.Configuration.ConnectionPool()
@@ -92,23 +90,25 @@ extension ClientSettings {
       connectionPool: pool,
       decompression: .enabled(limit: .size(decompressionLimit)))
     configuration.httpVersion = .http1Only
-    switch route {
-    case .direct, .forward: break
-    case .tunnel(let proxy) where proxy.kind == .socks5:
-      configuration.proxy = .socksServer(host: proxy.host, port: Int(proxy.port))
-    case .tunnel(let proxy):
-      configuration.proxy = .server(
-        host: proxy.host, port: Int(proxy.port),
-        authorization: proxy.basicCredentials.map { .basic(credentials: $0.reveal()) })
+    if case .socks(let proxy) = route {
+      configuration.proxy = .socksServer(host: address?.description ?? proxy.host, port: Int(proxy.port))
     }
-    let connector: TLSConnector? = try tls.map { (peer) throws(HTTPTransportError) in
+    func connector(to peer: TLSPeer) throws(HTTPTransportError) -> TLSConnector {
       try TLSConnector(to: peer, timeout: connectTimeout, trusting: certificates)
     }
+    let (toHost, toProxy) = (try tls.map(connector), try proxyTLS.map(connector))
     configuration.http1_1ConnectionDebugInitializer = { [route] channel in
       channel.eventLoop.makeCompletedFuture {
         do {
-          if case .forward = route { try AbsoluteFormHandler.install(in: channel.pipeline.syncOperations) }
-          try connector?.start(in: channel.pipeline.syncOperations)
+          let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline.syncOperations
+          let http = try pipeline.handler(type: HTTPRequestEncoder.self)
+          if case .forward = route { try AbsoluteFormHandler.install(in: pipeline) }
+          try toProxy?.start(in: pipeline, before: http)
+          if case .tunnel(let proxy, let target) = route, let toHost {
+            try pipeline.addHandler(TunnelHandler(through: proxy, to: target, then: toHost), position: .before(http))
+          } else {
+            try toHost?.start(in: pipeline, before: http)
+          }
         } catch {
           channel.close(promise: nil)
           throw error

@@ -37,7 +37,9 @@ final class HandshakeHandler: ChannelInboundHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    let isOfTLS: Bool = error is NIOSSLError && error as? NIOSSLError != .uncleanShutdown || error is BoringSSLError
+    // Many servers close without the last message of TLS. As for curl and Go, HTTP decides whether the body is whole.
+    if refusal == nil, error as? NIOSSLError == .uncleanShutdown { return }
+    let isOfTLS: Bool = error is NIOSSLError || error is BoringSSLError
     context.fireErrorCaught(refusal ?? (isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error))
   }
 

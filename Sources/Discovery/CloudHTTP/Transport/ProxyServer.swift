@@ -76,6 +76,12 @@ package struct ProxyServer: Sendable, Hashable {
     return Secret(Data("\(user):\(password?.reveal() ?? "")".utf8).base64EncodedString())
   }
 
+  /// The error if the proxy requires credentials, or refuses those in its URL.
+  var authenticationError: HTTPTransportError {
+    let problem: String = user == nil ? "requires a user name and password" : "refuses the user name and password"
+    return HTTPTransportError(.proxy, "the proxy \(address) \(problem) in \(source)")
+  }
+
   private static func failure(_ source: String, _ reason: String) -> HTTPTransportError {
     HTTPTransportError(.misconfigured, "\(source) is invalid: \(reason)")
   }

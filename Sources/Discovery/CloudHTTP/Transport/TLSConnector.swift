@@ -45,15 +45,15 @@ struct TLSConnector: Sendable {
   }
 
   /// Begins the handshake on a new connection. NIOSSL holds back all that is written until the handshake has succeeded.
-  func start(in pipeline: ChannelPipeline.SynchronousOperations) throws {
+  func start(in pipeline: ChannelPipeline.SynchronousOperations, before next: any ChannelHandler) throws {
     let handshake = HandshakeHandler(for: self)
     // The handshake can only carry a host name.
     let name: String.UTF8View = peer.name.utf8
     let isServerName: Bool = IPAddress(peer.name) == nil && (1...255).contains(name.count) && !name.contains(0)
     let encryption = try NIOSSLClientHandler(
       context: context, serverHostname: isServerName ? peer.name : nil, customVerificationCallback: handshake.verify)
-    try pipeline.addHandler(handshake, position: .first)
-    try pipeline.addHandler(encryption, position: .first)
+    try pipeline.addHandler(handshake, position: .before(next))
+    try pipeline.addHandler(encryption, position: .before(handshake))
   }
 
   private static func configuration(_ options: TLSOptions) throws(HTTPTransportError) -> TLSConfiguration {

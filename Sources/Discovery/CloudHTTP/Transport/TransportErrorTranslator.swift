@@ -35,6 +35,7 @@ struct TransportErrorTranslator: Sendable {
     case let error as HTTPTransportError: error
     case is CancellationError: cancelled
     case let error as HTTPClientError: translate(error, didReceiveHead: didReceiveHead)
+    case let error as NameResolutionError: translate(error)
     case let error as NIOConnectionError: translate(error)
     case let error as IOError: translate(errno: error.errnoCode, didReceiveHead: didReceiveHead)
     case ChannelError.connectTimeout: connectTimeoutError
@@ -63,11 +64,8 @@ struct TransportErrorTranslator: Sendable {
       return HTTPTransportError(
         .timedOut, "\(host) \(problem) within \(GoDuration.format(timeout))", cause: usesSocket ? nil : .stalled)
     case .connectTimeout, .getConnectionFromPoolTimeout: return connectTimeoutError
-    case .httpProxyHandshakeTimeout, .socksHandshakeTimeout:
+    case .socksHandshakeTimeout:
       return HTTPTransportError(.proxy, "\(proxyName) did not connect to \(host) within \(connectLimit)")
-    case .proxyAuthenticationRequired: return proxyAuthenticationError
-    case .invalidProxyResponse:
-      return HTTPTransportError(.proxy, "\(proxyName) refused to connect to \(host)")
     case .remoteConnectionClosed, .uncleanShutdown, .requestStreamCancelled:
       return closed(didReceiveHead: didReceiveHead)
     case .alreadyShutdown: return HTTPTransportError(.closed, "the program is stopping and sends no more requests")
@@ -79,10 +77,18 @@ struct TransportErrorTranslator: Sendable {
     }
   }
 
+  private func translate(_ error: NameResolutionError) -> HTTPTransportError {
+    switch error.reason {
+    case .cancelled: cancelled
+    case .timedOut, .busy: HTTPTransportError(proxy == nil ? .timedOut : .proxy, "\(error)", cause: .silentNameServers)
+    case .notFound, .failed:
+      HTTPTransportError(proxy == nil ? .unresolvable : .proxy, "the name \(error.name) has no address")
+    }
+  }
+
   private func translate(_ error: NIOConnectionError) -> HTTPTransportError {
     guard let first = error.connectionErrors.first else {
-      let name = proxy?.host ?? error.host
-      return HTTPTransportError(proxy == nil ? .unresolvable : .proxy, "the name \(name) has no address")
+      return translate(NameResolutionError(name: proxy?.host ?? error.host, reason: .notFound))
     }
     let isTimeout = error.connectionErrors.contains { connectionError in
       if case .connectTimeout? = connectionError.error as? ChannelError { true } else { false }
@@ -100,8 +106,8 @@ struct TransportErrorTranslator: Sendable {
     guard !didReceiveHead, let reason = Self.reason(forConnectErrno: code) else {
       return closed(didReceiveHead: didReceiveHead)
     }
-    guard let proxy else { return HTTPTransportError(.refused, "\(host) \(reason)") }
-    return HTTPTransportError(.proxy, "the proxy \(proxy.address) \(reason)")
+    guard let proxy else { return HTTPTransportError(.refused, "\(host) \(reason)", cause: .notConnected) }
+    return HTTPTransportError(.proxy, "the proxy \(proxy.address) \(reason)", cause: .notConnected)
   }
 
   /// Returns why a connection could not be established, for a message that begins with the name of the host; nil if the
@@ -123,16 +129,13 @@ struct TransportErrorTranslator: Sendable {
 
   private var connectLimit: String { GoDuration.format(min(connectTimeout, timeout)) }
 
-  /// The error if the proxy requires credentials, or refuses those in its URL.
-  var proxyAuthenticationError: HTTPTransportError {
-    let problem = proxy?.user == nil ? "requires a user name and password in" : "refuses the user name and password in"
-    return HTTPTransportError(.proxy, "\(proxyName) \(problem) \(proxy?.source ?? "the proxy variable")")
-  }
-
   /// The error if no connection was established in time.
-  var connectTimeoutError: HTTPTransportError {
-    guard let proxy else { return HTTPTransportError(.timedOut, "no connection to \(host) within \(connectLimit)") }
-    return HTTPTransportError(.proxy, "no connection to the proxy \(proxy.address) within \(connectLimit)")
+  private var connectTimeoutError: HTTPTransportError {
+    guard let proxy else {
+      return HTTPTransportError(.timedOut, "no connection to \(host) within \(connectLimit)", cause: .notConnected)
+    }
+    return HTTPTransportError(
+      .proxy, "no connection to the proxy \(proxy.address) within \(connectLimit)", cause: .notConnected)
   }
 
   private var cancelled: HTTPTransportError {

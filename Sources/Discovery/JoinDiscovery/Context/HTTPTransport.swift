@@ -129,6 +129,10 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case incompatibleTLS
     /// The Unix socket is missing, or not open to this user.
     case socket
+    /// The name servers did not answer.
+    case silentNameServers
+    /// No connection was established, so nothing was sent.
+    case notConnected
     /// The connection was established, and then nothing more arrived.
     case stalled
   }

@@ -6,8 +6,8 @@ extension DiscoverySession {
   /// The maximum number of hosts in the result of one template.
   static let templateHostLimit = 64
   /// The maximum number of hosts of one entry that are looked up at the same time. All entries share the threads of the
-  /// system's resolver.
-  private static let concurrentHostLimit = 64
+  /// system's resolver, so one entry gets half of them.
+  private static var concurrentHostLimit: Int { max(8, Share.resolverCalls.limit / 2) }
 
   /// Returns the lookup of an entry, ready to run. It reads `@file:` and `@env:` references when it runs, except those
   /// in `timeout=` and `max=`, which are read here.
@@ -140,7 +140,8 @@ extension DiscoverySession {
     case .name(let hostName): name = hostName
     }
     do {
-      try await resolve(name, timeLimit: timeLimit) { addresses in
+      let lookup = HostLookup(resolver: context.resolver, clock: context.clock)
+      try await lookup.resolve(name, timeLimit: timeLimit) { addresses in
         let seeds = addresses.map { Seed($0, port: host.port, name: name.withoutFinalDot) }
         try await report(SeedPage(seeds: seeds, rowCount: seeds.count))
       }

@@ -59,11 +59,12 @@ public struct DiscoverySession: Sendable {
     context.logger.debug(
       "lookup started", metadata: ["entry": "\(redactedEntry)", "timeout": "\(GoDuration.format(timeLimit))"])
     let collector = ResultCollector(source: lookup.source, maximum: lookup.maximum)
-    let partial = PartialResults { warning in
-      var page = SeedPage(warnings: [UntrustedText.excerpt(warning, limit: 500)])
-      page.isPartial = true
+    @Sendable func markPartial(_ cause: String, warns: Bool) async {
+      let page: SeedPage = .partial(because: UntrustedText.excerpt(cause, limit: 500), warns: warns)
       if !Task.isCancelled, let newPage = try? collector.add(page) { try? await report(newPage) }
     }
+    let partial = PartialResults(
+      warn: { await markPartial($0, warns: true) }, note: { await markPartial($0, warns: false) })
     let shortages = ShortageObserver()
     let gate: PageGate? = demand.map {
       PageGate($0, timeLimit: timeLimit, collector: collector, clock: context.clock)

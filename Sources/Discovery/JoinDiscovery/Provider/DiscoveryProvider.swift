@@ -55,6 +55,8 @@ public struct SeedPage: Sendable, Equatable {
   public var warnings: [String]
   /// Whether machines that match the entry may be missing in the results of this lookup.
   package var isPartial: Bool = false
+  /// Why they may be missing, with the remedy; nil if only a warning or the skipped rows say so.
+  package var partialCause: String?
 
   /// Creates a page from the values of its properties.
   public init(seeds: [Seed] = [], rowCount: Int = 0, origin: String? = nil, warnings: [String] = []) {
@@ -62,6 +64,13 @@ public struct SeedPage: Sendable, Equatable {
     self.rowCount = rowCount
     self.origin = origin
     self.warnings = warnings
+  }
+
+  /// Returns a page without seeds which says that machines may be missing.
+  package static func partial(because cause: String, warns: Bool) -> SeedPage {
+    var page = SeedPage(warnings: warns ? [cause] : [])
+    (page.isPartial, page.partialCause) = (true, cause)
+    return page
   }
 
   /// Counts rows that were skipped for a reason, such as `not running`.

@@ -51,7 +51,7 @@ enum HTTPList: DiscoveryProvider {
     if list.hasNextPage || link.contains(/rel="?next/) {
       let warning: String =
         "the list has more pages, which are not read; ask for all hosts in url=, for example with limit=0"
-      try await report(SeedPage(warnings: [warning]))
+      try await report(.partial(because: warning, warns: true))
     }
     try await list.report(to: report)
   }

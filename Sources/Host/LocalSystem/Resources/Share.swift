@@ -17,7 +17,7 @@ package struct Share: Sendable {
   /// DNS queries beside those of the system's resolver, for answers that are too long for it.
   package static let fallbackQueries = Share(2...64, descriptorsForEach: 64)
   /// Calls of the system's resolver, for one choice of address families.
-  package static let resolverCalls = Share(2...8, descriptorsForEach: 64, threadsForEach: 8)
+  package static let resolverCalls = Share(2...64, descriptorsForEach: 64, threadsForEach: 8)
   /// Programs. Each needs two descriptors, a thread and at least one process.
   static let programs = Share(2...256, descriptorsForEach: 32, threadsForEach: 8)
   /// Threads that read files.

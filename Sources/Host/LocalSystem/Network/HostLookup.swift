@@ -1,16 +1,25 @@
-import JoinPrimitives
+package import JoinPrimitives
 
-extension DiscoverySession {
+/// Finds the addresses of host names, also if a name server ignores the queries for one address family.
+package struct HostLookup: Sendable {
   /// How long to wait for the joint lookup, which asks for IPv4 and IPv6 addresses at once. If it has neither returned
   /// addresses nor failed with `notFound` by then, each address family is also looked up separately.
-  static let separateLookupDelay = Duration.milliseconds(250)
+  private static let separateLookupDelay = Duration.milliseconds(250)
   /// How long to wait for more addresses after a separate lookup has found some.
-  static let moreAddressesDelay = Duration.milliseconds(500)
+  private static let moreAddressesDelay = Duration.milliseconds(500)
 
   private struct Answer: Sendable {
     /// The address family of a separate lookup; nil for the joint lookup.
     let family: IPAddress.Family?
     let result: Result<[IPAddress], NameResolutionError>
+  }
+
+  private let resolver: any NameResolver
+  private let clock: any Clock<Duration>
+
+  package init(resolver: any NameResolver, clock: any Clock<Duration>) {
+    self.resolver = resolver
+    self.clock = clock
   }
 
   /// Reports each address of a name once, as soon as it is known.
@@ -22,8 +31,7 @@ extension DiscoverySession {
   /// The joint lookup comes first because of search lists in `/etc/resolv.conf`. Separate lookups of `db` could find
   /// the IPv4 address of `db.staging.example` and the IPv6 address of `db.prod.example`, and the agent would join two
   /// clusters.
-  func resolve(_ name: String, timeLimit: Duration, report: ([IPAddress]) async throws -> Void) async throws {
-    let (resolver, clock) = (context.resolver, context.clock)
+  package func resolve(_ name: String, timeLimit: Duration, report: ([IPAddress]) async throws -> Void) async throws {
     // A task that returns nil ends the wait for more addresses.
     try await withThrowingTaskGroup(of: Answer?.self) { group in
       defer { group.cancelAll() }
