@@ -124,14 +124,15 @@ struct RealKubernetesTests {
 
     let folder = "/var/run/secrets/kubernetes.io/serviceaccount"
     let account = try await cluster.transport.lookUp(
-      "provider=k8s namespace=jobs \(Self.selector)",
+      "provider=k8s \(Self.selector)",
       environment: ["KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "\(server.port)"],
       files: [
         "\(folder)/token": try await server.makeServiceAccount(in: "jobs"),
-        "\(folder)/ca.crt": try server.authority.text("ca.pem"),
+        "\(folder)/ca.crt": try server.authority.text("ca.pem"), "\(folder)/namespace": "jobs",
       ], log: cluster.log)
     #expect(account.report.error == nil)
     #expect(account.report.found == 4)
+    #expect(account.report.warnings.contains { $0.contains("only namespace jobs is searched") })
     #expect(account.report.origin?.contains("the service account of this pod") == true)
   }
 

@@ -60,6 +60,18 @@ struct AzureCredentialTests {
       requestPart: "?api-version=2018-02-01&resource=https%3A%2F%2Fmanagement.core.windows.net%2F&client_id=c-env",
       origin: "the managed identity c-env of the machine"),
     Source(
+      testDescription: "tenant_id beside a managed identity, and a variable of Terraform", options: "tenant_id=t-1",
+      variables: ["ARM_CLIENT_ID": "c-arm"], requestPart: "/metadata/identity/",
+      origin: "the managed identity of the machine"),
+    Source(
+      testDescription: "client_id selects the managed identity", options: "tenant_id=t-1 client_id=c-1",
+      variables: ["AZURE_CLIENT_ID": "c-env"], requestPart: "&client_id=c-1",
+      origin: "the managed identity c-1 of the machine"),
+    Source(
+      testDescription: "client_id selects the workload identity", options: "client_id=c-1",
+      variables: workloadVariables,
+      requestPart: "client_id=c-1&client_assertion_type=", origin: "AZURE_FEDERATED_TOKEN_FILE"),
+    Source(
       testDescription: "AKS pod identity, with a slash at the end of the URL",
       variables: ["AZURE_POD_IDENTITY_AUTHORITY_HOST": "http://127.0.0.1:2579/"],
       requestPart: "http://127.0.0.1:2579/metadata/identity/oauth2/token?api-version=2018-02-01&resource=",
@@ -131,7 +143,7 @@ struct AzureCredentialTests {
     let error = try #require(await lookup().failure(FakeAzure.entry, transport))
     #expect(error.code == .noCredentials)
     for reason in [
-      "the entry: it has no tenant_id, client_id or secret_access_key", "AZURE_CLIENT_SECRET is not set",
+      "the entry: it has no secret_access_key", "AZURE_CLIENT_SECRET is not set",
       "AZURE_CLIENT_CERTIFICATE_PATH is not set",
       "AZURE_FEDERATED_TOKEN_FILE is not set", "cannot get a token for the managed identity of the machine",
     ] {

@@ -113,8 +113,8 @@ struct AzureOptionTests {
       ("subscription_id=s tag_name=k tag_value=v tag.k=v", "'k' is given twice"),
       ("subscription_id=s tag_name=k tag_value=v tag_on=disk", "tag_on=disk is not one of nic, vm, both"),
       (
-        "subscription_id=s tag_name=k tag_value=v tenant_id=t",
-        "tenant_id is given without client_id and secret_access_key"
+        "subscription_id=s tag_name=k tag_value=v tenant_id=t secret_access_key=s",
+        "secret_access_key is given without client_id"
       ),
       ("subscription_id=s tag_name=k tag_value=v tenant_id=a/b client_id=c secret_access_key=s", "tenant_id"),
       ("subscription_id=a?b tag_name=k tag_value=v", "subscription_id"),
@@ -146,7 +146,6 @@ struct AzureOptionTests {
     let options = "tag_name=k tag_value=v subscription_id=s"
     #expect(try problems(options, ["ARM_TENANT_ID": "t", "ARM_CLIENT_ID": "c"]) == [])
     #expect(try problems(options, ["ARM_TENANT_ID": "a/b"]) == [])
-    let incompleteEntry = try problems("\(options) tenant_id=t", ["ARM_CLIENT_ID": "c"])
-    #expect(incompleteEntry == ["tenant_id is given without client_id and secret_access_key"])
+    #expect(try problems("\(options) tenant_id=t", ["ARM_CLIENT_SECRET": "s"]) == [])
   }
 }

@@ -216,6 +216,30 @@ import Testing
         + "correct label_selector, field_selector or tag.NAME, and put selectors in quotes")
   }
 
+  @Test(
+    "If all namespaces are forbidden, the one that kubectl would use is searched, and the result says so",
+    arguments: [
+      ("", "", "pod"), ("", "variable", "variable"), ("kubeconfig=/named", "variable", "context"),
+      ("kubeconfig=/plain", "", "pod"), ("kubeconfig=/plain", nil, "default"),
+    ] as [(String, String?, String)])
+  func ownNamespace(option: String, podVariable: String?, namespace: String) async throws {
+    let (folder, plain) = (FakeKubernetes.serviceAccountFolder, FakeKubernetes.kubeconfig(user: "token: canary"))
+    let pod = podVariable.map {
+      ["KUBERNETES_SERVICE_HOST": "10.96.0.1", "KUBERNETES_SERVICE_PORT": "443", "POD_NAMESPACE": $0]
+    }
+    let lookup = ProviderLookup(
+      environment: Environment(pod ?? [:]),
+      files: InMemoryFiles([
+        "\(folder)/token": "canary", "\(folder)/namespace": "pod\n", "/plain": plain,
+        "/named": plain.replacing("user: u}", with: "user: u, namespace: context}"),
+      ]))
+    let transport = ScriptedTransport(FakeKubernetes.error(403, "Forbidden"), FakeKubernetes.page(["10.0.0.5"]))
+    let pages = try await lookup.run("provider=k8s label_selector=x \(option)", transport)
+    #expect(pages.addresses == ["10.0.0.5"])
+    #expect(transport.requests.last?.url.contains("/namespaces/\(namespace)/pods?") == true)
+    #expect(pages.contains { $0.isPartial && $0.warnings.joined().contains("only namespace \(namespace) is") })
+  }
+
   @Test("If listing the pods of a namespace is forbidden, the remedy is a Role")
   func forbiddenNamespace() async throws {
     let error = await FakeKubernetes.lookupInPod.failure(

@@ -133,8 +133,9 @@ struct QueryValidation {
   /// first.
   private mutating func removeVariables(thatBreakRulesOf declaration: ProviderDeclaration) {
     var unsuitableKey: String? {
-      declaration.rules.filter { violation(of: $0, in: declaration) != nil }.flatMap(\.keys)
-        .last { variable(for: $0) != nil }
+      let unneeded: [OptionSpec] = declaration.options.filter { $0.keyNeededByVariables.map(isGiven) == false }
+      let broken: [OptionRule] = declaration.rules.filter { violation(of: $0, in: declaration) != nil }
+      return (unneeded.map(\.key) + broken.flatMap(\.keys)).last { variable(for: $0) != nil }
     }
     while let key = unsuitableKey {
       values[key] = nil

@@ -35,6 +35,11 @@ public struct ProviderOption<Value: Sendable>: Sendable {
   /// The first variable that is set is used.
   public func environment(_ names: String...) -> Self { with { $0.environment = names } }
 
+  /// Returns a copy of the option with a variable that counts only if another option is given.
+  package func environment(_ name: String, onlyWith key: String) -> Self {
+    with { ($0.environment, $0.keyNeededByVariables) = ([name], key) }
+  }
+
   /// Returns a copy of the option with additional names for its key.
   public func alias(_ names: String...) -> Self { with { $0.aliases += names } }
 
@@ -95,6 +100,8 @@ public struct OptionSpec: Sendable {
   public var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
   package var isCredentialID = false
+  /// The key of another option, without which the variables of this one are ignored.
+  var keyNeededByVariables: String?
   /// Whether this is the option `tag.NAME` of `MachineFilter`.
   var isForMachineTags: Bool = false
   /// Whether the value is a password, in which spaces matter.

@@ -17,7 +17,8 @@ enum Azure: DiscoveryProvider {
       .requiredUnless("tag_name", anyOf: ["tag.", "vm_scale_set"]), .together(["tag_name", "tag_value"]),
       .distinct(valueOf: "tag_name", fromKeysWithPrefix: "tag."), .together(["resource_group", "vm_scale_set"]),
       .incompatible("vm_scale_set", with: ["tag_name", "tag.", "tag_on"]),
-      .together(["tenant_id", "client_id", "secret_access_key"]), TLSSettings.rule,
+      .option("secret_access_key", needs: "tenant_id"), .option("secret_access_key", needs: "client_id"),
+      TLSSettings.rule,
     ],
     example: "provider=azure tag_name=dkron tag_value=server subscription_id=00000000-0000-0000-0000-000000000000",
     rowNoun: "interface")
@@ -35,14 +36,17 @@ enum Azure: DiscoveryProvider {
   static let subscriptionID = ProviderOption.credentialID("subscription_id", "The ID of the subscription.", limit: 36)
     .required.environment("ARM_SUBSCRIPTION_ID", "AZURE_SUBSCRIPTION_ID")
   // AZURE_TENANT_ID and AZURE_CLIENT_ID are not variables of these options, because they may belong to a workload
-  // identity or managed identity instead. `AzureCredential` reads them.
+  // identity or managed identity instead. `AzureCredential` reads them. Without a secret, the ARM_ variables probably
+  // belong to Terraform.
   static let tenantID = ProviderOption.credentialID(
     "tenant_id",
-    "The ID or domain of the tenant. Without it, AZURE_ variables or a managed identity provide the credentials.",
+    "The ID or domain of the tenant. A managed identity needs none.",
     limit: 253
-  ).environment("ARM_TENANT_ID")
-  static let clientID = ProviderOption.credentialID("client_id", "The client ID of the application.", limit: 36)
-    .environment("ARM_CLIENT_ID")
+  ).environment("ARM_TENANT_ID", onlyWith: "secret_access_key")
+  static let clientID = ProviderOption.credentialID(
+    "client_id", "The client ID of the application or, without a secret, of the managed identity.", limit: 36
+  )
+  .environment("ARM_CLIENT_ID", onlyWith: "secret_access_key")
   static let clientSecret = ProviderOption.secret(
     "secret_access_key", "The value of a client secret of the application."
   )

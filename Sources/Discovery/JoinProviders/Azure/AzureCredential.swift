@@ -58,8 +58,10 @@ extension AzureCredential {
         entry(options),
         application("the environment", variable: "AZURE_CLIENT_SECRET") { .secret(Secret($0)) },
         application("the certificate", variable: "AZURE_CLIENT_CERTIFICATE_PATH") { .certificate(path: $0) },
-        application("the workload identity", variable: "AZURE_FEDERATED_TOKEN_FILE") { .federatedToken(path: $0) },
-        managedIdentity(cloud),
+        application("the workload identity", variable: "AZURE_FEDERATED_TOKEN_FILE", preferring: options) {
+          .federatedToken(path: $0)
+        },
+        managedIdentity(cloud, clientID: options[Azure.clientID]),
       ],
       remedy: "add tenant_id=, client_id= and secret_access_key= to the entry, or give the machine a managed identity "
         + "with the Reader role; the login of az is not used")
@@ -69,35 +71,38 @@ extension AzureCredential {
     Source(name: "the entry") { _ in
       guard let tenant = options[Azure.tenantID], let client = options[Azure.clientID],
         let secret = options[Azure.clientSecret]
-      else { return .absent(reason: "it has no tenant_id, client_id or secret_access_key") }
+      else { return .absent(reason: "it has no secret_access_key") }
       let application = AzureApplication(tenantID: tenant, clientID: client, credential: .secret(secret))
       return .found(.application(application), origin: "\(options.origin(of: Azure.clientSecret))")
     }
   }
 
   /// Returns a source for an application. The environment variable contains its credential, or the path of a file with
-  /// the credential. `name` describes the source in messages.
+  /// the credential. `name` describes the source in messages. The IDs in `options` replace those of the variables.
   private static func application(
-    _ name: String, variable: String, credential: @escaping @Sendable (String) -> AzureApplication.ClientCredential
+    _ name: String, variable: String, preferring options: ResolvedOptions? = nil,
+    credential: @escaping @Sendable (String) -> AzureApplication.ClientCredential
   ) -> Source {
     Source(name: name) { context throws(DiscoveryError) in
       guard let value = context.environment.credential(variable) else {
         return .absent(reason: "\(variable) is not set")
       }
       // Like the SDKs of Azure, ignore an incomplete set of variables. It may belong to another program.
-      guard let tenantID = try id("AZURE_TENANT_ID", validAs: Azure.tenantID, in: context.environment),
-        let clientID = try id("AZURE_CLIENT_ID", validAs: Azure.clientID, in: context.environment)
+      guard let tenantID = try id("AZURE_TENANT_ID", for: Azure.tenantID, preferring: options, in: context.environment),
+        let clientID = try id("AZURE_CLIENT_ID", for: Azure.clientID, preferring: options, in: context.environment)
       else { return .absent(reason: "AZURE_TENANT_ID or AZURE_CLIENT_ID is not set") }
       let application = AzureApplication(tenantID: tenantID, clientID: clientID, credential: credential(value))
       return .found(.application(application), origin: variable)
     }
   }
 
-  /// Returns the ID in the environment variable `name`; nil if it is not set. Throws if the ID is not valid for
-  /// `option`.
+  /// Returns the ID in `options`, or else in the environment variable `name`; nil if there is none. Throws if the ID is
+  /// not valid for `option`.
   private static func id(
-    _ name: String, validAs option: ProviderOption<String>, in environment: Environment
+    _ name: String, for option: ProviderOption<String>, preferring options: ResolvedOptions?,
+    in environment: Environment
   ) throws(DiscoveryError) -> String? {
+    if let id = options?[option] { return id }
     guard let id = environment.credential(name) else { return nil }
     guard option.parse(id) != nil else {
       throw Azure.error(.configuration, "\(name) is not \(option.spec.expectation)", remedy: "correct \(name)")
@@ -105,9 +110,9 @@ extension AzureCredential {
     return id
   }
 
-  private static func managedIdentity(_ cloud: AzureCloud) -> Source {
+  private static func managedIdentity(_ cloud: AzureCloud, clientID: String?) -> Source {
     Source(name: "the managed identity") { context throws(DiscoveryError) in
-      let identity = try ManagedIdentity(in: context)
+      let identity = try ManagedIdentity(clientID: clientID, in: context)
       let credential = AzureCredential.managedIdentity(identity)
       do throws(DiscoveryError) {
         // Only a request shows whether this machine has an identity.

@@ -34,9 +34,11 @@ struct ManagedIdentity: Sendable, Hashable {
   private let clientID: String?
 
   /// Detects the platform by its environment variables or the Azure Arc agent, as Azure's SDKs do.
-  init(in context: DiscoveryContext) throws(DiscoveryError) {
+  ///
+  /// - Parameter selected: the `client_id` of the entry, which takes precedence over `AZURE_CLIENT_ID`.
+  init(clientID selected: String?, in context: DiscoveryContext) throws(DiscoveryError) {
     let environment = context.environment
-    var clientID = environment["AZURE_CLIENT_ID"]
+    var clientID = selected ?? environment["AZURE_CLIENT_ID"]
     if let endpoint = try Self.url(in: "IDENTITY_ENDPOINT", of: environment) {
       guard environment["IDENTITY_SERVER_THUMBPRINT"] == nil else {
         throw Azure.error(
@@ -62,9 +64,10 @@ struct ManagedIdentity: Sendable, Hashable {
     }
     self.clientID = clientID
     if clientID != nil, platform.clientIDParameter == nil {
+      let setting: String = selected == nil ? "AZURE_CLIENT_ID" : "client_id"
       throw Azure.error(
-        .configuration, "\(platform.owner) has only one managed identity, but AZURE_CLIENT_ID is set",
-        remedy: "unset AZURE_CLIENT_ID, or add tenant_id=, client_id= and secret_access_key= to the entry")
+        .configuration, "\(platform.owner) has only one managed identity, but \(setting) is set",
+        remedy: "unset \(setting), or add tenant_id=, client_id= and secret_access_key= to the entry")
     }
   }
 
@@ -141,7 +144,7 @@ struct ManagedIdentity: Sendable, Hashable {
     case 400, 403:
       return ErrorClassification(
         code: .noCredentials, message: "cannot get a token for \(name) (\(message))",
-        remedy: "assign a managed identity to \(platform.owner); if it has several, set AZURE_CLIENT_ID")
+        remedy: "assign a managed identity to \(platform.owner); if it has several, set AZURE_CLIENT_ID or client_id=")
     case 404, 410:
       return ErrorClassification(
         code: .serverFault, message: "\(name) is not ready yet (\(response.url) answered \(response.status))",

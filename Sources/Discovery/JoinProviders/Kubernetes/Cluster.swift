@@ -15,6 +15,7 @@ struct Cluster: Sendable {
     case plugin(ExecPlugin)
   }
 
+  private static let serviceAccountFolder: String = "/var/run/secrets/kubernetes.io/serviceaccount"
   /// The maximum size of a file with a token, in bytes.
   private static let tokenFileLimit = 1 << 20
   /// The maximum size of a file with root certificates, in bytes.
@@ -26,8 +27,20 @@ struct Cluster: Sendable {
   var proxy: ProxyOverride?
   var impersonationHeaders: [(name: String, value: String)] = []
   var credentials = Credentials.none
+  /// The namespace of the context in the kubeconfig.
+  var namespace: String?
 
   var usesTLS: Bool { server.hasPrefix("https://") }
+
+  /// Returns the namespace that kubectl would use: that of the context, else that of this pod, else `default`.
+  func defaultNamespace(in context: DiscoveryContext) -> String {
+    if let namespace { return namespace }
+    guard context.environment["KUBERNETES_SERVICE_HOST"] != nil else { return "default" }
+    if let name = context.environment["POD_NAMESPACE"] { return name }
+    let bytes: [UInt8] = (try? context.files.readUTF8("\(Self.serviceAccountFolder)/namespace", limit: 256)) ?? []
+    let name = String(String(decoding: bytes, as: UTF8.self).trimming(while: \.isWhitespace))
+    return name.isEmpty ? "default" : name
+  }
 
   /// Creates a request for a path of the API.
   func request(_ path: String, in context: DiscoveryContext) async throws(DiscoveryError) -> CloudRequest {
@@ -129,7 +142,7 @@ extension Cluster {
   }
 
   private static let serviceAccount = Source(name: "the service account") { context throws(DiscoveryError) in
-    let folder = "/var/run/secrets/kubernetes.io/serviceaccount"
+    let folder: String = serviceAccountFolder
     guard let host = context.environment["KUBERNETES_SERVICE_HOST"] else {
       return .absent(reason: "KUBERNETES_SERVICE_HOST is not set")
     }

@@ -57,6 +57,7 @@ struct Kubeconfig {
       throw error("the cluster of context '\(name)' is not defined", remedy: "correct the cluster of that context")
     }
     var cluster = try cluster(section)
+    cluster.namespace = try context.text("namespace")
     if let userName = try context.text("user") {
       guard let user = users[userName] else {
         throw error("the user of context '\(name)' is not defined", remedy: "correct the user of that context")

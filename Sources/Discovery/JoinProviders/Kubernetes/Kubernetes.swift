@@ -19,7 +19,9 @@ enum Kubernetes: DiscoveryProvider {
     "kubeconfig",
     "The kubeconfig file. Default: the service account of the pod, else the files in KUBECONFIG, else ~/.kube/config.")
   static let namespace = ProviderOption(
-    OptionSpec(key: "namespace", summary: "The namespace to search. Default: all namespaces.")
+    OptionSpec(
+      key: "namespace",
+      summary: "The namespace to search. Default: all, or if that is forbidden, the one that kubectl uses.")
   ) { $0.isDNSLabel ? $0 : nil }.expecting("the name of a namespace")
   static let labelSelector = ProviderOption.text(
     "label_selector", #"The labels of the pods, in quotes: label_selector="app=dkron,tier in (a,b)"."#)

@@ -9,7 +9,7 @@ struct ObjectSearch<Object: KubernetesObject> {
   private static var pageSize: Int { 500 }
 
   private let selection: PodSelection
-  private let namespace: String?
+  private var namespace: String?
   private let labelSelector: String?
   private let fieldSelector: String?
   private let cluster: Cluster
@@ -18,6 +18,8 @@ struct ObjectSearch<Object: KubernetesObject> {
   private let context: DiscoveryContext
   /// The namespaces of the pods found so far.
   private var foundNamespaces: Set<String> = []
+  /// The warning for the next page, after the search was narrowed to one namespace.
+  private var narrowing: String?
 
   init(
     _ options: ResolvedOptions, _ selection: PodSelection, labelSelector: String?, in cluster: Cluster, origin: String,
@@ -32,11 +34,34 @@ struct ObjectSearch<Object: KubernetesObject> {
     self.context = context
   }
 
-  /// Reads and reports all pages.
+  /// Reads and reports all pages. If the list of all namespaces is forbidden, searches the one that kubectl would use.
+  mutating func run(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {
+    do {
+      try await readList(report: report)
+    } catch var refusal {
+      guard refusal.response?.status == 403, namespace == nil else { throw refusal }
+      let own: String = cluster.defaultNamespace(in: context)
+      guard own.isDNSLabel else { throw refusal }
+      namespace = own
+      narrowing =
+        "listing \(Object.resourceName) in all namespaces is forbidden, so only namespace \(own) is searched, as "
+        + "kubectl would; add namespace=\(own), or a ClusterRole to search all"
+      do {
+        try await readList(report: report)
+      } catch {
+        guard error.response?.status == 403 else { throw error }
+        refusal.message += ", nor in namespace \(own)"
+        if cluster.usesTLS { refusal.remedy = "\(error.remedy); or \(refusal.remedy)" }
+        throw refusal
+      }
+    }
+  }
+
+  /// Reads and reports all pages of one list.
   ///
   /// The token for the next page expires after a few minutes. The server then returns 410, and the list is read again
   /// from the start: the first time in pages, the second time in a single response.
-  mutating func run(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {
+  private mutating func readList(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {
     for _ in 1...2 {
       do {
         return try await readPages(size: Self.pageSize, report: report)
@@ -54,6 +79,8 @@ struct ObjectSearch<Object: KubernetesObject> {
   ) async throws(DiscoveryError) {
     try await PaginationGuard.forEachPage(provider: Kubernetes.declaration.name) { token throws(DiscoveryError) in
       let list = try await objects(after: token, size: size)
+      // The entry may be meant for pods of other namespaces too.
+      if let warning = narrowing.take() { try await report(.partial(because: warning, warns: true)) }
       var page = seedPage(list.items)
       if token == nil, labelSelector == nil, fieldSelector == nil {
         page.warnings.append(
