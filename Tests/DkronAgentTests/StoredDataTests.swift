@@ -22,7 +22,7 @@ struct StoredDataTests {
   private func fingerprint(_ entry: String, _ environment: Environment = [:]) throws -> PeersFile.Fingerprint {
     PeersFile.Fingerprint(
       entries: [try JoinEntry.parse(entry)], registry: BuiltinProviders.registry, environment: environment,
-      scope: ["", Release.firstKey, Release.machineID])
+      label: "", machine: Release.machineID, keys: [Secret(Release.secondKey), Secret(Release.firstKey)])
   }
 
   @Test("The rotated key stays, and the retired one in encrypt is not tried", arguments: try Release.all())

@@ -98,7 +98,8 @@ struct PeersFileTests {
   func finalDot() throws {
     let digests = try ["db.example", "db.example."].map {
       PeersFile.Fingerprint(
-        entries: [try JoinEntry.parse($0)], registry: ProviderRegistry([]), environment: [:], scope: [])
+        entries: [try JoinEntry.parse($0)], registry: ProviderRegistry([]), environment: [:], label: "", machine: "",
+        keys: [])
     }
     #expect(digests[0].earlier == digests[1].earlier && digests[0].current != digests[1].current)
   }
@@ -267,6 +268,6 @@ extension PeersFile {
 extension PeersFile.Fingerprint {
   /// Creates the fingerprint of a configuration without entries.
   init(scope: String) {
-    self.init(entries: [], registry: ProviderRegistry([]), environment: [:], scope: [scope])
+    self.init(entries: [], registry: ProviderRegistry([]), environment: [:], label: scope, machine: "", keys: [])
   }
 }

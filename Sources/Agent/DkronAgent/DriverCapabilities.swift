@@ -26,6 +26,12 @@ protocol KeyRingOwner: MembershipDriver {
   func requestKeys(_ request: KeyRingRequest) async throws -> [String: KeyRingResponse]
 }
 
+/// A driver whose gossip key can change while it runs.
+protocol KeyUser {
+  /// Returns whether the driver already encrypts with this new value of `encrypt`.
+  func adopt(configured key: GossipKey) async -> Bool
+}
+
 /// A driver that measures itself and the other members.
 protocol StatisticsSource {
   /// The driver's own metrics.
@@ -59,6 +65,14 @@ extension GossipDriver: AddressOwner, KeyRingOwner, StatisticsSource, WatchedDri
   package func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
 
   package func problems() async -> [Problem] { await node.problems() }
+}
+
+extension GossipDriver: KeyUser {
+  func adopt(configured key: GossipKey) -> Bool { node.adopt(configured: key) }
+}
+
+extension SidecarDriver: KeyUser {
+  func adopt(configured key: GossipKey) async -> Bool { await sidecar.primaryKey == key }
 }
 
 extension SidecarDriver: StatisticsSource, ProblemSource {

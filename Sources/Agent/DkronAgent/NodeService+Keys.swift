@@ -27,6 +27,12 @@ extension NodeService {
     return try await carryOut(request, on: node)
   }
 
+  /// Returns whether the node already encrypts with the key of a new configuration, and if so, tells it the setting.
+  func adoptKey(of new: AgentConfiguration) async -> Bool {
+    guard let key = new[Settings.encrypt].flatMap({ try? GossipKey($0) }) else { return false }
+    return await (runningNode?.driver as? any KeyUser)?.adopt(configured: key) ?? false
+  }
+
   private func carryOut(_ request: KeyRequest, on node: any KeyRingOwner) async throws -> KeyResponse {
     let live = try await node.members().filter { $0.status == .alive }.map(\.name)
     let answers = try await node.requestKeys(.list)

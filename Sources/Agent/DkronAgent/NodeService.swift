@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import AgentConfiguration
 internal import Glibc
+internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import LocalSystem
@@ -118,11 +119,13 @@ final class NodeService: Service {
 
   /// Applies the settings that need no restart. Returns all settings that have changed.
   func reload(_ new: AgentConfiguration) async -> [SettingChange] {
+    // After a key change, the node already uses the new value of `encrypt`.
+    let inEffect: Set<String> = await adoptKey(of: new) ? [Settings.encrypt.key] : []
     let (changes, node) = state.withLock { state in
-      defer { state.configuration = state.configuration.reloading(new) }
+      defer { state.configuration = state.configuration.reloading(new, inEffect: inEffect) }
       state.loadTime = time(nil)
       state.hasReloadFailed = false
-      return (state.configuration.changes(to: new), state.node)
+      return (state.configuration.changes(to: new, inEffect: inEffect), state.node)
     }
     await deadServerLookup.reload()
     if let node { await applyConfiguration(to: node) }
@@ -168,12 +171,11 @@ final class NodeService: Service {
   @Sendable private func peersFingerprint() -> PeersFile.Fingerprint {
     let configuration = configuration
     let machine = (try? LocalFileSystem().read("/etc/machine-id", limit: 256)) ?? []
+    let ring: KeyRing? = try? KeyRingFile(folder: configuration[Settings.dataDirectory]).load()
     return PeersFile.Fingerprint(
       entries: configuration.entries.map(\.entry), registry: environment.registry, environment: environment.variables,
-      scope: [
-        configuration[Settings.clusterLabel] ?? "", configuration[Settings.encrypt]?.reveal() ?? "",
-        String(decoding: machine, as: UTF8.self),
-      ])
+      label: configuration[Settings.clusterLabel] ?? "", machine: String(decoding: machine, as: UTF8.self),
+      keys: [configuration[Settings.encrypt]].compactMap(\.self) + (ring?.keys.map(\.base64) ?? []))
   }
 }
 

@@ -2,6 +2,14 @@ package import GossipCore
 internal import JoinMembership
 
 extension GossipMembership {
+  /// Whether this node has a key, in its settings or its key ring. Waits until it runs; nil if it does not.
+  package var isEncrypted: Bool? {
+    get async { await waitUntilRunning() ? keys?.primary != nil : nil }
+  }
+
+  /// Takes a key as the value of `encrypt` if this node already encrypts with it. Returns whether it does.
+  package func adopt(configured key: GossipKey) -> Bool { keys?.adopt(configured: key) ?? false }
+
   /// Sends a request about encryption keys to all members, this node included. Returns the responses by name. Members
   /// that do not respond are missing, and are asked three times, which takes about ten seconds in a small cluster.
   ///

@@ -160,8 +160,9 @@ package final class GossipMembership: MembershipDriver {
     if let keys, keys.beginTrial(with: peer) {
       let result = await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: true)
       keys.endTrial(with: peer)
-      // The cluster may still use a stored key. If so, the next exchange succeeds.
-      guard case .finished(.otherCluster) = result else { return result }
+      // The cluster may still use a stored key. If so, the next exchange succeeds. Only an entry can say that this is
+      // still the right cluster, because the new key may be that of another one.
+      guard case .finished(.otherCluster) = result, terms.source != .memory else { return result }
     }
     return await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: false)
   }

@@ -74,6 +74,11 @@ package actor SidecarMembership {
   /// How often a join has found two live members with one name.
   package nonisolated var nameConflicts: Int { duplicates.load(ordering: .relaxed) }
 
+  /// The key that encrypts for the program, which may come from its keyring file.
+  package var primaryKey: GossipKey? {
+    get async { try? await configuration.readKeys().ring?.primary }
+  }
+
   /// How to change the keys with the tools of the program.
   package nonisolated var keysRemedy: String {
     product.withLock { $0 }?.keysRemedy ?? "use the program's own command for this, if it has one"

@@ -82,6 +82,7 @@ extension PeersFile.Fingerprint {
   /// Creates a fingerprint that is the same in all versions of the file.
   fileprivate init(_ text: String) {
     current = text
+    accepted = [current]
     earlier = [text]
   }
 }

@@ -3,7 +3,7 @@ import HashTreeCollections
 import JoinCryptography
 package import JoinDiscovery
 import JoinMembership
-import JoinPrimitives
+package import JoinPrimitives
 
 /// A file with the addresses of the live members, which are dialed if an entry cannot be looked up. It also has their
 /// names, by which a node recognizes its cluster after a restart.
@@ -13,22 +13,32 @@ import JoinPrimitives
 public struct PeersFile: Sendable {
   /// The digests of a configuration and a machine.
   package struct Fingerprint: Sendable {
-    /// The digest in a file of the current version.
+    /// The digest that is written. It leaves out the gossip key, which can change while the cluster stays.
     let current: String
+    /// The digests that a file of version 2 or 3 can have. Earlier releases have included the key.
+    let accepted: [String]
     /// The digests that earlier releases have written into a file of version 1.
     let earlier: [String]
 
-    /// Creates the fingerprint of entries. `scope` are the other values that determine the cluster and the machine.
-    package init(entries: [JoinEntry], registry: ProviderRegistry, environment: Environment, scope: [String]) {
-      func digest(_ texts: [String]) -> String {
-        Hex.encode(Digest.sha256(Array((texts + scope).map { "\($0.utf8.count):\($0)" }.joined().utf8)))
+    /// Creates the fingerprint of entries, a cluster label and the ID of a machine.
+    ///
+    /// - Parameter keys: the values that `encrypt` may have had when an earlier release wrote the file.
+    package init(
+      entries: [JoinEntry], registry: ProviderRegistry, environment: Environment, label: String, machine: String,
+      keys: [Secret]
+    ) {
+      func digests(_ texts: [String]) -> [String] {
+        ([""] + keys.map { $0.reveal() }).map { key in
+          let parts: [String] = texts + [label, key, machine]
+          return Hex.encode(Digest.sha256(Array(parts.map { "\($0.utf8.count):\($0)" }.joined().utf8)))
+        }
       }
-      current = digest(
+      accepted = digests(
         Set(entries.map { LoopEntry($0, registry: registry, environment: environment).identity }).sorted())
-      earlier = [
-        digest(entries.map { $0.withoutFinalDot.redacted(using: registry) }),
-        digest(entries.map { $0.withoutFinalDot.redactedAsInFirstRelease(using: registry) }),
-      ]
+      current = accepted[0]
+      earlier =
+        digests(entries.map { $0.withoutFinalDot.redacted(using: registry) })
+        + digests(entries.map { $0.withoutFinalDot.redactedAsInFirstRelease(using: registry) })
     }
   }
 
@@ -103,7 +113,7 @@ public struct PeersFile: Sendable {
       return .discarded(reason: "another version of dkron has written the file")
     }
     let fingerprint = fingerprint()
-    guard (document.version == 1 ? fingerprint.earlier : [fingerprint.current]).contains(document.fingerprint) else {
+    guard (document.version == 1 ? fingerprint.earlier : fingerprint.accepted).contains(document.fingerprint) else {
       return .discarded(reason: "the file belongs to another configuration or machine")
     }
     let now: Int64 = now

@@ -65,17 +65,22 @@ package struct ConfiguredEntry: Sendable, Equatable {
 
 extension AgentConfiguration {
   /// Returns the new configuration, but with the current values of all settings that need a restart.
-  package func reloading(_ new: AgentConfiguration) -> AgentConfiguration {
+  ///
+  /// - Parameter inEffect: the keys of settings whose new value is already in use, and so needs no restart.
+  package func reloading(_ new: AgentConfiguration, inEffect: Set<String> = []) -> AgentConfiguration {
     var result = new
-    for setting in Settings.all where !setting.isReloadable { result.values[setting.key] = values[setting.key] }
+    for setting in Settings.all where !setting.isReloadable && !inEffect.contains(setting.key) {
+      result.values[setting.key] = values[setting.key]
+    }
     return result
   }
 
   /// Returns the settings that have other values in a new configuration.
-  package func changes(to new: AgentConfiguration) -> [SettingChange] {
+  package func changes(to new: AgentConfiguration, inEffect: Set<String> = []) -> [SettingChange] {
     Settings.all.compactMap { setting in
       guard let old = values[setting.key], let new = new.values[setting.key], old.differs(from: new) else { return nil }
-      return SettingChange(key: setting.key, needsRestart: !setting.isReloadable, old: old.redacted, new: new.redacted)
+      let needsRestart: Bool = !setting.isReloadable && !inEffect.contains(setting.key)
+      return SettingChange(key: setting.key, needsRestart: needsRestart, old: old.redacted, new: new.redacted)
     }
   }
 }

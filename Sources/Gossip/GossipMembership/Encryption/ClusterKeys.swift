@@ -23,6 +23,7 @@ final class ClusterKeys: Sendable {
   private enum Change {
     case request(KeyRingRequest, report: @Sendable (KeyRingResponse) -> Void)
     case storedKeyInUse
+    case configured(GossipKey)
     case newKeyAccepted(GossipKey)
   }
 
@@ -82,6 +83,14 @@ final class ClusterKeys: Sendable {
   var primary: GossipKey? { state.withLock { $0.ring?.primary } }
 
   // MARK: - A new key in encrypt
+
+  /// Records that `encrypt` now has the primary key, so that a start after the next key change does not take it for a
+  /// new one. Returns false for any other key.
+  func adopt(configured key: GossipKey) -> Bool {
+    guard key == primary else { return false }
+    changes.continuation.yield(.configured(key))
+    return true
+  }
 
   /// Makes streams to a seed use the new key until `endTrial`. Returns false if there is no new key.
   func beginTrial(with seed: PeerAddress) -> Bool {
@@ -147,6 +156,7 @@ final class ClusterKeys: Sendable {
     for await change in changes.stream {
       switch change {
       case .request(let request, let report): report(answer(request))
+      case .configured(let key): file?.remember(key)
       case .storedKeyInUse: logStoredKeyInUse()
       case .newKeyAccepted(let key): store(key)
       }
