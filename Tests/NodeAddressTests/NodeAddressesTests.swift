@@ -33,6 +33,13 @@ struct NodeAddressesTests {
     }
   }
 
+  /// An address of `server` at which another program listens.
+  private static let taken = "10.0.0.99"
+  private static let server = [
+    "eth0 203.0.113.11 default", "eth1 10.0.0.11 10.0.0.50 \(taken) 169.254.1.1 fd00::11", "docker0 172.17.0.1",
+    "br-3f2a 172.18.0.1", "br-lan 192.168.1.2",
+  ]
+
   static let layouts = [
     Layout("Docker is installed", ["docker0 172.17.0.1", "eth0 172.19.167.234 default"], "172.19.167.234"),
     Layout(
@@ -61,7 +68,29 @@ struct NodeAddressesTests {
     ),
     Layout(
       "Seeds are addresses of this machine", ["a 10.1.0.2", "b 10.2.0.2 default"],
-      seeds: ["10.1.0.2": "10.1.0.2", "127.0.1.1": "127.0.0.1"], "10.2.0.2"),
+      seeds: ["10.1.0.2": "10.1.0.2", "127.0.1.1": "127.0.0.1"], "10.1.0.2"),
+    Layout("The first node is named by its private address", server, seeds: ["10.0.0.11": ""], "10.0.0.11"),
+    Layout("It is named by both addresses", server, seeds: ["10.0.0.11": "", "203.0.113.11": ""], "10.0.0.11"),
+    Layout("It is named by its IPv6 address", server, seeds: ["fd00::11": ""], "fd00::11"),
+    Layout("It listens on all", server, seeds: ["10.0.0.11": ""], bind: "0.0.0.0", bound: "0.0.0.0", "10.0.0.11"),
+    Layout("A setting wins", server, seeds: ["10.0.0.11": ""], bind: "203.0.113.11", "203.0.113.11"),
+    Layout(
+      "The route to another seed wins", server, seeds: ["10.0.0.11": "", "198.51.100.2": "203.0.113.11"], "203.0.113.11"
+    ),
+    Layout(
+      "In the network of that route, the named address wins", server,
+      seeds: ["10.0.0.50": "", "10.0.0.51": "10.0.0.11"], "10.0.0.50"),
+    Layout(
+      "With seeds in two networks, the named address wins", server,
+      seeds: ["10.0.0.11": "", "10.0.0.12": "10.0.0.11", "198.51.100.2": "203.0.113.11"], "10.0.0.11"),
+    Layout(
+      "Addresses that every machine has are no sign", server,
+      seeds: ["127.0.1.1": "", "172.17.0.1": "", "172.18.0.1": "", "169.254.1.1": ""], "203.0.113.11"),
+    Layout("A bridge between machines is one", server, seeds: ["192.168.1.2": ""], "192.168.1.2"),
+    Layout("Another node has the named address", server, seeds: [taken: ""], "203.0.113.11"),
+    Layout(
+      "The entries also find the NAT in front of the machine", server, seeds: ["10.0.0.11": "", "198.51.100.7": ""],
+      advertise: "198.51.100.7", bound: "203.0.113.11", "198.51.100.7"),
     Layout("All seeds are on this machine, which has no network", [], seeds: ["127.0.0.1": "127.0.0.1"], "127.0.0.1"),
     Layout(
       "A socket on 0.0.0.0 receives IPv4 only", ["eth0 198.51.100.2 fd00::2 default"], bind: "0.0.0.0",
@@ -84,7 +113,9 @@ struct NodeAddressesTests {
     let loopback = NetworkInterface(name: "lo", flags: [.up, .loopback], addresses: [.init(.loopbackV4)])
     return texts.reduce(into: [loopback]) { interfaces, text in
       let words = text.split(separator: " ")
-      let addresses = words.dropFirst().compactMap { IPAddress($0) }.map { NetworkInterface.Address($0) }
+      let addresses = words.dropFirst().compactMap { IPAddress($0) }.map {
+        NetworkInterface.Address($0, prefixLength: 24)
+      }
       if words[0] == "lo" { return interfaces[0].assignedAddresses += addresses }
       interfaces.append(
         NetworkInterface(
@@ -99,7 +130,7 @@ struct NodeAddressesTests {
     return try NodeAddresses(
       layout.settings, interfaces: machine(layout.interfaces),
       seeds: KnownSeeds(try layout.seeds.keys.sorted().map { try JoinEntry.parse($0) }),
-      source: { sources[$0] ?? nil })
+      source: { sources[$0] ?? nil }, isTaken: { address, _ in "\(address)" == Self.taken })
   }
 
   @Test("A node advertises the address at which other members reach it", arguments: layouts)
@@ -109,6 +140,34 @@ struct NodeAddressesTests {
     let bound = try #require(IPAddress(layout.bound ?? layout.advertised))
     #expect(addresses.advertised == HostPort(advertised, port: 8946))
     #expect(addresses.bound == HostPort(bound, port: 8946))
+  }
+
+  @Test("The address of this machine counts at the end of a long list")
+  func longList() throws {
+    let own = try #require(IPAddress("10.0.0.11"))
+    var seeds = KnownSeeds(literals: [nil])
+    seeds.add((0..<1000).compactMap { IPAddress("10.9.\($0 / 250).\($0 % 250)") } + [own], own: [own])
+    #expect(seeds.addresses.count == KnownSeeds.limit + 1 && seeds.addresses.last == own)
+  }
+
+  @Test(
+    "A seed is missed if it is the node's port on this machine, and no such seed can be reached",
+    arguments: [
+      ("10.0.0.11:1", "203.0.113.11", true), ("10.0.0.11:1", "10.0.0.11", false),
+      ("10.0.0.11:2", "203.0.113.11", false),
+      ("10.0.0.11:1 [fd00::11]:1", "10.0.0.11", false), ("[fd00::11]:1", "0.0.0.0", true),
+      ("10.0.0.11:1", "0.0.0.0", false), ("10.0.0.11:1", "::", false), ("10.0.0.11:1", "", false),
+      ("127.0.1.1:1 172.17.0.1:1 10.0.0.12:1", "203.0.113.11", false),
+      ("10.0.0.11:1 198.51.100.7:1", "203.0.113.11", false),
+    ])
+  func missed(seeds: String, listener: String, isMissed: Bool) throws {
+    let seeds = try seeds.split(separator: " ").map { try HostPort(parsing: String($0)) }.compactMap { seed -> Seed? in
+      if case .address(let address) = seed.host { Seed(address, port: seed.port) } else { nil }
+    }
+    let missed = MissedSeeds(
+      among: seeds, port: 1, advertised: try HostPort(parsing: "198.51.100.7:1"), interfaces: machine(Self.server)
+    ) { IPAddress(listener).map { [$0] } ?? [] }
+    #expect((missed != nil) == isMissed)
   }
 
   @Test("The error for 0.0.0.0 on a machine with only IPv6 says to write [::]")

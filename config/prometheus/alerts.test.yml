@@ -149,6 +149,7 @@ tests:
       - { series: 'dkron_problems{job="dkron-healthy", kind="program_starting"}', values: "0x35" }
       - { series: 'dkron_problems{job="dkron-short", kind="no_servers"}', values: "0x5 1x1 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="unreachable"}', values: "0x5 1x14 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="not_listening"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="udp_blocked"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="other_cluster"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="name_conflict"}', values: "0x5 1x9 0x20" }
@@ -206,6 +207,9 @@ tests:
       - { series: 'dkron_problems{job="dkron-name", instance="a", kind="name_conflict"}', values: "0x25 1x10" }
       - { series: 'dkron_problems{job="dkron-name", instance="b", kind="name_conflict"}', values: "0x5 1x30" }
 
+      # The first node listens in another network.
+      - { series: 'dkron_problems{job="dkron-first", instance="a", kind="not_listening"}', values: "0x5 1x30" }
+
       # Agents report a problem with both metrics.
       - { series: 'dkron_problems{job="dkron-udp-both", instance="a", kind="udp_blocked"}', values: "0x5 1x30" }
       - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp-both", instance="a"}', values: "0x5 2x30" }
@@ -226,6 +230,7 @@ tests:
           - { labels: '{alertname="DkronNotJoined", job="dkron-outside"}', value: 1 }
           - { labels: '{alertname="DkronClusterSplit", job="dkron-parts"}', value: 1 }
           - { labels: '{alertname="DkronNodeUnreachable", job="dkron-closed"}', value: 1 }
+          - { labels: '{alertname="DkronNodeNotListening", job="dkron-first"}', value: 1 }
           - { labels: '{alertname="DkronOtherClusterFound", job="dkron-other"}', value: 1 }
           - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp"}', value: 1 }
           - { labels: '{alertname="DkronNameConflict", job="dkron-name"}', value: 1 }

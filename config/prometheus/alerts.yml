@@ -122,7 +122,7 @@ groups:
             `dkron members` shows their names. Start their agents again, or check their network.
             If a member will not return, run `dkron force-leave NAME`.
 
-      # This alert and the next one wait longer than the critical alerts that the same fault can raise.
+      # This alert and the next two wait longer than the critical alerts that the same fault can raise.
       - alert: DkronNodeUnreachable
         expr: >-
           count by (job) (
@@ -139,6 +139,17 @@ groups:
             {{ with printf "topk(1, dkron_problems{job='%s', kind='unreachable'})" $labels.job | query -}}
             {{ . | first | label "instance" }}{{ end }}.
             Correct the address that the node advertises, or open its gossip port for UDP and TCP.
+
+      - alert: DkronNodeNotListening
+        expr: dkron_problems{kind="not_listening"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not listen at the address at which the entries find it"
+          description: >-
+            Run `dkron join-status` on {{ $labels.instance }}. It names both addresses.
+            Change bind-addr or retry-join, so that other nodes can join through this one.
 
       - alert: DkronOtherClusterFound
         expr: >-

@@ -17,8 +17,8 @@ import Synchronization
 /// ```
 ///
 /// Without a ``Configuration/bindAddress``, the driver chooses the address from which this machine reaches the seeds.
-/// Until it knows a seed, it prefers the interface of the default route to Docker bridges and VPNs. If the machine
-/// loses the address, the driver moves to another one.
+/// The first node uses the address at which the entries find its machine. Until the driver knows a seed, it prefers the
+/// interface of the default route to Docker bridges and VPNs. If the machine loses the address, it moves to another.
 public final class GossipDriver: MembershipDriver {
   /// The node, for the requests that only the agent makes.
   package let node: GossipMembership
@@ -89,6 +89,7 @@ public final class GossipDriver: MembershipDriver {
       seesLookups.store(true, ordering: .sequentiallyConsistent)
       await monitor.add(seeds, from: entry)
     }
+    capabilities.forget = monitor.forget
     return capabilities
   }
 

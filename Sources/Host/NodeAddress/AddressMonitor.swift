@@ -10,6 +10,8 @@ package protocol MovableNode: Sendable {
   var isAccepted: Bool { get }
   /// The addresses of all other known members.
   var peerAddresses: [IPAddress] { get }
+  /// Whether the node has a gossip key; nil if it does not run.
+  var isEncrypted: Bool? { get async }
   /// Changes the address, or throws and changes nothing. Without `bind`, the sockets stay.
   func changeAddress(bind: IPAddress?, advertise: IPAddress, port: UInt16) async throws
 }
@@ -73,12 +75,18 @@ package final class AddressMonitor: Sendable {
     let isFirstJoin = node.peerAddresses.isEmpty
     let (check, continuation) = AsyncStream.makeStream(of: Never.self)
     state.withLock { state in
-      state.seeds.add(seeds.map(\.address))
+      state.seeds.add(seeds.map(\.address), own: addresses.interfaceAddresses)
       if isFirstJoin { state.waitingLookups.append(continuation) }
     }
     guard isFirstJoin else { return }
     if case .terminated = wakeups.continuation.yield() { finish(takeWaitingLookups()) }
     for await _ in check {}
+  }
+
+  /// Removes addresses that no entry finds any more.
+  @Sendable package func forget(_ addresses: Set<IPAddress>) {
+    state.withLock { $0.seeds.remove(addresses) }
+    wakeups.continuation.yield()
   }
 
   /// Checks the address until the task is cancelled. Returns at once if there is no node.
@@ -90,6 +98,8 @@ package final class AddressMonitor: Sendable {
         wakeups.continuation.finish()
       }
       var missingSince: ContinuousClock.Instant?
+      let start: ContinuousClock.Instant = .now
+      var reviewed: NodeAddresses?
       for await _ in wakeups.stream {
         let waitingLookups = takeWaitingLookups()
         defer { finish(waitingLookups) }
@@ -100,6 +110,11 @@ package final class AddressMonitor: Sendable {
         let now = ContinuousClock.now
         missingSince = isMissing ? missingSince ?? now : nil
         await check(node, isLost: missingSince.map { now - $0 >= Self.shortestLoss } ?? false)
+        // The first lookups may still lead to a private address.
+        let (current, mayMove) = state.withLock { ($0.addresses, $0.seeds.hasUnresolvedEntries) }
+        if reviewed?.hasSameEndpoints(as: current) == true || mayMove && now - start < Self.interval { continue }
+        reviewed = current
+        if let warning = await node.isEncrypted.flatMap(current.publicAddressWarning) { logger.warning("\(warning)") }
       }
       wakeups.continuation.finish()
       finish(takeWaitingLookups())
@@ -124,7 +139,9 @@ package final class AddressMonitor: Sendable {
     do {
       // Host names are resolved again only after a loss, because DNS can return their addresses in another order.
       let settings = isLost ? try await settings.resolved(by: resolver, on: interfaces) : current.settings
-      let new = try NodeAddresses(settings, interfaces: interfaces, seeds: seeds)
+      let new = try NodeAddresses(
+        settings, interfaces: interfaces, seeds: seeds,
+        isTaken: { [current] in $0 != current.boundAddress && SourceAddress.isInUse($0, port: $1) })
       warnAboutNAT(new, seeds: seeds)
       let isNeeded = isLost || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
       guard isNeeded, !new.hasSameEndpoints(as: current) else {

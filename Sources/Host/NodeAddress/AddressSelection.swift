@@ -1,4 +1,4 @@
-package import JoinPrimitives
+internal import JoinPrimitives
 internal import LocalSystem
 
 /// Chooses the address at which other members reach this node if no setting names one.
@@ -9,10 +9,31 @@ struct AddressSelection {
   let seeds: KnownSeeds
   /// Returns the local address from which the kernel reaches another machine.
   var source: (IPAddress) -> IPAddress? = SourceAddress.find
+  /// Returns whether an address of this machine that the entries find may be meant for this node.
+  var isAvailable: (IPAddress) -> Bool = { _ in true }
 
   /// Returns the best address of these families, or nil if this machine has no usable one.
   func address(in families: Set<IPAddress.Family>) -> IPAddress? {
-    commonSource(in: families) ?? interfaceAddress(in: families) ?? loopback(in: families)
+    let named: [IPAddress] = namedAddresses.filter { families.contains($0.family) && isAvailable($0) }
+    let sources: Set<IPAddress> = sources(in: families)
+    // The routes choose the network, and the entries choose among the addresses of this machine in it.
+    let routed: IPAddress? =
+      named.first(where: sources.contains)
+      ?? named.first { address in sources.contains { isInSubnet(address, of: $0) } }
+    if let routed { return routed }
+    if sources.count == 1 { return sources.first }
+    return named.first ?? interfaceAddress(in: families) ?? loopback(in: families)
+  }
+
+  /// The addresses of this machine that the entries find, and that other nodes will therefore dial. IPv4 comes first,
+  /// as for their routes, and then private addresses.
+  var namedAddresses: [IPAddress] {
+    let found = Set(seeds.addresses)
+    let own: [IPAddress] = interfaces.filter { $0.flags.contains(.up) && !Self.isOnEveryMachine($0) }
+      .sorted { rank($0) < rank($1) }.flatMap(\.assignedAddresses).map(\.ip)
+    return own.filter { Self.isUsable($0) && found.contains($0) }.sorted {
+      ($0.bitWidth, Self.rank($0)) < ($1.bitWidth, Self.rank($1))
+    }
   }
 
   /// Returns whether the kernel reaches another machine in `seeds` from this address. If all seeds are on this machine,
@@ -22,16 +43,32 @@ struct AddressSelection {
     return seeds.isEmpty ? !address.isLoopback : seeds.contains { source($0) == address }
   }
 
-  private var remoteSeeds: [IPAddress] { seeds.addresses.filter { !isOnThisMachine($0) } }
+  private var remoteSeeds: [IPAddress] {
+    Array(seeds.addresses.lazy.filter { !isOnThisMachine($0) }.prefix(KnownSeeds.limit))
+  }
 
-  /// Returns the address from which the kernel reaches the IPv4 seeds or, if it reaches none, the IPv6 seeds. Returns
-  /// nil if it uses several addresses.
-  private func commonSource(in families: Set<IPAddress.Family>) -> IPAddress? {
+  /// Returns the addresses from which the kernel reaches the IPv4 seeds or, if it reaches none, the IPv6 seeds.
+  private func sources(in families: Set<IPAddress.Family>) -> Set<IPAddress> {
     for family in [IPAddress.Family.v4, .v6] where families.contains(family) {
       let sources = Set(remoteSeeds.filter { $0.family == family }.compactMap(source).filter(Self.isUsable))
-      if !sources.isEmpty { return sources.count == 1 ? sources.first : nil }
+      if !sources.isEmpty { return sources }
     }
-    return nil
+    return []
+  }
+
+  /// Returns whether an address is on the interface of another one, and in its subnet.
+  private func isInSubnet(_ address: IPAddress, of other: IPAddress) -> Bool {
+    interfaces.map(\.assignedAddresses).contains { addresses in
+      addresses.contains { $0.ip == address }
+        && addresses.contains { $0.ip == other && Subnet("\(other)/\($0.prefixLength)")?.contains(address) == true }
+    }
+  }
+
+  /// Returns whether other machines probably have the same addresses, as on Docker's bridge.
+  private static func isOnEveryMachine(_ interface: NetworkInterface) -> Bool {
+    // Docker numbers its bridges. One such as br-lan connects machines.
+    let isNamedBridge: Bool = interface.name.hasPrefix("br-") && !interface.name.dropFirst(3).allSatisfy(\.isHexDigit)
+    return VirtualInterface(name: interface.name) == .local && interface.defaultRouteFamilies.isEmpty && !isNamedBridge
   }
 
   /// Returns the address with the lowest rank, which depends first on the interface, then on the type of the address,
@@ -83,28 +120,5 @@ struct AddressSelection {
       interface.isBridge || interface.flags.contains(.pointToPoint)
       || VirtualInterface(name: interface.name) != nil
     return isVirtual ? 2 : 1
-  }
-}
-
-/// The addresses in the entries, and the addresses that lookups have found.
-package struct KnownSeeds: Sendable, Equatable {
-  /// The maximum number of addresses. It is enough to see whether the kernel reaches all seeds from one address.
-  private static let limit = 256
-
-  /// The addresses without duplicates.
-  private(set) var addresses: [IPAddress] = []
-  /// Whether there are host names, templates or cloud queries, which may lead to other machines.
-  let hasUnresolvedEntries: Bool
-
-  /// Creates the list from the address of each entry, which is nil for an entry that is not an address.
-  package init(literals: [IPAddress?]) {
-    hasUnresolvedEntries = literals.contains(nil)
-    add(literals.compactMap(\.self))
-  }
-
-  mutating func add(_ newAddresses: [IPAddress]) {
-    for address in newAddresses where addresses.count < Self.limit && !addresses.contains(address) {
-      addresses.append(address)
-    }
   }
 }

@@ -1,4 +1,4 @@
-internal import JoinPrimitives
+package import JoinPrimitives
 package import LocalSystem
 package import Logging
 internal import NameResolution
@@ -10,10 +10,13 @@ extension NodeAddresses {
   private static let shortTimeout = Duration.seconds(5)
 
   /// Resolves the host names in the settings, and chooses the addresses.
-  package init(resolving settings: AddressSettings, on interfaces: [NetworkInterface], seeds: KnownSeeds)
-    async throws(NodeAddressError)
-  {
-    try self.init(await settings.resolved(by: SystemResolver(), on: interfaces), interfaces: interfaces, seeds: seeds)
+  package init(
+    resolving settings: AddressSettings, on interfaces: [NetworkInterface], seeds: KnownSeeds,
+    isTaken: @escaping (IPAddress, UInt16) -> Bool = SourceAddress.isInUse
+  ) async throws(NodeAddressError) {
+    try self.init(
+      await settings.resolved(by: SystemResolver(), on: interfaces), interfaces: interfaces, seeds: seeds,
+      isTaken: isTaken)
   }
 
   /// Waits until this machine has addresses that match the settings. Checks them once a second. Throws

@@ -15,6 +15,8 @@ package struct NodeAddresses: Sendable {
   package let advertisedPort: UInt16
   /// Whether no setting names the advertised address, and this program has chosen it.
   let isAutomatic: Bool
+  /// The bound or advertised address that this program has chosen; nil if the settings name both.
+  private var chosenAddress: IPAddress?
   /// The addresses of this machine.
   package let interfaceAddresses: [IPAddress]
   /// The settings, with addresses instead of host names.
@@ -23,9 +25,12 @@ package struct NodeAddresses: Sendable {
   let emptyTemplates: [String]
 
   /// Evaluates the settings, and chooses the addresses that they do not name.
+  ///
+  /// - Parameter isTaken: returns whether another node listens at an address and port of this machine.
   package init(
     _ settings: AddressSettings, interfaces: [NetworkInterface], seeds: KnownSeeds,
-    source: @escaping (IPAddress) -> IPAddress? = SourceAddress.find
+    source: @escaping (IPAddress) -> IPAddress? = SourceAddress.find,
+    isTaken: @escaping (IPAddress, UInt16) -> Bool = SourceAddress.isInUse
   ) throws(NodeAddressError) {
     self.settings = settings
     interfaceAddresses = interfaces.flatMap(\.assignedAddresses).map(\.ip)
@@ -34,7 +39,14 @@ package struct NodeAddresses: Sendable {
     emptyTemplates = [bind, advertise].filter(\.isEmptyTemplate).map(\.name)
 
     let port = bind.port ?? Self.defaultPort
-    let selection = AddressSelection(interfaces: interfaces, seeds: seeds, source: source)
+    let listensOnAll: Bool = bind.isAllAddresses || bind.address?.isUnspecified == true
+    // If the entries find the address of a NAT, other nodes need no address of this machine.
+    let isFoundElsewhere: Bool = advertise.address.map(seeds.addresses.contains) ?? false
+    let selection = AddressSelection(
+      interfaces: interfaces, seeds: seeds, source: source,
+      isAvailable: {
+        listensOnAll || !isFoundElsewhere && !isTaken($0, port)
+      })
     if bind.isAllAddresses {
       boundAddress = interfaceAddresses.contains { $0.family == .v6 } ? .anyV6 : .anyV4
     } else if let address = bind.address {
@@ -43,6 +55,7 @@ package struct NodeAddresses: Sendable {
       boundAddress = address
     } else {
       boundAddress = try selection.required(in: [.v4, .v6])
+      chosenAddress = boundAddress
     }
     boundPort = port
     isAutomatic = advertise.address == nil && bind.address?.isUnspecified ?? true
@@ -51,6 +64,7 @@ package struct NodeAddresses: Sendable {
     } else if boundAddress.isUnspecified {
       // A socket on `0.0.0.0` receives only IPv4, and one on `[::]` also IPv6.
       advertisedAddress = try selection.required(in: boundAddress == .anyV4 ? [.v4] : [.v4, .v6])
+      chosenAddress = advertisedAddress
     } else {
       advertisedAddress = boundAddress
     }
@@ -69,6 +83,13 @@ package struct NodeAddresses: Sendable {
   /// Nil if this machine does not have this address, for example behind a NAT.
   var localAddress: IPAddress? {
     [boundAddress, advertisedAddress].first(where: interfaceAddresses.contains)
+  }
+
+  /// Returns a warning if this program has chosen a public address by itself.
+  package func publicAddressWarning(isEncrypted: Bool) -> String? {
+    guard let address = chosenAddress, !address.isPrivate, !address.isLoopback else { return nil }
+    return "this node has chosen the public address \(address); set bind-addr to the address that members should use"
+      + (isEncrypted ? "" : ", and set encrypt, since without a key anyone who reaches the port can join")
   }
 
   /// Returns an error if a setting makes this node advertise a loopback address, and the seed is on another machine.

@@ -17,7 +17,8 @@ package enum SourceAddress {
     }
     var storage = sockaddr_storage()
     return withUnsafeMutablePointer(to: &storage) { pointer in
-      let size = fill(pointer, with: destination)
+      // Nothing is sent to this port, which is that of the discard service.
+      let size = fill(pointer, with: destination, port: 9)
       return pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { address in
         guard connect(descriptor, address, size) == 0 else { return nil }
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
@@ -27,9 +28,29 @@ package enum SourceAddress {
     }
   }
 
-  /// Writes the address with port 9 (discard), to which nothing is sent. Returns the size in bytes.
-  private static func fill(_ storage: UnsafeMutablePointer<sockaddr_storage>, with address: IPAddress) -> socklen_t {
-    let port = in_port_t(9).bigEndian
+  /// Returns whether a program listens at an address of this machine. It binds a socket that does not listen, and so
+  /// is in the way of no server that starts at the same time.
+  package static func isInUse(_ address: IPAddress, port: UInt16) -> Bool {
+    let type: Int32 = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
+    let descriptor: Int32 = socket(address.family == .v6 ? AF_INET6 : AF_INET, type, 0)
+    guard descriptor >= 0 else { return false }
+    defer { close(descriptor) }
+    var isOn: Int32 = 1
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isOn, socklen_t(MemoryLayout<Int32>.size))
+    var storage = sockaddr_storage()
+    return withUnsafeMutablePointer(to: &storage) { pointer in
+      let size: socklen_t = fill(pointer, with: address, port: port)
+      return pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        bind(descriptor, $0, size) != 0 && errno == EADDRINUSE
+      }
+    }
+  }
+
+  /// Writes an address with a port. Returns the size in bytes.
+  private static func fill(_ storage: UnsafeMutablePointer<sockaddr_storage>, with address: IPAddress, port: UInt16)
+    -> socklen_t
+  {
+    let port: in_port_t = port.bigEndian
     switch address.family {
     case .v4:
       return storage.withMemoryRebound(to: sockaddr_in.self, capacity: 1) { pointer in

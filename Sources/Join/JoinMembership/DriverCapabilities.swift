@@ -32,6 +32,9 @@ public struct DriverCapabilities: Sendable {
   /// A driver can use it to choose an address that reaches the seeds. It must end soon, also when it is cancelled.
   public var prepare: (@Sendable (_ seeds: [Seed], _ entry: String) async -> Void)?
 
+  /// Receives the addresses that `prepare` has received, once no entry finds them any more.
+  package var forget: (@Sendable (Set<IPAddress>) -> Void)?
+
   /// Creates capabilities from the values of its properties. By default, there are none.
   public init(
     probe: (@Sendable (Seed) async -> Bool)? = nil, reportsRecovery: Bool = false,

@@ -6,6 +6,7 @@ package struct Problem: Sendable, Equatable {
   package enum Kind: String, Sendable, CaseIterable {
     case noServers = "no_servers"
     case unreachable
+    case notListening = "not_listening"
     case programStarting = "program_starting"
     case otherCluster = "other_cluster"
     case nameConflict = "name_conflict"

@@ -39,6 +39,7 @@ public final class ClusterNode: Service {
   private let discovery: Discovery
   private let localNode: @Sendable () async -> LocalNode
   private let loop: RetryJoinService
+  private let found: Mutex<FoundSeeds>
   private let leaveTimeout: Duration
   private let observer: (any NodeObserver)?
   private let hasLeftLate: Atomic<Bool> = Atomic(false)
@@ -86,9 +87,11 @@ public final class ClusterNode: Service {
       return capabilities.localAddresses.map { LocalNode(member, at: $0(), configuration) }
         ?? LocalNode(member, joinPort: configuration.joinPort, interfaces: interfaces)
     }
+    let found = FoundSeeds()
+    self.found = Mutex(found)
     let jitterSeed = UInt64.random(in: .min ... .max)
     loop = RetryJoinService(
-      sources: discovery.sources(of: entries, capabilities, localNode), driver: driver,
+      sources: found.recording(discovery.sources(of: entries, capabilities, localNode), capabilities), driver: driver,
       configuration: configuration.loop,
       seed: jitterSeed, logger: discovery.logger, localNode: localNode, peersFile: peersFile,
       observe: { [memberList] event in
@@ -189,7 +192,19 @@ extension ClusterNode {
 
   /// Replaces the entries, and the intervals and limits of joining. All credentials are read again.
   package func reload(_ entries: [JoinEntry], configuration: Configuration) {
-    loop.reload(discovery.renewed().sources(of: entries, capabilities, localNode), configuration: configuration.loop)
+    let renewed = FoundSeeds()
+    found.withLock { $0 = renewed }
+    let sources: [any LoopSource] = discovery.renewed().sources(of: entries, capabilities, localNode)
+    loop.reload(renewed.recording(sources, capabilities), configuration: configuration.loop)
+  }
+
+  /// Returns whether an entry was looked up since the last call.
+  package func takeLookupNews() -> Bool { found.withLock { $0 }.takeNews() }
+
+  /// Returns the first seeds of each entry's latest lookup and those on this machine, each with a port.
+  package func foundSeeds() async -> [Seed] {
+    guard let port = await localNode().joinPort else { return [] }
+    return found.withLock { $0 }.all.map { $0.withPort(ifMissing: port) }
   }
 
   /// Returns all addresses that entries find. Throws `CompleteLookup.Failure` if some may be missing.

@@ -30,20 +30,23 @@ extension Diagnosis {
 
   /// Adds the results of the seeds and their clusters.
   ///
-  /// - Parameter isThisNode: whether a seed that refuses connections is this node, which does not have to run.
-  mutating func add(_ examination: Examination, isThisNode: (HostPort) -> Bool) {
+  /// - Parameters:
+  ///   - missed: the seeds on this machine at which this node does not listen. They already have their problem.
+  ///   - isThisNode: whether a seed that refuses connections is this node, which does not have to run.
+  mutating func add(_ examination: Examination, missed: [HostPort] = [], isThisNode: (HostPort) -> Bool) {
     // With many problems, the output shows only the first ones.
     add(examination.clusters)
     var shared = SharedProblems()
     for finding in examination.findings {
-      let isStopped: Bool = finding.faults.first?.kind == .refused && isThisNode(finding.seed)
+      let isMissed: Bool = missed.contains(finding.seed)
+      let isStopped: Bool = finding.faults.first?.kind == .refused && !isMissed && isThisNode(finding.seed)
       let result: String = finding.faults.first?.kind.rawValue ?? (finding.isComplete ? "ok" : "not_checked")
       seeds.append(
         Seed(
           address: "\(finding.seed)", advertised: finding.node.map { "\($0.endpoint)" }, name: finding.node?.name,
           product: finding.product?.label,
           cluster: examination.cluster(of: finding).map { $0 + 1 }, result: isStopped ? "this_node" : result))
-      for fault in finding.faults where !isStopped {
+      for fault in finding.faults where !isStopped && !isMissed {
         // Each seed advertises an address of its own, but the remedy is the same.
         let key: String = fault.kind == .wrongAddress ? fault.kind.rawValue : fault.message
         shared.add(Problem(kind: fault.kind.rawValue, message: fault.message), as: key, of: "\(finding.seed)")

@@ -27,7 +27,8 @@ extension Doctor {
 
   /// Finds the address that this node or the sidecar's program advertises, and checks it.
   mutating func checkAddress(
-    _ configuration: AgentConfiguration, _ examiner: SeedExaminer, entries: [JoinEntry], seeds: [Seed]
+    _ configuration: AgentConfiguration, _ examiner: SeedExaminer, entries: [JoinEntry], seeds: [Seed],
+    findings: [Examination.Finding]
   ) async -> LocalNode {
     let interfaces: [NetworkInterface] = await BlockingExecutor.run { NetworkInterface.all() }
     var local = LocalNode(interfaces: interfaces.flatMap(\.assignedAddresses).map(\.ip))
@@ -45,7 +46,14 @@ extension Doctor {
     guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return local }
     do {
       let known = seeds.isEmpty ? KnownSeeds(entries) : KnownSeeds(literals: seeds.map(\.address))
-      let addresses = try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known)
+      // The agent itself may already listen, so only the name tells whether an address is taken.
+      let others: [HostPort] = findings.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.seed)
+      let addresses = try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known) {
+        others.contains(HostPort($0, port: $1)) && SourceAddress.isInUse($0, port: $1)
+      }
+      if let warning = addresses.publicAddressWarning(isEncrypted: examiner.isEncrypted) {
+        diagnosis.warnings.append(warning)
+      }
       local.own = (configuration[Settings.nodeName], addresses)
       diagnosis.node = Diagnosis.Node(name: configuration[Settings.nodeName], address: "\(addresses.advertised)")
       if let remote, let error = addresses.loopbackError(for: remote.endpoint, from: "found through the entries") {
@@ -69,20 +77,33 @@ extension Doctor {
         + "there")
   }
 
-  /// Warns if the gossip port is in use, and no agent runs with this `data-dir`.
-  mutating func checkPort(of local: LocalNode, dataDirectory: String) async {
-    guard let addresses = local.own?.addresses, diagnosis.membership == MembershipChoice.gossip.rawValue else { return }
-    let bound: IPAddress = addresses.boundAddress
-    let isTaken: Bool = await BlockingExecutor.run {
-      access(LocalAgent.socketPath(in: dataDirectory), F_OK) != 0
-        && ListeningSockets.addresses(port: addresses.boundPort).contains {
-          $0 == bound || $0.isUnspecified || bound.isUnspecified
-        }
+  /// Checks where the gossip port is open, or would be. Returns the seeds on this machine at which it is not.
+  mutating func checkPort(of local: LocalNode, _ examiner: SeedExaminer, seeds: [Seed], dataDirectory: String) async
+    -> [HostPort]
+  {
+    let own: NodeAddresses? = diagnosis.membership == MembershipChoice.gossip.rawValue ? local.own?.addresses : nil
+    guard let advertised = own?.advertised ?? examiner.programNode?.0.endpoint,
+      let port = own?.boundPort ?? advertised.port
+    else { return [] }
+    let (open, hasAgent, interfaces) = await BlockingExecutor.run {
+      (
+        ListeningSockets.addresses(port: port), access(LocalAgent.socketPath(in: dataDirectory), F_OK) == 0,
+        NetworkInterface.all()
+      )
     }
-    guard isTaken else { return }
-    diagnosis.warnings.append(
-      "a program already listens at \(addresses.bound); unless it is this agent, change bind-addr, or join that program "
-        + "with --membership sidecar")
+    var listeners: Set<IPAddress> = open
+    // A running agent keeps the address at which members know it, whatever it would choose now.
+    if let bound = own?.boundAddress, !hasAgent || open.isEmpty {
+      listeners.insert(bound)
+      if open.contains(where: { $0 == bound || $0.isUnspecified || bound.isUnspecified }) {
+        diagnosis.warnings.append(
+          "a program already listens at \(HostPort(bound, port: port)); unless it is this agent, change bind-addr, or "
+            + "join that program with --membership sidecar")
+      }
+    }
+    let missed = MissedSeeds(among: seeds, port: port, advertised: advertised, interfaces: interfaces) { listeners }
+    if let missed { report(Problem.Kind.notListening.rawValue, missed.message(isOwnNode: own != nil)) }
+    return missed?.endpoints ?? []
   }
 
   /// Reports another member that has the name of this node.

@@ -53,21 +53,24 @@ package struct Doctor {
 
     let usualPort: UInt16 = configuration[Settings.membership] == .serf ? Self.serfPort : NodeAddresses.defaultPort
     let (lookups, seeds) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
+    var examination: Examination?
+    if examiner.hasKeys {
+      examination = try await examiner.examine(seeds, limit: SeedDialer.defaultLimit, clock: ContinuousClock()) {
+        [progress] in progress("\($0) of \(seeds.count) seeds checked")
+      }
+    }
     // The address depends on the seeds, but its problems come first.
-    let local: LocalNode = await checkAddress(configuration, examiner, entries: entries, seeds: seeds)
-    await checkPort(of: local, dataDirectory: dataDirectory)
+    let local: LocalNode = await checkAddress(
+      configuration, examiner, entries: entries, seeds: seeds, findings: examination?.findings ?? [])
+    let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds, dataDirectory: dataDirectory)
     if entries.isEmpty {
       report("configuration", "there are no entries; set retry-join, or run '\(ProgramName.current) doctor ENTRY'")
     }
     diagnosis.add(lookups)
-    guard examiner.hasKeys else { return }
-
-    let examination: Examination = try await examiner.examine(
-      seeds, limit: SeedDialer.defaultLimit, clock: ContinuousClock()
-    ) { [progress] in progress("\($0) of \(seeds.count) seeds checked") }
+    guard let examination else { return }
     checkName(of: local, in: examination.clusters)
     // Whoever names only this machine wants to know whether it answers.
-    diagnosis.add(examination) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
+    diagnosis.add(examination, missed: missed) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
     if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
       examination.findings.contains(where: { $0.faults.first?.kind == .otherKey })
     {

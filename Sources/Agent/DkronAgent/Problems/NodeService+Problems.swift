@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import NodeAddress
 internal import PeerDiscovery
@@ -15,6 +16,7 @@ extension NodeService {
     let clock = ContinuousClock()
     let stopwatch: Stopwatch = .start(clock)
     var servers: Problem?
+    var missed: Problem?
     while (try? await clock.sleep(for: Self.problemInterval)) != nil {
       // Listing the members of a large cluster takes time.
       if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
@@ -23,16 +25,35 @@ extension NodeService {
         let local: Member? = await node.driver.localMember
         servers = members.flatMap { Problem.missingServers(among: $0, seenBy: local) }
       }
+      if node.takeLookupNews() || missed != nil { missed = await Self.missedSeeds(of: node) }
       let own: [Problem] = await (node.driver as? any ProblemSource)?.problems() ?? []
       let found: [Problem] =
         own.map { Self.explain($0, at: node.addressMonitor?.addresses) }
-        + [servers, node.status.problem].compactMap(\.self)
+        + [servers, missed, node.status.problem].compactMap(\.self)
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
         $0.isStopping ? [] : $0.problems.update(with: found, at: stopwatch.elapsed)
       }
       changes.forEach(log)
     }
+  }
+
+  /// Returns a problem if the node does not listen where its entries find this machine.
+  private static func missedSeeds(of node: ClusterNode) async -> Problem? {
+    guard let local = await node.driver.localMember else { return nil }
+    let (seeds, addresses) = (await node.foundSeeds(), node.addressMonitor?.addresses)
+    if let bound = addresses?.bound, seeds.contains(where: { $0.endpoint == bound }) { return nil }
+    let port: UInt16 = addresses?.boundPort ?? local.port
+    let missed: MissedSeeds? = await BlockingExecutor.run {
+      MissedSeeds(among: seeds, port: port, advertised: local.endpoint, interfaces: NetworkInterface.all()) {
+        ListeningSockets.addresses(port: port)
+      }
+    }
+    // Another member on this machine may have stopped.
+    guard let missed, let members = try? await node.driver.members(),
+      !members.contains(where: { $0.name != local.name && missed.endpoints.contains($0.endpoint) })
+    else { return nil }
+    return Problem(.notListening, missed.message(isOwnNode: addresses != nil), delay: .seconds(5))
   }
 
   /// Acks go to the advertised address. So a wrong one looks like blocked UDP, until this node hears of the suspicions.
