@@ -16,6 +16,7 @@ extension ProgramTests {
         ("#!/bin/sh -e\r\n", "dos2unix"), ("#! /missing/python3 -u\n", "its interpreter /missing/python3 is missing"),
         ("\u{FEFF}#!/bin/sh\n", "byte order mark"), ("echo 10.0.0.5\n", "names no interpreter"),
         ("#!/bin/sh -e\nread -r code </dev/tty\n", "needs a terminal"),
+        ("#!/bin/sh\necho >/dev/tty; exit 4\n", "exited with code 4"),
         ("#!/bin/sh\nprintf 'a\\r' >&2; exit 3\n", "exited with code 3"),
       ], ["./list", "list"])
     func cause(_ example: (script: String, cause: String), command: String) async throws {

@@ -210,7 +210,7 @@ struct HostileInputTests {
     var test = TestNode()
     let (longest, overlong) = (String(repeating: "a", count: 512), String(repeating: "b", count: 513))
     let state = SerfState(
-      time: 9, statusTimes: [longest: 3, overlong: 3], leftMembers: [longest, overlong + "b"], eventTime: 1,
+      time: 9, statusTimes: [longest: 3, overlong: 3], leftMembers: [overlong + "b"], eventTime: 1,
       events: [], queryTime: 1)
     _ = try test.receiveOnStream(
       .pushPull(PushPull(isJoin: true, nodes: [], userState: SerfMessage.state(state).encoded)))

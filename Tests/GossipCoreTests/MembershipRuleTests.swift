@@ -226,19 +226,19 @@ struct MembershipRuleTests {
     #expect(abs(suspicion.shortest / Duration.seconds(1) - seconds) < 0.000_001)
   }
 
-  @Test("A dead member has left if there is a leave intent, even a later one, and has failed otherwise")
+  @Test("A member that others declare dead has left if there is a leave intent, even a later one, else failed")
   func leaveOrFailure() {
     var test = TestNode()
     test.addMembers(2, 3, 4)
-    test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n2")))
+    test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n3")))
     #expect(test.status("n2") == .failed)
 
     test.receive(.leave(LeaveIntent(time: 3, node: "n3")))
     #expect(test.status("n3") == .leaving)
-    test.receive(.dead(Accusation(incarnation: 1, node: "n3", from: "n3")))
+    test.receive(.dead(Accusation(incarnation: 1, node: "n3", from: "n4")))
     #expect(test.status("n3") == .left)
 
-    test.receive(.dead(Accusation(incarnation: 1, node: "n4", from: "n4")))
+    test.receive(.dead(Accusation(incarnation: 1, node: "n4", from: "n3")))
     test.receive(.leave(LeaveIntent(time: 3, node: "n4")))
     #expect(test.status("n4") == .left)
   }

@@ -127,7 +127,9 @@ struct LocalCommandRunnerTests {
       let script = Data("#!/no/such/interpreter\n".utf8)
       #expect(
         FileManager.default.createFile(atPath: "\(folder)/a", contents: script, attributes: [.posixPermissions: 0o700]))
-      #expect(await error(of: Command(program: "\(folder)/a"))?.reason == .notFound)
+      #expect(
+        await error(of: Command(program: "\(folder)/a"))?.reason
+          == .notStarted("its interpreter /no/such/interpreter is missing"))
     }
   }
 

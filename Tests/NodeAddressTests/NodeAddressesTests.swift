@@ -37,7 +37,7 @@ struct NodeAddressesTests {
   private static let taken = "10.0.0.99"
   private static let server = [
     "eth0 203.0.113.11 default", "eth1 10.0.0.11 10.0.0.50 \(taken) 169.254.1.1 fd00::11", "docker0 172.17.0.1",
-    "br-3f2a 172.18.0.1", "br-lan 192.168.1.2",
+    "br-3f2a 172.18.0.1", "br-lan 192.168.1.2", "lo 10.9.9.9", "nomad 172.26.64.1",
   ]
 
   static let layouts = [
@@ -85,11 +85,13 @@ struct NodeAddressesTests {
       seeds: ["10.0.0.11": "", "10.0.0.12": "10.0.0.11", "198.51.100.2": "203.0.113.11"], "10.0.0.11"),
     Layout(
       "Addresses that every machine has are no sign", server,
-      seeds: ["127.0.1.1": "", "172.17.0.1": "", "172.18.0.1": "", "169.254.1.1": ""], "203.0.113.11"),
+      seeds: [
+        "127.0.1.1": "", "172.17.0.1": "", "172.18.0.1": "", "169.254.1.1": "", "10.9.9.9": "", "172.26.64.1": "",
+      ], "203.0.113.11"),
     Layout("A bridge between machines is one", server, seeds: ["192.168.1.2": ""], "192.168.1.2"),
     Layout("Another node has the named address", server, seeds: [taken: ""], "203.0.113.11"),
     Layout(
-      "The entries also find the NAT in front of the machine", server, seeds: ["10.0.0.11": "", "198.51.100.7": ""],
+      "A NAT is in front of the machine", server, seeds: ["10.0.0.11": ""],
       advertise: "198.51.100.7", bound: "203.0.113.11", "198.51.100.7"),
     Layout("All seeds are on this machine, which has no network", [], seeds: ["127.0.0.1": "127.0.0.1"], "127.0.0.1"),
     Layout(

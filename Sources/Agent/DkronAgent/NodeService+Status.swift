@@ -86,12 +86,14 @@ extension NodeService: StatusSource {
   func joinStatus() async -> JoinStatus {
     let (node, membershipError, problems) = state.withLock { ($0.node, $0.membershipError, $0.problems.current) }
     let status = node?.status
+    // The usual hint would call it correct that this node is alone.
+    let isMissed: Bool = status?.phase == .alone && problems.contains { $0.kind == Problem.Kind.notListening.rawValue }
     return JoinStatus(
       node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),
       attempt: status?.attempt ?? 0,
       gaveUp: status.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
       peers: status?.liveMembers ?? 0, entries: status?.entries.map(JoinStatus.Entry.init) ?? [],
-      seeds: status?.seeds ?? "", hint: status?.hint, membershipError: membershipError,
+      seeds: status?.seeds ?? "", hint: isMissed ? nil : status?.hint, membershipError: membershipError,
       addressError: node?.addressMonitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [],
       problems: problems)
   }

@@ -29,7 +29,9 @@ struct AddressSelection {
   /// as for their routes, and then private addresses.
   var namedAddresses: [IPAddress] {
     let found = Set(seeds.addresses)
-    let own: [IPAddress] = interfaces.filter { $0.flags.contains(.up) && !Self.isOnEveryMachine($0) }
+    // All servers behind a load balancer may have its address on their loopback interface.
+    let cards: [NetworkInterface] = interfaces.filter { !$0.flags.contains(.loopback) }
+    let own: [IPAddress] = cards.filter { $0.flags.contains(.up) && !Self.isOnEveryMachine($0) }
       .sorted { rank($0) < rank($1) }.flatMap(\.assignedAddresses).map(\.ip)
     return own.filter { Self.isUsable($0) && found.contains($0) }.sorted {
       ($0.bitWidth, Self.rank($0)) < ($1.bitWidth, Self.rank($1))
@@ -56,11 +58,13 @@ struct AddressSelection {
     return []
   }
 
-  /// Returns whether an address is on the interface of another one, and in its subnet.
+  /// Returns whether an address is on the interface of another one, with the same subnet. A floating address usually
+  /// has a subnet of its own.
   private func isInSubnet(_ address: IPAddress, of other: IPAddress) -> Bool {
     interfaces.map(\.assignedAddresses).contains { addresses in
-      addresses.contains { $0.ip == address }
-        && addresses.contains { $0.ip == other && Subnet("\(other)/\($0.prefixLength)")?.contains(address) == true }
+      guard let length = addresses.first(where: { $0.ip == address })?.prefixLength else { return false }
+      return addresses.contains { $0.ip == other && $0.prefixLength == length }
+        && Subnet("\(other)/\(length)")?.contains(address) == true
     }
   }
 

@@ -30,8 +30,9 @@ package struct MissedSeeds: Sendable, Equatable {
 
   /// Returns the cause and the remedy. `isOwnNode` is false if the node is another program.
   package func message(isOwnNode: Bool) -> String {
-    let remedy: String = isOwnNode ? "set bind-addr to that address and restart the agent" : "let it listen there"
+    let remedy: String =
+      isOwnNode ? "set bind-addr to \(endpoints[0]) and restart the agent" : "let it listen at \(endpoints[0])"
     return "the entries find this machine at \(endpoints[0]), but \(isOwnNode ? "this node" : "the program") listens "
-      + "at \(listener), so no node can join it through that address; \(remedy), or correct the entries"
+      + "at \(listener), so other nodes cannot join through it; \(remedy), or correct the entries"
   }
 }

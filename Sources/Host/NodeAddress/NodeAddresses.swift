@@ -40,12 +40,11 @@ package struct NodeAddresses: Sendable {
 
     let port = bind.port ?? Self.defaultPort
     let listensOnAll: Bool = bind.isAllAddresses || bind.address?.isUnspecified == true
-    // If the entries find the address of a NAT, other nodes need no address of this machine.
-    let isFoundElsewhere: Bool = advertise.address.map(seeds.addresses.contains) ?? false
+    // With advertise-addr, the entries do not say to which address a NAT forwards.
     let selection = AddressSelection(
       interfaces: interfaces, seeds: seeds, source: source,
       isAvailable: {
-        listensOnAll || !isFoundElsewhere && !isTaken($0, port)
+        listensOnAll || advertise.address == nil && !isTaken($0, port)
       })
     if bind.isAllAddresses {
       boundAddress = interfaceAddresses.contains { $0.family == .v6 } ? .anyV6 : .anyV4

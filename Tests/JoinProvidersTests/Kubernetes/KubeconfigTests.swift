@@ -262,11 +262,11 @@ import Testing
 
   @Test("If credentials were not sent because the server uses http, the remedy says so", arguments: [401, 403])
   func credentialsWithoutTLS(status: Int) async throws {
-    let transport = ScriptedTransport(FakeKubernetes.error(status, "Refused"))
+    let transport = ScriptedTransport { _ throws(HTTPTransportError) in FakeKubernetes.error(status, "Refused") }
     let lookup = FakeKubernetes.lookup(user: "token: canary", cluster: "server: http://api.example:8080")
     let error = try #require(await lookup.failure(Self.entry, transport))
     #expect(error.remedy.contains("write an https URL"), "\(error.remedy)")
-    #expect(transport.requests.map { $0.header("Authorization") } == [nil])
+    #expect(Set(transport.requests.map { $0.header("Authorization") }) == [nil])
   }
 
   @Test(

@@ -101,6 +101,8 @@ extension Doctor {
             + "join that program with --membership sidecar")
       }
     }
+    // One wrong setting is one problem.
+    if diagnosis.problems.contains(where: { $0.kind == "address" }) { return [] }
     let missed = MissedSeeds(among: seeds, port: port, advertised: advertised, interfaces: interfaces) { listeners }
     if let missed { report(Problem.Kind.notListening.rawValue, missed.message(isOwnNode: own != nil)) }
     return missed?.endpoints ?? []

@@ -68,7 +68,9 @@ final class TunnelHandler: ChannelDuplexHandler {
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    if case .connecting = state { fail(error, context) } else { context.fireErrorCaught(error) }
+    guard case .connecting = state else { return context.fireErrorCaught(error) }
+    // After a reset, `channelInactive` names the proxy.
+    if error is IOError { context.close(promise: nil) } else { fail(error, context) }
   }
 
   func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {

@@ -7,8 +7,8 @@ package enum VirtualInterface: Sendable {
 
   private static let localPrefixes: [String] = [
     "antrea", "br-", "cali", "cbr", "cilium", "cni", "docker", "dummy", "flannel", "incusbr", "kube", "lxc", "lxdbr",
-    "nerdctl", "nodelocaldns", "ovn", "podman", "tunl", "vboxnet", "veth", "virbr", "vmnet", "vnet", "vxlan.calico",
-    "weave",
+    "nerdctl", "nodelocaldns", "nomad", "ovn", "podman", "tunl", "vboxnet", "veth", "virbr", "vmnet", "vnet",
+    "vxlan.calico", "weave",
   ]
   private static let tunnelPrefixes: [String] = [
     "genev", "nebula", "ovs", "tailscale", "tap", "tun", "vxlan", "wg", "zt",

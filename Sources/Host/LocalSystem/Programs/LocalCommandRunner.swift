@@ -26,7 +26,14 @@ public struct LocalCommandRunner: CommandRunner {
     case .success(let output): return output
     case _ where Task.isCancelled: reason = .cancelled
     case nil: reason = .timedOut(command.timeout)
-    case .failure(.program(let cause)): reason = cause
+    case .failure(.program(let cause)):
+      reason = cause
+      // Where there is no terminal at all, as under systemd, only its own words show that a program has missed one.
+      if ["/dev/tty", "terminal"].contains(where: { run.errors.contains($0.utf8) }) {
+        remedy =
+          "correct that problem; if it needs a terminal, which a lookup cannot give it, "
+          + ProgramFault.needsTerminal.remedy
+      }
     case .failure(.fault(let fault)): (reason, remedy) = (.notStarted(fault.cause), fault.remedy)
     case .failure(.shortage(let shortage)):
       shortage.note()

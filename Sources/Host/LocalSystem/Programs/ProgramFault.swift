@@ -44,8 +44,6 @@ struct ProgramFault: Sendable, Equatable {
 
   /// Returns why a program has failed with this standard error; nil if that speaks for itself. Blocks the thread.
   static func find(in path: String, errors: [UInt8]) -> ProgramFault? {
-    // Without a terminal, as under systemd, a program cannot open this file.
-    if errors.suffix(200).contains("/dev/tty".utf8) { return .needsTerminal }
     // `env` and shells start, and then take the carriage return for a part of a name or an option.
     let showsReturn: Bool = errors.contains(UInt8(ascii: "\r")) || errors.contains(#"\r"#.utf8)
     return showsReturn && head(of: path).map(hasWindowsLineEnd) == true ? .windowsLineEnds : nil
