@@ -17,14 +17,18 @@ package struct CertificateIndex: Sendable {
     package var description: String { Hex.encode(withUnsafeBytes(of: value.bigEndian, Array.init)) }
   }
 
-  private static let latest: Mutex<(digest: [UInt8], index: CertificateIndex)?> = Mutex(nil)
+  private static let latest: Mutex<(encodings: [[UInt8]], index: CertificateIndex)?> = Mutex(nil)
 
   private var certificates: [NameHash: [Certificate]] = [:]
 
   /// Reads a PEM text. Other blocks than certificates are ignored, and so are those without a readable subject.
   package init(pem: String) {
-    for block in PEMBlock.all(in: pem) where block.label.hasSuffix("CERTIFICATE") {
-      guard let der = block.bytes, let subject = Self.subject(of: der) else { continue }
+    self.init(Self.encodings(in: pem))
+  }
+
+  private init(_ encodings: [[UInt8]]) {
+    for der in encodings {
+      guard let subject = Self.subject(of: der) else { continue }
       let certificate = Certificate(der: der)
       if certificates[subject]?.contains(certificate) != true { certificates[subject, default: []].append(certificate) }
     }
@@ -33,11 +37,11 @@ package struct CertificateIndex: Sendable {
   /// Returns the index of a PEM text. It remembers only the last one, which the hosts of many regions share.
   package static func cached(pem: String) -> CertificateIndex {
     // The text itself is not kept, because the file may also contain a private key.
-    let digest: [UInt8] = Digest.sha256(Array(pem.utf8))
+    let encodings: [[UInt8]] = encodings(in: pem)
     return latest.withLock { latest in
-      if let latest, latest.digest == digest { return latest.index }
-      let index = CertificateIndex(pem: pem)
-      latest = (digest, index)
+      if let latest, latest.encodings == encodings { return latest.index }
+      let index = CertificateIndex(encodings)
+      latest = (encodings, index)
       return index
     }
   }
@@ -47,6 +51,10 @@ package struct CertificateIndex: Sendable {
 
   /// Returns the certificates that have one of these subjects.
   package func certificates(of subjects: [NameHash]) -> [Certificate] { subjects.flatMap { certificates[$0] ?? [] } }
+
+  private static func encodings(in pem: String) -> [[UInt8]] {
+    PEMBlock.all(in: pem).filter { $0.label.hasSuffix("CERTIFICATE") }.compactMap(\.bytes)
+  }
 
   private static func subject(of der: [UInt8]) -> NameHash? {
     guard let certificate = DER.elements(in: der[...]).first, let signed = DER.elements(in: certificate.content).first

@@ -30,8 +30,16 @@ package struct PEMBlock: Sendable {
   /// Returns the lines without the spaces at their ends. A bundle has thousands, so plain ones never become strings.
   private static func lines(of text: String) -> [ArraySlice<UInt8>] {
     var lines: [ArraySlice<UInt8>] = []
-    for line in Array(text.utf8).split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
-      if line.allSatisfy({ (0x20...0x7E).contains($0) }), line.first != 0x20, line.last != 0x20 {
+    let bytes: [UInt8] = Array(text.utf8) + [UInt8(ascii: "\n")]
+    var (start, isPrintable) = (0, true)
+    for (end, byte) in bytes.enumerated() where !(0x20...0x7E).contains(byte) {
+      guard byte == UInt8(ascii: "\n") else {
+        isPrintable = false
+        continue
+      }
+      defer { (start, isPrintable) = (end + 1, true) }
+      let line: ArraySlice<UInt8> = bytes[start..<end]
+      if isPrintable, line.first != 0x20, line.last != 0x20 {
         lines.append(line)
       } else {
         // A file that was appended to a bundle may begin with a byte order mark.

@@ -257,6 +257,6 @@ enum ListValue {
 
   /// Returns the text that `split` turns into these items.
   static func join(_ items: [String]) -> String {
-    items.map { $0.replacing("\\", with: "\\\\").replacing(",", with: "\\,") }.joined(separator: ",")
+    items.map { item in item.map { $0 == "\\" || $0 == "," ? "\\\($0)" : String($0) }.joined() }.joined(separator: ",")
   }
 }
