@@ -115,6 +115,27 @@ extension ProgramTests {
       }
     }
 
+    @Test("Long lists of names without an answer hold up no other entry")
+    func silentLists() async throws {
+      try await withSite { site in
+        let me = site.network["me"]
+        try await site.network.drop("udp dport 53", at: me)
+        let lists = try (1...3).map { list in
+          try site.program.write((1...100).map { "silent-\(list)-\($0).example\n" }.joined(), to: "list-\(list)")
+        }
+        let late = try site.program.write("", to: "late")
+        try await site.program.withAgent(
+          (lists + [late]).flatMap { ["--retry-join", "provider=file file=\($0) timeout=1s"] },
+          under: site.system("echo 10.5.5.6 late.example >>hosts"), on: me
+        ) { agent in
+          // The calls of the first attempt still have their threads.
+          try await agent.waitForLine(containing: "join failed")
+          try site.program.write("late.example\n", to: "late")
+          try await agent.waitForLine(containing: "10.5.5.6")
+        }
+      }
+    }
+
     @Test(
       "Entries whose name server is silent hold up no other one", arguments: ["", "10.77.0.1:80", "corp.example:80"])
     func silentNameServer(proxy: String) async throws {

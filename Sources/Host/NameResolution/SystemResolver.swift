@@ -1,7 +1,6 @@
 internal import Glibc
 public import JoinPrimitives
 public import LocalSystem
-internal import Synchronization
 
 /// Resolves names with `getaddrinfo`, like other programs on this machine.
 ///
@@ -16,33 +15,12 @@ public final class SystemResolver: NameResolver {
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
   package typealias Lookup = @Sendable (String, IPAddress.Family?) -> Answer
 
-  private struct Query: Hashable {
-    let name: String
-    let family: IPAddress.Family?
-  }
-
-  private struct State {
-    /// The callers that wait for each lookup, by their ID. A query has an entry until its lookup ends.
-    var callers: [Query: [Int: CheckedContinuation<Answer, Never>]] = [:]
-    var lastCallerID = 0
-  }
-
-  /// The way a new caller gets its answer.
-  private enum NextStep {
-    case startLookup, waitForLookup
-    case fail(NameResolutionError.Reason)
-  }
-
-  /// The maximum number of lookups that run or wait for a thread.
-  private static let maximumLookupCount = 4096
-  /// The maximum number of threads for each kind of lookup.
-  static var threadCount: Int { Share.resolverCalls.limit }
+  /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
+  static var threadCount: Int { max(3, Share.resolverCalls.limit * 5 / 4) }
 
   private let clock: any Clock<Duration>
   private let fallback: LongAnswerFallback?
-  private let lookup: Lookup
-  private let pools: [IPAddress.Family?: ThreadPool]
-  private let state = Mutex(State())
+  private let threads: [IPAddress.Family?: ResolverThreads]
 
   /// Creates a resolver that uses `getaddrinfo`.
   package convenience init() {
@@ -57,8 +35,9 @@ public final class SystemResolver: NameResolver {
   package init(clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup) {
     self.clock = clock
     fallback = dns.map { LongAnswerFallback(dns: $0, clock: clock) }
-    self.lookup = lookup
-    pools = [nil: ThreadPool(limit: threads), .v4: ThreadPool(limit: threads), .v6: ThreadPool(limit: threads)]
+    self.threads = [nil, .v4, .v6].reduce(into: [:]) { all, family in
+      all[family] = ResolverThreads(count: threads) { lookup($0, family) }
+    }
   }
 
   /// Returns the addresses of a name without duplicates, alternating between IPv4 and IPv6.
@@ -66,12 +45,10 @@ public final class SystemResolver: NameResolver {
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
     do {
-      let query: Query = Query(name: name, family: family)
+      @Sendable func system() async -> Answer { await threads[family]?.answer(for: name) ?? .failure(.notFound) }
       let answer: Answer? = try await withTimeLimit(timeout, clock: clock) {
-        guard family == nil, let fallback = self.fallback, let name = DNSName(name) else {
-          return await self.answer(to: query)
-        }
-        return await fallback.addresses(of: name, timeout: timeout) { await self.answer(to: query) }
+        guard family == nil, let fallback = self.fallback, let name = DNSName(name) else { return await system() }
+        return await fallback.addresses(of: name, timeout: timeout, system: system)
       }
       return Self.interleaved(try (answer ?? .failure(.timedOut)).get())
     } catch {
@@ -79,58 +56,6 @@ public final class SystemResolver: NameResolver {
       if case .failed(let cause) = reason { Shortage(cause: cause)?.note() }
       throw NameResolutionError(name: name, reason: reason)
     }
-  }
-
-  /// Returns the answer of the running lookup for this query, or starts a new lookup.
-  private func answer(to query: Query) async -> Answer {
-    let id = state.withLock { state in
-      state.lastCallerID += 1
-      return state.lastCallerID
-    }
-    return await withTaskCancellationHandler {
-      await withCheckedContinuation { caller in
-        switch state.withLock({ Self.add(caller, id: id, for: query, to: &$0) }) {
-        case .startLookup: startLookup(for: query)
-        case .waitForLookup: break
-        case .fail(let reason): caller.resume(returning: .failure(reason))
-        }
-      }
-    } onCancel: {
-      state.withLock { $0.callers[query]?.removeValue(forKey: id) }?.resume(returning: .failure(.cancelled))
-    }
-  }
-
-  private static func add(
-    _ caller: CheckedContinuation<Answer, Never>, id: Int, for query: Query, to state: inout State
-  ) -> NextStep {
-    if Task.isCancelled { return .fail(.cancelled) }
-    let isRunning = state.callers[query] != nil
-    if !isRunning, state.callers.count >= maximumLookupCount { return .fail(.busy) }
-    state.callers[query, default: [:]][id] = caller
-    return isRunning ? .waitForLookup : .startLookup
-  }
-
-  private func startLookup(for query: Query) {
-    do throws(Shortage) {
-      try pools[query.family]?.submit { self.runLookup(for: query) }
-    } catch {
-      send(.failure(.failed(error.cause)), toCallersOf: query)
-    }
-  }
-
-  /// Looks up a name and answers all callers. Does nothing if they have all been cancelled.
-  private func runLookup(for query: Query) {
-    let hasCallers = state.withLock { state in
-      if state.callers[query]?.isEmpty == false { return true }
-      state.callers[query] = nil
-      return false
-    }
-    if hasCallers { send(lookup(query.name, query.family), toCallersOf: query) }
-  }
-
-  private func send(_ answer: Answer, toCallersOf query: Query) {
-    let callers = state.withLock { $0.callers.removeValue(forKey: query) } ?? [:]
-    for caller in callers.values { caller.resume(returning: answer) }
   }
 
   /// Removes duplicates, and alternates between the families. The family of the first address stays first.

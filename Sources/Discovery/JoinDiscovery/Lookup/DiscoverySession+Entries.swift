@@ -5,9 +5,8 @@ import Synchronization
 extension DiscoverySession {
   /// The maximum number of hosts in the result of one template.
   static let templateHostLimit = 64
-  /// The maximum number of hosts of one entry that are looked up at the same time. All entries share the threads of the
-  /// system's resolver, so one entry gets half of them.
-  private static var concurrentHostLimit: Int { max(8, Share.resolverCalls.limit / 2) }
+  /// The maximum number of hosts of one entry that are looked up at the same time.
+  private static let concurrentHostLimit: Int = 64
 
   /// Returns the lookup of an entry, ready to run. It reads `@file:` and `@env:` references when it runs, except those
   /// in `timeout=` and `max=`, which are read here.

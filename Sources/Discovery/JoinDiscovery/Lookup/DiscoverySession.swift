@@ -72,7 +72,9 @@ public struct DiscoverySession: Sendable {
     var error: DiscoveryError? = await ShortageObserver.$current.withValue(shortages) {
       await PartialResults.$current.withValue(partial) {
         await PageGate.$current.withValue(gate) {
-          await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+          await HostLookup.$entry.withValue(entry.hashValue) {
+            await runUntilDeadline(lookup, timeLimit: timeLimit, collector: collector, report: report)
+          }
         }
       }
     }

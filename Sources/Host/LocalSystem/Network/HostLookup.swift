@@ -14,6 +14,9 @@ package struct HostLookup: Sendable {
     let result: Result<[IPAddress], NameResolutionError>
   }
 
+  /// Identifies the entry that the current task looks up, so that a resolver can be fair to all entries.
+  @TaskLocal package static var entry: Int?
+
   private let resolver: any NameResolver
   private let clock: any Clock<Duration>
 
