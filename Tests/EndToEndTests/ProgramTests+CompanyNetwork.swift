@@ -99,6 +99,19 @@ extension ProgramTests {
       }
     }
 
+    @Test(
+      "A request with a body also names the certificate that was refused",
+      arguments: ["", "corp.example:80", "https://cloud.example", "https://corp.example:444"])
+    func refusalWithBody(proxy: String) async throws {
+      try await withSite { site in
+        let result = try await site.program.run(
+          ["discover", "provider=aws region=us-east-1 tag.role=server endpoint=\(company)"], under: site.system(),
+          on: site.network["me"],
+          variables: ["HTTPS_PROXY": proxy, "AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "unused-key"])
+        #expect(result.errors.contains("corp.example:444 has a certificate that is not trusted"))
+      }
+    }
+
     @Test("Without the last message of TLS, a response without a length is accepted, and one that is too short is not")
     func missingLength() async throws {
       try await withSite { site in

@@ -6,15 +6,16 @@ import NIOSSL
 import NIOTLS
 
 /// Follows the TLS handshake of one connection: limits its time, has the certificates verified, and says why it failed.
-final class HandshakeHandler: ChannelInboundHandler {
+final class HandshakeHandler: ChannelDuplexHandler {
   typealias InboundIn = NIOAny
+  typealias OutboundIn = NIOAny
 
   private let connector: TLSConnector
   private var context: ChannelHandlerContext?
   private var timer: Scheduled<Void>?
   private var verification: Task<Void, Never>?
-  /// Why the certificates were refused. NIOSSL reports only that they were.
-  private var refusal: (any Error)?
+  /// The first error. Of refused certificates, NIOSSL reports only that they were refused.
+  private var failure: (any Error)?
 
   init(for connector: TLSConnector) {
     self.connector = connector
@@ -38,9 +39,16 @@ final class HandshakeHandler: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     // Many servers close without the last message of TLS. As for curl and Go, HTTP decides whether the body is whole.
-    if refusal == nil, error as? NIOSSLError == .uncleanShutdown { return }
+    if failure == nil, error as? NIOSSLError == .uncleanShutdown { return }
     let isOfTLS: Bool = error is NIOSSLError || error is BoringSSLError
-    context.fireErrorCaught(refusal ?? (isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error))
+    report(isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error)
+  }
+
+  /// A request with a body ends with the error of its last write, which would only say that the connection is closed.
+  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+    context.write(data).assumeIsolated().whenComplete { [self] result in
+      promise?.completeWith(result.mapError { failure ?? $0 })
+    }
   }
 
   /// Verifies the certificates on another thread, since that reads files. The peer is not to blame for this time.
@@ -54,7 +62,7 @@ final class HandshakeHandler: ChannelInboundHandler {
       switch result {
       case .success: verdict.succeed(.certificateVerified)
       case .failure(let error):
-        refusal = error
+        failure = error
         verdict.succeed(.failed)
       }
     }
@@ -63,10 +71,16 @@ final class HandshakeHandler: ChannelInboundHandler {
     }
   }
 
+  private func report(_ error: any Error) {
+    let first: any Error = failure ?? error
+    failure = first
+    context?.fireErrorCaught(first)
+  }
+
   private func startTimer() {
     timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(connector.timeout)) { [self] in
       let problem: String = "did not finish the TLS handshake within \(GoDuration.format(connector.timeout))"
-      context?.fireErrorCaught(HTTPTransportError(.timedOut, "\(connector.peer.label) \(problem)", cause: .stalled))
+      report(HTTPTransportError(.timedOut, "\(connector.peer.label) \(problem)", cause: .stalled))
       context?.close(promise: nil)
     }
   }
