@@ -58,9 +58,14 @@ struct JoinTests {
     #expect(second.nodes.map(\.name) == ["local"] && second.isJoin)
   }
 
-  @Test("A node that leaves before the seed has replied to its join still tells the members that it has left")
-  func leaveWhileJoining() throws {
-    var test = try announceNode { $0.step(.leave) }
+  @Test(
+    "A node that leaves before the seed has replied to its join still tells the members that it has left",
+    arguments: [false, true])
+  func leaveWhileJoining(isCancelled: Bool) throws {
+    var test = try announceNode { test in
+      if isCancelled { test.step(.cancelJoin(Self.id)) }
+      test.step(.leave)
+    }
     test.advance(by: .seconds(4))
     let leaveMessage = PacketMessage.dead(Accusation(incarnation: 1, node: "local", from: "local"))
     #expect(test.sent.contains { $0.message == leaveMessage && $0.to == Self.seed })

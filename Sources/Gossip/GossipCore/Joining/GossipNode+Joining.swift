@@ -72,6 +72,15 @@ extension GossipNode {
     emit(.joinFinished(id, result))
   }
 
+  /// Ends a join, unless the seed has the state of this node and has not replied. The seed then lists this node, which
+  /// needs the reply to tell any member of a leave.
+  mutating func cancelJoin(_ id: JoinID) {
+    for stream in streams.outgoing.values where stream.hasAnnouncedNode {
+      if case .joinAnnounce(id) = stream.purpose { return }
+    }
+    removeJoin(id)
+  }
+
   /// Removes a join with its timers and streams.
   mutating func removeJoin(_ id: JoinID) {
     guard joins.removeValue(forKey: id) != nil else { return }

@@ -11,7 +11,7 @@ package enum GossipInput: Sendable {
 
   /// Join the cluster of a seed. The result is the effect `joinFinished` or `joinPostponed`.
   case join(JoinID, PeerAddress, JoinTerms = JoinTerms())
-  /// End a join without a result.
+  /// Ends a join without a result. One that waits for the reply to its announcement runs to its end.
   case cancelJoin(JoinID)
   /// Leave the cluster and stop. The effect `left` follows.
   case leave

@@ -77,7 +77,7 @@ package struct GossipNode: Sendable {
     case .stream(let id, let event): handle(event, of: id)
     case .deadlineReached: break
     case .join(let id, let seed, let terms): beginJoin(id, seed, terms)
-    case .cancelJoin(let id): removeJoin(id)
+    case .cancelJoin(let id): cancelJoin(id)
     case .leave: beginLeave()
     case .changeAddress(let address): changeAddress(to: address)
     case .setTags(let tags): setTags(tags)
