@@ -228,6 +228,12 @@ let package = Package(
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
 
+    Folder.testSupport.library(
+      "JoinSimulation",
+      [
+        "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "RetryJoin",
+        "SeedDialing", "SidecarMembership", "SimulationKit", hashTree,
+      ]),
     Folder.testSupport.library("SimulationKit", ["GossipCore", "JoinMembership", "JoinPrimitives", heap]),
     Folder.testSupport.library(
       "JoinTestKit",
@@ -266,6 +272,7 @@ let package = Package(
       ],
       fixtures: true
     ),
+    tests("JoinSimulation", ["JoinSimulation"]),
     tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
     tests("StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership"]),
     tests("MessagePack", ["JoinPrimitives", "JoinTestKit", "MessagePack"]),
@@ -342,6 +349,9 @@ if tools != nil {
   package.targets += [
     .executableTarget(
       name: "simulate", dependencies: ["GossipCore", "SimulationKit"], path: "Benchmarks/Simulate",
+      swiftSettings: strict),
+    .executableTarget(
+      name: "simulate-clusters", dependencies: ["JoinSimulation"], path: "Benchmarks/SimulateClusters",
       swiftSettings: strict),
     .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
     .executableTarget(

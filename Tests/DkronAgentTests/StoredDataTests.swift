@@ -1,6 +1,7 @@
 import Foundation
 import GossipCore
 import JoinDiscovery
+import JoinMembership
 import JoinPrimitives
 import JoinProviders
 import JoinTestKit
@@ -56,9 +57,9 @@ struct StoredDataTests {
         ).load()
       }
       let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
-      let names = SavedNames(stored.contains("names") ? ["peer": Int64(written)] : [:], at: Int64(written))
-      #expect(same == .peers([Seed(.loopbackV4, port: 8947)], names: names))
-      #expect(other == .discarded(reason: "the file belongs to another configuration or machine"))
+      #expect(same.seeds == [Seed(.loopbackV4, port: 8947)] && same.objection == nil)
+      #expect(same.memory.names.times == (stored.contains("names") ? ["peer": -3600] : [:]))
+      #expect(other == .init(objection: "the file belongs to another configuration or machine"))
     }
   }
 

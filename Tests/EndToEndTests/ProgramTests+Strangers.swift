@@ -30,9 +30,9 @@ extension ProgramTests {
     }
 
     @Test(
-      "Two clusters stay apart until an operator joins them, or a server fails", arguments: ["sidecar", "gossip"],
+      "Two clusters stay apart until an operator joins them, also if a server fails", arguments: ["sidecar", "gossip"],
       [true, false])
-    func twoClusters(membership: String, onRequest: Bool) async throws {
+    func twoClusters(membership: String, isWhole: Bool) async throws {
       try await NetworkNamespaces.with("b1", "b2", "g1", "g2") { network in
         let agents = try servers(on: network.hosts, expect: 2)
         let own = [
@@ -44,7 +44,8 @@ extension ProgramTests {
           try await Program.with { program in
             let list = try program.write("\(agents[1].address)", to: "list")
             let flags = ["--retry-join", "provider=file file=\(list)", "--rejoin-interval", "1s"]
-            try await program.withAgent((membership == "gossip" ? own : Self.sidecar) + flags, on: network["b1"]) {
+            let kind = membership == "gossip" ? own : Self.sidecar
+            try await program.withAgent(kind + flags, on: network["b1"]) {
               agent in
               try await agent.waitForLine(containing: "joined attempt=")
               try program.write(agents[1...].map { "\($0.address)\n" }.joined(), to: "list")
@@ -54,15 +55,23 @@ extension ProgramTests {
               try await eventually("the status names both") {
                 try await program.ask("join-status").output.contains(remedy)
               }
-              if onRequest { try await agent.waitForLine(containing: "problem began kind=other_cluster") }
+              if isWhole { try await agent.waitForLine(containing: "problem began kind=other_cluster") }
               for green in agents[2...] { #expect(try await green.members().count == 2) }
-              if onRequest {
-                #expect(try await program.ask("join", "\(agents[2].seed.endpoint)").status == .code(0))
-                try await agent.waitForLine(containing: "clusters merged")
-                try await agent.waitForLine(containing: "problem ended kind=other_cluster")
-              } else {
+              if !isWhole {
                 processes[1].send(SIGKILL)
+                try await agents[0].waitFor("b2", "failed")
+                try await eventually("a check after the failure") {
+                  let status = try await program.ask("join-status").output
+                  return status.contains("1 refused") && status.contains(remedy)
+                }
+                let doctor = try await program.run(
+                  ["doctor", "--data-dir", "data", "--node-name", "me"] + kind + flags, on: network["b1"])
+                #expect(doctor.output.contains("other cluster"), "\(doctor)")
+                #expect(try await agents[2].members().count == 2)
               }
+              #expect(try await program.ask("join", "\(agents[2].seed.endpoint)").status == .code(0))
+              try await agent.waitForLine(containing: "clusters merged")
+              if isWhole { try await agent.waitForLine(containing: "problem ended kind=other_cluster") }
               try await agents[3].waitFor("b1", "alive")
             }
           }

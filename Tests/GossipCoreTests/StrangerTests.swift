@@ -1,4 +1,5 @@
 import JoinMembership
+import JoinTestKit
 import Testing
 
 @testable import GossipCore
@@ -8,6 +9,8 @@ struct StrangerTests {
   private static let serf = SerfMessage.state(SerfState(time: 1, eventTime: 1, queryTime: 1)).encoded
   private static let tags = ["role": "dkron", "server": "true", "expect": "3", "port": "6868"]
   private var test = TestNode()
+  /// The names to which no node answers.
+  private var silent: Set<String> = []
 
   private func cluster(_ hosts: ClosedRange<UInt8>, tags: [String: String] = tags) throws -> PushPull {
     let nodes = try hosts.map { host in
@@ -21,10 +24,17 @@ struct StrangerTests {
   /// Begins a join, and lets the seed answer the read. Returns the stream on which the node announces itself, if any.
   private mutating func read(_ state: PushPull, at host: UInt8, _ terms: JoinTerms = JoinTerms()) throws -> StreamID? {
     test.step(.join(JoinID(UInt64(host)), TestNode.peerAddress(host), terms))
-    let read = try #require(test.openedStreams.last).id
     test.effects = []
-    test.step(.stream(read, .message(.pushPull(state))))
-    return test.openedStreams.first?.id
+    while let (id, stream) = test.node.streams.outgoing.max(by: { $0.key.number < $1.key.number }) {
+      switch stream.purpose {
+      case .joinRead: test.step(.stream(id, .message(.pushPull(state))))
+      case .joinPing(_, let node):
+        test.step(.stream(id, silent.contains(node.name) ? .closed : .message(.ack(Ack(sequence: 0)))))
+      case .joinAnnounce(JoinID(UInt64(host))): return id
+      default: return nil
+      }
+    }
+    return nil
   }
 
   private var reason: String {
@@ -52,8 +62,8 @@ struct StrangerTests {
   }
 
   @Test(
-    "A second cluster with its own servers is joined only on request, or if it knows a saved name",
-    arguments: [(JoinTerms(), false), (JoinTerms(source: .command), true), (JoinTerms(savedNames: ["n12"]), true)])
+    "A second cluster with its own servers is joined only on request",
+    arguments: [(JoinTerms(), false), (JoinTerms(source: .command), true), (JoinTerms(savedNames: ["n12"]), false)])
   mutating func twoClusters(terms: JoinTerms, isJoined: Bool) throws {
     _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
     let announcement = try read(cluster(11...13), at: 11, terms)
@@ -62,11 +72,33 @@ struct StrangerTests {
     #expect(test.logEvents.count { if case .clustersMerged = $0 { true } else { false } } == (isJoined ? 1 : 0))
   }
 
-  @Test("After a server has failed, the other cluster is joined")
-  mutating func failedServer() throws {
+  @Test("Other servers are joined only after all own ones have failed", arguments: 1...3)
+  mutating func failedServers(count: Int) throws {
     _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
-    test.receive(.dead(Accusation(incarnation: 1, node: "n4", from: "n3")))
-    #expect(try read(cluster(11...13), at: 11) != nil)
+    for name in ["n2", "n3", "n4"].prefix(count) {
+      test.receive(.dead(Accusation(incarnation: 1, node: name, from: "x")))
+    }
+    #expect((try read(cluster(11...13), at: 11) != nil) == (count == 3))
+  }
+
+  @Test(
+    "No dead server, starting Dkron or other product is handed on",
+    arguments: [
+      (tags, "the server 'n2' at 10.0.0.2:8946 is listed as alive"),
+      (["role": "dkron", "version": "4"], "lacks the tag port"),
+      (["role": "node", "vsn": "2"], "a node of Consul, not of Dkron"),
+    ])
+  mutating func handedOn(tags: [String: String], cause: String) throws {
+    _ = try test.receiveOnStream(.pushPull(cluster(2...2)))
+    silent = ["n2"]
+    #expect(try read(cluster(11...11, tags: tags), at: 11) == nil)
+    #expect(reason.contains(cause))
+  }
+
+  @Test("Agents that only share Dkron's role join each other")
+  mutating func sharedRole() throws {
+    test.step(.setTags(["role": "dkron"]))
+    #expect(try read(cluster(11...11, tags: ["role": "dkron"]), at: 11) != nil)
   }
 
   @Test("Two joins at the same time do not unite two clusters")
@@ -87,14 +119,7 @@ struct StrangerTests {
     var terms = JoinTerms()
     terms.mayPostpone = true
     #expect((try read(cluster(11...last), at: 11, terms) == nil) == (last == 12))
-    #expect(test.effects.contains(.joinPostponed(JoinID(11), SeedRank(isFamiliar: false, servers: 2))) == (last == 12))
-  }
-
-  @Test("After a restart, so does a cluster that knows no saved name", arguments: ["n2", "n12"])
-  mutating func restarted(savedName: String) throws {
-    var terms = JoinTerms(savedNames: [savedName])
-    terms.mayPostpone = true
-    #expect((try read(cluster(11...13), at: 11, terms) == nil) == (savedName == "n2"))
+    #expect(reason.hasPrefix("other seeds are read first") == (last == 12))
   }
 
   // MARK: - Names

@@ -1,5 +1,4 @@
 import Foundation
-import HashTreeCollections
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -32,7 +31,7 @@ struct PeersFileTests {
   @Test("Stored peers are read as seeds, and only the owner may read the file")
   func roundTrip() throws {
     try withFolder {
-      #expect(file().load() == .absent)
+      #expect(file().load() == .init())
       try file().store(peers)
       #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
       let attributes = try FileManager.default.attributesOfItem(atPath: file().path)
@@ -47,7 +46,7 @@ struct PeersFileTests {
   func names(name: String) throws {
     try withFolder {
       try file(name).store(peers)
-      #expect(file("web-1").load() == .absent)
+      #expect(file("web-1").load() == .init())
       #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path()) == ["join"])
       #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path() + "/join").count == 1)
     }
@@ -58,14 +57,13 @@ struct PeersFileTests {
     try withFolder {
       try file().store(peers)
       #expect(
-        file(fingerprint: "other").load()
-          == .discarded(reason: "the file belongs to another configuration or machine"))
+        file(fingerprint: "other").load().objection == "the file belongs to another configuration or machine")
       clock.advance(by: .seconds(72 * 3600))
       #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
       clock.advance(by: .seconds(1))
-      #expect(file().load() == .discarded(reason: "the file is older than 72 hours"))
+      #expect(file().load().objection == "the file is older than 72 hours")
       clock.advance(by: .seconds(-80 * 3600))
-      #expect(file().load() == .discarded(reason: "the time in the file is in the future"))
+      #expect(file().load().objection == "the time in the file is in the future")
     }
   }
 
@@ -75,10 +73,10 @@ struct PeersFileTests {
       try file().store(peers)
       for text in ["", "{", "[]", #"{"version":1}"#] {
         try text.write(toFile: file().path, atomically: false, encoding: .utf8)
-        #expect(file().load() == .discarded(reason: "the file is invalid"), "\(text)")
+        #expect(file().load().objection == "the file is invalid", "\(text)")
       }
-      try String(repeating: " ", count: 2 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
-      #expect(file().load() == .discarded(reason: "\(file().path) is larger than 1048576 bytes"))
+      try String(repeating: " ", count: 3 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
+      #expect(file().load().objection == "\(file().path) is larger than 2097152 bytes")
     }
   }
 
@@ -90,7 +88,7 @@ struct PeersFileTests {
       let text = #"{"version":2,"fingerprint":"\#(fingerprint)","written":\#(written),"peers":["10.0.0.2:8946"]}"#
       try text.write(toFile: file().path, atomically: false, encoding: .utf8)
       let reason = written < 0 ? "the file is older than 72 hours" : "the time in the file is in the future"
-      #expect(file().load() == .discarded(reason: reason))
+      #expect(file().load().objection == reason)
     }
   }
 
@@ -102,20 +100,6 @@ struct PeersFileTests {
         keys: [])
     }
     #expect(digests[0].earlier == digests[1].earlier && digests[0].current != digests[1].current)
-  }
-
-  @Test("Of a large cluster, 128 peers are stored")
-  func peerLimit() throws {
-    try withFolder {
-      let peers = TreeDictionary(
-        uniqueKeysWithValues: (0..<200).map { (Seed.host(UInt8($0), port: 1).endpoint, ["\($0)"]) })
-      try file().store(PeersFile.selection(of: peers))
-      guard case .peers(let seeds, let names) = file().load() else {
-        Issue.record("the file was discarded")
-        return
-      }
-      #expect(seeds.count == 128 && Set(names.times.keys) == Set(seeds.compactMap { peers[$0.endpoint]?.first }))
-    }
   }
 
   @Test("If lookups fail, the saved peers are read once in the attempt, and dialed")
@@ -165,59 +149,49 @@ struct PeersFileTests {
     #expect(other.exhaustion?.attempts == 1)
   }
 
-  @Test("The file is written every ten minutes, even if the members are the same")
-  func sameMembers() async throws {
-    defer { try? FileManager.default.removeItem(at: folder) }
-    let writerClock = ManualClock()
-    let writer = PeersFileStore(file: file(), logger: LogCapture().logger)
-    let (updates, input) = AsyncStream.makeStream(of: [HostPort: String].self)
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { await writer.write(updates, on: writerClock) }
-      input.yield(peers)
-      try await writerClock.waitForSleepers(count: 2)
+  @Test("Servers and strangers outlast other entries, but neither another label nor three days")
+  func memory() throws {
+    try withFolder {
+      func file(entry: String, label: String = "") throws -> PeersFile {
+        let fingerprint = PeersFile.Fingerprint(
+          entries: [try JoinEntry.parse(entry)], registry: ProviderRegistry([]), environment: [:], label: label,
+          machine: "", keys: [])
+        return PeersFile(
+          dataDirectory: folder.path(), nodeName: "a", files: LocalFileSystem(), fingerprint: { fingerprint },
+          wallClock: clock)
+      }
+      var memory = ClusterMemory()
+      _ = memory.observe(Census(local: .server(1), others: LiveMembers(among: [.server(2), .server(3)])), at: 0)
+      memory.learn(from: .refusal(of: [.server(11), .worker(12)]), at: 0)
+      try file(entry: "a").store(memory, at: 0)
+      #expect(try file(entry: "a").load().memory == memory && memory.servers.all.count == 3)
+      memory.peers = []
+      #expect(try file(entry: "b").load().memory == memory)
+      #expect(try file(entry: "a", label: "x").load().memory == ClusterMemory())
       clock.advance(by: .seconds(72 * 3600 + 1))
-      #expect(file().load() == .discarded(reason: "the file is older than 72 hours"))
-      writerClock.advance(by: .seconds(10))
-      writerClock.advance(by: PeersFileStore.longestInterval)
-      try await writerClock.waitForSleepers(count: 2)
-      #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
-      group.cancelAll()
+      #expect(try file(entry: "a").load().memory == ClusterMemory())
     }
   }
 
-  @Test("Names stay after their members have gone, also over a restart, and end after three days")
-  func savedNames() throws {
+  @Test("Of nodes that come and go, the newest stay, and the longest names still fit into the file")
+  func limits() throws {
     try withFolder {
-      try file().store(peers)
-      let store = PeersFileStore(file: file(), logger: LogCapture().logger)
-      store.readNames()
-      clock.advance(by: .seconds(72 * 3600))
-      store.remember(["c", "d"])
-      #expect(store.savedNames == ["b", "c", "d"])
-      clock.advance(by: .seconds(1))
-      #expect(store.savedNames == ["c", "d"])
-    }
-  }
-
-  @Test("A file that could not be read at the start gives its names together with its peers")
-  func lateNames() throws {
-    try withFolder {
-      let store = PeersFileStore(file: file(), logger: LogCapture().logger)
-      store.readNames()
-      try file().store(peers)
-      #expect(store.read().count == 2 && store.savedNames == ["b", "c"])
-    }
-  }
-
-  @Test("Of members that come and go, the newest names stay, and the longest still fit into the file")
-  func nameLimit() throws {
-    try withFolder {
-      var names = SavedNames()
-      let all = (1000..<3000).map { "\($0)" + String(repeating: "\u{1}", count: 508) }
-      for (age, name) in all.enumerated() { names.add([name, name + "x"], at: file().now - 2000 + Int64(age)) }
-      #expect(names.names(at: file().now) == Set(all.suffix(256)))
-      try file().store(peers.keys, names: names)
-      #expect(file().load() == .peers([.host(2, port: 8946), .host(3, port: 9000)], names: names))
+      let padding = String(repeating: "\u{1}", count: 500)
+      func member(_ number: Int, isServer: Bool = true) -> Member {
+        let tags = ["role": "dkron", "server": "\(isServer)", "region": padding]
+        return Member(name: "\(number)\(padding)", address: .loopbackV4, port: UInt16(number), tags: tags)
+      }
+      var memory = ClusterMemory()
+      for number in 1...300 {
+        let others = [member(number)] + (number < 300 ? [] : (3000..<3200).map { member($0, isServer: false) })
+        _ = memory.observe(Census(local: member(999), others: LiveMembers(among: others)), at: Int64(number - 300))
+        memory.learn(
+          from: .refusal(of: [member(1000 + number), member(2000 + number, isServer: false)]), at: Int64(number - 300))
+      }
+      #expect([memory.servers, memory.strangers, memory.strangeWorkers].map(\.all.count) == [64, 64, 64])
+      #expect(memory.peers.count == 128 && memory.names.all.count == 256 && memory.strangers.all.last?.port == 1237)
+      try file().store(memory, at: 0)
+      #expect(file().load().memory == memory)
     }
   }
 
@@ -228,10 +202,10 @@ struct PeersFileTests {
     loop.send(.lookupFinished(0, Self.failure), answersSavedPeers: false)
     loop.send(.savedPeers([seed]))
     loop.fire(.gather)
-    #expect(loop.machine.seeds.isOnlySaved(seed) && loop.machine.expectsSeeds)
+    #expect(loop.terms(seed).source == .memory && loop.machine.expectsSeeds)
     loop.finish([seed], .failed(reason: "a stranger"))
     loop.answer(1, [.host(2)])
-    #expect(loop.dials == [[seed], [seed]] && !loop.machine.seeds.isOnlySaved(seed) && !loop.machine.expectsSeeds)
+    #expect(loop.dials == [[seed], [seed]] && loop.terms(seed).source == .entry && !loop.machine.expectsSeeds)
     loop.finish([seed], .joined(name: "b"))
     #expect(loop.phase == .joined)
   }
@@ -256,13 +230,13 @@ struct PeersFileTests {
 
 extension PeersFile {
   func store(_ peers: [HostPort: String]) throws {
-    var names = SavedNames()
-    names.add(peers.values, at: now)
-    try store(peers.keys, names: names)
+    var memory = ClusterMemory()
+    memory.peers = Set(peers.keys)
+    memory.names.add(peers.values.map { ($0, 0) })
+    try store(memory, at: 0)
   }
 
-  /// The addresses in the file; nil if it cannot be used.
-  var seeds: [Seed]? { if case .peers(let seeds, _) = load() { seeds } else { nil } }
+  var seeds: [Seed] { load().seeds }
 }
 
 extension PeersFile.Fingerprint {

@@ -157,7 +157,7 @@ extension TestLoop {
 
   private var isPassive: Bool { if case .joined(let joined) = machine.phase { joined.isPassive } else { false } }
   private var isChecking: Bool {
-    if case .joined(let joined) = machine.phase { joined.checkStart != nil } else { false }
+    if case .joined(let joined) = machine.phase { joined.check.isActive } else { false }
   }
 
   /// The first entry whose lookup runs.

@@ -235,7 +235,7 @@ struct RetryJoinServiceTests {
         #expect(driver.dials.count == attempt)
         clock.advance(by: try #require(service.status.nextAttempt) + .milliseconds(1))
       }
-      let line = "dialing saved peers file=\(file.path) count=1 | an entry cannot be looked up"
+      let line = "dialing saved peers file=\(file.path) count=1 | the entries have brought no member"
       #expect(log.texts(.info).count { $0 == line } == 1)
       #expect(log.texts(.debug).count { $0 == line } >= 4)
     }

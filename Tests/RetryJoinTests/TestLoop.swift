@@ -15,7 +15,8 @@ struct TestLoop {
     _ entries: [String] = ["a"], _ configuration: RetryJoinConfiguration = RetryJoinConfiguration(), seed: UInt64 = 1
   ) {
     machine = RetryJoinStateMachine(
-      entries: entries.map(LoopEntry.init(text:)), configuration: configuration, seed: seed, now: now)
+      entries: entries.map(LoopEntry.init(text:)), configuration: configuration, checksSeeds: true, seed: seed, now: now
+    )
   }
 
   /// Returns a loop that has started and knows this node.
@@ -84,6 +85,22 @@ struct TestLoop {
     for seed in seeds { send(.seedOutcome(SeedOutcome(seed: seed, result: result))) }
   }
 
+  /// Ends the dial of a seed that has to wait.
+  mutating func hold(_ seed: Seed, _ obstacle: JoinObstacle, rank: SeedRank? = nil) {
+    var verdict = JoinVerdict(.wait(obstacle), name: "seed", rank: rank)
+    if obstacle == .unreadSeeds { verdict.pause = .seconds(10) }
+    send(.seedOutcome(SeedOutcome(seed: seed, result: obstacle.result()), verdict))
+  }
+
+  /// Reports the other live members of the server at host 1.
+  mutating func list(_ others: [Member]) {
+    let live = LiveMembers(among: others)
+    send(.census(Census(local: .server(1), others: live)))
+    send(.members(live: live.count, at: live.endpoints))
+  }
+
+  func terms(_ seed: Seed) -> JoinTerms { machine.terms(for: seed, at: now) }
+
   /// Returns the indices of the entries whose lookups these actions start.
   func lookups(in actions: [RetryJoinAction]) -> [Int] {
     actions.compactMap { if case .startLookup(let index) = $0 { index } else { nil } }
@@ -141,6 +158,24 @@ extension Seed {
   /// Returns a seed with the address 10.0.0.`number`.
   static func host(_ number: UInt8, port: UInt16? = nil, isReady: Bool = true) -> Seed {
     Seed(IPAddress(bytes: [10, 0, 0, number]) ?? .loopbackV4, port: port, isReady: isReady)
+  }
+}
+
+extension Member {
+  static func worker(_ host: UInt8, tags: [String: String] = ["role": "dkron"]) -> Member {
+    Member(name: "n\(host)", address: Seed.host(host).address, port: 8946, tags: tags)
+  }
+
+  static func server(_ host: UInt8) -> Member {
+    worker(host, tags: ["role": "dkron", "server": "true", "expect": "3"])
+  }
+}
+
+extension ExchangeResult {
+  static func refusal(of strangers: [Member]) -> ExchangeResult {
+    var verdict = JoinVerdict(.refuse(.twoClusters(.dkron, own: [], seed: [])))
+    verdict.nodes = strangers.map(KnownNode.init)
+    return ExchangeResult(.otherCluster(reason: "two clusters"), verdict)
   }
 }
 

@@ -1,4 +1,3 @@
-import JoinMembership
 import JoinPrimitives
 import Testing
 
@@ -26,27 +25,6 @@ struct JoinScheduleTests {
     var seeds: [Seed] = []
     while let seed = schedule.nextExchange() { seeds.append(seed) }
     return seeds
-  }
-
-  @Test("Postponed seeds wait for other seeds and for lookups, but at most 10 s", arguments: [true, false])
-  func postponed(endsInTime: Bool) {
-    var schedule = schedule(3)
-    let seeds = startExchanges(&schedule)
-    schedule.postpone(seeds[0], rank: SeedRank(isFamiliar: false, servers: 1))
-    schedule.postpone(seeds[1], rank: SeedRank(isFamiliar: false, servers: 2))
-    schedule.markLate(seeds[1])
-    #expect(schedule.reviewPostponed { false } == true)
-    _ = schedule.endExchange(with: seeds[2], hasJoined: false)
-    for _ in 0..<(endsInTime ? 5 : 200) {
-      #expect(schedule.nextExchange() == nil)
-      schedule.losePatience()
-      _ = schedule.reviewPostponed { true }
-    }
-    if endsInTime { _ = schedule.reviewPostponed { false } }
-    for seed in [seeds[1], seeds[0]] {
-      #expect(startExchanges(&schedule) == [seed] && !schedule.mayPostpone)
-      _ = schedule.endExchange(with: seed, hasJoined: true)
-    }
   }
 
   @Test("16 connects start at once, and their number grows while no seed answers")

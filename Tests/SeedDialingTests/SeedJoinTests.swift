@@ -41,9 +41,9 @@ struct SeedJoinTests {
         // Let other exchanges begin meanwhile.
         for _ in 0..<100 { await Task.yield() }
         state.change { $0.working -= 1 }
-        if let result = exchange(port) { return .finished(result) }
+        if let result = exchange(port) { return ExchangeResult(result) }
         try? await clock.sleep(for: Self.exchangeTimeout)
-        return .finished(.timedOut)
+        return ExchangeResult(.timedOut)
       })
     await join.run(seeds) { [state] outcome in
       state.change { state in

@@ -15,14 +15,17 @@ struct ExaminationTests {
       address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
   }
 
-  private func examine(_ hosts: some Sequence<UInt8>, in network: FakeNetwork, asSidecar: Bool = false) async throws
+  private func examine(
+    _ hosts: some Sequence<UInt8>, in network: FakeNetwork, asSidecar: Bool = false, on terms: JoinTerms = JoinTerms()
+  ) async throws
     -> Examination
   {
     let transport = FakeTransport(hosts: network.hosts)
-    let examiner =
+    var examiner =
       asSidecar
       ? try await SeedExaminer(beside: Self.configuration(), transport: transport)
       : await SeedExaminer(for: Self.configuration(), file: nil, transport: transport)
+    examiner.terms = terms
     let seeds = hosts.map { Seed(PeerAddress.host($0).address, port: 8946) }
     let result = try await examiner.examine(seeds, limit: 7, clock: network.clock) { _ in }
     #expect(network.hosts.current.values.allSatisfy { $0.received.isEmpty && $0.intents.isEmpty })
@@ -103,11 +106,29 @@ struct ExaminationTests {
     #expect(findings[1].faults.map { $0.message.contains(fault ?? "") } == (fault == nil ? [] : [true]))
   }
 
+  @Test(
+    "It says what the sidecar then does, with any memory",
+    arguments: StrangerTests.twoClusters + StrangerTests.oneCluster,
+    [[], ["n11", "n12", "n13"]] as [Set<String>])
+  func prediction(sides: StrangerTests.Sides, names: Set<String>) async throws {
+    let (network, terms) = (FakeNetwork(clusters: sides.own, sides.other), JoinTerms(savedNames: names))
+    let faults = try await examine([11], in: network, asSidecar: true, on: terms).findings[0].faults
+    #expect(await network.join(11, on: terms).reasons == faults.map(\.message).joined())
+  }
+
+  @Test("A new worker would join neither of two clusters")
+  func twoCandidates() async throws {
+    let network = FakeNetwork(
+      clusters: members(1...1, Tags.worker), members(2...4, Tags.dkron()), members(5...7, Tags.dkron()))
+    let findings = try await examine([2, 5], in: network, asSidecar: true).findings
+    #expect(findings.flatMap(\.faults).map(\.kind) == [.otherCluster, .otherCluster])
+  }
+
   @Test("A later state can show that two clusters are one")
   func link() {
     var result = Examination(findings: [])
     for hosts: ClosedRange<UInt8> in [2...2, 9...9, 3...3, 2...4] {
-      result.add(PushPull(isJoin: false, nodes: members(hosts, [:])).view)
+      result.add(PushPull(isJoin: false, nodes: members(hosts, [:])).view(of: nil))
     }
     #expect(result.clusters.map { $0.live.keys.sorted() } == [["n2", "n3", "n4"], ["n9"]])
   }
@@ -117,7 +138,11 @@ struct ExaminationTests {
     let network = FakeNetwork(clusters: members(1...1, Tags.consul()), members(2...2, Tags.consul(dc: "west")))
     #expect(
       try await examine([2], in: network, asSidecar: true).findings[0].faults
-        == [SeedFault(.otherCluster, "the seed is in the datacenter 'west'; use seeds in 'east'")])
+        == [
+          SeedFault(
+            .otherCluster,
+            "Consul would have refused the join: the seed is in the datacenter 'west'; use seeds in 'east'")
+        ])
   }
 
   @Test("No test begins after the time limit")

@@ -192,6 +192,12 @@ struct FakeNetwork: Sendable {
     return await sidecar.join(seeds, in: JoinContext(terms: { _ in terms })).reduce(into: []) { $0.append($1.result) }
   }
 
+  /// Joins through one host, and returns the result with its verdict.
+  func introduce(_ host: UInt8, on terms: JoinTerms = JoinTerms()) async throws -> ExchangeResult {
+    _ = try await sidecar.readProgram()
+    return await sidecar.introduce(.host(host), on: terms)
+  }
+
   /// Runs the sidecar for as long as `body` runs. `body` starts after the first read, and receives all events.
   func watch(_ body: (inout AsyncStream<MembershipEvent>.Iterator) async throws -> Void) async throws {
     async let _: Void = sidecar.run()
@@ -209,10 +215,14 @@ struct FakeNetwork: Sendable {
     return wait
   }
 
-  /// Changes the programs, and lets a sidecar that does not run read the program and follow up, once for each second.
+  /// Changes the programs, and lets a sidecar that does not run do the work of some seconds.
   func pass(seconds: Int, after change: (inout [UInt8: FakeNode]) -> Void = { _ in }) async throws {
     hosts.change(change)
-    for _ in 0..<seconds { await sidecar.followUp(try await sidecar.readProgram()) }
+    for _ in 0..<seconds {
+      clock.advance(by: .seconds(1))
+      await sidecar.handle(.tick)
+      await sidecar.handle(.tickEnded)
+    }
   }
 
   /// Returns whether the program and the one at a host list each other as alive.

@@ -7,8 +7,8 @@ import Testing
 
 @Suite("A sidecar introduces its program to a seed", .timeLimit(.minutes(30)))
 struct IntroductionTests {
-  private static let me = NodeState("me", at: 1, tags: consul("one"))
-  private static let seed = NodeState("seed", at: 2, tags: consul("two"))
+  private static let me = NodeState("me", at: 1, tags: consul("one", ["role": "node"]))
+  private static let seed = NodeState("seed", at: 2, tags: consul("one"))
   private static let dkron = ["role": "dkron", "port": "6868"]
 
   private static func consul(_ dc: String, _ others: [String: String] = [:]) -> [String: String] {
@@ -46,7 +46,7 @@ struct IntroductionTests {
   func refusal(host: UInt8, side: String) async {
     let network = FakeNetwork([1: FakeNode(Self.me).withSerf(), 2: FakeNode(Self.seed).withSerf()])
     network.hosts.change { $0[host]?.refusesJoins = true }
-    let reason = "\(side) has refused the join: the seed is in the datacenter 'two'; use seeds in 'one'"
+    let reason = "\(side) has refused the join; see its log, and use seeds of the same program"
     #expect(await network.join(2) == [.otherCluster(reason: reason)])
     #expect(network[1]?.nodes.count == 1 && network[1]?.intents == [])
   }

@@ -42,18 +42,15 @@ struct ProblemTests {
   private func problems(
     _ network: FakeNetwork, after seconds: Int, _ change: (inout [UInt8: FakeNode]) -> Void = { _ in }
   ) async throws -> [Problem.Kind] {
-    network.hosts.change(change)
-    for _ in 0..<seconds {
-      network.clock.advance(by: .seconds(1))
-      await network.sidecar.checkReachability(of: try network.sidecar.readProgram())
-    }
+    try await network.pass(seconds: seconds, after: change)
     return await network.sidecar.problems().map(\.kind)
   }
 
-  @Test("In a healthy cluster, the program pings one member every 30 s, and no member is read")
+  @Test("In a healthy cluster, the program pings one member every 30 s, and members are read only at the start")
   func healthy() async throws {
     let network = FakeNetwork(clusters: members(1...9, [:]))
-    #expect(try await problems(network, after: 300) == [])
+    try await network.pass(seconds: 2)
+    #expect(try await problems(network, after: 298) { for host in $0.keys { $0[host]?.requests = 0 } } == [])
     let others = network.hosts.current.filter { $0.key != 1 }.values
     #expect(others.map(\.pings).reduce(0, +) == 10 && others.allSatisfy { $0.requests == 0 })
   }
@@ -71,6 +68,8 @@ struct ProblemTests {
   @Test("One member with blocked UDP is neither watched nor read")
   func singleMember() async throws {
     let network = FakeNetwork(clusters: members(1...9, [:]))
+    try await network.pass(seconds: 2)
+    network.hosts.change { $0[2]?.reads = 0 }
     #expect(try await problems(network, after: 3000) { $0[2]?.largestPacket = -1 } == [])
     #expect((2...60).contains(network[2]?.pings ?? 0) && network[2]?.reads == 0)
   }
@@ -84,7 +83,8 @@ struct ProblemTests {
   @Test("Members that list the program as suspect, or have dropped it, cannot reach it", arguments: [true, false])
   func suspected(isDropped: Bool) async throws {
     let network = FakeNetwork(clusters: members(1...3, [:]))
-    let found = try await problems(network, after: 17) { hosts in
+    try await network.pass(seconds: 2)
+    let found = try await problems(network, after: 15) { hosts in
       hosts[1]?.largestPacket = -1
       for host: UInt8 in [2, 3] { hosts[host]?.nodes["n1"] = isDropped ? nil : NodeState("n1", at: 1, .suspect) }
     }
@@ -111,11 +111,12 @@ struct ProblemTests {
   func nameConflict() async throws {
     let network = FakeNetwork(
       clusters: [NodeState("twin", at: 1)], [NodeState("seed", at: 2), NodeState("twin", at: 3)])
-    #expect(await network.join(2).reasons.hasPrefix("name conflict"))
-    try await network.pass(seconds: 1)
-    #expect(await network.sidecar.problems().map(\.kind) == [.nameConflict])
-    try await network.pass(seconds: 1) { $0[3] = nil }
-    #expect(await network.sidecar.problems() == [])
+    let twins = [1, 3].map { KnownNode(name: "twin", address: PeerAddress.host($0).address, port: 8946, group: nil) }
+    for bothAnswer in [true, false] {
+      let obstacle = try await network.introduce(2).verdict?.obstacle
+      #expect(obstacle == .duplicateName(own: twins[0], seed: twins[1], bothAnswer: bothAnswer))
+      network.hosts.change { $0[3] = nil }
+    }
   }
 
   @Test("A Dkron without the tag port has not finished its start, unlike one that does not run")

@@ -66,7 +66,7 @@ struct StrangerTests {
   private static let (blue, green) = (members(1...3, Tags.dkron()), members(11...13, Tags.dkron()))
   private static let bootstraps = Tags.consul(expect: nil).merging(["bootstrap": "1"]) { $1 }
 
-  private static let twoClusters = [
+  static let twoClusters = [
     Sides("Dkron", blue, green),
     Sides("Consul", members(1...3, Tags.consul()), members(11...13, Tags.consul())),
     Sides("Nomad", members(1...3, Tags.nomad()), members(11...13, Tags.nomad())),
@@ -77,6 +77,10 @@ struct StrangerTests {
     Sides("a server that bootstraps", members(1...3, Tags.consul()), members(11...11, bootstraps)),
     Sides(
       "a later server without expect", members(1...2, Tags.dkron()) + members(3...3, Tags.dkron(expect: nil)), green),
+    Sides("servers without expect", members(1...3, Tags.dkron(expect: nil)), green),
+    Sides("a failed server", members(1...2, Tags.dkron()) + members(3...3, Tags.dkron(), .dead), green),
+    Sides("a failed server at the seed", blue, members(11...12, Tags.dkron()) + members(13...13, Tags.dkron(), .dead)),
+    Sides("a member that has left both", blue + members(7...7, Tags.worker, .left), green + members(7...7, [:], .left)),
     Sides("a suspect server", members(1...2, Tags.dkron()) + members(3...3, Tags.dkron(), .suspect), green),
   ]
 
@@ -97,18 +101,19 @@ struct StrangerTests {
     let reason =
       "two clusters: this one has the Dkron servers n1@10.0.0.1:8946, n2@10.0.0.2:8946, n3@10.0.0.3:8946, and the other "
       + "one n11@10.0.0.11:8946, n12@10.0.0.12:8946, n13@10.0.0.13:8946 and 2 more; correct the entries, or merge them "
-      + "on purpose with 'dkron join 10.0.0.11:8946', at the risk of their data"
+      + "on purpose with 'dkron join 10.0.0.11:8946', at the risk of their data; to move only the program, restart "
+      + "it with entries that find only the other cluster"
     #expect(await network.join(12, 15) == [.otherCluster(reason: reason), .otherCluster(reason: reason)])
   }
 
-  private static let oneCluster = [
+  static let oneCluster = [
     Sides("a new server and old ones", members(1...1, Tags.dkron()), green),
     Sides("workers and new servers", members(1...3, Tags.worker) + members(4...6, Tags.dkron(), .dead), green),
-    Sides("servers without expect", members(1...3, Tags.dkron(expect: nil)), green),
-    Sides("a failed server", members(1...2, Tags.dkron()) + members(3...3, Tags.dkron(), .dead), green),
-    Sides("a failed server at the seed", blue, members(11...12, Tags.dkron()) + members(13...13, Tags.dkron(), .dead)),
     Sides("the halves of a partition", blue + members(11...13, Tags.dkron(), .dead), green),
-    Sides("a member that has left both", blue + members(7...7, Tags.worker, .left), green + members(7...7, [:], .left)),
+    Sides("a new worker", blue, members(11...11, Tags.worker)),
+    Sides(
+      "servers without a vote", members(1...3, Tags.consul()),
+      members(11...13, Tags.consul().merging(["nonvoter": "1"]) { $1 })),
     Sides("Dkron's regions", blue, members(11...13, Tags.dkron(region: "west"))),
     Sides("Nomad's regions", members(1...3, Tags.nomad()), members(11...13, Tags.nomad(region: "west"))),
     Sides(
@@ -124,16 +129,29 @@ struct StrangerTests {
   }
 
   @Test(
-    "A name counts if only Serf still lists it, or if it was saved before a restart",
-    arguments: [1, 11, nil] as [UInt8?])
-  func formerName(host: UInt8?) async {
+    "The names of most servers count, if only Serf still lists them, or if an earlier release has saved them",
+    arguments: [true, false], [["n12"], ["n11", "n12"]])
+  func formerNames(isSaved: Bool, names: [String]) async {
     let network = FakeNetwork(clusters: Self.blue, Self.green)
-    if let host { network.hosts.change { $0[host] = $0[host]?.withSerf(also: ["n2", "n12"]) } }
-    let terms = JoinTerms(savedNames: host == nil ? ["n2", "n12"] : [])
-    #expect(await network.join(11, on: terms) == [.joined(name: "n11")])
+    if !isSaved { network.hosts.change { $0[1] = $0[1]?.withSerf(also: names) } }
+    _ = await network.join(11, on: JoinTerms(savedNames: isSaved ? Set(names) : []))
+    #expect(network.isJoined(to: 11) == (names.count > 1))
   }
 
-  @Test("A worker whose entries find two clusters joins one of them")
+  @Test("A running cluster leaves a new server alone, and does not remember it")
+  func newcomer() async throws {
+    let exchange = try await FakeNetwork(clusters: Self.blue, [Self.green[0]]).introduce(11)
+    #expect(exchange.result.explanation.hasPrefix("the server 'n11' at 10.0.0.11:8946 is unknown"))
+    #expect(exchange.verdict?.nodes == [])
+  }
+
+  @Test("Equal names do not make one cluster")
+  func equalNames() async {
+    let twins = (1...3).map { NodeState("n\($0)", at: 10 + $0, tags: Tags.dkron()) }
+    #expect(await FakeNetwork(clusters: Self.blue, twins).join(11).reasons.hasPrefix("two clusters"))
+  }
+
+  @Test("A worker that dials two clusters at once does not unite them")
   func bridge() async {
     let network = FakeNetwork(clusters: members(1...1, Tags.worker), members(2...4, Tags.dkron()), Self.green)
     #expect(await network.join(2, 11).reasons.hasPrefix("two clusters"))
@@ -158,60 +176,93 @@ struct StrangerTests {
     #expect(network[2]?.requests != 0 && network.receivers == [])
   }
 
-  // MARK: - Restarts
+  // MARK: - The memory
 
-  @Test(
-    "A restarted node returns to its own cluster, also if all of that have restarted", arguments: [true, false],
-    [Tags.dkron(), Tags.worker])
-  func restart(isAlone: Bool, tags: [String: String]) async {
-    let own = members(21...23, Tags.dkron())
-    let network =
-      isAlone
-      ? FakeNetwork(clusters: members(1...1, tags), Self.green, own)
-      : FakeNetwork(clusters: members(1...1, tags), Self.green, [own[0]], [own[1]], [own[2]])
-    let results = await network.join(11, 21, 22, 23, on: JoinTerms(savedNames: ["n21", "n22", "n23"]))
-    #expect(network.isJoined(to: 21) && !network.receivers.contains(11), "\(results)")
+  /// Returns the terms of the worker at host 1, after it has refused green beside its server at host 2.
+  private func warnedWorker() async throws -> JoinTerms {
+    let network = FakeNetwork(clusters: members(1...1, Tags.worker), members(2...2, Tags.dkron(expect: 1)), Self.green)
+    var terms = JoinTerms()
+    for host: UInt8 in [2, 11] { terms.memory.learn(from: try await network.introduce(host), at: 0) }
+    return terms
   }
 
-  @Test("It waits while its own cluster blocks it, but not for an equal seed", arguments: ["n21", "gone"])
-  func blockedAfterRestart(savedName: String) async {
-    let own = members(21...23, Tags.dkron()) + [NodeState("n1", at: 9)]
-    let network = FakeNetwork(clusters: members(1...1, Tags.worker), Self.green, own)
-    _ = await network.join(21, on: JoinTerms(savedNames: [savedName]))
-    _ = await network.join(11, on: JoinTerms(savedNames: [savedName]))
-    #expect(network.isJoined(to: 11) == (savedName == "gone"))
+  @Test(
+    "A stranger stays one, until the program restarts with entries that find only that cluster",
+    arguments: [true, false], [[11], [2, 11], nil] as [[UInt8]?])
+  func remembered(hasRestarted: Bool, found: [UInt8]?) async throws {
+    var terms = try await warnedWorker()
+    terms.found = found.map { Set($0.map { PeerAddress.host($0).endpoint }) }
+    let lost = hasRestarted ? [] : members(2...2, Tags.dkron(expect: 1), .dead)
+    let network = FakeNetwork(clusters: members(1...1, Tags.worker) + lost, Self.green)
+    terms.memory.learn(from: try await network.introduce(11, on: terms), at: 0)
+    #expect(network.isJoined(to: 11) == (hasRestarted && found == [11]))
+    #expect(terms.memory.servers.all.map(\.name) == (network.isJoined(to: 11) ? ["n11", "n12", "n13"] : ["n2"]))
   }
 
-  // MARK: - New servers
+  @Test("Own servers that are only listed make no stranger, however long", arguments: [true, false])
+  func onlyListed(isLong: Bool) async throws {
+    let network = FakeNetwork(clusters: members(1...1, Tags.worker) + members(2...2, Tags.dkron(expect: 1)), Self.green)
+    network.hosts.change { $0[2] = nil }
+    var terms = JoinTerms()
+    terms.trustsLists = isLong
+    let exchange = try await network.introduce(11, on: terms)
+    #expect(exchange.result.explanation.contains("is listed as alive") && exchange.verdict?.nodes == [])
+  }
 
   @Test(
-    "A new member first joins the old servers, also if one of them has failed",
-    arguments: [Tags.dkron(), Tags.worker], [PeerState.alive, .dead])
-  func oldServersFirst(tags: [String: String], state: PeerState) async throws {
-    let new = members(2...7, Tags.dkron())
+    "A new node reads the other seeds before it joins servers that are not complete",
+    arguments: [Tags.dkron(), Tags.worker])
+  func order(tags: [String: String]) async throws {
     let network = FakeNetwork(
-      clusters: members(1...1, tags), [new[0]], [new[1]], [new[2]], [new[3]], [new[4]], [new[5]],
-      members(11...12, Tags.dkron()) + members(13...13, Tags.dkron(), state))
-    #expect(await network.join(2, 3, 4, 5, 6, 7, 11).first == .joined(name: "n11"))
+      clusters: members(1...1, tags), members(2...2, Tags.dkron()), members(3...4, Tags.dkron()),
+      members(5...5, Tags.dkron()) + members(6...7, Tags.dkron(), .dead), Self.green)
+    var terms = JoinTerms()
+    terms.mayPostpone = true
+    for (host, servers) in [(2, 1), (3, 2), (5, nil)] as [(UInt8, Int?)] {
+      let verdict = try await network.introduce(host, on: terms).verdict
+      #expect(verdict?.answer == .wait(.unreadSeeds) && verdict?.rank == SeedRank(.unknown, servers: servers))
+    }
+    (terms.mayPostpone, terms.awaited) = (false, (PeerAddress.host(5).endpoint, SeedRank(.unknown)))
+    #expect(await network.join(2, on: terms).reasons.hasSuffix("already has its servers, and is joined first; wait"))
+    terms.mayPostpone = true
+    #expect(await network.join(11, on: terms) == [.joined(name: "n11")] && network.receivers == [1, 11])
   }
 
-  @Test("New servers that find no others all begin with the same one")
-  func firstStart() async {
-    let new = members(1...4, Tags.dkron())
-    let network = FakeNetwork(clusters: [new[0]], [new[1]], [new[2]], [new[3]])
-    #expect(await network.join(4, 9, 3, 2) == [.refused] + ["n2", "n3", "n4"].map { .joined(name: $0) })
+  @Test("A new node that finds two clusters joins neither, unless one knows it", arguments: [true, false])
+  func twoCandidates(isKnown: Bool) async throws {
+    let green = Self.green + (isKnown ? members(1...1, Tags.worker, .dead) : [])
+    let network = FakeNetwork(clusters: members(1...1, Tags.worker), members(2...4, Tags.dkron()), green)
+    var terms = JoinTerms()
+    (terms.mayPostpone, terms.openSeeds) = (true, [2, 11].map { PeerAddress.host($0).endpoint })
+    let verdict = try #require(try await network.introduce(2, on: terms).verdict)
+    #expect(verdict.answer == .wait(.unreadSeeds) && verdict.pause == .milliseconds(300))
+    (terms.mayPostpone, terms.candidates) = (false, [verdict.nodes])
+    #expect(await network.join(11, on: terms).reasons.hasPrefix("two clusters: the entries find") != isKnown)
+    #expect(network.receivers == (isKnown ? [1, 11] : []))
   }
 
-  @Test("New servers do not meet while the old ones block the join, unless these are gone", arguments: [true, false])
-  func blockedOldServers(areGone: Bool) async throws {
-    let network = FakeNetwork(clusters: members(1...1, Tags.dkron()), members(2...2, Tags.dkron()), Self.green)
-    network.hosts.change { $0[13] = nil }
-    #expect(
-      await network.join(2, 11).reasons.hasSuffix("10.0.0.11:8946 already has its servers, and is joined first; wait"))
-    #expect(network.receivers == [])
-    try await network.pass(seconds: 1) { if areGone { $0[11] = nil } else { $0[11]?.nodes["n13"]?.state = .dead } }
-    #expect(network.isJoined(to: 11) != areGone)
-    #expect(await network.join(2) == [.joined(name: "n2")])
+  @Test(
+    "New servers without expect that have met each other ask the old ones for three minutes", arguments: [180, 181])
+  func firstMeeting(age: Int64) async throws {
+    let new = members(1...2, Tags.dkron(expect: nil))
+    let network = FakeNetwork(clusters: [new[0]], [new[1]], Self.green)
+    var terms = JoinTerms()
+    terms.memory.learn(from: try await network.introduce(2), at: 0)
+    let listed = try await network.sidecar.members()
+    _ = terms.memory.observe(Census(local: listed[0], others: LiveMembers(among: [listed[1]])), at: age)
+    _ = await network.join(11, on: terms)
+    #expect(network.isJoined(to: 11) == (age == 180))
+  }
+
+  @Test("A saved address leads neither into another cluster, nor back after a split", arguments: [true, false])
+  func formerMember(isSplit: Bool) async throws {
+    var terms = JoinTerms(source: .memory, savedNames: ["n14"])
+    let former = FakeNetwork(clusters: members(1...1, Tags.worker), isSplit ? Self.green : members(2...4, Tags.dkron()))
+    terms.memory.learn(from: try await former.introduce(isSplit ? 11 : 2), at: 0)
+    let network = FakeNetwork(
+      clusters: members(1...1, isSplit ? Tags.dkron(expect: 1) : Tags.worker),
+      Self.green + members(14...14, Tags.worker))
+    #expect(try await network.introduce(14, on: terms).verdict?.answer == .refuse(.unknownNode))
   }
 
   // MARK: - The warning
@@ -223,6 +274,7 @@ struct StrangerTests {
       (Sides("three and a server", members(1...3, Tags.worker), members(11...11, Tags.dkron(expect: 1))), true),
       (Sides("two and three", members(1...2, [:]), members(11...13, [:])), false),
       (Sides("three and two", members(1...3, [:]), members(11...12, [:]) + members(13...13, [:], .dead)), false),
+      (Sides("a partition", members(1...3, [:]) + members(11...13, [:], .dead), members(11...13, [:])), false),
       (Sides("a common member", members(1...3, [:]), members(11...13, [:]) + members(3...3, [:])), false),
       (
         Sides(

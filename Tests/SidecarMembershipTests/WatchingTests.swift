@@ -79,15 +79,24 @@ struct WatchingTests {
     }
   }
 
-  @Test("A larger state is read less often", arguments: [(0, 1), (500_000, 10), (20_000_000, 30)])
-  func interval(bytes: Int, seconds: Int64) async throws {
+  @Test(
+    "A larger state is read less often, but a restart is noticed in a second",
+    arguments: [(0, 1), (500_000, 10), (2_000_000, 30)])
+  func interval(bytes: Int, seconds: Int) async throws {
     var program = FakeNode(Self.me)
     program.userState = Array(repeating: 10, count: bytes)
     let network = FakeNetwork([1: program])
-    try await network.watch { _ in
-      let wait = try await network.readAgain()
-      #expect(wait.components.seconds == seconds)
-    }
+    try await network.pass(seconds: 2 * seconds + 1)
+    #expect(network[1]?.reads == 3)
+    try await network.pass(seconds: 1) { $0[1] = FakeNode(.init("new", at: 1)) }
+    #expect(network.log.text.contains("program restarted"))
+  }
+
+  @Test("A program that answers to its name on a new socket is read at once")
+  func newSocket() {
+    var machine = SidecarStateMachine(isPassive: false, seed: 1)
+    #expect(
+      [7, 7, 8, 8].map { machine.handle(.pinged(isAnswered: true, socket: $0), now: .zero).count } == [0, 0, 1, 0])
   }
 
   @Test(

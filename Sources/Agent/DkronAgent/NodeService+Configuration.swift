@@ -13,7 +13,7 @@ internal import StubMembership
 
 extension NodeService {
   /// Creates the driver that the setting `membership` names. One that listens itself first waits for an address.
-  func makeDriver() async throws -> any MembershipDriver {
+  func makeDriver() async throws -> any AgentDriver {
     let configuration: AgentConfiguration = configuration
     let seeds: KnownSeeds = KnownSeeds(configuration.entries.map(\.entry))
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout)

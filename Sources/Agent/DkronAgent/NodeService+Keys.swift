@@ -12,13 +12,12 @@ internal import Synchronization
 
 extension NodeService {
   func changeKeys(_ request: KeyRequest) async throws -> KeyResponse {
-    guard let driver = runningNode?.driver else {
+    guard let driver = runningNode?.agentDriver else {
       throw RequestRejection.busy("this node has no address yet; try again later")
     }
-    guard let node = driver as? any KeyRingOwner else {
+    guard let node = driver.keyRingOwner else {
       let name = configuration[Settings.membership].rawValue
-      let remedy: String = (driver as? SidecarDriver)?.keysRemedy ?? "use 'serf keys'"
-      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; \(remedy)")
+      throw RequestRejection.invalid("with --membership \(name), this node has no gossip keys; \(driver.keysRemedy)")
     }
     // Otherwise, one change could remove a key that another one has just made the only one.
     let isFirst = state.withLock { !exchange(&$0.isChangingKeys, with: true) }
@@ -30,11 +29,11 @@ extension NodeService {
   /// Returns whether the node already encrypts with the key of a new configuration, and if so, tells it the setting.
   func adoptKey(of new: AgentConfiguration) async -> Bool {
     guard let key = new[Settings.encrypt].flatMap({ try? GossipKey($0) }) else { return false }
-    return await (runningNode?.driver as? any KeyUser)?.adopt(configured: key) ?? false
+    return await runningNode?.agentDriver?.adopt(configured: key) ?? false
   }
 
-  private func carryOut(_ request: KeyRequest, on node: any KeyRingOwner) async throws -> KeyResponse {
-    let live = try await node.members().filter { $0.status == .alive }.map(\.name)
+  private func carryOut(_ request: KeyRequest, on node: GossipMembership) async throws -> KeyResponse {
+    let live = node.members().filter { $0.status == .alive }.map(\.name)
     let answers = try await node.requestKeys(.list)
     let change: ([UInt8]) -> KeyRingRequest
     switch request.action {
@@ -49,7 +48,7 @@ extension NodeService {
       throw MembershipError(.rejected, "nothing was changed", remedy: risk)
     }
     var warnings: [String] = []
-    let members: [Member] = try await node.members()
+    let members: [Member] = node.members()
     let failed = members.filter { $0.status == .failed }.map(\.name)
     if request.action == .use, !failed.isEmpty {
       warnings.append(

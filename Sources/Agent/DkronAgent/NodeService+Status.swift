@@ -16,10 +16,10 @@ extension NodeService: StatusSource {
   private static let manualJoinLimit = 4
 
   func members() async throws -> [MemberStatus] {
-    guard let driver = runningNode?.driver else { return [] }
+    guard let driver = runningNode?.agentDriver else { return [] }
     let members = try await driver.members()
-    let latencies = await (driver as? any StatisticsSource)?.latencies() ?? [:]
-    let versions = await (driver as? any MemberVersionSource)?.memberVersions() ?? [:]
+    let latencies = await driver.latencies()
+    let versions = await driver.memberVersions()
     return members.map { MemberStatus($0, versions[$0.name] ?? .unknown, latencies[$0.name]) }
   }
 

@@ -1,7 +1,6 @@
 internal import AgentAPI
 internal import AgentConfiguration
 internal import Glibc
-internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import LocalSystem
@@ -148,9 +147,7 @@ final class NodeService: Service {
   private func start() async throws -> ClusterNode {
     let driver: any MembershipDriver = try await cancelWhenGracefulShutdown { try await self.makeDriver() }
     let configuration = configuration
-    let peersFile = PeersFile(
-      dataDirectory: configuration[Settings.dataDirectory], nodeName: configuration[Settings.nodeName],
-      files: DetachedFileSystem.local, fingerprint: peersFingerprint)
+    let peersFile = PeersFile(in: configuration[Settings.dataDirectory], environment) { self.configuration }
     let node: ClusterNode = ClusterNode(
       joining: configuration.entries.map(\.entry), driver: driver, discovery: Discovery(logger: logger),
       configuration: ClusterNode.Configuration(configuration), peersFile: peersFile, observer: self)
@@ -165,17 +162,6 @@ final class NodeService: Service {
     // Apply reloads that came before `state.node` was set.
     if !changes.isEmpty { await applyConfiguration(to: node) }
     return node
-  }
-
-  /// Returns the fingerprint of the cluster and the machine to which saved peers belong.
-  @Sendable private func peersFingerprint() -> PeersFile.Fingerprint {
-    let configuration = configuration
-    let machine = (try? LocalFileSystem().read("/etc/machine-id", limit: 256)) ?? []
-    let ring: KeyRing? = try? KeyRingFile(folder: configuration[Settings.dataDirectory]).load()
-    return PeersFile.Fingerprint(
-      entries: configuration.entries.map(\.entry), registry: environment.registry, environment: environment.variables,
-      label: configuration[Settings.clusterLabel] ?? "", machine: String(decoding: machine, as: UTF8.self),
-      keys: [configuration[Settings.encrypt]].compactMap(\.self) + (ring?.keys.map(\.base64) ?? []))
   }
 }
 

@@ -25,6 +25,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
   var log: GossipLog
   var streams = StreamTable()
   var joins: [JoinID: AsyncStream<ExchangeResult>.Continuation] = [:]
+  var verdicts: [JoinID: JoinVerdict] = [:]
   /// Receives the responses to the current request about keys.
   var keyResponses: AsyncStream<[String: KeyRingResponse]>.Continuation?
   /// The async streams to finish after the node has left.
@@ -119,6 +120,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       seedConnection = nil
     case .cancelJoin(let id):
       joins.removeValue(forKey: id)?.finish()
+      verdicts[id] = nil
       step(.cancelJoin(id), &group)
     case .changeAddress(let sockets, let address):
       if let sockets {
@@ -162,8 +164,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       // A removed member has left or failed before, so it has no new state.
       snapshot.send(.changed(changes.filter { $0.kind != .removed }.map(\.member)))
       log.note(changes)
-    case .joinFinished(let id, let result): endJoin(id, .finished(result))
-    case .joinPostponed(let id, let rank): endJoin(id, .postponed(rank))
+    case .joinFinished(let id, let result): endJoin(id, ExchangeResult(result, verdicts.removeValue(forKey: id)))
+    case .joinDecided(let id, let verdict): if joins[id] != nil { verdicts[id] = verdict }
     case .left:
       hasLeft = true
       snapshot.update(from: node)

@@ -52,7 +52,9 @@ package final class GossipMembership: MembershipDriver {
   package var isAccepted: Bool { snapshot.isAccepted }
 
   package var capabilities: DriverCapabilities {
-    DriverCapabilities(probe: dialer.isUp, liveMembers: { [snapshot] in snapshot.liveMembers })
+    var capabilities = DriverCapabilities(probe: dialer.isUp, liveMembers: { [snapshot] in snapshot.liveMembers })
+    capabilities.checksSeeds = true
+    return capabilities
   }
 
   /// The statistics of the node and its sockets; nil before the node runs.
@@ -162,7 +164,7 @@ package final class GossipMembership: MembershipDriver {
       keys.endTrial(with: peer)
       // The cluster may still use a stored key. If so, the next exchange succeeds. Only an entry can say that this is
       // still the right cluster, because the new key may be that of another one.
-      guard case .finished(.otherCluster) = result, terms.source != .memory else { return result }
+      guard case .otherCluster = result.result, result.verdict == nil, terms.source != .memory else { return result }
     }
     return await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: false)
   }
@@ -178,7 +180,7 @@ package final class GossipMembership: MembershipDriver {
     answer.onTermination = { [inputs] end in
       if case .cancelled = end { inputs.post(.cancelJoin(id)) }
     }
-    let hasLeft: ExchangeResult = .finished(.failed(reason: Self.hasLeftReason))
+    let hasLeft = ExchangeResult(.failed(reason: Self.hasLeftReason))
     guard inputs.post(.join(id, peer, connection, terms, answer)) else { return hasLeft }
     return await results.first { _ in true } ?? hasLeft
   }

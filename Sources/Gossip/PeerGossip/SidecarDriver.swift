@@ -89,11 +89,18 @@ public final class SidecarDriver: MembershipDriver {
   /// - Throws: `MembershipError` while the program cannot be read.
   public func members() async throws -> [Member] { try await sidecar.members() }
 
+  /// Whether a member has listed the program at its present address.
+  public var isAccepted: Bool { get async { await sidecar.isAccepted } }
+
   /// The events of the driver, which only `ClusterNode` reads. Use its `memberUpdates` instead.
   public var events: AsyncStream<MembershipEvent> { sidecar.events }
 
   /// The optional abilities of the driver. A driver that wraps this one returns them as its own.
-  public var capabilities: DriverCapabilities { DriverCapabilities(probe: sidecar.dialer.isUp, reportsRecovery: true) }
+  public var capabilities: DriverCapabilities {
+    var capabilities = DriverCapabilities(probe: sidecar.dialer.isUp, reportsRecovery: true)
+    capabilities.checksSeeds = true
+    return capabilities
+  }
 
   /// Dials many seeds at the same time, and introduces the program to a few of those that answer.
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> { join(seeds, in: JoinContext()) }
@@ -146,8 +153,4 @@ extension SidecarDriver.Configuration {
     program.isPassive = isPassive
     return program
   }
-}
-
-extension SidecarDriver: MemberVersionSource {
-  package func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
 }

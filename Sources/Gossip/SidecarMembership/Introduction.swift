@@ -1,165 +1,171 @@
-internal import GossipCore
-internal import GossipMembership
-internal import JoinMembership
-internal import JoinPrimitives
+package import GossipCore
+package import JoinMembership
 internal import LocalSystem
-internal import Logging
 
-/// Makes the join that the program would make through one seed.
+/// The join that the program would make through one seed, as a value: `step` takes a reply, and returns a request.
 ///
 /// The seed gets the whole state of the program, and the program gets the answer. Both then apply their own checks and
 /// rules. Unlike in the program's own join, it learns of no member if the seed has refused it.
-struct Introduction: Sendable {
-  /// A seed that cannot be joined for now.
-  struct Blocked: Error, Sendable {
-    /// The name of the seed; nil if it is unknown.
-    let name: String?
-    let obstacle: Obstacle
-    /// The rank of its cluster if that has the servers that the program lacks.
-    var rank: SeedRank?
+package struct Introduction: Sendable {
+  package enum Request: Sendable {
+    /// Wait until no other introduction has the turn, so that each one checks what the last one has brought.
+    case takeTurn
+    case readProgram
+    case readSeed
+    case ping([KnownNode])
+    /// Send this state as a join. The reply is the state that the seed had before.
+    case joinSeed(RemoteState)
+    case joinProgram(RemoteState)
+    case tellProgram(StreamMessage)
+    case finish(ExchangeResult)
   }
 
-  /// The most servers that must answer before a join.
-  private static let serverLimit: Int = 8
+  package enum Reply: Sendable {
+    case program(ProgramState)
+    case seed(RemoteState)
+    case answers([KnownNode: Bool])
+    /// The first input, and the reply to all other requests.
+    case done
+  }
 
-  private let seed: PeerAddress
+  /// What the next reply ends.
+  private enum Stage: Sendable {
+    /// A first decision, so that a seed with silent servers does not keep the others waiting for their turn.
+    case survey
+    case turn
+    case programRead
+    case decision
+    case seedJoin
+    case seedCheck(answer: RemoteState)
+    case programJoin
+    case programCheck
+    case intent
+    case lastRead
+  }
+
+  static let seedHasLeft: String = "the seed has left its cluster; restart it, or remove it from the entries"
+
   private let terms: JoinTerms
   /// The name of the seed; nil if it is unknown.
   private let name: String?
-  private let client: MemberlistClient
-  private let readProgram: @Sendable () async throws -> ProgramState
-  private var program: ProgramState
+  private(set) var program: ProgramState
   private var remote: RemoteState
+  private var stage: Stage = .survey
+  private var answers: [KnownNode: Bool] = [:]
+  private var verdict: JoinVerdict = .init(.join)
+  private var rounds: Int = 0
 
-  /// Reads both sides. Throws `MembershipError` if the program fails, or `StreamRequest.Failure` if the seed does.
-  init(to seed: PeerAddress, on terms: JoinTerms, readProgram: @escaping @Sendable () async throws -> ProgramState)
-    async throws
-  {
-    self.seed = seed
+  /// Creates the introduction to a seed that has been read.
+  package init(of program: ProgramState, to remote: RemoteState, named name: String?, on terms: JoinTerms) {
+    self.program = program
+    self.remote = remote
+    self.name = name
     self.terms = terms
-    self.readProgram = readProgram
-    program = try await readProgram()
-    (remote, client) = try await program.read(seed: seed)
-    name = try await client.identify(seed, in: remote, guess: program.record.name)
   }
 
-  /// Returns the result for the seed. Throws `Blocked`, or the same errors as the initializer.
-  ///
-  /// - Parameters:
-  ///   - awaited: the highest rank among the blocked seeds. A seed of a lower one is postponed in any case.
-  ///   - checksServers: whether a server that does not answer blocks the join.
-  mutating func run(awaited: SeedRank?, checksServers: Bool, logger: Logger) async throws -> ExchangeResult {
-    if name == program.record.name, remote.lists(program.record) { return .finished(.thisNode) }
-    if let reason = seedProducts.lazy.compactMap(program.product.mismatch).first {
-      return .finished(.otherCluster(reason: reason))
-    }
-    let (own, other) = (program.state.message.view, remote.message.view)
-    if let refusal = terms.refusal(of: other, by: own, program: ProgramName.current) { return .finished(refusal) }
-    if let rank = terms.rank(of: other, by: own), terms.mayPostpone || rank < awaited ?? rank {
-      return .postponed(rank)
-    }
-    // A join that ends with an error may still have united the two.
-    defer {
-      let isUnited: Bool = remote.lists(program.record) && other.live[program.record.name] == nil || isListedByProgram
-      if isUnited, let warning = own.mergeWarning(with: other, localName: program.record.name) {
-        logger.warning("\(warning)")
-      }
-    }
-    return .finished(try await join(checksServers: checksServers))
+  /// The warning to log at the end. A join that ends with an error may still have united the two sides.
+  package var warning: String? {
+    rounds > 0 && (remote.lists(program.record) || isListedByProgram) ? verdict.warning : nil
   }
 
-  private mutating func join(checksServers: Bool) async throws -> SeedOutcome.Result {
-    // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
-    for round in 1...2 {
-      if let name, remote.showsLeave(ofSender: name) {
-        return .failed(reason: Obstacle.seedHasLeft)
-      }
-      try refuseHarm(with: remote)
-      if round == 1, checksServers, let server = await silentServer() {
-        throw blocked(by: .silentServer(server.name, at: PeerAddress(server.address, port: server.port)))
-      }
-      let answer: RemoteState = try await client.join(seed, with: program.state)
-      remote = try await client.read(seed)
+  package mutating func step(_ reply: Reply) -> Request {
+    switch reply {
+    case .program(let state): program = state
+    case .seed(let state): remote = state
+    case .answers(let new): answers.merge(new) { $1 }
+    case .done: break
+    }
+    switch stage {
+    case .survey: return decide() ?? request(.takeTurn, ending: .turn)
+    case .turn:
+      // A server may have died during the wait.
+      answers = answers.filter { !$0.value }
+      return request(.readProgram, ending: .programRead)
+    case .programRead: return request(.readSeed, ending: .decision)
+    case .decision: return decide() ?? joinSeed()
+    case .seedJoin: return request(.readSeed, ending: .seedCheck(answer: remote))
+    case .seedCheck(let answer):
       guard remote.nodes[program.record.name]?.address.hasSameEndpoint(as: program.record.address) == true else {
-        return try refusal(by: "the seed")
+        return refusal(by: "the seed")
       }
-      try refuseHarm(with: answer)
-      try await tellProgram { _ = try await $0.client.join($0.address, with: answer) }
-      program = try await readProgram()
-      if isListedBySeed, isListedByProgram { break }
+      return interruption(by: answer) ?? request(.joinProgram(answer), ending: .programJoin)
+    case .programJoin: return request(.readProgram, ending: .programCheck)
+    case .programCheck: return confirm()
+    // A program that restarts before the next read shows this only by having forgotten the intent.
+    case .intent: return request(.readProgram, ending: .lastRead)
+    case .lastRead: return .finish(ExchangeResult(.joined(name: name), verdict))
     }
-    guard remote.lists(program.record) else { return try refusal(by: "the seed") }
-    guard isListedByProgram else { return try refusal(by: "the program") }
+  }
+
+  private mutating func request(_ request: Request, ending next: Stage) -> Request {
+    stage = next
+    return request
+  }
+
+  /// Returns nil if the seed may be joined.
+  private mutating func decide() -> Request? {
+    if name == program.record.name, remote.lists(program.record) { return .finish(ExchangeResult(.thisNode)) }
+    if name.map(remote.showsLeave) == true { return .finish(ExchangeResult(.failed(reason: Self.seedHasLeft))) }
+    do {
+      verdict = try JoinDecision.verdict(
+        own: program.view, seed: remote.message.view(of: name), terms: terms, answers: answers)
+    } catch {
+      return answers.count < RollCall.answerLimit ? .ping(error.nodes) : .finish(ExchangeResult(RollCall.tooMany))
+    }
+    if let obstacle = verdict.obstacle { return finish(with: obstacle) }
+    // It is tried once after each lookup, since some programs free a name early. Others log an error each time.
+    return program.formerOwner(at: remote, named: name).flatMap { $0 == terms.lastObstacle ? wait(for: $0) : nil }
+  }
+
+  private mutating func joinSeed() -> Request {
+    rounds += 1
+    return request(.joinSeed(program.state), ending: .seedJoin)
+  }
+
+  private mutating func confirm() -> Request {
+    // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
+    if rounds == 1, !(isListedBySeed && isListedByProgram) { return interruption(by: remote) ?? joinSeed() }
+    guard remote.lists(program.record) else { return refusal(by: "the seed") }
+    guard isListedByProgram else { return refusal(by: "the program") }
     // Serf passes on an intent that is new to it. Only this cancels an earlier intent to leave at all members.
-    if let intent = program.state.message.joinIntent(of: program.record.name) {
-      try await tellProgram { try await $0.client.send(intent, to: $0.address) }
-      // A program that restarts before the next read shows this only by having forgotten the intent.
-      program = try await readProgram()
+    guard let intent = program.state.message.joinIntent(of: program.record.name) else {
+      return .finish(ExchangeResult(.joined(name: name), verdict))
     }
-    return .joined(name: name)
+    return request(.tellProgram(intent), ending: .intent)
   }
 
-  /// The seed itself. All its live members stand for a seed whose name is unknown.
-  private var seedRecords: [NodeState] {
-    remote.message.nodes.filter { node in
-      name.map { node.name == $0 } ?? (node.state == .alive && node.name != program.record.name)
+  /// All live members stand for a seed whose name is unknown.
+  private var isListedByProgram: Bool {
+    remote.message.nodes.contains { node in
+      (name.map { node.name == $0 } ?? (node.state == .alive && node.name != program.record.name))
+        && program.state.lists(node)
     }
   }
-
-  private var seedProducts: [Product] { seedRecords.map { Product(of: $0, in: remote) } }
-
-  private var isListedByProgram: Bool { seedRecords.contains(where: program.state.lists) }
 
   /// Whether the seed has the current record of the program.
   private var isListedBySeed: Bool {
     remote.nodes[program.record.name].map { $0.state == .alive && $0.incarnation >= program.record.incarnation } == true
   }
 
-  /// Returns a server that does not answer, and that the join would make known to other servers of its region.
-  ///
-  /// Workers list killed servers as alive for some seconds. New servers that learn of these count them in their first
-  /// election, or give them votes, and then never have a majority.
-  private func silentServer() async -> Member? {
-    let (own, other) = (program.state.message.view.servers, remote.message.view.servers)
-    let unknown: [Member] = own.flatMap { group, servers -> [Member] in
-      guard let others = other[group] else { return [] }
-      // A node takes over no suspect member that is new to it.
-      return servers.filter { remote.nodes[$0.name] == nil && program.state.nodes[$0.name]?.state == .alive }
-        + others.filter { program.state.nodes[$0.name] == nil && remote.nodes[$0.name]?.state == .alive }
-    }.filter { $0.name != name && $0.name != program.record.name }
-    return await withTaskGroup(of: Member?.self) { [client] group in
-      for server in unknown.prefix(Self.serverLimit) {
-        let address = PeerAddress(server.address, port: server.port)
-        group.addTask { (try? await client.identify(address, among: [server.name])) == nil ? server : nil }
-      }
-      return await group.compactMap(\.self).min { $0.name < $1.name }
-    }
+  private mutating func interruption(by state: RemoteState) -> Request? {
+    if name.map(state.showsLeave) == true { return .finish(ExchangeResult(.failed(reason: Self.seedHasLeft))) }
+    return JoinDecision.interruption(own: program.view, seed: state.message.view(of: name)).map { wait(for: $0) }
   }
 
-  private func tellProgram(_ request: (ProgramState) async throws -> Void) async throws {
-    do {
-      try await request(program)
-    } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: program.address, keys: program.client.keys)
-    }
+  /// Ends a join after which one side does not list the other. Only its own log has the cause.
+  private mutating func refusal(by side: String) -> Request {
+    if let end = interruption(by: remote) { return end }
+    if let obstacle = program.formerOwner(at: remote, named: name) { return wait(for: obstacle) }
+    let reason: String = "\(side) has refused the join; see its log, and use seeds of the same program"
+    return .finish(ExchangeResult(.otherCluster(reason: reason)))
   }
 
-  /// Throws if the program and a seed with this state must not meet.
-  private func refuseHarm(with state: RemoteState) throws(Blocked) {
-    guard let obstacle = Obstacle(between: program, and: state, named: name), obstacle.forbidsJoin else { return }
-    throw blocked(by: obstacle)
+  private mutating func wait(for obstacle: JoinObstacle) -> Request {
+    verdict.answer = .wait(obstacle)
+    return finish(with: obstacle)
   }
 
-  private func blocked(by obstacle: Obstacle) -> Blocked {
-    Blocked(name: name, obstacle: obstacle, rank: program.rankWithServers(of: remote, on: terms))
-  }
-
-  /// Returns the result if one side does not list the other. Only its own log has the cause.
-  private func refusal(by side: String) throws(Blocked) -> SeedOutcome.Result {
-    if let obstacle = Obstacle(between: program, and: remote, named: name) { throw blocked(by: obstacle) }
-    guard let cause = name.flatMap({ program.datacenterMismatch(with: remote.tags(of: $0)) }) else {
-      return .otherCluster(reason: "\(side) has refused the join; see its log, and use seeds of the same program")
-    }
-    return .otherCluster(reason: "\(side) has refused the join: \(cause)")
+  private func finish(with obstacle: JoinObstacle) -> Request {
+    .finish(ExchangeResult(obstacle.result(program: ProgramName.current, side: "the program"), verdict))
   }
 }

@@ -1,6 +1,8 @@
 internal import GossipCore
 internal import GossipMembership
 internal import JoinCryptography
+internal import JoinMembership
+internal import JoinPrimitives
 
 /// Sends requests to programs that are built on memberlist. Its methods throw `StreamRequest.Failure`.
 struct MemberlistClient: Sendable {
@@ -56,6 +58,17 @@ struct MemberlistClient: Sendable {
   /// Returns the name of the seed that has sent a state; nil if it is none of the likely ones.
   func identify(_ seed: PeerAddress, in state: RemoteState, guess: String?) async throws -> String? {
     try await identify(seed, among: state.possibleSenders(at: seed, guess: guess).prefix(Self.nameLimit))
+  }
+
+  /// Returns whether each node answers to its name.
+  func call(_ nodes: [KnownNode]) async -> [KnownNode: Bool] {
+    var answers: [KnownNode: Bool] = [:]
+    await nodes.concurrently(limit: 16) {
+      try? await identify(PeerAddress($0), among: [$0.name])
+    } receive: {
+      answers[$0] = $1 != nil
+    }
+    return answers
   }
 
   /// Returns this client if any node answers its ping over TCP.

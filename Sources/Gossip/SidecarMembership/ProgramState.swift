@@ -1,10 +1,10 @@
-internal import GossipCore
-internal import GossipMembership
+package import GossipCore
+package import GossipMembership
 internal import JoinMembership
 internal import LocalSystem
 
 /// The program at one moment.
-struct ProgramState: Sendable {
+package struct ProgramState: Sendable {
   /// The address at which the sidecar reaches it.
   let address: PeerAddress
   /// Its own record.
@@ -12,6 +12,12 @@ struct ProgramState: Sendable {
   let state: RemoteState
   /// The client that has read it.
   let client: MemberlistClient
+
+  /// Creates the state of a program without keys that has been read.
+  package init(_ state: RemoteState, of record: NodeState, transport: any RequestTransport) {
+    (address, self.record, self.state) = (record.address, record, state)
+    client = MemberlistClient(label: .none, keys: ProgramKeys(ring: nil, origin: .setting("")), transport: transport)
+  }
 
   /// Reads the program. Throws `MembershipError` or `CancellationError`.
   init(
@@ -44,22 +50,32 @@ struct ProgramState: Sendable {
     self.record = record
   }
 
-  /// The error if the program is a Dkron that cannot work yet.
+  /// The error if the program cannot work yet.
   var startError: MembershipError? {
-    guard state.showsStartingDkron(named: record.name) else { return nil }
+    if !state.message.userState.isEmpty, state.message.silences == .missing {
+      return MembershipError(
+        .unavailable, "the program at \(address) is an Alertmanager that still loads its silences",
+        remedy: "if this lasts, see its log")
+    }
+    guard DkronTags.markStart(state.tags(of: record.name)) else { return nil }
     return MembershipError(
-      .unavailable, "the program at \(address) \(Obstacle.startingDkronCause)", remedy: Obstacle.startingDkronRemedy)
+      .unavailable, "the program at \(address) \(JoinObstacle.startingDkronCause)",
+      remedy: JoinObstacle.startingDkronRemedy)
   }
 
   var product: Product { Product(of: record, in: state) }
 
-  /// Returns why Consul refuses a member of another datacenter; nil if it is none.
-  func datacenterMismatch(with tags: [String: String]) -> String? {
-    guard product == .consulLAN, let own = state.tags(of: record.name)["dc"], let other = tags["dc"], own != other
-    else {
-      return nil
+  var view: ClusterView { state.message.view(of: record.name) }
+
+  /// Returns the obstacle if the program or a seed still has a record with the name of the other at another address.
+  func formerOwner(at seed: RemoteState, named name: String?) -> JoinObstacle? {
+    for (node, holder) in [(record, seed), (name.flatMap { seed.nodes[$0] }, state)] {
+      guard let node, let former = holder.nodes[node.name], !former.address.hasSameEndpoint(as: node.address) else {
+        continue
+      }
+      return .formerOwner(node.name, at: former.address.endpoint, newAddress: node.address.endpoint)
     }
-    return "the seed is in the datacenter '\(other)'; use seeds in '\(own)'"
+    return nil
   }
 
   /// The other members that it lists as alive.
@@ -76,11 +92,14 @@ struct ProgramState: Sendable {
       || intentTime < earlier.intentTime || others.count { state.nodes[$0.name] == nil } * 2 > others.count
   }
 
-  /// Returns the rank of a seed whose cluster has its servers, while that of the program has not; nil for others.
-  func rankWithServers(of seed: RemoteState, on terms: JoinTerms) -> SeedRank? {
-    let (own, other) = (state.message.view, seed.message.view)
-    if other.formedGroups.isSubset(of: own.formedGroups) || own.serversBeforeElection(at: other) != nil { return nil }
-    return SeedRank(isFamiliar: terms.recognizes(other))
+  /// Sends the program a message. Throws `MembershipError` or `CancellationError`.
+  func tell(_ message: StreamMessage) async throws {
+    do {
+      guard case .pushPull(let state) = message else { return try await client.send(message, to: address) }
+      _ = try await client.pushPull(state, address)
+    } catch let failure as StreamRequest.Failure {
+      throw failure.error(ofProgramAt: address, keys: client.keys)
+    }
   }
 
   /// Reads a seed with the encryption that the program itself would use, and also returns a client for that. Throws

@@ -3,9 +3,9 @@ internal import JoinMembership
 internal import JoinPrimitives
 
 /// Decides which members the program pings for the sidecar, and what the results mean.
-struct Reachability: Sendable {
+package struct Reachability: Sendable {
   /// What a member that does not answer over UDP shows over TCP.
-  enum Doubt: Sendable {
+  package enum Doubt: Sendable {
     /// It answers, and is not known to suspect the program.
     case onlyTCP
     /// It lists the program as suspect or failed.

@@ -1,13 +1,10 @@
-internal import GossipCore
+package import GossipCore
 internal import JoinMembership
 
 /// The state that the program or a seed sends in a push/pull.
-struct RemoteState: Sendable {
-  /// The bytes of a state that may be read per second. Both sides need less than 1 % of a core for that.
-  private static let readRate: Double = 50_000
-
+package struct RemoteState: Sendable {
   /// The whole state, as it has arrived.
-  let message: PushPull
+  package let message: PushPull
   let isEncrypted: Bool
   /// The records of memberlist by name. It removes a member about 30 s after that has failed or left.
   let nodes: [String: NodeState]
@@ -16,14 +13,12 @@ struct RemoteState: Sendable {
   /// The time after which the state may be read again, from 1 to 30 s.
   let readInterval: Duration
 
-  init(_ message: PushPull, isEncrypted: Bool) {
+  package init(_ message: PushPull, isEncrypted: Bool) {
     self.message = message
     self.isEncrypted = isEncrypted
     nodes = Dictionary(message.nodes.map { ($0.name, $0) }) { first, _ in first }
     serfMembers = message.serfMembers
-    // The other fields of a record, with their names, have about 70 bytes.
-    let size: Int = message.nodes.reduce(message.userState.count) { $0 + $1.name.utf8.count + $1.meta.count + 70 }
-    readInterval = .seconds(min(max(Double(size) / Self.readRate, 1), 30))
+    readInterval = message.readInterval
   }
 
   /// Returns whether the state has a live member with the name and the address of a record.
@@ -33,15 +28,6 @@ struct RemoteState: Sendable {
 
   /// Returns the tags of a member; none for an unknown name.
   func tags(of name: String) -> [String: String] { nodes[name].map { Member($0, in: self).tags } ?? [:] }
-
-  /// Returns whether a member is a Dkron that cannot work yet. It adds the tag `port` at the end of its start.
-  ///
-  /// The leader would send such a node jobs, which are lost. And a server that gets the tag after its join starts no
-  /// first election.
-  func showsStartingDkron(named name: String) -> Bool {
-    let tags: [String: String] = tags(of: name)
-    return DkronTags.markDkron(tags) && tags["port"] == nil
-  }
 
   /// Returns whether the node that has sent this state has left. Old versions of memberlist mark it as dead.
   func showsLeave(ofSender name: String) -> Bool {

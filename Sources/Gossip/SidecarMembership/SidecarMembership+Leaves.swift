@@ -32,16 +32,12 @@ extension SidecarMembership {
       throw MembershipError(.rejected, "'\(name)' is alive", remedy: "stop it, and wait until it is listed as failed")
     }
     // Dkron's leader removes the votes of servers that it lists as left, and looks only once a minute.
-    if prune, table[name].map({ RaftGroup(of: $0)?.product == .dkron }) ?? (program.product == .dkron) {
+    if prune, machine.table[name].map({ RaftGroup(of: $0)?.product == .dkron }) ?? (program.product == .dkron) {
       throw MembershipError(
-        .rejected, "'\(name)' \(table[name] == nil ? "may be" : "is") a Dkron server, and could keep its vote",
+        .rejected, "'\(name)' \(machine.table[name] == nil ? "may be" : "is") a Dkron server, and could keep its vote",
         remedy: "leave out --prune; a member that has left is listed for a day")
     }
-    do {
-      try await program.client.send(intent, to: program.address)
-    } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: program.address, keys: program.client.keys)
-    }
+    try await program.tell(intent)
     let after: ProgramState = try await readProgram()
     guard after.state.serfMembers?.times[name] == nil || after.state.serfMembers?.left.contains(name) == true else {
       throw MembershipError(
@@ -54,8 +50,8 @@ extension SidecarMembership {
   /// Makes a dead Dkron server known as left to the servers that have joined after its failure. Serf tells them
   /// nothing about it, so as leaders they would never remove its vote.
   private func tellLaterServers(about name: String, _ intent: StreamMessage, through program: ProgramState) async {
-    guard let dead = table[name], let record = table.record(of: name), let group = RaftGroup(of: dead),
-      group.product == .dkron, let servers = program.state.message.view.servers[group],
+    guard let dead = machine.table[name], let record = machine.table.record(of: name), let group = RaftGroup(of: dead),
+      group.product == .dkron, let servers = program.view.servers[group],
       // Before their first election, servers would give it a vote. And Dkron itself handles a reused address.
       servers.formCluster, !servers.contains(where: { $0.endpoint == dead.endpoint })
     else { return }
@@ -89,7 +85,7 @@ extension SidecarMembership {
     var lastWarning: String?
     var hasWarnedOfProduct: Bool = false
     while (try? await clock.sleep(for: .seconds(1))) != nil {
-      if let program, program.product != .dkron, !exchange(&hasWarnedOfProduct, with: true) {
+      if let program = machine.program, program.product != .dkron, !exchange(&hasWarnedOfProduct, with: true) {
         logger.warning("sidecar-remove-dead-servers has no effect | the program is no Dkron; remove the setting")
       }
       update(&servers, at: stopwatch.elapsed)
@@ -119,11 +115,13 @@ extension SidecarMembership {
 
   /// While the program cannot be read, no server counts as failed.
   private func update(_ servers: inout DeadServers, at now: Duration) {
-    guard let program, failure == nil, program.product == .dkron, let serf = program.state.serfMembers else {
+    guard let program = machine.program, machine.failure == nil, program.product == .dkron,
+      let serf = program.state.serfMembers
+    else {
       return servers.update([], region: nil, unknownCount: 0, at: now)
     }
     servers.update(
-      table.all, region: localMember?.tags[DkronTags.region],
-      unknownCount: serf.times.keys.count { table[$0] == nil && !serf.left.contains($0) }, at: now)
+      machine.table.all, region: localMember?.tags[DkronTags.region],
+      unknownCount: serf.times.keys.count { machine.table[$0] == nil && !serf.left.contains($0) }, at: now)
   }
 }

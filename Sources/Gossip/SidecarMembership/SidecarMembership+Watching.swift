@@ -2,91 +2,80 @@ internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
 internal import Synchronization
 
+// Passes events to the `SidecarStateMachine`, and performs its actions.
 extension SidecarMembership {
-  /// Reads the program again and again, until the task is cancelled.
+  /// Watches the program until the task is cancelled.
   package func run() async {
-    // A seed that does not answer must not delay the reads.
-    let (states, input) = AsyncStream.makeStream(of: ProgramState.self, bufferingPolicy: .bufferingNewest(1))
-    async let _: Void = { for await program in states { await self.followUp(program) } }()
-    let (checks, checkInput) = AsyncStream.makeStream(of: ProgramState.self, bufferingPolicy: .bufferingNewest(1))
-    async let _: Void = { for await program in checks { await self.checkReachability(of: program) } }()
-    var wait: Duration
-    repeat {
-      do {
-        let program: ProgramState = try await readProgram()
-        input.yield(program)
-        checkInput.yield(program)
-        wait = program.state.readInterval
-      } catch let error as MembershipError {
-        // A program logs an error for each request with a wrong key or label.
-        wait = .seconds(error.code == .unavailable ? 1 : 5)
-      } catch {
-        return
+    await withDiscardingTaskGroup { group in
+      repeat {
+        await handle(.tick)
+        // A member that does not answer must not delay the reads.
+        for action in step(.tickEnded) { group.addTask { await self.perform(action) } }
+      } while (try? await clock.sleep(for: SidecarStateMachine.tick)) != nil
+    }
+  }
+
+  /// Returns when all actions for an event have ended.
+  func handle(_ event: SidecarStateMachine.Event) async {
+    for action in step(event) { await perform(action) }
+  }
+
+  private func step(_ event: SidecarStateMachine.Event) -> [SidecarStateMachine.Action] {
+    machine.handle(event, now: stopwatch.elapsed)
+  }
+
+  private func perform(_ action: SidecarStateMachine.Action) async {
+    switch action {
+    case .readProgram: _ = try? await readProgram()
+    case .pingProgram(let program):
+      let name: String? = try? await program.client.identify(program.address, among: [program.record.name])
+      let socket: Int? = await BlockingExecutor.run {
+        ListeningSockets.inode(ofUDP: program.address.address, port: program.address.port)
       }
-    } while (try? await clock.sleep(for: wait)) != nil
+      await handle(.pinged(isAnswered: name != nil, socket: socket))
+    case .readMember(let member, let program): await handle(.memberRead(try? program.read(seed: member.address).state))
+    case .introduce(let member, let terms): _ = await introduce(member, on: terms)
+    case .pingMembers(let members, let program):
+      await handle(.membersPinged(program.doubts(about: members), count: members.count, by: program))
+    case .emit(let event): eventInput.yield(event)
+    case .reportProgram(let program, let hasRestarted):
+      product.withLock { $0 = program.product }
+      logger.info(
+        hasRestarted ? "program restarted" : "program found",
+        metadata: ["name": "\(program.record.name)", "address": "\(program.address)"])
+    case .warn(let text): logger.warning("\(text)")
+    }
   }
 
   /// Reads the program, and reports what has changed. Throws `MembershipError` or `CancellationError`.
-  nonisolated func readProgram() async throws -> ProgramState {
-    try await reads.take {
-      var starting: MembershipError?
-      do {
-        let state: ProgramState = try await self.requestState()
-        starting = state.startError
-        if let starting { throw starting }
-        await self.record(state)
-        return state
-      } catch {
-        try Task.checkCancellation()
-        let failure: MembershipError =
-          error as? MembershipError ?? MembershipError(.unavailable, "\(error)", remedy: "check this machine")
-        await self.record(failure, isStarting: starting != nil)
-        throw failure
-      }
+  func readProgram() async throws -> ProgramState {
+    guard let turn = await reads.take() else { throw CancellationError() }
+    defer { withExtendedLifetime(turn) {} }
+    let state: ProgramState
+    do {
+      state = try await requestState()
+    } catch {
+      try Task.checkCancellation()
+      let failure: MembershipError =
+        error as? MembershipError ?? MembershipError(.unavailable, "\(error)", remedy: "check this machine")
+      await handle(.readFailed(failure))
+      throw failure
     }
+    await handle(.read(state))
+    if let error = state.startError { throw error }
+    return state
   }
 
   private func requestState() async throws -> ProgramState {
-    let keys: ProgramKeys = try await configuration.readKeys()
+    let (keys, last): (ProgramKeys, ProgramState?) = (try await configuration.readKeys(), machine.program)
     // After a failure, the program may have another address.
     let address: PeerAddress =
-      if failure == nil, let program { program.address } else { try await configuration.find(last: program?.address) }
+      if machine.failure == nil, let last { last.address } else { try await configuration.find(last: last?.address) }
     return try await ProgramState(
-      at: address, label: configuration.label, keys: keys, lastName: program?.record.name, transport: transport)
-  }
-
-  private func record(_ state: ProgramState) {
-    let hasRestarted: Bool = program.map(state.hasRestarted) ?? false
-    let isNew: Bool = program == nil || failure != nil || hasRestarted
-    if isNew {
-      pendingJoin = PendingJoin(wait: PendingJoin.afterStart)
-    } else if state.intentTime != program?.intentTime {
-      pendingJoin = PendingJoin(wait: PendingJoin.afterIntent)
-    }
-    if isNew {
-      reachability = Reachability()
-    } else if program.map(state.hasRefuted) == true {
-      reachability.noteRefutation(at: stopwatch.elapsed)
-    }
-    (program, failure) = (state, nil)
-    let changes: [Member]? = table.update(with: state.state)
-    if isNew {
-      product.withLock { $0 = state.product }
-      logger.info(
-        hasRestarted ? "program restarted" : "program found",
-        metadata: ["name": "\(state.record.name)", "address": "\(state.address)"])
-      eventInput.yield(.available)
-    }
-    if let changes { eventInput.yield(.changed(changes)) }
-  }
-
-  private func record(_ error: MembershipError, isStarting: Bool) {
-    defer { (failure, isProgramStarting) = (error, isStarting) }
-    guard failure?.message != error.message else { return }
-    logger.warning("waiting for the program | \(error)")
-    eventInput.yield(.unavailable(reason: error.description))
+      at: address, label: configuration.label, keys: keys, lastName: last?.record.name, transport: transport)
   }
 }

@@ -2,6 +2,7 @@ internal import GossipCore
 package import GossipMembership
 package import JoinMembership
 package import JoinPrimitives
+internal import LocalSystem
 package import Logging
 package import SeedDialing
 internal import Synchronization
@@ -21,27 +22,12 @@ package actor SidecarMembership {
   nonisolated let stopwatch: Stopwatch
   /// Reads of the program take turns, so that an older state never replaces a newer one.
   nonisolated let reads: Turns = Turns()
-  /// Introductions take turns, so that each one checks the names that the last one has brought.
   private nonisolated let introductions: Turns = Turns()
   private nonisolated let duplicates: Atomic<Int> = Atomic(0)
   /// The product that the program was when it was last found.
   nonisolated let product: Mutex<Product?> = Mutex(nil)
 
-  /// The result of the last read that has succeeded.
-  var program: ProgramState?
-  /// The error of the last read, if that has failed.
-  var failure: MembershipError?
-  /// Whether that error is a Dkron that has not finished its start.
-  var isProgramStarting: Bool = false
-  var reachability: Reachability = .init()
-  var table: ProgramMembers = ProgramMembers()
-  var blockedSeeds: [PeerAddress: BlockedSeed] = [:]
-  /// The join that the program still owes its members; nil once it has joined.
-  var pendingJoin: PendingJoin?
-  /// Whether the sidecar only shows the members. The first request for a join ends this.
-  private(set) var isPassive: Bool
-  private(set) var openIntroductions: Int = 0
-  var random: SeededGenerator
+  var machine: SidecarStateMachine
 
   /// Creates a sidecar.
   package init(
@@ -49,9 +35,8 @@ package actor SidecarMembership {
     logger: Logger, transport: any RequestTransport
   ) {
     self.configuration = configuration
-    isPassive = configuration.isPassive
+    machine = SidecarStateMachine(isPassive: configuration.isPassive, seed: jitterSeed)
     self.dialer = dialer
-    random = SeededGenerator(seed: jitterSeed)
     self.clock = clock
     stopwatch = .start(clock)
     self.logger = logger
@@ -60,16 +45,22 @@ package actor SidecarMembership {
   }
 
   /// The program, as it was last read.
-  package var localMember: Member? { program.flatMap { table[$0.record.name] } }
+  package var localMember: Member? { machine.localMember }
+
+  /// Whether a member has listed the program at its present address.
+  package var isAccepted: Bool { machine.isAccepted }
+
+  /// Returns what is wrong with the program and its connections.
+  package func problems() -> [Problem] { [machine.problem(at: stopwatch.elapsed)].compactMap(\.self) }
 
   /// Returns the members of the last read, sorted by name. Throws its error if it has failed.
   package func members() throws(MembershipError) -> [Member] {
-    if let failure { throw failure }
-    return table.all
+    if let failure = machine.failure { throw failure }
+    return machine.members
   }
 
   /// Returns the protocol versions by name.
-  package func memberVersions() -> [String: MemberVersions] { table.versions }
+  package func memberVersions() -> [String: MemberVersions] { machine.table.versions }
 
   /// How often a join has found two live members with one name.
   package nonisolated var nameConflicts: Int { duplicates.load(ordering: .relaxed) }
@@ -103,43 +94,53 @@ package actor SidecarMembership {
   }
 
   private func beginJoin() async throws {
-    isPassive = false
+    await handle(.joinRequested)
     // Without the program, no seed could be joined, and so all of them would be read.
     _ = try await readProgram()
   }
 
   /// Makes the program join through a seed.
   func introduce(_ seed: PeerAddress, on terms: JoinTerms) async -> ExchangeResult {
-    guard let program, failure == nil else { return .finished(.failed(reason: failure?.description ?? "")) }
-    openIntroductions += 1
-    defer { openIntroductions -= 1 }
-    do {
-      // A seed that does not answer must not keep the others waiting for their turn.
-      _ = try await program.read(seed: seed)
-      let result: ExchangeResult = try await introductions.take { try await self.introduceInTurn(seed, on: terms) }
-      if case .finished = result { blockedSeeds[seed] = nil }
-      if case .finished(.joined) = result { pendingJoin = nil }
-      return result
-    } catch let failure as StreamRequest.Failure {
-      return .finished(failure.seedResult(keys: program.client.keys, sendsPlain: !program.state.isEncrypted))
-    } catch let blocked as Introduction.Blocked {
-      if blocked.obstacle.isDuplicateName { duplicates.wrappingAdd(1, ordering: .relaxed) }
-      watch(seed, blocked, terms)
-      return .finished(.failed(reason: blocked.obstacle.description))
-    } catch {
-      return .finished(.failed(reason: "\(error)"))
+    guard let program = machine.program, machine.failure == nil else {
+      return ExchangeResult(.failed(reason: machine.failure?.description ?? ""))
     }
+    await handle(.introductionBegan)
+    let exchange: ExchangeResult
+    do {
+      exchange = try await introduce(program, to: seed, on: terms)
+    } catch let failure as StreamRequest.Failure {
+      exchange = ExchangeResult(failure.seedResult(keys: program.client.keys, sendsPlain: !program.state.isEncrypted))
+    } catch {
+      exchange = ExchangeResult(.failed(reason: "\(error)"))
+    }
+    if case .duplicateName = exchange.verdict?.obstacle, terms.lastObstacle == nil {
+      duplicates.wrappingAdd(1, ordering: .relaxed)
+    }
+    await handle(.introductionEnded(exchange))
+    return exchange
   }
 
-  private func introduceInTurn(_ seed: PeerAddress, on terms: JoinTerms) async throws -> ExchangeResult {
-    var introduction = try await Introduction(to: seed, on: terms) { try await self.readProgram() }
-    let checksServers: Bool = (blockedSeeds[seed]?.serverChecks ?? 0) < BlockedSeed.serverCheckLimit
-    // The program must not meet others while a better cluster, which has its servers, is about to accept it.
-    let awaited: (rank: SeedRank, seed: String)? = blockedSeeds.filter { $0.key != seed && terms.source != .command }
-      .compactMap { blocked in blocked.value.cause.rank.map { ($0, "\(blocked.key)") } }.max(by: <)
-    let result: ExchangeResult = try await introduction.run(
-      awaited: awaited?.rank, checksServers: checksServers, logger: logger)
-    guard case .postponed = result, !terms.mayPostpone, let first = awaited?.seed else { return result }
-    return .finished(.failed(reason: "the cluster of \(first) already has its servers, and is joined first; wait"))
+  /// Throws `MembershipError` if the program fails, or `StreamRequest.Failure` if the seed does.
+  private func introduce(_ program: ProgramState, to seed: PeerAddress, on terms: JoinTerms) async throws
+    -> ExchangeResult
+  {
+    let (remote, client) = try await program.read(seed: seed)
+    let name: String? = try await client.identify(seed, in: remote, guess: program.record.name)
+    var introduction = Introduction(of: program, to: remote, named: name, on: terms)
+    var (reply, turn): (Introduction.Reply, Turns.Turn?) = (.done, nil)
+    defer { withExtendedLifetime(turn) { if let warning = introduction.warning { logger.warning("\(warning)") } } }
+    while true {
+      switch introduction.step(exchange(&reply, with: .done)) {
+      case .takeTurn: turn = await introductions.take()
+      case .readProgram: reply = .program(try await readProgram())
+      case .readSeed: reply = .seed(try await client.read(seed))
+      case .ping(let nodes): reply = .answers(await client.call(nodes))
+      case .joinSeed(let state): reply = .seed(try await client.join(seed, with: state))
+      case .joinProgram(let state): try await introduction.program.tell(.pushPull(state.message.asJoin))
+      case .tellProgram(let message): try await introduction.program.tell(message)
+      case .finish(let result): return result
+      }
+      try Task.checkCancellation()
+    }
   }
 }

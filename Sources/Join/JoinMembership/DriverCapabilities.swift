@@ -1,4 +1,5 @@
 public import JoinPrimitives
+import Synchronization
 
 /// The optional abilities of a membership driver.
 ///
@@ -35,6 +36,9 @@ public struct DriverCapabilities: Sendable {
   /// Receives the addresses that `prepare` has received, once no entry finds them any more.
   package var forget: (@Sendable (Set<IPAddress>) -> Void)?
 
+  /// Whether the driver asks `JoinDecision`, and so notices a stranger at the address of a former member.
+  package var checksSeeds: Bool = false
+
   /// Creates capabilities from the values of its properties. By default, there are none.
   public init(
     probe: (@Sendable (Seed) async -> Bool)? = nil, reportsRecovery: Bool = false,
@@ -54,6 +58,12 @@ public struct DriverCapabilities: Sendable {
 /// A driver that wraps another one passes it on. It also tells the drivers of `PeerGossip` where each seed comes from,
 /// so that they keep other clusters apart.
 public struct JoinContext: Sendable {
+  private final class Verdicts: Sendable {
+    let bySeed: Mutex<[HostPort: JoinVerdict]> = Mutex([:])
+  }
+
+  /// They travel here, because a driver that wraps another one may create new outcomes. Nil if nobody reads them.
+  private var verdicts: Verdicts? = .init()
   /// Returns the terms for a seed at this moment.
   package let terms: @Sendable (Seed) -> JoinTerms
   private let isLookingUp: @Sendable () -> Bool
@@ -66,11 +76,22 @@ public struct JoinContext: Sendable {
   /// Creates the context of a join without lookups.
   public init() {
     self.init { _ in JoinTerms() }
+    verdicts = nil
   }
 
   package init(terms: @escaping @Sendable (Seed) -> JoinTerms, expectsSeeds: @escaping @Sendable () -> Bool = { false })
   {
     self.terms = terms
     isLookingUp = expectsSeeds
+  }
+
+  /// Stores the verdict about a seed, before its outcome is reported.
+  package func note(_ verdict: JoinVerdict?, about seed: Seed) {
+    verdicts?.bySeed.withLock { $0[seed.endpoint] = verdict }
+  }
+
+  /// Removes and returns the verdict that belongs to an outcome.
+  package func takeVerdict(of outcome: SeedOutcome) -> JoinVerdict? {
+    verdicts?.bySeed.withLock { $0.removeValue(forKey: outcome.seed.endpoint) }
   }
 }

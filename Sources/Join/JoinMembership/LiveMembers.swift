@@ -11,6 +11,10 @@ public struct LiveMembers: Sendable {
   package private(set) var endpoints: TreeSet<HostPort> = []
   /// The names at each of them. A node with a new name can have the address of one that has not failed yet.
   package private(set) var names: TreeDictionary<HostPort, [String]> = [:]
+  /// The members that need servers, by name.
+  private var groups: TreeDictionary<String, RaftGroup> = [:]
+  fileprivate var groupSizes: [RaftGroup: Int] = [:]
+  fileprivate var servers: [String: Member] = [:]
 
   /// Creates an empty set.
   public init() {}
@@ -29,6 +33,9 @@ public struct LiveMembers: Sendable {
     names[member.endpoint] = known + [member.name]
     endpoints.insert(member.endpoint)
     count += 1
+    guard let group = RaftGroup(serving: member), groups.updateValue(group, forKey: member.name) == nil else { return }
+    groupSizes[group, default: 0] += 1
+    if member.isServer { servers[member.name] = member }
   }
 
   /// Removes the member with this name and address, if there is one.
@@ -38,6 +45,32 @@ public struct LiveMembers: Sendable {
     names[member.endpoint] = rest.isEmpty ? nil : rest
     if rest.isEmpty { endpoints.remove(member.endpoint) }
     count -= 1
+    guard let group = groups.removeValue(forKey: member.name) else { return }
+    groupSizes[group] = groupSizes[group].flatMap { $0 > 1 ? $0 - 1 : nil }
+    servers[member.name] = nil
+  }
+}
+
+/// This node and the other live members at one moment.
+package struct Census: Sendable {
+  package let local: Member?
+  package let others: LiveMembers
+  /// The live servers that can vote, including this node.
+  let voters: [RaftGroup: [Member]]
+
+  package init(local: Member? = nil, others: LiveMembers = LiveMembers()) {
+    self.local = local
+    self.others = others
+    voters = (others.servers.values + [local].compactMap(\.self)).reduce(into: [:]) { voters, member in
+      if let group = KnownNode(member).group { voters[group, default: []].append(member) }
+    }
+  }
+
+  /// Whether the servers that this node needs are alive. If it needs none itself, those of all members count.
+  package var hasServers: Bool {
+    (local.flatMap(RaftGroup.init(serving:)).map { [$0] } ?? Array(others.groupSizes.keys)).allSatisfy {
+      voters[$0]?.formCluster(isAlone: false) == true
+    }
   }
 }
 

@@ -11,6 +11,14 @@ package enum DkronTags {
   /// Returns whether these are the tags of a Dkron node.
   package static func markDkron(_ tags: [String: String]) -> Bool { tags["role"] == "dkron" }
 
+  /// Returns whether these are the tags of a Dkron that cannot work yet. It adds both tags at the end of its start.
+  ///
+  /// The leader would send such a node jobs, which are lost. And a server that gets them after its join starts no first
+  /// election.
+  package static func markStart(_ tags: [String: String]) -> Bool {
+    markDkron(tags) && tags["port"] == nil && tags[rpcAddress] == nil
+  }
+
   /// Returns the tags that a node without a scheduler can send to Dkron members.
   ///
   /// Dkron sends jobs to all members with its `region`. While it has no leader, it reports a member without `rpc_addr`

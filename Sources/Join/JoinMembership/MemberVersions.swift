@@ -20,9 +20,3 @@ package struct MemberVersions: Encodable, Sendable, Equatable {
     for (key, number) in zip(Self.keys, numbers) { try fields.encode(number, forKey: StringKey(stringValue: key)) }
   }
 }
-
-/// A membership layer that knows the protocol versions of its members.
-package protocol MemberVersionSource: Sendable {
-  /// Returns the versions by name; empty while the layer is unavailable.
-  func memberVersions() async -> [String: MemberVersions]
-}

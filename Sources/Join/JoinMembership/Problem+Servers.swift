@@ -20,7 +20,7 @@ extension Problem {
     let expected: Int = live.expectedServers ?? 0
     guard live.count * 2 <= expected else { return nil }
     let cause: String = live.isEmpty ? "no live server" : "only \(live.count) of \(expected) expected servers alive"
-    let names: String = lost.isEmpty ? "" : " (failed or left: \(ClusterView.describe(lost)))"
+    let names: String = lost.isEmpty ? "" : " (failed or left: \(ClusterView.describe(lost.map(KnownNode.init))))"
     return Problem(
       .noServers,
       "\(group) has \(cause)\(names), so it probably has no leader; start the servers, or check that the entries find "

@@ -55,8 +55,3 @@ package struct Problem: Sendable, Equatable {
         + "name", delay: .zero)
   }
 }
-
-/// A membership driver that notices problems which the list of members does not show.
-package protocol ProblemSource: Sendable {
-  func problems() async -> [Problem]
-}

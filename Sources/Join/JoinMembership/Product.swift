@@ -1,5 +1,5 @@
-/// The kind of program that a member is, as its tags show.
-package enum Product: Sendable {
+/// The kind of program that a member is, as its tags show. The raw values are in the peers file.
+package enum Product: String, Sendable, Codable {
   case dkron
   case consulLAN
   case consulWAN
@@ -40,7 +40,7 @@ package enum Product: Sendable {
 }
 
 /// Identifies the servers that elect one leader: those of a region of Dkron or Nomad, or of a datacenter of Consul.
-package struct RaftGroup: Sendable, Hashable, CustomStringConvertible {
+package struct RaftGroup: Sendable, Hashable, Comparable, Codable, CustomStringConvertible {
   package let product: Product
   private let place: String
 
@@ -61,28 +61,22 @@ package struct RaftGroup: Sendable, Hashable, CustomStringConvertible {
     }
   }
 
+  package static func < (left: RaftGroup, right: RaftGroup) -> Bool {
+    (left.product.rawValue, left.place) < (right.product.rawValue, right.place)
+  }
+
   package var description: String { (product.name ?? "") + (place.isEmpty ? "" : " in '\(place.prefix(64))'") }
 }
 
 extension Member {
   /// Whether this is a server of Dkron, Consul or Nomad.
   package var isServer: Bool { RaftGroup(of: self) != nil || Product(of: self) == .consulWAN }
+
+  /// False for a server of Consul or Nomad that only copies the data.
+  var canVote: Bool { tags["nonvoter"] == nil && tags["read_replica"] == nil }
 }
 
 extension Collection<Member> {
-  /// Returns whether the servers that a node needs are alive. If it needs none itself, those of all live members count.
-  /// A program without servers lacks none.
-  package func hasServers(for local: Member?) -> Bool {
-    let groups: Set<RaftGroup> =
-      local.flatMap(RaftGroup.init(serving:)).map { [$0] }
-      ?? Set(lazy.filter(\.isLive).compactMap(RaftGroup.init(serving:)))
-    return groups.allSatisfy { group in
-      let servers: [Member] = filter { $0.isLive && RaftGroup(of: $0) == group }
-      // Servers that were added to a running cluster need not expect any.
-      return servers.formCluster || !servers.isEmpty && servers.expectedServers == nil
-    }
-  }
-
   /// The number of servers that these servers wait for before their first election; nil if none says so.
   package var expectedServers: Int? {
     compactMap { $0.tags["expect"].flatMap { Int($0) } }.filter { $0 > 0 }.max()
@@ -92,4 +86,8 @@ extension Collection<Member> {
   package var formCluster: Bool {
     contains { $0.tags["bootstrap"] != nil || $0.tags["expect"] == "1" } || expectedServers.map { count >= $0 } == true
   }
+
+  /// Also counts servers that expect none, since they need no `expect` after their first election. One that is alone
+  /// may be new, and wait for its cluster.
+  func formCluster(isAlone: Bool) -> Bool { formCluster || !isEmpty && !isAlone && expectedServers == nil }
 }

@@ -72,7 +72,7 @@ public final class ClusterNode: Service {
   ///
   /// - Parameters:
   ///   - interfaces: The addresses of the machine on which a driver without `localAddresses` listens.
-  ///   - peersFile: Stores the live members, which are dialed if an entry cannot be looked up.
+  ///   - peersFile: Stores what the node remembers.
   package init(
     joining entries: [JoinEntry], driver: any MembershipDriver, discovery: Discovery, configuration: Configuration,
     interfaces: [IPAddress] = [], peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil
@@ -95,8 +95,8 @@ public final class ClusterNode: Service {
       configuration: configuration.loop,
       seed: jitterSeed, logger: discovery.logger, localNode: localNode, peersFile: peersFile,
       observe: { [memberList] event in
-        memberList.invalidate()
-        observer?.driverDidSend(event)
+        // An observer asks the driver when it needs the members. In a large cluster, each list takes a noticeable time.
+        observer?.driverDidSend(event) ?? memberList.invalidate()
       },
       onResult: { observer?.attemptDidEnd() }, onFailure: { observer?.nodeWillEnd(after: $0) })
   }
@@ -170,8 +170,7 @@ public final class ClusterNode: Service {
 
   /// Keeps `members` up to date until the node has left, or the task is cancelled.
   private func followUntilLeft() async {
-    // An observer asks the driver when it needs the members. In a large cluster, each list takes a noticeable time.
-    async let _: Void = observer == nil ? memberList.follow(driver) : ()
+    async let _: Void = memberList.follow(driver)
     await withGracefulShutdownHandler {
       for await _ in leaveRequest.stream {}
     } onGracefulShutdown: {
@@ -221,6 +220,6 @@ extension ClusterNode {
     return await ManualJoin(
       discovery.renewed().sources(of: entries, capabilities, localNode), driver: driver, seed: orderSeed,
       dialLimit: dialLimit, localNode: localNode
-    ).run(within: limit)
+    ).run(within: limit, beside: loop)
   }
 }

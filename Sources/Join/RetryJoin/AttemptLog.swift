@@ -37,6 +37,10 @@ struct AttemptLog {
       metadata: ["details": .stringConvertible(AttemptDetails(report, repeats: repeats))])
   }
 
+  func write(awaited peer: AttemptReport.Peer) {
+    logger.info("awaited seed joined", metadata: ["peers": "\(AttemptLine.list([peer]))"])
+  }
+
   func warn(_ text: String) {
     logger.warning("\(text)")
   }
@@ -59,7 +63,7 @@ struct AttemptLog {
       let shown = seeds.prefix(AttemptLine.longestList).map { "\($0.endpoint)" }.joined(separator: ",")
       logger.debug(
         "seeds found", metadata: ["entry": "\(entry(index))", "count": "\(seeds.count)", "seeds": "\(shown)"])
-    case .seedOutcome(let outcome):
+    case .seedOutcome(let outcome, _):
       logger.debug(
         "seed dialed",
         metadata: ["seed": "\(outcome.seed.endpoint)", "result": "\(AttemptLine.describe(outcome.result))"])
@@ -67,7 +71,7 @@ struct AttemptLog {
     case .savedPeers(let seeds) where !seeds.isEmpty:
       logger.debug("saved peers loaded", metadata: ["count": "\(seeds.count)"])
     case .savedPeers, .started, .local, .lookupFinished, .membersUnknown, .driverRecovered, .timerFired, .reloaded,
-      .manualJoin, .stopRequested, .probeOutcome, .pageRequested:
+      .manualJoin, .stopRequested, .probeOutcome, .pageRequested, .remembered, .census, .manualOutcome:
       break
     }
   }

@@ -81,7 +81,7 @@ extension PeersFile {
 extension PeersFile.Fingerprint {
   /// Creates a fingerprint that is the same in all versions of the file.
   fileprivate init(_ text: String) {
-    current = text
+    (current, scope) = (text, text)
     accepted = [current]
     earlier = [text]
   }

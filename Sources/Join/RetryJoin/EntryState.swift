@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 
 /// The state of one entry.
 struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
@@ -30,6 +31,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var expectsPage: Bool = false
   /// Whether a lookup has skipped pages, and no rejoin check was due since.
   var hasUnreadPages: Bool = false
+  /// The addresses of remembered servers that the lookup has found.
+  var foundServers: Set<HostPort> = []
   private var warnings: Set<String> = []
 
   init(_ entry: LoopEntry) {

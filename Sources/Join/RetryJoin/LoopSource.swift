@@ -40,7 +40,7 @@ package struct LoopEntry: Sendable, Hashable {
   }
 
   /// Creates an entry from its parts.
-  init(identity: String, kind: Kind, label: String) {
+  package init(identity: String, kind: Kind, label: String) {
     self.identity = identity
     self.kind = kind
     self.label = label

@@ -29,11 +29,11 @@ package struct ManualJoin: Sendable {
   }
 
   /// Joins until all lookups and dials have ended, or the time is over. Returns the outcomes of the entries in their
-  /// order.
-  package func run(within limit: Duration) async -> [EntryOutcome] {
+  /// order. `loop` lends its memory, and takes over the seeds that wait.
+  package func run(within limit: Duration, beside loop: RetryJoinService? = nil) async -> [EntryOutcome] {
     let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
     let join = RunningJoin(sources, queue, seed: seed, clock: clock)
-    _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver) }
+    _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver, beside: loop) }
     return await join.outcomes
   }
 }
@@ -67,7 +67,7 @@ private actor RunningJoin {
     }
   }
 
-  func run(_ driver: any MembershipDriver) async {
+  func run(_ driver: any MembershipDriver, beside loop: RetryJoinService?) async {
     await withDiscardingTaskGroup { group in
       for (index, source) in sources.enumerated() {
         group.addTask {
@@ -75,8 +75,11 @@ private actor RunningJoin {
           if !Task.isCancelled { await self.finishLookup(of: index, with: report) }
         }
       }
-      let context = JoinContext(terms: { _ in JoinTerms(source: .command) })
-      for await outcome in driver.join(seeds, in: context) { handle(outcome) }
+      let context = JoinContext(terms: { _ in JoinTerms(source: .command, memory: loop?.memory ?? ClusterMemory()) })
+      for await outcome in driver.join(seeds, in: context) {
+        if let verdict = context.takeVerdict(of: outcome) { loop?.adopt(outcome, verdict) }
+        handle(outcome)
+      }
     }
   }
 

@@ -1,20 +1,20 @@
 import FoundationEssentials
-import HashTreeCollections
 import JoinCryptography
 package import JoinDiscovery
-import JoinMembership
+package import JoinMembership
 package import JoinPrimitives
 
-/// A file with the addresses of the live members, which are dialed if an entry cannot be looked up. It also has their
-/// names, by which a node recognizes its cluster after a restart.
+/// A file with what a node remembers of its cluster and of others.
 ///
-/// A fingerprint ties the file to one configuration on one machine. A file with another fingerprint is not used.
+/// A fingerprint ties it to one machine and cluster label, and the addresses that are dialed also to the entries.
 @_documentation(visibility: internal)
 public struct PeersFile: Sendable {
   /// The digests of a configuration and a machine.
   package struct Fingerprint: Sendable {
     /// The digest that is written. It leaves out the gossip key, which can change while the cluster stays.
     let current: String
+    /// The digest without the entries.
+    let scope: String
     /// The digests that a file of version 2 or 3 can have. Earlier releases have included the key.
     let accepted: [String]
     /// The digests that earlier releases have written into a file of version 1.
@@ -35,7 +35,7 @@ public struct PeersFile: Sendable {
       }
       accepted = digests(
         Set(entries.map { LoopEntry($0, registry: registry, environment: environment).identity }).sorted())
-      current = accepted[0]
+      (current, scope) = (accepted[0], digests([])[0])
       earlier =
         digests(entries.map { $0.withoutFinalDot.redacted(using: registry) })
         + digests(entries.map { $0.withoutFinalDot.redactedAsInFirstRelease(using: registry) })
@@ -43,12 +43,21 @@ public struct PeersFile: Sendable {
   }
 
   /// The content of a file.
-  enum Content: Sendable, Equatable {
-    /// There is no file.
-    case absent
-    case peers([Seed], names: SavedNames = SavedNames())
-    /// The file cannot be used.
-    case discarded(reason: String)
+  package struct Content: Sendable, Equatable {
+    /// Its times count from the moment of reading.
+    package var memory: ClusterMemory = .init()
+    /// Why the addresses in the file cannot be used.
+    var objection: String?
+
+    var seeds: [Seed] { memory.peers.compactMap(Seed.init(saved:)).sorted { $0.isOrdered(before: $1) } }
+  }
+
+  private struct Node: Codable {
+    let name: String
+    let address: String
+    let group: RaftGroup?
+    /// Seconds since 1970.
+    let seen: Int64
   }
 
   private struct Document: Codable {
@@ -59,16 +68,17 @@ public struct PeersFile: Sendable {
     let peers: [String]
     /// When each member was last alive, in seconds since 1970. Versions 1 and 2 have no names.
     let names: [String: Int64]?
+    // Releases before 0.3.0 neither write nor read these.
+    let peersSeen: Int64?
+    let scope: String?
+    let servers: [Node]?
+    let strangers: [Node]?
   }
 
   /// Version 1 has another fingerprint, which is made of the entries as logs show them.
   private static let version = 3
   /// Enough for the most and the longest names, even if JSON escapes all their bytes.
-  private static let sizeLimit = 1 << 20
-  /// The longest age in seconds.
-  static let longestAge: Int64 = 72 * 3600
-  /// The most peers in a file, which are enough to find the others.
-  private static let peerLimit = 128
+  private static let sizeLimit = 2 << 20
 
   /// The path of the file.
   public let path: String
@@ -99,51 +109,67 @@ public struct PeersFile: Sendable {
   var now: Int64 { Int64(wallClock.now.timeIntervalSince1970) }
 
   /// Blocks the thread until the file is read, the task is cancelled, or five seconds have passed.
-  func load() -> Content {
+  package func load() -> Content {
     let document: Document
     do {
       let bytes = try InterruptibleFileSystem(files).read(path, limit: Self.sizeLimit)
       document = try JSONDecoder().decode(Document.self, from: Data(bytes))
     } catch let error as FileError {
-      return error.reason == .notFound ? .absent : .discarded(reason: "\(error)")
+      return error.reason == .notFound ? Content() : Content(objection: "\(error)")
     } catch {
-      return .discarded(reason: "the file is invalid")
+      return Content(objection: "the file is invalid")
     }
     guard (1...Self.version).contains(document.version) else {
-      return .discarded(reason: "another version of dkron has written the file")
+      return Content(objection: "another version of dkron has written the file")
     }
-    let fingerprint = fingerprint()
-    guard (document.version == 1 ? fingerprint.earlier : fingerprint.accepted).contains(document.fingerprint) else {
-      return .discarded(reason: "the file belongs to another configuration or machine")
+    let (fingerprint, now): (Fingerprint, Int64) = (fingerprint(), now)
+    let hasSameEntries: Bool = (document.version == 1 ? fingerprint.earlier : fingerprint.accepted)
+      .contains(document.fingerprint)
+    // `now - time` could overflow, since the file may contain any number. A clock that is set back forgets no stranger.
+    let age: (Int64) -> Int64? = { $0 < now - ClusterMemory.lifetime ? nil : min($0, now) - now }
+    var content = Content()
+    if !hasSameEntries {
+      content.objection = "the file belongs to another configuration or machine"
+    } else if document.written > now {
+      content.objection = "the time in the file is in the future"
+    } else if let time = age(document.peersSeen ?? document.written) {
+      let peers: [HostPort] = document.peers.prefix(ClusterMemory.peerLimit).compactMap { try? HostPort(parsing: $0) }
+      (content.memory.peers, content.memory.peersTime) = (Set(peers), time)
+    } else {
+      content.objection = "the file is older than \(ClusterMemory.lifetime / 3600) hours"
     }
-    let now: Int64 = now
-    // `now - document.written` could overflow, since the file may contain any number.
-    guard document.written <= now else { return .discarded(reason: "the time in the file is in the future") }
-    guard document.written >= now - Self.longestAge else {
-      return .discarded(reason: "the file is older than \(Self.longestAge / 3600) hours")
+    guard hasSameEntries || document.scope == fingerprint.scope else { return content }
+    func nodes(_ stored: [Node]?) -> [(KnownNode, Int64)] {
+      (stored ?? []).compactMap { node in
+        guard let seed = (try? HostPort(parsing: node.address)).flatMap(Seed.init(saved:)), let port = seed.port
+        else { return nil }
+        return age(node.seen).map {
+          (KnownNode(name: node.name, address: seed.address, port: port, group: node.group), $0)
+        }
+      }
     }
-    return .peers(
-      document.peers.prefix(Self.peerLimit).compactMap(Self.seed), names: SavedNames(document.names ?? [:], at: now))
+    content.memory.names.add((document.names ?? [:]).compactMap { name, time in age(time).map { (name, $0) } })
+    content.memory.servers.add(nodes(document.servers))
+    content.memory.strangers.add(nodes(document.strangers).filter { $0.0.group != nil })
+    content.memory.strangeWorkers.add(nodes(document.strangers).filter { $0.0.group == nil })
+    return content
   }
 
-  /// Returns the peers to store. The order of a tree is random and stable, so they are from many subnets, and most
-  /// changes of a large cluster do not affect them.
-  static func selection(of names: TreeDictionary<HostPort, [String]>) -> [HostPort: String] {
-    Dictionary(uniqueKeysWithValues: names.prefix(peerLimit).map { ($0.key, $0.value.last ?? "") })
-  }
-
-  /// Replaces the file.
-  func store(_ endpoints: some Sequence<HostPort>, names: SavedNames) throws(PrivateFile.Failure) {
-    let peers: [String] = endpoints.map { "\($0)" }.sorted()
-    let document = Document(fingerprint: fingerprint().current, written: now, peers: peers, names: names.times)
+  /// Replaces the file. `time` is the present on the clock of the memory.
+  func store(_ memory: ClusterMemory, at time: Int64) throws(PrivateFile.Failure) {
+    let (fingerprint, now): (Fingerprint, Int64) = (fingerprint(), now)
+    func nodes(_ known: RecentSet<KnownNode>) -> [Node] {
+      known.times.map { Node(name: $0.name, address: "\($0.endpoint)", group: $0.group, seen: $1 - time + now) }
+    }
+    let document = Document(
+      fingerprint: fingerprint.current, written: now, peers: memory.peers.map { "\($0)" }.sorted(),
+      names: memory.names.times.mapValues { $0 - time + now },
+      peersSeen: memory.peers.isEmpty || memory.peersTime == time ? nil : memory.peersTime - time + now,
+      scope: fingerprint.scope, servers: nodes(memory.servers),
+      strangers: nodes(memory.strangers) + nodes(memory.strangeWorkers))
     guard let bytes = try? JSONEncoder().encode(document) else { return }
     try PrivateFile.makeFolder(folder)
     try PrivateFile.write(Array(bytes), to: path)
-  }
-
-  private static func seed(_ text: String) -> Seed? {
-    guard let endpoint = try? HostPort(parsing: text), case .address(let address) = endpoint.host else { return nil }
-    return Seed(address, port: endpoint.port)
   }
 
   /// Returns the name with percent escapes for all characters except ASCII letters, digits, `-`, `_`, and dots after
@@ -158,5 +184,13 @@ public struct PeersFile: Sendable {
       name += isPlain ? String(character) : "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
     }
     return name
+  }
+}
+
+extension Seed {
+  /// Creates the seed for the address of a member; nil for a name.
+  init?(saved endpoint: HostPort) {
+    guard case .address(let address) = endpoint.host else { return nil }
+    self.init(address, port: endpoint.port)
   }
 }

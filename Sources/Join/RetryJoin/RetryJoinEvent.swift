@@ -4,7 +4,9 @@ package import JoinMembership
 package import JoinPrimitives
 
 /// An event that the retry loop handles. Entries are named by their index in the list.
-package enum RetryJoinEvent: Sendable, Equatable {
+package enum RetryJoinEvent: Sendable {
+  /// The node has a peers file, with this content. Its times count from the start of the loop.
+  case remembered(ClusterMemory)
   /// The loop starts.
   case started
   /// The answer to `askLocal`.
@@ -18,9 +20,13 @@ package enum RetryJoinEvent: Sendable, Equatable {
   /// The peers file was read; empty if it cannot be used.
   case savedPeers([Seed])
   /// A dialed seed has a result.
-  case seedOutcome(SeedOutcome)
+  case seedOutcome(SeedOutcome, JoinVerdict? = nil)
+  /// A seed of a manual join has a result.
+  case manualOutcome(SeedOutcome, JoinVerdict)
   /// A probed seed has a result. It counts as joined if it accepts connections.
   case probeOutcome(SeedOutcome)
+  /// The members, for the memory. `members` follows.
+  case census(Census)
   /// The number of other live members, and their addresses.
   case members(live: Int, at: TreeSet<HostPort> = [])
   /// The membership layer does not list members at the moment.
@@ -71,6 +77,12 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case rejoinCheck
   /// Seeds that were down in the last attempt or rejoin check are probed.
   case probe
+  /// Postponed seeds do not wait longer for others.
+  case patience
+  /// Waiting seeds are dialed again.
+  case redial
+  /// The memory is written to the peers file.
+  case save
 }
 
 /// An action that the retry loop takes.
@@ -87,6 +99,10 @@ package enum RetryJoinAction: Sendable, Equatable {
   case probe([Seed])
   /// Log the result of an attempt.
   case report(AttemptReport)
+  /// Log that a waiting seed was joined.
+  case reportAwaited(AttemptReport.Peer)
+  /// Write the peers file. The number is the present time on the clock of the memory.
+  case save(ClusterMemory, at: Int64)
   /// Log a warning.
   case warn(String)
   /// The limit of attempts or time is reached. With the policy `exit`, the loop ends with this error.

@@ -10,6 +10,8 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
   /// The longest time that one probe of a driver may take.
   private static var probeTimeout: Duration { .seconds(10) }
 
+  private static var pageWaiterLimit: Int { 256 }
+
   private let service: RetryJoinService
   private let clock: C
   /// Only the loop changes the machine. The status is read from other threads.
@@ -23,6 +25,8 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
   private var lastTaskNumber = 0
   private var join: (seeds: AsyncStream<[Seed]>.Continuation, task: Task<Void, Never>)?
   private var timer: (time: C.Instant, task: Task<Void, Never>)?
+  /// The lookups that wait for the decision about their next page.
+  private var pageWaiters: [AsyncStream<Never>.Continuation] = []
   private var failure: RetryJoinExhausted?
 
   init(_ service: RetryJoinService, clock: C) {
@@ -39,11 +43,14 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
     machine.withLock { $0.status(at: clock.now) }
   }
 
+  nonisolated var memory: ClusterMemory { machine.withLock { $0.memory } }
+
   /// Serves until the service's requests end or the task is cancelled. Returns an error if the loop gives up for good.
   func run() async -> RetryJoinExhausted? {
-    if let peersFile { await BlockingExecutor.run { peersFile.readNames() } }
+    if let peersFile { handle(.remembered(await BlockingExecutor.run { peersFile.file.load().memory })) }
     await withDiscardingTaskGroup { group in
       group.addTask { await self.followMembers() }
+      group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile] in await peersFile?.run() }
       handle(.started)
       for await request in service.requests where failure == nil {
         switch request {
@@ -52,6 +59,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
           self.sources = sources
           handle(.reloaded(sources.map(\.entry), configuration))
         case .manualJoin: handle(.manualJoin)
+        case .manualOutcome(let outcome, let verdict): handle(.manualOutcome(outcome, verdict))
         }
       }
       if failure == nil { handle(.stopRequested) }
@@ -78,6 +86,9 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
     }
     for action in actions { perform(action) }
     setTimer(to: nextTimer)
+    if !pageWaiters.isEmpty, machine.withLock({ $0.pageDemand }) != .undecided {
+      for waiter in exchange(&pageWaiters, with: []) { waiter.finish() }
+    }
   }
 
   private func perform(_ action: RetryJoinAction) {
@@ -86,14 +97,18 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
     case .startLookup(let index): lookUp(sources[index], at: index)
     case .readSavedPeers:
       start { [peersFile] in
-        let peers = await BlockingExecutor.run { peersFile?.read() ?? [] }
-        await self.report(.savedPeers(peers))
+        let content: PeersFile.Content? = await BlockingExecutor.run { peersFile?.read() }
+        // The file may have been too slow at the start.
+        if let content, self.memory == ClusterMemory() { await self.report(.remembered(content.memory)) }
+        await self.report(.savedPeers(content?.seeds ?? []))
       }
     case .dial(let seeds): dial(seeds)
     case .probe(let seeds): probe(seeds)
     case .report(let report):
       log.write(report)
       service.onResult()
+    case .reportAwaited(let peer): log.write(awaited: peer)
+    case .save(let memory, let time): peersFile?.save(memory, at: time)
     case .warn(let text): log.warn(text)
     case .giveUp(let error):
       let policy = machine.withLock { $0.configuration.onExhausted }
@@ -133,9 +148,7 @@ extension RetryJoinLoop {
   private func lookUp(_ source: any LoopSource, at index: Int) {
     start {
       let report = await source.lookUp {
-        let demand: PageDemand = await self.pageDemand()
-        if demand != .skip { await self.report(.pageRequested(index)) }
-        return demand
+        await self.pageDemand(of: index)
       } report: { page in
         await self.report(.page(index, page.seeds))
         try Task.checkCancellation()
@@ -144,14 +157,16 @@ extension RetryJoinLoop {
     }
   }
 
-  private nonisolated func pageDemand() async -> PageDemand {
-    let demand: PageDemand = machine.withLock { $0.pageDemand }
-    guard demand != .read else { return demand }
-    // A server must meet all other servers before an election.
-    let local: Member? = await service.driver.localMember
-    if local?.isServer == true { return .read }
-    guard demand == .skip else { return demand }
-    return (try? await service.driver.members())?.hasServers(for: local) == true ? .skip : .read
+  private func pageDemand(of index: Int) async -> PageDemand {
+    // The gate may cancel this task, while the lookup goes on.
+    if machine.withLock({ $0.pageDemand }) != .skip, failure == nil { handle(.pageRequested(index)) }
+    if !Task.isCancelled, machine.withLock({ $0.pageDemand }) == .undecided {
+      let (decision, waiter) = AsyncStream.makeStream(of: Never.self)
+      // Lookups that have stopped waiting are the oldest.
+      pageWaiters = pageWaiters.suffix(Self.pageWaiterLimit - 1) + [waiter]
+      for await _ in decision {}
+    }
+    return machine.withLock { $0.pageDemand }
   }
 
   /// Adds seeds to the open join, or to a new one.
@@ -160,7 +175,9 @@ extension RetryJoinLoop {
       let (stream, continuation) = AsyncStream.makeStream(of: [Seed].self)
       let context = JoinContext(terms: terms(for:)) { self.machine.withLock { $0.expectsSeeds } }
       let task = start { [service] in
-        for await outcome in service.driver.join(stream, in: context) { await self.report(.seedOutcome(outcome)) }
+        for await outcome in service.driver.join(stream, in: context) {
+          await self.report(.seedOutcome(outcome, context.takeVerdict(of: outcome)))
+        }
         await self.closeJoin()
       }
       join = (continuation, task)
@@ -169,15 +186,14 @@ extension RetryJoinLoop {
   }
 
   @Sendable private nonisolated func terms(for seed: Seed) -> JoinTerms {
-    let isOnlySaved: Bool = machine.withLock { $0.seeds.isOnlySaved(seed) }
-    return JoinTerms(source: isOnlySaved ? .memory : .entry, savedNames: peersFile?.savedNames ?? [])
+    machine.withLock { $0.terms(for: seed, at: clock.now) }
   }
 
   /// Fails the open seeds of a join that the driver has ended early. Otherwise, the loop would wait for them forever.
   private func closeJoin() {
     if Task.isCancelled { return }
     join = nil
-    for seed in machine.withLock({ $0.seeds.dialedSeeds }) {
+    for seed in machine.withLock({ Set($0.seeds.dialedSeeds + $0.held.dialedSeeds) }) {
       report(.seedOutcome(SeedOutcome(seed: seed, result: .failed(reason: "the driver reported no outcome"))))
     }
   }
@@ -185,14 +201,10 @@ extension RetryJoinLoop {
   private func probe(_ seeds: [Seed]) {
     guard let probe = service.capabilities.probe else { return }
     start { [clock] in
-      await withTaskGroup(of: Void.self) { group in
-        for (index, seed) in seeds.enumerated() {
-          if index >= Share.dials.limit { await group.next() }
-          group.addTask {
-            let isUp = (try? await withTimeLimit(Self.probeTimeout, clock: clock) { await probe(seed) }) == true
-            await self.report(.probeOutcome(SeedOutcome(seed: seed, result: isUp ? .joined(name: nil) : .timedOut)))
-          }
-        }
+      await seeds.concurrently(limit: Share.dials.limit) { seed in
+        let isUp = (try? await withTimeLimit(Self.probeTimeout, clock: clock) { await probe(seed) }) == true
+        await self.report(.probeOutcome(SeedOutcome(seed: seed, result: isUp ? .joined(name: nil) : .timedOut)))
+      } receive: { _, _ in
       }
     }
   }
@@ -215,15 +227,11 @@ extension RetryJoinLoop {
     report(.timerFired(next))
   }
 
-  /// Reports and saves the other live members at the start and after each event of the driver.
+  /// Reports the other live members at the start and after each event of the driver.
   private func followMembers() async {
     let (changes, change) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     change.yield()
-    let (peers, save) = AsyncStream.makeStream(of: [HostPort: String].self, bufferingPolicy: .bufferingNewest(1))
     await withDiscardingTaskGroup { group in
-      group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile, clock] in
-        await peersFile?.write(peers, on: clock)
-      }
       group.addTask { [service] in
         var filter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
         for await event in service.driver.events {
@@ -237,11 +245,7 @@ extension RetryJoinLoop {
           report(.membersUnknown)
           continue
         }
-        if let peersFile {
-          let selection: [HostPort: String] = PeersFile.selection(of: live.names)
-          peersFile.remember(selection.values)
-          save.yield(selection)
-        }
+        report(.census(Census(local: await service.driver.localMember, others: live)))
         report(.members(live: live.count, at: live.endpoints))
       }
     }

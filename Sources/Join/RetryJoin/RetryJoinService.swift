@@ -14,11 +14,13 @@ public final class RetryJoinService: Service {
   enum Request: Sendable {
     case reload([any LoopSource], RetryJoinConfiguration?)
     case manualJoin
+    case manualOutcome(SeedOutcome, JoinVerdict)
   }
 
   /// A function in a struct. A `Mutex` would store a bare function with one more wrapper after each access.
   private struct StatusReader {
     let read: @Sendable () -> RetryJoinStatus
+    var memory: @Sendable () -> ClusterMemory = { ClusterMemory() }
   }
 
   let sources: [any LoopSource]
@@ -50,7 +52,7 @@ public final class RetryJoinService: Service {
   ///   - logger: receives the results of attempts, and details at debug level.
   ///   - localNode: returns the join port and the addresses of this node. By default they are those of the driver's
   ///     local member.
-  ///   - peersFile: stores the live members, which are dialed if an entry cannot be looked up; nil for no file.
+  ///   - peersFile: stores what the node remembers; nil for no file.
   ///   - observe: receives the events of the driver.
   ///   - onResult: is called when `status` contains the result of another attempt.
   ///   - onFailure: receives the error that `run()` will throw, even if a file that hangs delays this.
@@ -92,6 +94,14 @@ public final class RetryJoinService: Service {
     requestInput.yield(.manualJoin)
   }
 
+  /// What the node remembers at this moment.
+  package var memory: ClusterMemory { currentStatus.withLock { $0 }?.memory() ?? ClusterMemory() }
+
+  /// Takes over the outcome of a manual join, and dials its seed again if that waits.
+  @Sendable package func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict) {
+    requestInput.yield(.manualOutcome(outcome, verdict))
+  }
+
   /// Serves until it is stopped.
   public func run() async throws {
     try await run(on: clock)
@@ -99,7 +109,7 @@ public final class RetryJoinService: Service {
 
   private func run(on clock: some Clock<Duration>) async throws {
     let loop = RetryJoinLoop(self, clock: clock)
-    currentStatus.withLock { $0 = StatusReader { loop.status } }
+    currentStatus.withLock { $0 = StatusReader(read: { loop.status }, memory: { loop.memory }) }
     let failure = await withGracefulShutdownHandler {
       await loop.run()
     } onGracefulShutdown: {
@@ -107,7 +117,7 @@ public final class RetryJoinService: Service {
     }
     // The loop refers to the service, so the service must not keep the loop.
     let lastStatus = loop.status
-    currentStatus.withLock { $0 = StatusReader { lastStatus } }
+    currentStatus.withLock { $0 = StatusReader(read: { lastStatus }) }
     if let failure { throw failure }
   }
 
@@ -118,7 +128,8 @@ public final class RetryJoinService: Service {
 
   func makeMachine<Instant>(startingAt now: Instant) -> RetryJoinStateMachine<Instant> {
     RetryJoinStateMachine(
-      entries: sources.map(\.entry), configuration: configuration, canProbe: capabilities.probe != nil, seed: seed,
+      entries: sources.map(\.entry), configuration: configuration, canProbe: capabilities.probe != nil,
+      checksSeeds: capabilities.checksSeeds, seed: seed,
       now: now)
   }
 

@@ -1,3 +1,4 @@
+import JoinMembership
 import JoinPrimitives
 
 // An attempt, and the wait after it.
@@ -5,6 +6,7 @@ extension RetryJoinStateMachine {
   /// Looks up every entry that is neither held nor still running.
   mutating func beginAttempt(_ now: Instant) {
     downSeeds? = DownSeeds()
+    refreshMemory(now)
     if let wait = remainingHold(at: now) { return waitForHold(wait, now) }
     attempt = Attempt(number: attempt.number + 1, startedAt: now)
     phase = .attempting(isLastChance: false)
@@ -36,6 +38,10 @@ extension RetryJoinStateMachine {
     let isRunning = entries.contains(where: \.isRunning)
     switch phase {
     case .attempting(let isLastChance):
+      // The entries may not know the members, or only their former addresses.
+      if !isRunning, checksSeeds, !memory.peers.isEmpty, !held.awaitsEntry {
+        readSavedPeers()
+      }
       if attempt.savedPeers != .requested, isLastChance || !isRunning { endAttempt(now) }
     case .waiting(let until):
       // A node that is alone stays alone if its saved peers do not answer.
@@ -45,7 +51,7 @@ extension RetryJoinStateMachine {
       if isRunning { return }
       if timers[.joinReport] != nil {
         reportJoin(now)
-      } else if joined.checkStart != nil {
+      } else if joined.check.isActive {
         endRejoinCheck(now)
       }
     case .idle, .exhausted, .stopped: break
@@ -80,8 +86,8 @@ extension RetryJoinStateMachine {
   /// the only attempt, because this node would not notice when the name exists.
   private var isAlone: Bool {
     let counts = seeds.counts(where: { $0 != .savedPeers })
-    guard counts.possibleMembers == 0, !seeds.hasOtherCluster else { return false }
-    let acceptsMissingNames = counts.thisNode > 0 && !configuration.isOneShot
+    guard counts.possibleMembers == 0, !held.awaitsCluster else { return false }
+    let acceptsMissingNames = counts.thisNode > 0 && !configuration.isOneShot && !seeds.hasOtherCluster
     return entries.allSatisfy { $0.hasSuccessfulLookup || acceptsMissingNames && $0.isMissingName }
   }
 

@@ -13,14 +13,19 @@ extension RetryJoinStateMachine {
       return readSavedPeers()
     }
     entries[index].lookup = .running(found: 0)
-    otherClusters.beginLookup(of: index)
+    entries[index].foundServers = []
+    held.beginLookup(of: index)
     send(.startLookup(index))
   }
 
   mutating func receive(_ page: [Seed], from index: Int, _ now: Instant) {
     guard entries.indices.contains(index), case .running(let found) = entries[index].lookup else { return }
     entries[index].lookup = .running(found: found + page.count)
-    otherClusters.receive(page, joinPort: seeds.local?.joinPort)
+    held.receive(page, from: index, joinPort: seeds.local?.joinPort)
+    for server in memory.servers.times.keys
+    where page.contains(where: { $0.address == server.address && $0.port ?? server.port == server.port }) {
+      entries[index].foundServers.insert(server.endpoint)
+    }
     // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
     if !page.isEmpty, exchange(&entries[index].expectsPage, with: false) { seeds.forgetPeer(of: .entry(index)) }
     guard isWanted(.entry(index)) else {
@@ -33,14 +38,16 @@ extension RetryJoinStateMachine {
     pollLocalNode(now)
   }
 
-  /// Whether the running lookups need further pages, whatever members the cluster has. A node can do without them only
-  /// if later rejoin checks read them.
+  /// Whether the running lookups need further pages. A node can do without them only if later rejoin checks read them,
+  /// and if its servers are complete. A server must meet all others before an election.
   var pageDemand: PageDemand {
-    guard configuration.rejoinInterval > .zero, !configuration.isOneShot else { return .read }
+    guard configuration.rejoinInterval > .zero, !configuration.isOneShot, census.local?.isServer != true else {
+      return .read
+    }
     switch phase {
     case .attempting, .waiting: return seeds.hasUnfinishedSeeds ? .undecided : .read
-    case .joined(let joined) where !joined.isPassive && joined.checkStart == nil && knowsMembers:
-      return liveMembers > 0 ? .skip : .undecided
+    case .joined(let joined) where !joined.isPassive && !joined.check.isActive && knowsMembers:
+      return liveMembers == 0 ? .undecided : census.hasServers ? .skip : .read
     case .joined, .idle, .exhausted, .stopped: return .read
     }
   }
@@ -57,7 +64,7 @@ extension RetryJoinStateMachine {
     entries[index].lastErrorText = report.error.map { "\($0.message); \($0.remedy)" }
     if report.error == nil {
       entries[index].lastAnswer = (report.found, report.summary, report.hasSkippedPages)
-      if !report.hasSkippedPages { otherClusters.completeLookup(of: index) }
+      if !report.hasSkippedPages { held.completeLookup(of: index) }
     } else {
       readSavedPeers()
     }
@@ -72,7 +79,7 @@ extension RetryJoinStateMachine {
 
   // MARK: - Saved peers
 
-  /// Reads the peers file, at most once per attempt. Called when an entry cannot be looked up in time.
+  /// Reads the peers file, at most once per attempt.
   mutating func readSavedPeers() {
     guard isWanted(.savedPeers), attempt.savedPeers == .unused else { return }
     attempt.savedPeers = .requested
@@ -82,7 +89,8 @@ extension RetryJoinStateMachine {
   mutating func dialSavedPeers(_ peers: [Seed], _ now: Instant) {
     attempt.savedPeers = .read
     if isWanted(.savedPeers) {
-      for seed in peers { seeds.add(seed, from: .savedPeers) }
+      let remembered: [Seed] = checksSeeds ? memory.peers.compactMap(Seed.init(saved:)) : []
+      for seed in peers + remembered.sorted(by: { $0.isOrdered(before: $1) }) { seeds.add(seed, from: .savedPeers) }
       gatherSeeds(now)
     }
     endAttemptIfDone(now)
@@ -116,15 +124,18 @@ extension RetryJoinStateMachine {
     if !next.isEmpty { send(.dial(next)) }
   }
 
-  mutating func handle(_ outcome: SeedOutcome, _ now: Instant) {
+  mutating func handle(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, _ now: Instant) {
+    if let verdict, verdict.obstacle == .unreadSeeds, seeds.postpone(outcome.seed, verdict) {
+      postponedUntil = [postponedUntil, now.advanced(by: verdict.pause)].compactMap(\.self).min()
+      return timers[.gather] == nil ? dialSeeds() : ()
+    }
     if isJoined, seeds.requeueIfNeeded(outcome) { return gatherSeeds(now) }
     let lackedPeer: (SeedOrigin) -> Bool = seeds.lacksPeer
-    counters.count(outcome.result)
     let origins = seeds.finish(outcome)
-    otherClusters.record(outcome, from: origins, at: now)
-    warnOfOtherCluster(outcome)
-    recordForRejoinChecks(outcome, now)
-    recordForProbes(outcome, from: origins, now)
+    if !origins.isEmpty || held[outcome.seed] == nil { counters.count(outcome.result) }
+    hold(outcome, verdict, from: origins, now)
+    recordForRejoinChecks(outcome, verdict)
+    if verdict?.obstacle == nil { recordForProbes(outcome, from: origins, now) }
     if case .joined = outcome.result {
       if isJoined, origins.contains(where: lackedPeer) { removeUnwantedSeeds() }
       recordJoin(now)
@@ -137,6 +148,7 @@ extension RetryJoinStateMachine {
   mutating func removeUnwantedSeeds() {
     let isWanted = isWanted
     seeds.removeUndialedSeeds(except: isWanted)
+    if case .exhausted = phase { seeds.removePostponedSeeds() }
   }
 
   /// Whether the seeds of an origin are dialed. A joined node dials only those of entries that have not brought a peer,
@@ -144,7 +156,7 @@ extension RetryJoinStateMachine {
   var isWanted: (SeedOrigin) -> Bool {
     switch phase {
     case .attempting, .waiting: { _ in true }
-    case .joined(let joined) where joined.checkStart != nil: { $0 != .savedPeers }
+    case .joined(let joined) where joined.check.isActive: { $0 != .savedPeers }
     case .joined: seeds.lacksPeer
     case .idle, .exhausted, .stopped: { _ in false }
     }

@@ -43,7 +43,7 @@ extension RetryJoinStateMachine {
     knowsMembers = true
     liveMembers = live
     memberEndpoints = endpoints
-    otherClusters.forget(where: endpoints.contains)
+    held.forget(where: endpoints.contains)
     if live > 0 {
       timers[.isolation] = nil
       if case .joined(var joined) = phase {
@@ -125,7 +125,7 @@ extension RetryJoinStateMachine {
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
-      problem: otherClusters.problem(at: now, lifetime: resultLifetime))
+      problems: held.problems(at: now, lifetime: resultLifetime))
   }
 
   /// How long the result of a seed counts unless it is confirmed. In a large cluster, other nodes make the next checks.

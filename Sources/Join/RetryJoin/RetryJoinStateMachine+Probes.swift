@@ -17,7 +17,7 @@ extension RetryJoinStateMachine {
   private func isProbing(_ now: Instant) -> Bool {
     switch phase {
     case .waiting: true
-    case .joined(let joined): joined.probeEnd.map { now < $0 } ?? false
+    case .joined(let joined): joined.check.probeEnd.map { now < $0 } ?? false
     case .idle, .attempting, .exhausted, .stopped: false
     }
   }
@@ -38,8 +38,7 @@ extension RetryJoinStateMachine {
     guard let origins = downSeeds?.finish(outcome), isProbing(now) else { return }
     if case .joined(var joined) = phase {
       if memberEndpoints.contains(outcome.seed.endpoint) { return }
-      // The check goes on, so that the join is reported.
-      joined.checkStart = joined.checkStart ?? now
+      if case .probing(let end) = joined.check { joined.check = .dialing(probeEnd: end) }
       phase = .joined(joined)
     }
     seeds.addAgain(outcome.seed, from: origins)

@@ -4,8 +4,6 @@ import JoinPrimitives
 
 // Rejoin checks: a joined node looks up its entries now and then, and joins the members that it misses.
 extension RetryJoinStateMachine {
-  /// The most reasons for which `warnOfOtherCluster` remembers its warning.
-  private static var otherClusterLimit: Int { 16 }
   /// How long the seeds of a check after a loss are probed at most. Later, their addresses may belong to others.
   private static var probeTime: Duration { .seconds(60) }
   /// The most probes of a joined node at the same time. Its entries may find many machines that never become members.
@@ -36,16 +34,17 @@ extension RetryJoinStateMachine {
     due.schedule.recordCheck(at: due.since.duration(to: now))
     phase = .joined(due)
     scheduleRejoinCheck(now)
-    guard case .joined(var joined) = phase, joined.checkStart == nil else { return }
+    guard case .joined(var joined) = phase, !joined.check.isActive else { return }
     // The rest of a list that has brought no peer may have another part of the cluster, and no other node this entry.
     let hasDoubts: Bool = entries.indices.contains { entries[$0].hasUnreadPages && seeds.lacksPeer(.entry($0)) }
     for index in entries.indices { entries[index].hasUnreadPages = false }
     let isChosen: Bool = joined.schedule.isChosen(among: liveMembers, using: &random) || hasDoubts
-    if isChosen { joined.checkStart = now }
-    joined.probeEnd = isChosen && followsLoss ? now.advanced(by: Self.probeTime) : nil
+    joined.check =
+      isChosen ? .running(since: now, probeEnd: followsLoss ? now.advanced(by: Self.probeTime) : nil) : .idle
     phase = .joined(joined)
     downSeeds? = DownSeeds(probeLimit: Self.joinedProbeLimit)
     guard isChosen else { return }
+    refreshMemory(now)
     recentResults = recentResults.filter { now < $0.value.until }
     attempt = Attempt(number: attempt.number, startedAt: now)
     seeds.beginAttempt()
@@ -56,7 +55,7 @@ extension RetryJoinStateMachine {
 
   mutating func endRejoinCheck(_ now: Instant) {
     guard case .joined(var joined) = phase else { return }
-    joined.checkStart = nil
+    joined.check = joined.check.probeEnd.map(RejoinCheck.probing) ?? .idle
     phase = .joined(joined)
     report(.rejoinChecked, nextAttempt: nil, now)
   }
@@ -64,26 +63,21 @@ extension RetryJoinStateMachine {
   /// Returns the result of a seed that a rejoin check does not dial: it is a live member, or was dialed within the last
   /// interval.
   var knownResult: (HostPort) -> SeedOutcome.Result? {
-    guard case .joined(let joined) = phase, joined.checkStart != nil else { return { _ in nil } }
+    guard case .joined(let joined) = phase, joined.check.isActive else { return { _ in nil } }
     return { [memberEndpoints, recentResults] endpoint in
       memberEndpoints.contains(endpoint) ? .joined(name: nil) : recentResults[endpoint]?.result
     }
   }
 
-  mutating func recordForRejoinChecks(_ outcome: SeedOutcome, _ now: Instant) {
-    guard case .joined(let joined) = phase, let checkStart = joined.checkStart else { return }
+  mutating func recordForRejoinChecks(_ outcome: SeedOutcome, _ verdict: JoinVerdict?) {
+    guard case .joined(let joined) = phase, case .running(let checkStart, _) = joined.check else { return }
+    // A seed that waits or is new changes soon.
+    if case .failed = outcome.result, verdict?.obstacle != nil { return }
     // The replacement of a lost member may be found before it has started.
     if outcome.result != .notNeeded, !joined.schedule.followsLoss {
       // Checks that follow soon reuse the result. One that follows an interval later dials the seed again.
       let until = checkStart.advanced(by: configuration.rejoinInterval * RejoinSchedule.shortestWait)
       recentResults[outcome.seed.endpoint] = (until, outcome.result)
     }
-  }
-
-  /// Warns once of each other cluster that the entries of a joined node find. Otherwise, only its status would show it.
-  mutating func warnOfOtherCluster(_ outcome: SeedOutcome) {
-    guard isJoined, case .otherCluster(let reason) = outcome.result, !warnedReasons.contains(reason) else { return }
-    warnedReasons = warnedReasons.suffix(Self.otherClusterLimit - 1) + [reason]
-    send(.warn("other cluster found | \(outcome.seed.endpoint): \(reason)"))
   }
 }

@@ -1,5 +1,5 @@
 import HashTreeCollections
-import JoinMembership
+package import JoinMembership
 import JoinPrimitives
 
 /// Decides when the retry loop looks up entries, dials seeds, waits and gives up.
@@ -34,10 +34,33 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     /// The number of other live members before all were lost; 0 if none was ever listed.
     var formerMembers: Int
     var schedule: RejoinSchedule
-    /// The start of the current rejoin check; nil if none runs.
-    var checkStart: Instant?
-    /// The time until which the seeds that were down in the last check are probed; nil if they are not.
-    var probeEnd: Instant?
+    var check: RejoinCheck = .idle
+  }
+
+  /// What a joined node does to find the members that it misses.
+  enum RejoinCheck: Sendable {
+    case idle
+    /// Entries are looked up, and seeds are dialed. After the loss of a member, those that are down are then probed.
+    case running(since: Instant, probeEnd: Instant?)
+    case probing(until: Instant)
+    /// A probed seed is up, and is dialed.
+    case dialing(probeEnd: Instant)
+
+    /// Whether seeds are dialed, and a report follows.
+    var isActive: Bool {
+      switch self {
+      case .running, .dialing: true
+      case .idle, .probing: false
+      }
+    }
+
+    var probeEnd: Instant? {
+      switch self {
+      case .idle: nil
+      case .running(_, let end): end
+      case .probing(let end), .dialing(let end): end
+      }
+    }
   }
 
   /// Whether `retry-max` and `retry-deadline` apply.
@@ -80,10 +103,19 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   var downSeeds: DownSeeds?
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
-  /// The reasons of the last warnings about other clusters.
-  var warnedReasons: [String] = []
-  var otherClusters: OtherClusters<Instant> = .init()
+  var held: HeldSeeds<Instant> = .init()
+  /// The time at which postponed seeds stop waiting for others; nil if there is none.
+  var postponedUntil: Instant?
 
+  let createdAt: Instant
+  /// Whether the driver notices a stranger at the address of a former member.
+  let checksSeeds: Bool
+  package internal(set) var memory: ClusterMemory = .init()
+  private(set) var hasPeersFile: Bool = false
+  var lastSave: Instant?
+  private(set) var lastManualJoin: Instant?
+
+  var census: Census = .init()
   var liveMembers = 0
   var memberEndpoints: TreeSet<HostPort> = []
   /// Whether the membership layer lists members at the moment.
@@ -97,21 +129,23 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
 
   /// Creates a loop that has not started.
   package init(
-    entries: [LoopEntry], configuration: RetryJoinConfiguration, canProbe: Bool = false, seed: UInt64, now: Instant
+    entries: [LoopEntry], configuration: RetryJoinConfiguration, canProbe: Bool = false, checksSeeds: Bool = false,
+    seed: UInt64, now: Instant
   ) {
     downSeeds = canProbe ? DownSeeds() : nil
     self.configuration = configuration
     self.entries = entries.map(EntryState.init)
     random = SeededGenerator(seed: seed)
     backoff = Backoff(configuration)
-    startedAt = now
+    self.checksSeeds = checksSeeds
+    (createdAt, startedAt) = (now, now)
     attempt = Attempt(startedAt: now)
   }
 
   /// Whether another live member has accepted this node.
   package var isJoined: Bool { if case .joined = phase { true } else { false } }
   /// Whether a dialed seed has no result yet.
-  package var isDialing: Bool { seeds.isDialing }
+  package var isDialing: Bool { seeds.isDialing || !held.dialedSeeds.isEmpty }
 
   /// Whether more seeds may be dialed soon.
   var expectsSeeds: Bool {
@@ -127,24 +161,34 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   package mutating func handle(_ event: RetryJoinEvent, now: Instant) -> [RetryJoinAction] {
     if case .stopped = phase { return [] }
     switch event {
+    case .remembered(let saved): (memory, hasPeersFile) = (saved, true)
     case .started: start(now)
     case .local(let local): update(local, now)
     case .page(let index, let page): receive(page, from: index, now)
     case .pageRequested(let index): if entries.indices.contains(index) { entries[index].expectsPage = true }
     case .lookupFinished(let index, let report): finishLookup(of: index, with: report, now)
     case .savedPeers(let peers): dialSavedPeers(peers, now)
-    case .seedOutcome(let outcome): handle(outcome, now)
+    case .seedOutcome(let outcome, let verdict): handle(outcome, verdict, now)
+    case .manualOutcome(let outcome, let verdict): hold(outcome, verdict, from: [.command], now)
+    case .census(let census): observe(census, now)
     case .probeOutcome(let outcome): handleProbe(outcome, now)
     case .members(let live, let endpoints): updateMembers(live, at: endpoints, now)
     case .membersUnknown:
       knowsMembers = false
+      observe(Census(local: census.local), now)
       timers[.isolation] = nil
     case .driverRecovered: handleRecovery(now)
     case .timerFired(let timer): fire(timer, now)
     case .reloaded(let entries, let configuration): reload(entries, configuration ?? self.configuration, now)
-    case .manualJoin: resume(now)
-    case .stopRequested: phase = .stopped
+    case .manualJoin:
+      lastManualJoin = now
+      resume(now)
+    case .stopRequested:
+      phase = .stopped
+      return []
     }
+    releasePostponedSeeds(now)
+    timers[.redial] = held.nextDial
     defer { actions = [] }
     return actions
   }
@@ -169,6 +213,9 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .isolation: loseCluster(now)
     case .rejoinCheck: beginRejoinCheck(now)
     case .probe: probeSeeds(now)
+    case .patience: break
+    case .redial: dialWaitingSeeds(now)
+    case .save: save(now)
     }
   }
 
@@ -179,6 +226,17 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     let holds = Dictionary(entries.map { ($0.entry.identity, $0.hold.afterReload()) }) { $0.later(of: $1) }
     throttled.merge(holds) { $1 }
     let hasNewEntries = Set(newEntries.map(\.identity)) != Set(entries.map(\.entry.identity))
+    let indices: [Int?] = entries.map { old in newEntries.firstIndex { $0.identity == old.entry.identity } }
+    held.reload(at: now) { origin in
+      switch origin {
+      case .entry(let index): indices[index].map(SeedOrigin.entry)
+      case .savedPeers: hasNewEntries ? nil : origin
+      case .command: origin
+      }
+    }
+    // A removed entry may have brought the members that have gone since.
+    if hasNewEntries { memory.peers = [] }
+    refreshMemory(now)
     entries = newEntries.map(EntryState.init)
     for index in entries.indices { entries[index].hold = throttled[entries[index].entry.identity] ?? Hold() }
     throttled = throttled.filter { $0.value.remaining(at: now) != nil }
@@ -186,7 +244,6 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     downSeeds? = DownSeeds()
     lastReport = nil
     recentResults = [:]
-    (warnedReasons, otherClusters) = ([], OtherClusters())
     resetLimits(now)
     guard case .joined(var joined) = phase else {
       phase = .idle
@@ -194,7 +251,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
       return
     }
     joined.isPassive = false
-    (joined.checkStart, joined.probeEnd) = (nil, nil)
+    joined.check = .idle
     joined.schedule = RejoinSchedule(
       interval: configuration.rejoinInterval, hasNewEntries: hasNewEntries || joined.schedule.hasNewEntries)
     phase = .joined(joined)
@@ -215,7 +272,7 @@ extension RetryJoinStateMachine {
   private func isValid(_ timer: RetryJoinTimer) -> Bool {
     switch (timer, phase) {
     case (_, .stopped): false
-    case (.gather, _), (.localPoll, _): true
+    case (.gather, _), (.localPoll, _), (.patience, _), (.redial, _), (.save, _): true
     case (.attemptEnd, .attempting), (.wait, .waiting), (.probe, .waiting): true
     case (.deadline, .idle), (.deadline, .attempting), (.deadline, .waiting): true
     case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined), (.probe, .joined): true

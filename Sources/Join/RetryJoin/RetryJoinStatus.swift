@@ -81,8 +81,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
   package let attempts: [Attempt]
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
-  /// The problem if an entry finds another cluster.
-  package let problem: Problem?
+  /// The problems if an entry finds another cluster, or a name at two addresses.
+  package let problems: [Problem]
 
   /// The results of the seeds in the last report, in words; empty if there were none.
   public var seeds: String { AttemptLine.describe(seedCounts) }

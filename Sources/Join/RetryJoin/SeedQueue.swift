@@ -5,8 +5,10 @@ import JoinPrimitives
 enum SeedOrigin: Sendable, Hashable {
   /// The entry with this index.
   case entry(Int)
-  /// The peers file.
+  /// The members that the node remembers.
   case savedPeers
+  /// A manual join, whose seed waits.
+  case command
 }
 
 /// The seeds of an attempt or a manual join. Each address and port is dialed once, even if several entries name it.
@@ -16,6 +18,8 @@ struct SeedQueue: Sendable {
   private enum State: Sendable {
     case queued
     case dialing
+    /// It was only read, and is dialed again after the others.
+    case postponed
     case finished(SeedOutcome.Result)
   }
 
@@ -25,18 +29,26 @@ struct SeedQueue: Sendable {
     /// Whether the seed names no port, and is dialed at this node's own.
     let isAtOwnPort: Bool
     var state = State.queued
+    var mayPostpone: Bool = true
   }
 
   /// The default for the most seeds that are dialed at the same time.
   static let defaultDialLimit = 4096
   /// The most seeds of one attempt. Further ones are counted, but not dialed.
   static let seedLimit = 200_000
+  /// The most open seeds, and the most clusters, that a decision compares.
+  private static let sampleLimit: Int = 64
 
   private var records: [HostPort: Record] = [:]
   /// Seeds that wait for `local` or its join port.
   private var waiting: [Seed: Set<SeedOrigin>] = [:]
   /// The queued seeds. The last one is dialed first.
   private var queue: [HostPort] = []
+  private var postponed: [(seed: Seed, rank: SeedRank)] = []
+  /// The servers of the clusters among the postponed seeds of this attempt.
+  private(set) var candidates: [[KnownNode]] = []
+  /// The postponed seed that was dialed last.
+  private var released: Seed?
   /// The seeds of `addAgain`.
   private var repeated: Set<HostPort> = []
   /// The number of seeds at the end of the queue that have no random order yet.
@@ -60,16 +72,22 @@ struct SeedQueue: Sendable {
 
   var hasWaitingSeeds: Bool { !waiting.isEmpty }
   var hasQueuedSeeds: Bool { !queue.isEmpty }
+  var hasPostponedSeeds: Bool { !postponed.isEmpty }
   var isDialing: Bool { dialCount > 0 }
   /// The seeds that are being dialed.
   var dialedSeeds: [Seed] {
     records.values.filter { if case .dialing = $0.state { true } else { false } }.map(\.seed)
   }
   /// Whether any seed has no result yet.
-  var hasUnfinishedSeeds: Bool { hasWaitingSeeds || hasQueuedSeeds || isDialing }
+  var hasUnfinishedSeeds: Bool { hasWaitingSeeds || hasQueuedSeeds || hasPostponedSeeds || isDialing }
 
   /// The results of all seeds.
   var counts: SeedCounts { counts(where: { _ in true }) }
+
+  /// Some of the seeds that have no result yet.
+  var openSample: [HostPort] {
+    records.prefix(Self.sampleLimit).filter { if case .finished = $0.value.state { false } else { true } }.map(\.key)
+  }
 
   /// Whether a seed has rejected this node, for example because of another key.
   var hasOtherCluster: Bool {
@@ -83,7 +101,7 @@ struct SeedQueue: Sendable {
     counts.leftOut = leftOut
     for (endpoint, record) in records where record.origins.contains(where: isCounted) {
       switch record.state {
-      case .queued, .dialing: counts.open += 1
+      case .queued, .dialing, .postponed: counts.open += 1
       case .finished(let result): counts.count(result, of: endpoint)
       }
     }
@@ -106,7 +124,7 @@ struct SeedQueue: Sendable {
   /// Stores the facts about this node, and adds the seeds that waited for them.
   mutating func update(_ local: LocalNode, knownResult: (HostPort) -> SeedOutcome.Result? = { _ in nil }) {
     self.local = local
-    let seeds = waiting.sorted { ($0.key.address, $0.key.port ?? 0) < ($1.key.address, $1.key.port ?? 0) }
+    let seeds = waiting.sorted { $0.key.isOrdered(before: $1.key) }
     waiting = [:]
     for (seed, origins) in seeds {
       for origin in origins { add(seed, from: origin, knownResult: knownResult) }
@@ -167,9 +185,6 @@ struct SeedQueue: Sendable {
     enqueue(endpoint)
   }
 
-  /// Returns whether only the peers file knows a seed.
-  func isOnlySaved(_ seed: Seed) -> Bool { records[seed.endpoint]?.origins == [.savedPeers] }
-
   private var hasRoom: Bool { records.count + waiting.count < Self.seedLimit }
 
   // MARK: - Dialing
@@ -192,6 +207,40 @@ struct SeedQueue: Sendable {
     dialCount += next.count
     for endpoint in next { records[endpoint]?.state = .dialing }
     return next.compactMap { records[$0]?.seed }
+  }
+
+  /// Returns the origins of a seed; none if it is not being dialed.
+  func origins(ofDialed seed: Seed) -> [SeedOrigin] {
+    if let record = records[seed.endpoint], case .dialing = record.state { record.origins } else { [] }
+  }
+
+  /// Returns whether a seed is being dialed for the first time.
+  func mayPostpone(_ seed: Seed) -> Bool {
+    !origins(ofDialed: seed).isEmpty && records[seed.endpoint]?.mayPostpone == true
+  }
+
+  /// Ends the dial of a seed without a result. Returns false if it must not be postponed.
+  mutating func postpone(_ seed: Seed, _ verdict: JoinVerdict) -> Bool {
+    guard mayPostpone(seed) else { return false }
+    records[seed.endpoint]?.state = .postponed
+    records[seed.endpoint]?.mayPostpone = false
+    dialCount -= 1
+    postponed.append((seed, verdict.rank ?? SeedRank(.unknown, servers: 0)))
+    if candidates.count < Self.sampleLimit, !candidates.contains(verdict.nodes) { candidates.append(verdict.nodes) }
+    return true
+  }
+
+  /// Returns the postponed seeds to dial now: one at a time until a member is joined, in an order on which all nodes
+  /// agree. So nodes that start together form one group.
+  mutating func releasePostponedSeeds() -> [Seed] {
+    if let released, !origins(ofDialed: released).isEmpty { return [] }
+    postponed.sort { $0.rank == $1.rank ? $0.seed.isOrdered(before: $1.seed) : $0.rank > $1.rank }
+    let hasJoined: Bool = peers.contains { $0.endpoint == released?.endpoint }
+    let next: [Seed] = postponed.prefix(min(hasJoined ? .max : 1, dialLimit - dialCount)).map(\.seed)
+    postponed.removeFirst(next.count)
+    for seed in next { records[seed.endpoint]?.state = .dialing }
+    (dialCount, released) = (dialCount + next.count, next.first)
+    return next
   }
 
   /// Records the outcome of a seed, and returns its origins; none if the seed was not being dialed.
@@ -262,10 +311,14 @@ struct SeedQueue: Sendable {
     waiting = waiting.filter { $0.value.contains(where: isWanted) }
   }
 
+  mutating func removePostponedSeeds() {
+    for (seed, _) in exchange(&postponed, with: []) { finish(seed.endpoint, .notNeeded) }
+  }
+
   /// Begins an attempt. Only seeds without a result stay.
   mutating func beginAttempt() {
     removeFinishedSeeds()
-    repeated = []
+    (repeated, candidates) = ([], [])
     lastResults = results
     results = [:]
     for origin in records.values.flatMap(\.origins) { results[origin, default: SeedCounts()].open += 1 }

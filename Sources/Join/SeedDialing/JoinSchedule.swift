@@ -1,20 +1,12 @@
-internal import JoinMembership
-internal import JoinPrimitives
+package import JoinPrimitives
 
 /// Decides when the seeds of a join are dialed, and which of those that answer exchange their state with this node.
 ///
 /// 16 connects start at once, so that a new node does not dial a whole healthy cluster. While no exchange runs, their
 /// number grows fourfold every 50 ms, so that one live seed among a thousand silent ones is found soon.
-///
-/// A postponed seed has its second exchange when all others have had their first, but after 10 s at the latest.
-struct JoinSchedule: Sendable {
+package struct JoinSchedule: Sendable {
   /// The time without an exchange after which the number of connects grows.
   static let rampInterval = Duration.milliseconds(50)
-
-  /// The time between two checks whether postponed seeds must still wait.
-  static let patienceInterval: Duration = .milliseconds(50)
-  /// The number of such checks after which they wait no longer.
-  static let patienceChecks: Int = 200
 
   private let connectLimit: Int
   private let exchangeLimit: Int
@@ -25,23 +17,19 @@ struct JoinSchedule: Sendable {
   private var recentConnects: Int = 0
 
   /// The seeds without an outcome.
-  private(set) var openSeeds: Set<Seed> = []
+  package private(set) var openSeeds: Set<Seed> = []
   private var undialed: ArraySlice<Seed> = []
   /// Seeds that have accepted a connection and wait for their exchange.
   private var answered: ArraySlice<Seed> = []
   /// Exchanges with seeds that have been silent for longer than a connect may take.
   private var lateExchanges: Set<Seed> = []
-  private var postponed: [Seed: SeedRank] = [:]
-  /// The remaining checks. At zero, no seed waits or is postponed any more.
-  private var patience: Int = patienceChecks
-  private var isPatienceTimerSet: Bool = false
   private var connectCount = 0
   private var exchangeCount = 0
   private var answerCount = 0
   private var joinCount = 0
 
   /// Limits how many connects and exchanges may run at the same time.
-  init(connectLimit: Int, exchangeLimit: Int) {
+  package init(connectLimit: Int, exchangeLimit: Int) {
     self.connectLimit = max(1, connectLimit)
     self.exchangeLimit = exchangeLimit
     window = min(16, self.connectLimit)
@@ -57,22 +45,22 @@ struct JoinSchedule: Sendable {
   private var promptExchangeCount: Int { exchangeCount - lateExchanges.count }
 
   /// Whether enough members are joined, so that the open seeds are not needed.
-  var hasEnoughMembers: Bool { promptExchangeCount == 0 && joinCount >= Self.fanOut(for: answerCount) }
+  package var hasEnoughMembers: Bool { promptExchangeCount == 0 && joinCount >= Self.fanOut(for: answerCount) }
 
   /// Adds seeds. One that is already open is not added again.
-  mutating func add(_ seeds: [Seed]) {
+  package mutating func add(_ seeds: [Seed]) {
     for seed in seeds where openSeeds.insert(seed).inserted { undialed.append(seed) }
   }
 
   /// Returns the next seed to connect to; nil if no connect may start now.
-  mutating func nextConnect() -> Seed? {
+  package mutating func nextConnect() -> Seed? {
     guard connectCount < window, let seed = undialed.popFirst() else { return nil }
     connectCount += 1
     return seed
   }
 
   /// Records the end of a connect. Returns false for a seed that is no longer open.
-  mutating func endConnect(to seed: Seed, isAccepted: Bool) -> Bool {
+  package mutating func endConnect(to seed: Seed, isAccepted: Bool) -> Bool {
     guard openSeeds.contains(seed) else { return false }
     connectCount -= 1
     recentConnects += 1
@@ -89,54 +77,21 @@ struct JoinSchedule: Sendable {
   ///
   /// Each late exchange makes room for two others, so that seeds that accept a connection and stay silent do not delay
   /// the rest.
-  mutating func nextExchange() -> Seed? {
+  package mutating func nextExchange() -> Seed? {
     let hasRoom = joinCount + promptExchangeCount < Self.fanOut(for: answerCount) + lateExchanges.count
-    guard hasRoom, exchangeCount < exchangeLimit, let seed = answered.popFirst() ?? nextPostponed() else { return nil }
+    guard hasRoom, exchangeCount < exchangeLimit, let seed = answered.popFirst() else { return nil }
     exchangeCount += 1
     return seed
   }
 
-  /// Postponed seeds take turns, in an order on which all nodes agree. So nodes that start together form one group.
-  private mutating func nextPostponed() -> Seed? {
-    guard !mayPostpone, promptExchangeCount == 0 else { return nil }
-    let next: Seed? = postponed.min {
-      ($1.value, $0.key.address, $0.key.port ?? 0) < ($0.value, $1.key.address, $1.key.port ?? 0)
-    }?.key
-    if let next { postponed[next] = nil }
-    return next
-  }
-
-  /// Whether an exchange that starts now may postpone its seed.
-  var mayPostpone: Bool { patience > 0 }
-
-  /// Records the end of an exchange that has only read its seed.
-  mutating func postpone(_ seed: Seed, rank: SeedRank) {
-    guard openSeeds.contains(seed) else { return }
-    exchangeCount -= 1
-    lateExchanges.remove(seed)
-    postponed[seed] = rank
-  }
-
-  /// Ends the wait of the postponed seeds if no other seed is open or expected. Returns true if the caller must call
-  /// `losePatience` after `patienceInterval`.
-  mutating func reviewPostponed(expectsSeeds: () -> Bool) -> Bool {
-    guard mayPostpone, !postponed.isEmpty else { return false }
-    if postponed.count == openSeeds.count, !expectsSeeds() { patience = 0 }
-    return mayPostpone && !exchange(&isPatienceTimerSet, with: true)
-  }
-
-  mutating func losePatience() {
-    if exchange(&isPatienceTimerSet, with: false) { patience -= 1 }
-  }
-
   /// Records that a seed has been silent for longer than a connect may take.
-  mutating func markLate(_ seed: Seed) {
+  package mutating func markLate(_ seed: Seed) {
     // The timer of an exchange can fire just after its end.
-    if openSeeds.contains(seed), postponed[seed] == nil { lateExchanges.insert(seed) }
+    if openSeeds.contains(seed) { lateExchanges.insert(seed) }
   }
 
   /// Records the end of an exchange. Returns false for a seed that is no longer open.
-  mutating func endExchange(with seed: Seed, hasJoined: Bool) -> Bool {
+  package mutating func endExchange(with seed: Seed, hasJoined: Bool) -> Bool {
     guard openSeeds.remove(seed) != nil else { return false }
     exchangeCount -= 1
     lateExchanges.remove(seed)

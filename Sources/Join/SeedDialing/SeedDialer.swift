@@ -65,17 +65,10 @@ package struct SeedDialer: Sendable {
   /// Connects to all seeds, and reports each result as soon as it is known. A seed that accepts counts as joined.
   package func probe(_ seeds: [Seed]) -> AsyncStream<SeedOutcome> {
     .reported { report in
-      await withTaskGroup(of: SeedOutcome.self) { group in
-        for (index, seed) in seeds.enumerated() {
-          if index >= limit, let outcome = await group.next() { report(outcome) }
-          group.addTask {
-            guard case .failed(let result) = await connect(to: seed) else {
-              return SeedOutcome(seed: seed, result: .joined(name: nil))
-            }
-            return SeedOutcome(seed: seed, result: result)
-          }
-        }
-        for await outcome in group { report(outcome) }
+      await seeds.concurrently(limit: limit) { seed -> SeedOutcome.Result in
+        if case .failed(let result) = await connect(to: seed) { result } else { .joined(name: nil) }
+      } receive: {
+        report(SeedOutcome(seed: $0, result: $1))
       }
     }
   }

@@ -10,7 +10,6 @@ package struct SeedJoin: Sendable {
     case exchangeIsLate(Seed)
     case exchangeEnded(Seed, ExchangeResult)
     case rampIntervalPassed
-    case patienceIntervalPassed
   }
 
   private let dialer: SeedDialer
@@ -86,12 +85,12 @@ package struct SeedJoin: Sendable {
     case .connectEnded(let seed, .failed(let result)):
       if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed: seed, result: result)) }
     case .exchangeIsLate(let seed): schedule.markLate(seed)
-    case .exchangeEnded(let seed, .postponed(let rank)): schedule.postpone(seed, rank: rank)
-    case .exchangeEnded(let seed, .finished(let result)):
-      let hasJoined = if case .joined = result { true } else { false }
-      if schedule.endExchange(with: seed, hasJoined: hasJoined) { report(SeedOutcome(seed: seed, result: result)) }
+    case .exchangeEnded(let seed, let exchange):
+      let hasJoined = if case .joined = exchange.result { true } else { false }
+      guard schedule.endExchange(with: seed, hasJoined: hasJoined) else { return }
+      context.note(exchange.verdict, about: seed)
+      report(SeedOutcome(seed: seed, result: exchange.result))
     case .rampIntervalPassed: schedule.widen()
-    case .patienceIntervalPassed: schedule.losePatience()
     }
   }
 
@@ -105,11 +104,7 @@ package struct SeedJoin: Sendable {
     if schedule.startRampTimer() {
       group.addTask { await send(.rampIntervalPassed, after: JoinSchedule.rampInterval, to: events) }
     }
-    while true {
-      if schedule.reviewPostponed(expectsSeeds: { context.expectsSeeds }) {
-        group.addTask { await send(.patienceIntervalPassed, after: JoinSchedule.patienceInterval, to: events) }
-      }
-      guard let seed = schedule.nextExchange() else { return }
+    while let seed = schedule.nextExchange() {
       // An exchange that ended in the meantime may have listed this member.
       if let result = knownResult(seed), schedule.endExchange(with: seed, hasJoined: false) {
         report(SeedOutcome(seed: seed, result: result))
@@ -117,9 +112,8 @@ package struct SeedJoin: Sendable {
       }
       // Seeds that wait keep no connection, because they accept only a limited number.
       let connection: SeedConnection? = if case .connectEnded(seed, .accepted(let open)) = event { open } else { nil }
-      var terms: JoinTerms = context.terms(seed)
-      terms.mayPostpone = schedule.mayPostpone
-      group.addTask { [terms] in
+      let terms: JoinTerms = context.terms(seed)
+      group.addTask {
         async let _: Void = send(.exchangeIsLate(seed), after: dialer.connectTimeout, to: events)
         events.yield(.exchangeEnded(seed, await exchange(seed, connection, terms)))
       }

@@ -7,7 +7,7 @@ package import SeedDialing
 /// members. It never stops the agent.
 ///
 /// A seed counts as joined if the agent lists another live member after the join.
-package actor SerfMembership: MembershipDriver, MemberVersionSource {
+package actor SerfMembership: MembershipDriver {
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
   nonisolated let configuration: SerfMembershipConfiguration

@@ -44,8 +44,8 @@ struct SerfSeedJoin: Sendable {
           members.withLock { $0 = after }
           let own = ClusterView(before)
           let newcomers = ClusterView(after.filter { own.live[$0.name] == nil })
-          if let warning = own.mergeWarning(with: newcomers, localName: local.name) { logger.warning("\(warning)") }
-          return .finished(result)
+          if own.isUnrelated(to: newcomers) { logger.warning("\(own.mergeWarning(with: newcomers))") }
+          return ExchangeResult(result)
         })
       await join.run(seeds, report: report)
     } catch {

@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-/// A real Dkron on a simulated host, and its sidecar. A host whose name begins with `s` is one of three servers.
+/// A real Dkron on a simulated host, and its sidecar. A host whose name begins with `s` is a server.
 struct DkronNode: Sendable {
   /// The path of Dkron's program.
   static let binary = ProcessInfo.processInfo.environment["REAL_DKRON"]
@@ -15,11 +15,11 @@ struct DkronNode: Sendable {
   var serverList: String
 
   /// Writes Dkron's file, which has no join setting unless `settings` add one.
-  init(on host: NetworkNamespaces.Host, in folder: String, settings: String = "") throws {
+  init(on host: NetworkNamespaces.Host, in folder: String, expect: Int = 3, settings: String = "") throws {
     self.host = host
     files = Program(folder: "\(folder)/\(host.name)")
     serverList = "\(folder)/servers"
-    let role = host.name.hasPrefix("s") ? "server: true\nbootstrap-expect: 3" : "tags: {kind: worker}"
+    let role = host.name.hasPrefix("s") ? "server: true\nbootstrap-expect: \(expect)" : "tags: {kind: worker}"
     try files.write(
       """
       node-name: \(host.name)

@@ -125,27 +125,93 @@ struct RealDkronTests {
     }
   }
 
-  @Test("Two clusters keep their members and jobs when the entry of one finds both")
+  @Test("Two clusters keep their members and jobs when the entry of one finds both, also after a server has died")
   func twoClusters() async throws {
     try await withNodes { all, workers in
       let blue = all[..<3] + [workers[0]]
       var green = all[3...] + [workers[1]]
       for index in green.indices { green[index].serverList += "-green" }
       try DkronNode.publish(Array(green.prefix(3)))
-      try await DkronNode.run(Array(blue + green)) {
-        for side in [blue, green] {
-          try await DkronNode.addJob(to: Array(side.prefix(3)))
-          try await side.last?.waitForRuns(1)
-        }
-        try DkronNode.publish(all)
-        for node in blue {
-          try await eventually("the status names both", within: Program.convergence) {
-            try await node.files.ask("join-status").output.contains("two clusters: this one has the Dkron servers s1@")
+      try await DkronNode.runDkron(on: Array(blue + green)) { programs in
+        try await DkronNode.runSidecars(on: Array(blue + green)) {
+          for side in [blue, green] {
+            try await DkronNode.addJob(to: Array(side.prefix(3)))
+            try await side.last?.waitForRuns(1)
+          }
+          try DkronNode.publish(all)
+          for node in blue {
+            try await eventually("the status names both", within: Program.convergence) {
+              try await node.files.ask("join-status").output.contains(
+                "two clusters: this one has the Dkron servers s1@")
+            }
+          }
+          programs[2].send(SIGKILL)
+          try await eventually("the failure", within: Program.convergence) {
+            try await all[0].members().contains("s3 failed")
+          }
+          // The checks after the loss follow within 7 s.
+          for side in [blue, green] {
+            try await side.last?.waitForRuns(15)
+            #expect(
+              try await side.first?.members()
+                == side.map(\.host.name).map { "\($0) \($0 == "s3" ? "failed" : "alive")" })
           }
         }
-        for side in [blue, green] {
-          try await side.last?.waitForRuns(3)
-          #expect(try await side.first?.members() == side.map { "\($0.host.name) alive" })
+      }
+    }
+  }
+
+  @Test("The only server joins its worker again after a restart, although its entry finds only itself")
+  func onlyServer() async throws {
+    try await withNodes { all, workers in
+      let server = try DkronNode(on: all[0].host, in: "\(all[0].files.folder)/..", expect: 1)
+      try DkronNode.publish([server])
+      try await DkronNode.run([workers[0]]) {
+        try await DkronNode.runSidecars(on: [server]) {
+          try await DkronNode.runDkron(on: [server]) { _ in
+            try await DkronNode.addJob(to: [server])
+            try await workers[0].waitForRuns(3)
+          }
+          // Otherwise, the worker could be the one that connects.
+          _ = try await workers[0].host.lines(of: "ip rule add to \(server.host.address) dport 8946 blackhole")
+          try await DkronNode.runDkron(on: [server]) { _ in
+            try await eventually("the worker") { try await server.members().contains { $0.hasPrefix("w1 ") } }
+            _ = try await workers[0].host.lines(of: "ip rule del to \(server.host.address) dport 8946 blackhole")
+            try await workers[0].waitForRuns(3)
+          }
+        }
+      }
+    }
+  }
+
+  @Test("Beside an agent that is a member itself, new servers elect a leader without the dead ones")
+  func ownMember() async throws {
+    try await withNodes { all, workers in
+      let (old, new, member) = (Array(all[..<3]), Array(all[3...]), workers[0])
+      let arguments = [
+        "agent", "--node-name", "w1", "--data-dir", "data", "--encrypt", MemberlistProgram.key, "--rejoin-interval",
+        "1s",
+        "--retry-join", "provider=file file=\(member.serverList)",
+      ]
+      try await member.files.start(arguments, on: member.host) { _ in
+        try await DkronNode.runSidecars(on: all) {
+          try await DkronNode.runDkron(on: old) { programs in
+            try await DkronNode.addJob(to: old)
+            try await eventually("the member") { try await old[0].members().contains("w1 alive") }
+            programs[2].send(SIGKILL)
+            try await eventually("the failure", within: Program.convergence) {
+              try await old[0].members().contains("s3 failed")
+            }
+          }
+          try DkronNode.publish(new)
+          try await DkronNode.runDkron(on: new) { _ in
+            try await DkronNode.addJob(to: new)
+            try await eventually("the member", within: Program.convergence) {
+              try await new[0].members().contains("w1 alive")
+            }
+            #expect(try await new[0].members() == ["s4", "s5", "s6", "w1"].map { "\($0) alive" })
+            #expect(try await new[0].voters() == new.map(\.host.name))
+          }
         }
       }
     }

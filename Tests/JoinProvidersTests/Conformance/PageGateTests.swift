@@ -48,18 +48,21 @@ struct PageGateTests {
 
   @Test(
     "The lookup waits for a decision: half a second in all, and at most a tenth of its time",
-    arguments: [("", 25), ("timeout=1s", 5), ("timeout=100ms", 0)])
-  func patience(option: String, waits: Int) async throws {
+    arguments: [("", 500), ("timeout=1s", 100), ("timeout=100ms", 10)])
+  func patience(option: String, wait: Int) async throws {
     let transport = ec2(["10.0.0.1"], ["10.0.0.2"], ["10.0.0.3"])
     let start = clock.now
     async let _: Void = {
       while let length = try? await clock.nextSleep() {
-        if length == .milliseconds(20) { clock.advance(by: length) }
+        if length == .milliseconds(wait) { clock.advance(by: length) }
       }
     }()
-    let report = try await lookUp("\(Self.entry) \(option)", transport) { .undecided }
+    let report = try await lookUp("\(Self.entry) \(option)", transport) {
+      try? await ManualClock().sleep(for: .seconds(1))
+      return .undecided
+    }
     #expect(report.found == 3 && !report.hasSkippedPages)
-    #expect(start.duration(to: clock.now) == .milliseconds(20) * waits)
+    #expect(start.duration(to: clock.now) == .milliseconds(wait))
   }
 
   @Test("Each region is asked once, and the error of one is not hidden", arguments: [true, false])

@@ -189,7 +189,7 @@ extension LoopSimulation {
     case .dial(let seeds): dial(seeds, from: node)
     case .warn(let text): nodes[node].warnings.append(text)
     case .readSavedPeers: send(.savedPeers([]), to: node)
-    case .report, .giveUp, .probe: break
+    case .report, .reportAwaited, .save, .giveUp, .probe: break
     }
   }
 

@@ -33,6 +33,9 @@ package struct GossipSimulation {
   /// The packets that were sent to an address without a machine.
   package private(set) var undeliverablePackets: [[UInt8]] = []
 
+  /// The effects that an agent would receive, in order. Nil if they are not collected.
+  package var notices: [(machine: Int, effect: GossipEffect)]?
+
   private let timing: GossipTiming
   private var random: SeededGenerator
   private var events = EventQueue<GossipInstant, Event>()
@@ -80,10 +83,11 @@ package struct GossipSimulation {
   }
 
   /// Passes an input to the node of a machine, if it is running.
-  package mutating func step(_ machine: Int, _ input: GossipInput) {
+  @discardableResult
+  package mutating func step(_ machine: Int, _ input: GossipInput) -> [GossipEffect] {
     if case .leave = input { leavingMembers.insert(machines[machine].name) }
     if case .forceLeave(let name, _) = input { leavingMembers.insert(name) }
-    guard machines[machine].isRunning else { return }
+    guard machines[machine].isRunning else { return [] }
     steps += 1
     let effects = machines[machine].node.step(input, now: now)
     for effect in effects { perform(effect, of: machine) }
@@ -91,6 +95,18 @@ package struct GossipSimulation {
       violations.append("\(machines[machine].name) has set a deadline in the past")
     }
     scheduleDeadline(of: machine)
+    return effects
+  }
+
+  /// Hands a running machine a message on a new stream, without delay. Returns its answer, if it has one.
+  package mutating func send(_ message: StreamMessage, to machine: Int, from sender: PeerAddress) -> StreamMessage? {
+    lastStream += 1
+    let id = StreamID(.incoming, number: lastStream)
+    step(machine, .stream(id, .accepted(from: sender)))
+    for case .sendOnStream(id, let bytes) in step(machine, .stream(id, .message(message))) {
+      return try? StreamMessage.decode(bytes)
+    }
+    return nil
   }
 
   /// Stops a machine without a leave.
@@ -106,11 +122,11 @@ package struct GossipSimulation {
   /// Ends a partition.
   package mutating func heal() { partition { _ in 0 } }
 
-  /// Advances the clock by `duration`, and handles all events during this time.
+  /// Advances the clock by `duration`, and handles all events during this time. It stops early at a notice.
   package mutating func run(for duration: Duration) {
     let end = now.advanced(by: duration)
-    while let next = events.nextInstant, next <= end { handleNext() }
-    now = end
+    while notices?.isEmpty != false, let next = events.nextInstant, next <= end { handleNext() }
+    if notices?.isEmpty != false { now = end }
   }
 
   /// Advances the clock until a condition is true, but at most by `limit`. Returns whether it became true.
@@ -237,6 +253,10 @@ extension GossipSimulation {
 
   private mutating func perform(_ effect: GossipEffect, of machine: Int) {
     switch effect {
+    case .membersChanged, .joinDecided, .joinFinished, .log(.clustersMerged): notices?.append((machine, effect))
+    default: break
+    }
+    switch effect {
     case .sendPacket(let bytes, let address):
       for transit in network.arrivals(&random) {
         events.add(.packet(bytes, to: address, from: machine), at: now.advanced(by: transit))
@@ -267,7 +287,7 @@ extension GossipSimulation {
       if let seed { events.add(.retryJoin(machine, seed: seed), at: now.advanced(by: .seconds(1))) }
     case .left: machines[machine].isRunning = false
     case .log(let event): machines[machine].logEvents.append(event)
-    case .keyRingRequested, .keyRequestFinished, .joinPostponed, .sendEmptyLine: break
+    case .keyRingRequested, .keyRequestFinished, .joinDecided, .sendEmptyLine: break
     }
   }
 

@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import AgentConfiguration
+internal import FoundationEssentials
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinMembership
@@ -23,6 +24,17 @@ extension Doctor {
       return endpoint == addresses.advertised
         || endpoint.port == addresses.boundPort && address.isOnMachine(with: interfaces)
     }
+  }
+
+  /// Returns what an agent that is a member itself knows, or would know after its start.
+  static func ownView(_ configuration: AgentConfiguration, dataDirectory: String) async -> ClusterView? {
+    guard configuration[Settings.membership] == .gossip else { return nil }
+    let name: String = configuration[Settings.nodeName]
+    let body: [UInt8]? = try? await LocalAgent(dataDirectory: dataDirectory, timeout: .seconds(3)).get("/v1/members")
+      .body
+    let members: [Member]? = body.flatMap { try? JSONDecoder().decode([Member].self, from: Data($0)) }
+    return ClusterView(
+      members ?? [Member(name: name, address: .loopbackV4, port: 0, tags: configuration.tags)], of: name)
   }
 
   /// Finds the address that this node or the sidecar's program advertises, and checks it.

@@ -9,6 +9,7 @@ internal import Logging
 internal import NodeAddress
 internal import PeerDiscovery
 internal import PeerGossip
+internal import RetryJoin
 internal import SeedDialing
 internal import SidecarMembership
 internal import Synchronization
@@ -48,13 +49,17 @@ package struct Doctor {
       ? configuration.entries.map(\.entry)
       : try await environment.parseEntries(arguments) { diagnosis.warnings.append($0) }
     let dataDirectory: String = try await environment.findDataDirectory(flags: flags, configFile: configFile)
-    let examiner: SeedExaminer = try await makeExaminer(configuration, dataDirectory: dataDirectory)
+    var examiner: SeedExaminer = try await makeExaminer(configuration, dataDirectory: dataDirectory)
     diagnosis.encrypted = examiner.hasKeys ? examiner.isEncrypted : nil
 
     let usualPort: UInt16 = configuration[Settings.membership] == .serf ? Self.serfPort : NodeAddresses.defaultPort
     let (lookups, seeds) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
     var examination: Examination?
     if examiner.hasKeys {
+      let file = PeersFile(in: dataDirectory, environment) { configuration }
+      examiner.terms.memory = await BlockingExecutor.run { file.load().memory }
+      if lookups.allSatisfy({ $0.report.error == nil }) { examiner.terms.found = Set(seeds.map(\.endpoint)) }
+      examiner.ownView = await Self.ownView(configuration, dataDirectory: dataDirectory)
       examination = try await examiner.examine(seeds, limit: SeedDialer.defaultLimit, clock: ContinuousClock()) {
         [progress] in progress("\($0) of \(seeds.count) seeds checked")
       }

@@ -22,7 +22,7 @@ extension NodeService {
         "dkron_members", "Known members, including this node, by status.", by: "status",
         Member.Status.allCases.map { status in (status.rawValue, members.count { $0.status == status }) })
     }
-    let own: [MetricFamily] = (node.driver as? any StatisticsSource)?.metrics ?? []
+    let own: [MetricFamily] = node.agentDriver?.metrics ?? []
     let isAvailable: MetricFamily = MetricFamily(
       "dkron_membership_available", "Whether the agent can read the members: 1 or 0.", members == nil ? 0 : 1)
     return general + [driver, isAvailable] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status)

@@ -26,10 +26,10 @@ extension NodeService {
         servers = members.flatMap { Problem.missingServers(among: $0, seenBy: local) }
       }
       if node.takeLookupNews() || missed != nil { missed = await Self.missedSeeds(of: node) }
-      let own: [Problem] = await (node.driver as? any ProblemSource)?.problems() ?? []
+      let own: [Problem] = await node.agentDriver?.problems() ?? []
       let found: [Problem] =
         own.map { Self.explain($0, at: node.addressMonitor?.addresses) }
-        + [servers, missed, node.status.problem].compactMap(\.self)
+        + [servers, missed].compactMap(\.self) + node.status.problems
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
         $0.isStopping ? [] : $0.problems.update(with: found, at: stopwatch.elapsed)

@@ -49,7 +49,7 @@ struct SystemdService: Service {
     let limit = node.environment.variables["WATCHDOG_USEC"].flatMap(Int.init) ?? 0
     while (try? await ContinuousClock().sleep(for: limit > 0 ? .microseconds(limit / 2) : .seconds(15))) != nil {
       node.changes.continuation.yield()
-      await (node.runningNode?.driver as? any WatchedDriver)?.waitForResponse()
+      _ = await node.runningNode?.agentDriver?.latencies()
       if limit > 0 { await notifier.send("WATCHDOG=1") }
     }
   }

@@ -1,3 +1,4 @@
+import JoinPrimitives
 import Synchronization
 
 /// Whether the caller of a lookup needs further pages of a list, after it has got some seeds.
@@ -7,7 +8,7 @@ package enum PageDemand: Sendable, Equatable {
   /// The seeds so far are still being dialed.
   case undecided
 
-  /// Returns the demand at this moment.
+  /// Returns the demand as soon as it is decided, or when its task is cancelled.
   package typealias Source = @Sendable () async -> PageDemand
 }
 
@@ -19,12 +20,11 @@ package final class PageGate: Sendable {
 
   /// The longest time that a lookup waits for a decision, in all.
   private static let patience: Duration = .milliseconds(500)
-  private static let askInterval: Duration = .milliseconds(20)
 
   private let demand: PageDemand.Source
   private let collector: ResultCollector
   private let clock: any Clock<Duration>
-  private let state: Mutex<(remainingWaits: Int, hasSkipped: Bool)>
+  private let state: Mutex<(patience: Duration, hasSkipped: Bool)>
 
   init(
     _ demand: @escaping PageDemand.Source, timeLimit: Duration, collector: ResultCollector, clock: any Clock<Duration>
@@ -32,7 +32,7 @@ package final class PageGate: Sendable {
     self.demand = demand
     self.collector = collector
     self.clock = clock
-    state = Mutex((Int(min(Self.patience, timeLimit / 10) / Self.askInterval), false))
+    state = Mutex((min(Self.patience, timeLimit / 10), false))
   }
 
   /// Whether a page was not read.
@@ -42,19 +42,19 @@ package final class PageGate: Sendable {
   package static func wantsNextPage() async -> Bool {
     // Before the first seed, the list may be one that the provider needs to find any.
     guard let gate = current, gate.collector.results.found > 0 else { return true }
-    var demand: PageDemand = await gate.demand()
-    while demand == .undecided, await gate.wait() { demand = await gate.demand() }
-    guard demand == .skip else { return true }
-    gate.state.withLock { $0.hasSkipped = true }
-    return false
-  }
-
-  /// Waits for a moment. Returns false if the patience is used up, or the task is cancelled.
-  private func wait() async -> Bool {
-    let mayWait: Bool = state.withLock { state in
-      state.remainingWaits -= 1
-      return state.remainingWaits >= 0
+    let stopwatch: Stopwatch = .start(gate.clock)
+    let demand: PageDemand? = await withTaskGroup(of: PageDemand?.self) { group in
+      group.addTask(operation: gate.demand)
+      group.addTask {
+        try? await gate.clock.sleep(for: gate.state.withLock { $0.patience })
+        return nil
+      }
+      let first: PageDemand?? = await group.next()
+      group.cancelAll()
+      // The last word of the source counts even if the patience is used up.
+      return await group.reduce(first ?? nil) { $0 ?? $1 }
     }
-    return mayWait ? (try? await clock.sleep(for: Self.askInterval)) != nil : false
+    gate.state.withLock { $0 = (max($0.patience - stopwatch.elapsed, .zero), $0.hasSkipped || demand == .skip) }
+    return demand != .skip
   }
 }

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 extension Sequence where Element: Sendable {
   /// Transforms all elements, at most eight at the same time, and returns the results in the order of the elements.
   ///
@@ -7,36 +9,20 @@ extension Sequence where Element: Sendable {
   package func concurrentMap<Output: Sendable>(
     _ transform: @escaping @Sendable (Element) async throws(DiscoveryError) -> Output
   ) async throws(DiscoveryError) -> (outputs: [Output], failures: [DiscoveryError]) {
-    let elements = Array(self)
-    let result = await withTaskGroup(of: (index: Int, result: Result<Output, DiscoveryError>).self) { group in
-      var outputs = [Output?](repeating: nil, count: elements.count)
-      var failures: [DiscoveryError] = []
-      var remaining = elements.enumerated().makeIterator()
-      func startNext() {
-        guard let (index, element) = remaining.next() else { return }
-        group.addTask {
-          do throws(DiscoveryError) {
-            return (index, .success(try await transform(element)))
-          } catch {
-            return (index, .failure(error))
-          }
-        }
+    var outputs: [Int: Output] = [:]
+    var failures: [DiscoveryError] = []
+    try? await enumerated().concurrently(limit: 8) { _, element -> Result<Output, DiscoveryError> in
+      do throws(DiscoveryError) { return .success(try await transform(element)) } catch { return .failure(error) }
+    } receive: { input, result in
+      switch result {
+      case .success(let output): outputs[input.offset] = output
+      case .failure(let error):
+        failures.append(error)
+        if !error.allowsOtherRequests { throw error }
       }
-
-      for _ in 0..<8 { startNext() }
-      while let (index, result) = await group.next() {
-        switch result {
-        case .success(let output): outputs[index] = output
-        case .failure(let error) where error.allowsOtherRequests: failures.append(error)
-        case .failure(let error):
-          group.cancelAll()
-          return Result<(outputs: [Output], failures: [DiscoveryError]), DiscoveryError>.failure(error)
-        }
-        startNext()
-      }
-      return .success((outputs.compactMap(\.self), failures))
     }
-    return try result.get()
+    if let last = failures.last, !last.allowsOtherRequests { throw last }
+    return (outputs.sorted { $0.key < $1.key }.map(\.value), failures)
   }
 }
 

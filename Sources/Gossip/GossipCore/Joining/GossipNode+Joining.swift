@@ -17,6 +17,11 @@ struct JoinProgress: Sendable {
   let id: JoinID
   let seed: PeerAddress
   let terms: JoinTerms
+  /// Whether the nodes that the decision has asked about answer.
+  var answers: [KnownNode: Bool] = [:]
+  var openPings: Int = 0
+  /// The warning for the moment at which the states are merged.
+  var warning: String?
   /// The seed's cluster, from the decision to join it until its state is merged.
   var seedView: ClusterView?
   /// The names of live members that the seed knows. A message from one of them shows that the cluster has accepted this
@@ -39,7 +44,7 @@ struct JoinProgress: Sendable {
 
 /// A join has three steps:
 ///
-/// 1. Read the seed's state without announcing this node, and check names, versions and the `JoinTerms`.
+/// 1. Read the seed's state without announcing this node, and check names and versions. Ask `JoinDecision`.
 /// 2. Exchange the full states. The seed answers before it decides whether to accept this node.
 /// 3. Wait until a member pings this node, passes on its alive message, or lists it.
 extension GossipNode {
@@ -58,7 +63,7 @@ extension GossipNode {
   }
 
   /// Opens a stream for a join. If that is not possible, the join fails.
-  private mutating func open(
+  mutating func open(
     _ purpose: OutgoingStream.Purpose, to address: PeerAddress, timeout: Duration? = nil, for id: JoinID
   ) {
     if !open(purpose, to: address, timeout: timeout) {
@@ -88,7 +93,7 @@ extension GossipNode {
     timers.cancel(.joinTimeout(id))
     for (streamID, stream) in streams.outgoing.sorted(by: { $0.key.number < $1.key.number }) {
       switch stream.purpose {
-      case .joinRead(id), .joinNameCheck(id), .joinAnnounce(id), .joinRecheck(id): close(streamID)
+      case .joinRead(id), .joinNameCheck(id), .joinPing(id, _), .joinAnnounce(id), .joinRecheck(id): close(streamID)
       default: break
       }
     }
@@ -112,9 +117,7 @@ extension GossipNode {
     // A node that stops still answers for a moment, and then refuses connections.
     if others.isEmpty || isLeaving(join.seed, according: state) { return finishJoin(id, .refused) }
     if let conflict = versionConflict(with: state.nodes) { return finishJoin(id, .otherCluster(reason: conflict)) }
-    let view: ClusterView = state.view
-    guard admit(view, to: join) else { return }
-    join.seedView = view
+    guard admit(state, to: &join) else { return }
     let members = others.prefix(JoinProgress.maximumMembers)
     join.memberNames = Set(members.map(\.name))
     join.memberAddresses = members.map { address(of: $0) }
@@ -165,12 +168,11 @@ extension GossipNode {
     {
       acceptance.addFormer(address(of: record))
     }
-    let warning: String? = join.seedView.flatMap { view.mergeWarning(with: $0, localName: configuration.name) }
     joins[id]?.seedView = nil
     if let conflict = merge(state, from: join.seed, isOwnJoin: true) {
       return finishJoin(id, .otherCluster(reason: conflict))
     }
-    if let warning { log(.clustersMerged(warning: warning)) }
+    if let warning = join.warning { log(.clustersMerged(warning: warning)) }
     // Another seed may have brought these members after the announcement, and this node has not passed them on.
     if departure.isRunning, hasManyMembers(missingIn: state) { open(.pushPull(isJoin: true), to: join.seed) }
     // Every member passes each intent on, so the seeds of one attempt share one.

@@ -1,38 +1,61 @@
 internal import HashTreeCollections
-internal import JoinMembership
+package import JoinMembership
 
 // What this node does not send, and to whom.
 extension GossipNode {
   /// What this node knows about its cluster.
-  var view: ClusterView { ClusterView(roster.records.values.lazy.map(\.member)) }
+  package var view: ClusterView {
+    var view = ClusterView(roster.records.values.lazy.map(\.member), of: configuration.name)
+    view.suspects = Set(suspicions.keys)
+    return view
+  }
 
-  /// Returns whether a join may announce this node to a seed with this view. If not, the join ends.
-  mutating func admit(_ seed: ClusterView, to join: JoinProgress) -> Bool {
+  /// Returns whether a join may announce this node to a seed with this state. If not, the join ends, or pings some
+  /// nodes and then reads the seed again.
+  mutating func admit(_ state: PushPull, to join: inout JoinProgress) -> Bool {
     // Two joins that are each harmless could together unite two clusters.
     var own: ClusterView = view
     for other in joins.values.sorted(by: { $0.id.number < $1.id.number }) {
       if let announced = other.seedView { own.formUnion(announced) }
     }
-    if let refusal = join.terms.refusal(of: seed, by: own) ?? nameConflict(between: own, and: seed) {
-      finishJoin(join.id, refusal)
+    // The name check has dealt with a record of this node at another address.
+    var state: PushPull = state
+    state.nodes.removeAll { $0.name == configuration.name && !$0.address.hasSameEndpoint(as: configuration.address) }
+    let live: [NodeState] = state.nodes.filter { !$0.state.isDeadOrLeft }
+    let senders: [NodeState] = live.filter { live.count == 1 || $0.address.hasSameEndpoint(as: join.seed) }
+    let seed: ClusterView = state.view(of: senders.count == 1 ? senders[0].name : nil)
+    let verdict: JoinVerdict
+    do {
+      verdict = try JoinDecision.verdict(own: own, seed: seed, terms: join.terms, answers: join.answers)
+    } catch {
+      begin(error, for: join.id)
       return false
     }
-    guard join.terms.mayPostpone, let rank = join.terms.rank(of: seed, by: own) else { return true }
-    removeJoin(join.id)
-    emit(.joinPostponed(join.id, rank))
+    emit(.joinDecided(join.id, verdict))
+    guard let obstacle = verdict.obstacle else {
+      (join.seedView, join.warning) = (seed, verdict.warning)
+      return true
+    }
+    if case .duplicateName(_, let moved, _) = obstacle, let peer = peers[moved.name], !peer.state.isDeadOrLeft {
+      logConflict(over: peer, claimed: PeerAddress(moved))
+    }
+    finishJoin(join.id, obstacle.result())
     return false
   }
 
-  /// A Serf agent that learns of its own name at another live address lets the members vote, and may shut down.
-  private mutating func nameConflict(between own: ClusterView, and seed: ClusterView) -> SeedOutcome.Result? {
-    let moved: Member? = seed.live.values.filter {
-      $0.name != configuration.name && own.lists($0.name, elsewhereThan: $0.endpoint)
-    }.min { $0.name < $1.name }
-    guard let moved, let listed = own.live[moved.name] else { return nil }
-    if let peer = peers[moved.name], !peer.state.isDeadOrLeft {
-      logConflict(over: peer, claimed: PeerAddress(moved.address, port: moved.port))
+  private mutating func begin(_ call: RollCall, for id: JoinID) {
+    guard joins[id]?.answers.count ?? 0 < RollCall.answerLimit else { return finishJoin(id, RollCall.tooMany) }
+    joins[id]?.openPings = call.nodes.count
+    for node in call.nodes where joins[id] != nil {
+      // A lost connect is repeated after a second.
+      open(.joinPing(id, node), to: PeerAddress(node), timeout: configuration.timing.probeInterval * 1.5, for: id)
     }
-    return .nameConflict(listed, moved)
+  }
+
+  mutating func endPing(of node: KnownNode, for id: JoinID, isAnswered: Bool) {
+    joins[id]?.answers[node] = isAnswered
+    joins[id]?.openPings -= 1
+    if let join = joins[id], join.openPings == 0 { open(.joinRead(id), to: join.seed, for: id) }
   }
 
   /// The state with which a join announces this node. It may have learned of a conflict since it has read the seed.

@@ -39,15 +39,6 @@ extension SeedOutcome.Result {
       reason: "name '\(name)' is in use by a live member at \(other); give this node (\(thisNode)) another node-name")
   }
 
-  /// This node and the seed list live members with one name at different addresses.
-  static func nameConflict(_ own: Member, _ other: Member) -> Self {
-    .failed(
-      reason: """
-        name conflict: this node lists '\(own.name)' at \(own.endpoint), and the seed at \(other.endpoint); give one \
-        of them another name, or wait if one has replaced the other
-        """)
-  }
-
   /// The cluster has this node's name at an address where nothing answers, and has not noticed that yet.
   static func nameNotFree(_ name: String, at address: PeerAddress) -> Self {
     .failed(

@@ -16,6 +16,7 @@ extension GossipNode {
       let hasMoved = !known.address.hasSameEndpoint(as: alive.address)
       // Two nodes have one name, or a node has moved and has not failed at its old address yet.
       if hasMoved, !known.state.isDeadOrLeft { return logConflict(over: known, claimed: alive.address) }
+      if hasMoved, known.state == .dead, configuration.imitatesSerf { return }
       if !hasMoved, alive.incarnation <= known.incarnation { return }
     } else if !hasRoom(for: alive.node) {
       return

@@ -16,6 +16,9 @@ package struct GossipConfiguration: Sendable, Hashable {
   package var packetOverhead = 0
   /// Whether to compress messages if that makes them shorter. Simulations turn it off to run faster.
   package var compresses = true
+  /// Whether the node stands in for a program on Serf in a simulation. It then keeps its tags beside Dkron, and refuses
+  /// a new address for a failed member.
+  package var imitatesSerf: Bool = false
   /// Whether to measure round trips and exchange network coordinates.
   package var usesCoordinates = false
 

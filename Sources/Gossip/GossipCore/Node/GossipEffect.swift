@@ -17,8 +17,8 @@ package enum GossipEffect: Sendable, Equatable {
   case membersChanged([MemberChange])
   /// A join has ended with this result.
   case joinFinished(JoinID, SeedOutcome.Result)
-  /// A join has ended after it has read a seed that knows this many servers. It should be repeated after other seeds.
-  case joinPostponed(JoinID, SeedRank)
+  /// A join has its verdict. `joinFinished` follows, at once unless the seed may be joined.
+  case joinDecided(JoinID, JoinVerdict)
   /// This node has left. Its sockets can be closed.
   case left
   /// A member asks for a change or a list of the encryption keys. The response is the input `keyRingResponse`.

@@ -9,7 +9,7 @@ package enum GossipInput: Sendable {
   /// The time in `nextDeadline` has come. Sending this too early is harmless.
   case deadlineReached
 
-  /// Join the cluster of a seed. The result is the effect `joinFinished` or `joinPostponed`.
+  /// Join the cluster of a seed. The result is the effect `joinFinished`.
   case join(JoinID, PeerAddress, JoinTerms = JoinTerms())
   /// Ends a join without a result. One that waits for the reply to its announcement runs to its end.
   case cancelJoin(JoinID)

@@ -50,6 +50,7 @@ extension GossipNode {
     switch stream.purpose {
     case .probe(let sequence, let target): .ping(ping(target, sequence))
     case .reconnect(let name): .ping(ping(name, 0))
+    case .joinPing(_, let node): .ping(Ping(to: node.name, sequence: 0))
     case .joinNameCheck: .ping(ping(configuration.name, stream.nameCheckSequence))
     case .pushPull(let isJoin): .pushPull(localState(isJoin: isJoin, origin: stream.origin))
     case .nameRelease(let address): .pushPull(nameReleaseState(at: address, origin: stream.origin))
@@ -65,6 +66,7 @@ extension GossipNode {
       if ack.sequence == sequence { prober.noteStreamAck(sequence) }
     case (.reconnect, .ack): if departure.isRunning { open(.pushPull(isJoin: true), to: stream.address) }
     case (.joinNameCheck(let id), .ack): endNameCheck(of: id, isAnswered: true)
+    case (.joinPing(let id, let node), .ack): endPing(of: node, for: id, isAnswered: true)
     case (.pushPull, .pushPull(let state)): merge(state, from: stream.address)
     case (.nameRelease, .pushPull): break
     case (.joinRead(let id), .pushPull(let state)): handleSeedState(state, of: id)
@@ -83,6 +85,7 @@ extension GossipNode {
     switch stream.purpose {
     case .joinRead(let id), .joinAnnounce(let id): finishJoin(id, result)
     case .joinNameCheck(let id): endNameCheck(of: id, isAnswered: false)
+    case .joinPing(let id, let node): endPing(of: node, for: id, isAnswered: false)
     case .joinRecheck(let id):
       if joins[id] != nil { timers.schedule(.joinRecheck(id), at: now + configuration.timing.gossipInterval) }
     case .probe, .reconnect, .pushPull, .nameRelease: break
@@ -141,7 +144,10 @@ extension GossipNode {
       guard isForThisNode(ping) else { return close(id) }
       write(.ack(Ack(sequence: ping.sequence)), on: id)
       close(id)
-      handleContact(from: ping.source ?? sender, name: ping.sourceName)
+      // A ping without a sender is a test, and does not show that a member lists this node.
+      if !ping.sourceName.isEmpty || ping.source != nil {
+        handleContact(from: ping.source ?? sender, name: ping.sourceName)
+      }
     case .message(.pushPull(let state)):
       if let outgoing = streams.outgoing.first(where: { $0.value.origin == state.origin }) {
         // This node has connected to itself by another address.

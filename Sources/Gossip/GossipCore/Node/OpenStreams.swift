@@ -1,3 +1,4 @@
+internal import JoinMembership
 internal import JoinPrimitives
 
 /// A stream that this node has opened.
@@ -15,6 +16,8 @@ struct OutgoingStream: Sendable {
     case joinRead(JoinID)
     /// Ping the node that the seed's cluster lists with this node's name at another address.
     case joinNameCheck(JoinID)
+    /// Ping a node for the decision about the seed.
+    case joinPing(JoinID, KnownNode)
     /// Exchange the full state with the seed.
     case joinAnnounce(JoinID)
     /// Read the seed's state again, to see whether it has accepted this node.

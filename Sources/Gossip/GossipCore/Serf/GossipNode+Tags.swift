@@ -41,7 +41,7 @@ extension GossipNode {
   private func isOtherDkron(_ member: Member) -> Bool { member.isDkron && member.name != configuration.name }
 
   private mutating func setBesideDkron(_ value: Bool) {
-    guard value != isBesideDkron else { return }
+    guard value != isBesideDkron, !configuration.imitatesSerf else { return }
     isBesideDkron = value
     announceTags()
   }

@@ -1,3 +1,4 @@
+package import JoinMembership
 package import JoinPrimitives
 
 /// The address and port of a node, with the received bytes.
@@ -26,6 +27,8 @@ package struct PeerAddress: Sendable, Hashable, CustomStringConvertible {
     self.address = address
     self.port = port
   }
+
+  package init(_ node: KnownNode) { self.init(node.address, port: node.port) }
 
   /// The canonical address and port.
   package var endpoint: HostPort { HostPort(address, port: port) }

@@ -1,4 +1,3 @@
-package import JoinMembership
 internal import MessagePack
 
 /// The full state that two nodes exchange over a stream.
@@ -66,19 +65,6 @@ extension PushPull {
       let time: UInt64 = max(state.time, min(state.statusTimes[name] ?? 0, .max - 1) + 1)
       return .user(SerfMessage.leave(LeaveIntent(time: time, node: name, prune: prune)).encoded)
     }
-  }
-
-  /// What the sender knows about its cluster.
-  package var view: ClusterView {
-    let serf: SerfState? = serfState
-    let members: [Member] = nodes.map { node in
-      let isLive: Bool = !node.state.isDeadOrLeft
-      // Other programs than Serf have their own use for these bytes.
-      return Member(
-        name: node.name, address: node.address.address, port: node.address.port,
-        tags: isLive && serf != nil ? MemberTags.decode(node.meta) : [:], status: isLive ? .alive : .failed)
-    }
-    return ClusterView(members, otherNames: (serf?.statusTimes ?? [:]).keys)
   }
 
   private var serfState: SerfState? {

@@ -2,7 +2,6 @@ internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
 package import JoinPrimitives
-internal import LocalSystem
 
 extension SeedExaminer {
   /// The time after which no further test begins.
@@ -60,6 +59,8 @@ extension SeedExaminer {
             guard let other = indices[record.address.endpoint], unread.removeValue(forKey: other) != nil else {
               continue
             }
+            // What holds for the whole cluster holds for this seed too.
+            result.findings[other].faults += reading.faults.filter { ![.left, .starting].contains($0.kind) }
             describe(&result.findings[other], by: record, in: reading.state)
           }
         }
@@ -67,7 +68,26 @@ extension SeedExaminer {
     }
     try await checkAdvertisedAddresses(in: &result, with: answered, limit: limit, stopwatch)
     result.sortClusters()
+    checkCandidates(in: &result)
     return result
+  }
+
+  /// Adds the fault of a new node that cannot choose among the clusters. The agent, too, knows this only afterwards.
+  private func checkCandidates(in result: inout Examination) {
+    guard let own = program?.view ?? ownView, result.clusters.count > 1 else { return }
+    var terms: JoinTerms = terms
+    let views: [(index: Int, view: ClusterView)] = result.findings.enumerated().compactMap { index, finding in
+      guard finding.faults.isEmpty, var view = result.cluster(of: finding).map({ result.clusters[$0] }) else {
+        return nil
+      }
+      view.node = finding.node
+      return (index, view)
+    }
+    terms.candidates = Array(Set(views.map { $0.view.candidate(for: own) }).prefix(Self.readLimit))
+    for (index, view) in views {
+      let obstacle: JoinObstacle? = try? JoinDecision.verdict(own: own, seed: view, terms: terms, answers: [:]).obstacle
+      if let obstacle, case .twoCandidates = obstacle { result.findings[index].faults.append(fault(obstacle)) }
+    }
   }
 
   /// Pings the live seeds that advertise another address at that one, which members would use.
@@ -92,14 +112,8 @@ extension SeedExaminer {
     _ inputs: [Input], limit: Int, _ stopwatch: Stopwatch, _ test: @escaping @Sendable (Input) async throws -> Output,
     receive: (Input, Output) -> Void
   ) async throws {
-    try await withThrowingTaskGroup(of: (Input, Output).self) { group in
-      for (index, input) in inputs.enumerated() {
-        if index >= limit, let (input, output) = try await group.next() { receive(input, output) }
-        guard stopwatch.elapsed < timeLimit else { break }
-        group.addTask { (input, try await test(input)) }
-      }
-      for try await (input, output) in group { receive(input, output) }
-    }
+    try await inputs.lazy.prefix { _ in stopwatch.elapsed < timeLimit }.concurrently(
+      limit: limit, test, receive: receive)
   }
 
   private func read(_ seed: PeerAddress, with client: MemberlistClient, tries: Int) async throws
@@ -108,11 +122,11 @@ extension SeedExaminer {
     do {
       let state: RemoteState = try await client.read(seed)
       let name: String? = try await client.identify(seed, in: state, guess: program?.record.name)
-      let (view, record): (ClusterView, NodeState?) = (state.message.view, name.flatMap { state.nodes[$0] })
+      let (view, record): (ClusterView, NodeState?) = (state.message.view(of: name), name.flatMap { state.nodes[$0] })
       guard name.map(state.showsLeave) != true else {
         return .success(Reading(state: state, view: ClusterView([]), record: record, faults: [.left]))
       }
-      let faults: [SeedFault] = [faultOfJoin(with: state, view, named: name)].compactMap(\.self)
+      let faults: [SeedFault] = [await faultOfJoin(with: state, named: name, client)].compactMap(\.self)
       return .success(Reading(state: state, view: view, record: record, faults: faults))
     } catch let failure as StreamRequest.Failure {
       guard tries > 1, [.silent, .timedOut].contains(failure) else { return .failure(failure) }
@@ -120,14 +134,29 @@ extension SeedExaminer {
     }
   }
 
-  /// Returns why the sidecar would not join its program to the cluster of a seed.
-  private func faultOfJoin(with state: RemoteState, _ view: ClusterView, named name: String?) -> SeedFault? {
-    guard let program else { return nil }
-    if let refusal = JoinTerms().refusal(of: view, by: program.state.message.view, program: ProgramName.current) {
-      return SeedFault(.otherCluster, refusal.explanation)
+  /// Returns why the agent would not join the cluster of a seed.
+  private func faultOfJoin(with state: RemoteState, named name: String?, _ client: MemberlistClient) async -> SeedFault?
+  {
+    guard let own = program?.view ?? ownView else { return nil }
+    var message: PushPull = state.message
+    // A node that is a member itself has its own check for its name.
+    if program == nil {
+      message.nodes.removeAll { $0.name == own.node?.name && $0.address.endpoint != own.node?.endpoint }
     }
-    let obstacle: Obstacle? = Obstacle(between: program, and: state, named: name)
-    return obstacle.flatMap { $0 == .startingDkron ? nil : SeedFault(.nameConflict, $0.description) }
+    var answers: [KnownNode: Bool] = [:]
+    while answers.count < RollCall.answerLimit {
+      do {
+        let verdict = try JoinDecision.verdict(own: own, seed: message.view(of: name), terms: terms, answers: answers)
+        return (verdict.obstacle ?? program?.formerOwner(at: state, named: name)).map(fault)
+      } catch {
+        answers.merge(await client.call(error.nodes)) { $1 }
+      }
+    }
+    return nil
+  }
+
+  private func fault(_ obstacle: JoinObstacle) -> SeedFault {
+    SeedFault(obstacle, side: program == nil ? "this node" : "the program")
   }
 
   private func store(_ outcome: Result<Reading, StreamRequest.Failure>, of index: Int, in result: inout Examination) {
@@ -136,11 +165,8 @@ extension SeedExaminer {
     case .success(let reading):
       result.add(reading.view)
       result.findings[index].neighbor = reading.view.live.values.first
+      result.findings[index].faults += reading.faults
       if let record = reading.record { describe(&result.findings[index], by: record, in: reading.state) }
-      // With another product, it does not matter what else prevents the join.
-      if !result.findings[index].faults.contains(where: { $0.kind == .otherCluster }) {
-        result.findings[index].faults += reading.faults
-      }
     case .failure where result.findings[index].faults == [.wrongMTU]: break
     case .failure(let failure):
       let remedy: String = failure == .tooLong ? StreamRequest.Failure.sizeRemedy : "check the MTU, and see its log"
@@ -152,12 +178,11 @@ extension SeedExaminer {
   private func describe(_ finding: inout Examination.Finding, by record: NodeState, in state: RemoteState) {
     let product = Product(of: record, in: state)
     (finding.node, finding.product, finding.isComplete) = (Member(record, in: state), product, true)
-    if let reason = program?.product.mismatch(with: product)
-      ?? (product == .consulLAN ? program?.datacenterMismatch(with: state.tags(of: record.name)) : nil)
+    // A Dkron that hangs in its start is a fault even if no join with it is predicted.
+    if DkronTags.markStart(state.tags(of: record.name)),
+      !finding.faults.contains(where: { [.starting, .otherCluster].contains($0.kind) })
     {
-      finding.faults.append(SeedFault(.otherCluster, reason))
-    } else if state.showsStartingDkron(named: record.name) {
-      finding.faults.append(.starting)
+      finding.faults.append(fault(.startingDkron))
     }
   }
 }

@@ -11,6 +11,10 @@ package struct SeedExaminer: Sendable {
   let program: ProgramState?
   /// Why the keys or the program cannot be read or used.
   package let error: MembershipError?
+  /// What a node that is a member itself knows; nil if no join of it is predicted.
+  package var ownView: ClusterView?
+  /// The terms on which the agent would dial the seeds.
+  package var terms: JoinTerms = .init()
 
   /// Reads the keys and the state of a sidecar's program. Throws only `CancellationError`.
   package init(beside configuration: SidecarConfiguration, transport: any RequestTransport) async throws {

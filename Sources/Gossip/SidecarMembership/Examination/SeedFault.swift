@@ -1,6 +1,7 @@
 internal import GossipMembership
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// Something that is wrong with a seed.
 package struct SeedFault: Sendable, Hashable {
@@ -19,6 +20,8 @@ package struct SeedFault: Sendable, Hashable {
     case starting
     case otherCluster = "other_cluster"
     case nameConflict = "name_conflict"
+    case silentServer = "silent_server"
+    case unknownServer = "unknown_server"
   }
 
   package let kind: Kind
@@ -38,8 +41,21 @@ package struct SeedFault: Sendable, Hashable {
     .wrongMTU,
     "it answers a small UDP ping, but none of \(PacketRequest.largestSize) bytes; set the same MTU on all interfaces of a "
       + "network, and let fragments and ICMP through routers and tunnels")
-  static let left: SeedFault = .init(.left, Obstacle.seedHasLeft)
-  static let starting: SeedFault = .init(.starting, Obstacle.startingDkron.description)
+  static let left: SeedFault = .init(.left, Introduction.seedHasLeft)
+
+  /// Creates the fault for a seed that `side` would not join.
+  init(_ obstacle: JoinObstacle, side: String) {
+    let kind: Kind =
+      switch obstacle {
+      case .startingDkron, .startingAlertmanager: .starting
+      case .duplicateName, .formerOwner: .nameConflict
+      case .silentServer: .silentServer
+      case .newcomer: .unknownServer
+      case .unknownNode, .otherProduct, .otherDatacenter, .twoClusters, .twoCandidates, .unreadSeeds, .betterSeed:
+        .otherCluster
+      }
+    self.init(kind, obstacle.result(program: ProgramName.current, side: side).explanation)
+  }
 
   /// The seed advertises another address, at which it does not answer.
   static func wrongAddress(_ address: HostPort) -> SeedFault {

@@ -1,6 +1,6 @@
 package import JoinPrimitives
 
-/// The TCP sockets of this machine that accept connections. There are none if `/proc` is not available.
+/// The sockets at which programs of this machine listen. There are none if `/proc` is not available.
 package enum ListeningSockets {
   /// `TCP_LISTEN` in linux/tcp_states.h.
   private static let listenState: String = "0A"
@@ -19,6 +19,16 @@ package enum ListeningSockets {
         guard fields[3] == listenState, local.count == 2, UInt16(local[1], radix: 16) == port else { return nil }
         return address(local[0])
       })
+  }
+
+  /// Returns the number of the socket that receives packets for an address. A restarted program has another one.
+  /// Blocks the thread.
+  package static func inode(ofUDP receiver: IPAddress, port: UInt16) -> Int? {
+    ["/proc/net/udp", "/proc/net/udp6"].flatMap { ProcFile.fields(of: $0, count: 10) }.compactMap { fields in
+      let local: [Substring] = fields[1].split(separator: ":")
+      guard local.count == 2, UInt16(local[1], radix: 16) == port, let bound = address(local[0]) else { return nil }
+      return bound == receiver || bound.isUnspecified ? Int(fields[9]) : nil
+    }.max()
   }
 
   /// Reads an address that consists of 32-bit words in the byte order of this machine.

@@ -22,13 +22,18 @@ package final class Turns: Sendable {
   }
 
   private let share: Share
-  private let noun: String
+  private let noun: String?
   private let state = Mutex(State())
 
   /// Creates the turns for a share. `noun` names the work in errors, in the plural.
   package init(_ share: Share, of noun: String) {
     self.share = share
     self.noun = noun
+  }
+
+  /// Creates turns for work that must not overlap. Waiting for these is no shortage.
+  package init() {
+    (share, noun) = (Share(1...1), nil)
   }
 
   /// Waits for a turn. If the task is cancelled meanwhile, as at its deadline, notes a `Shortage` and returns nil.
@@ -52,6 +57,7 @@ package final class Turns: Sendable {
       cancel(id)
     }
     if isAdmitted { return Turn(of: self) }
+    guard let noun else { return nil }
     Shortage("the limit of \(noun) at a time, \(limit), was reached", remedy: share.remedy).note()
     return nil
   }

@@ -7,8 +7,8 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("A sidecar makes the joins that the retry loop would not", .timeLimit(.minutes(30)))
-struct FollowUpTests {
+@Suite("A sidecar waits until a join is harmless", .timeLimit(.minutes(30)))
+struct WaitingTests {
   private static let me = NodeState("me", at: 1)
   private static let member = NodeState("b", at: 2)
 
@@ -16,52 +16,50 @@ struct FollowUpTests {
     FakeNode(.init(name, at: 2, tags: isReady ? ["role": "dkron", "port": "6868"] : ["role": "dkron"])).withSerf()
   }
 
-  // MARK: - Blocked seeds
-
-  @Test(
-    "A seed is joined as soon as the former owner of a name is removed", arguments: [1, 2] as [UInt8], [true, false])
-  func releasedName(host: UInt8, hasMembers: Bool) async throws {
+  @Test("While a former owner has a name, the join is not tried again", arguments: [1, 2] as [UInt8])
+  func releasedName(host: UInt8) async throws {
     let name = host == 1 ? "seed" : "me"
-    let program = hasMembers ? FakeNode(Self.me, .init("friend", at: 9)) : FakeNode(Self.me)
-    let network = FakeNetwork([1: program, 2: FakeNode(.init("seed", at: 2))])
+    let network = FakeNetwork([1: FakeNode(Self.me), 2: FakeNode(.init("seed", at: 2))])
     network.hosts.change { $0[host]?.nodes[name] = .init(name, at: 7, .dead) }
-    for _ in 1...2 {
-      #expect(await network.join(2).reasons.hasPrefix("name conflict: '\(name)' at "))
-      try await network.pass(seconds: 1)
-    }
-    #expect(!network.isJoined(to: 2) && network.log.texts(.warning).count == 1)
-    #expect(network.log.text.contains("waiting for a seed | 10.0.0.2:8946: name conflict: '\(name)' at "))
-    try await network.pass(seconds: 1) { $0[host]?.nodes[name] = nil }
-    #expect(network.isJoined(to: 2) && network.log.text.contains("awaited seed joined"))
-    #expect(await network.sidecar.blockedSeeds.isEmpty)
-  }
-
-  @Test("Each of several blocked seeds is joined when its name is free", arguments: [2, 3, 4] as [UInt8])
-  func several(host: UInt8) async throws {
-    let hosts: [UInt8] = [2, 3, 4]
-    var nodes: [UInt8: FakeNode] = [1: FakeNode(Self.me)]
-    for number in hosts {
-      nodes[number] = FakeNode(.init("s\(number)", at: number))
-      nodes[1]?.nodes["s\(number)"] = .init("s\(number)", at: number + 10)
-    }
-    let network = FakeNetwork(nodes)
-    _ = await network.join(2, 3, 4)
-    try await network.pass(seconds: 3)
-    try await network.pass(seconds: 1) { $0[1]?.nodes["s\(host)"] = nil }
-    #expect(hosts.filter(network.isJoined) == [host])
-    #expect(await network.sidecar.blockedSeeds.count == 2)
+    var terms = JoinTerms()
+    terms.lastObstacle = try await network.introduce(2).verdict?.obstacle
+    network.hosts.change { $0[2]?.received = [] }
+    #expect(await network.join(2, on: terms).reasons.hasPrefix("name conflict: '\(name)' at "))
+    #expect(network[2]?.received == [])
+    network.hosts.change { $0[host]?.nodes[name] = nil }
+    #expect(await network.join(2, on: terms) == [.joined(name: "seed")] && network.isJoined(to: 2))
   }
 
   @Test(
-    "A Dkron is joined when it has finished its start, also after a reboot, but a stranger at its address is not",
-    arguments: [StreamRequest.Failure.refused, .timedOut], ["seed", "stranger"])
-  func startingDkron(failure: StreamRequest.Failure, name: String) async throws {
-    let network = FakeNetwork([1: FakeNode(Self.me).withSerf(), 2: dkron(isReady: false)])
-    _ = await network.join(2)
-    try await network.pass(seconds: 20) { $0[2]?.failure = failure }
-    try await network.pass(seconds: 5) { $0[2] = dkron(named: name, isReady: true) }
+    "A Dkron is joined when it has finished its start, but a stranger at its address is not",
+    arguments: ["seed", "stranger"])
+  func startingDkron(name: String) async throws {
+    let program = FakeNode(.init("me", at: 1, tags: Tags.worker)).withSerf()
+    let network = FakeNetwork([1: program, 2: dkron(isReady: false)])
+    let verdict = try await network.introduce(2).verdict
+    #expect(verdict?.answer == .wait(.startingDkron))
+    network.hosts.change { $0[2] = dkron(named: name, isReady: true) }
+    _ = await network.join(2, on: JoinTerms(name: verdict?.name))
     #expect(network.isJoined(to: 2) == (name == "seed"))
-    #expect(await network.sidecar.blockedSeeds.isEmpty)
+  }
+
+  @Test(
+    "An Alertmanager gets no silences before it has loaded its own", arguments: [[], ["nfl"], ["sil", "nfl"]],
+    [1, 2] as [UInt8])
+  func alertmanager(keys: [String], host: UInt8) async {
+    // Each part has a key and 200 bytes of data.
+    func state(_ keys: [String]) -> [UInt8] {
+      keys.flatMap {
+        [[10, 208, 1, 10, 3], Array($0.utf8), [18, 200, 1], [UInt8](repeating: 7, count: 200)].joined()
+      }
+    }
+    let network = FakeNetwork([1: FakeNode(Self.me), 2: FakeNode(Self.member)])
+    network.hosts.change {
+      $0[host]?.userState = state(keys)
+      $0[3 - host]?.userState = state(["nfl", "sil"])
+    }
+    #expect(await network.join(2).reasons.contains(" its silences") == (keys.count < 2))
+    #expect(network.receivers == (keys.count < 2 ? [] : [1, 2]))
   }
 
   private static let servers: [[String: String]] = [
@@ -90,20 +88,17 @@ struct FollowUpTests {
   func deadServer(tags: [String: String], host: UInt8) async throws {
     let network = replacement(tags, listedAt: host)
     #expect(await network.join(2).reasons.hasPrefix("the server 'old' at 10.0.0.9:8946 is listed as alive, but"))
-    try await network.pass(seconds: 5)
     #expect(network[1]?.received == [] && network[2]?.received == [])
-    try await network.pass(seconds: 1) { $0[host]?.nodes["old"]?.state = .suspect }
+    network.hosts.change { $0[host]?.nodes["old"]?.state = .dead }
+    _ = await network.join(2)
     #expect(network.isJoined(to: 2) && network[3 - host]?.nodes["old"] == nil)
   }
 
-  @Test("A server that only this machine cannot reach delays the join by 30 tries")
+  @Test("A server that only this machine cannot reach delays the join only for some time")
   func unreachableServer() async throws {
-    let network = replacement(Self.servers[0], listedAt: 1)
-    _ = await network.join(2)
-    try await network.pass(seconds: 29)
-    #expect(!network.isJoined(to: 2))
-    try await network.pass(seconds: 1)
-    #expect(network.isJoined(to: 2) && network.log.texts(.warning).count { $0.hasPrefix("waiting for a seed") } == 1)
+    var terms = JoinTerms()
+    terms.trustsLists = true
+    #expect(await replacement(Self.servers[0], listedAt: 2).join(2, on: terms) == [.joined(name: "seed")])
   }
 
   @Test(
@@ -113,19 +108,6 @@ struct FollowUpTests {
     let network = replacement(Self.servers[0], listedAt: 2, new: Self.servers[0].merging(change) { $1 })
     if answers { network.hosts.change { $0[9] = FakeNode(.init("old", at: 9)) } }
     #expect(await network.join(2) == [.joined(name: "seed")])
-  }
-
-  @Test("At most 16 seeds are watched, for 15 minutes")
-  func limits() async throws {
-    let hosts = Array(2...40 as ClosedRange<UInt8>)
-    var nodes = Dictionary(uniqueKeysWithValues: hosts.map { ($0, FakeNode(.init("me", at: $0))) })
-    nodes[1] = FakeNode(Self.me)
-    let network = FakeNetwork(nodes)
-    for host in hosts { _ = await network.join(host) }
-    try await network.pass(seconds: 899)
-    #expect(await network.sidecar.blockedSeeds.count == 16)
-    try await network.pass(seconds: 1)
-    #expect(await network.sidecar.blockedSeeds.isEmpty)
   }
 
   // MARK: - Programs with members
@@ -158,11 +140,24 @@ struct FollowUpTests {
     #expect(network[1]?.intents == [JoinIntent(time: time, node: "me")])
   }
 
-  @Test("That join is tried less and less often until it succeeds, with one warning")
+  @Test("It is accepted only once a member lists its present address", arguments: [true, false])
+  func accepted(isPassive: Bool) async throws {
+    let network = cluster(isPassive: isPassive)
+    try await network.pass(seconds: 5) { $0[2]?.nodes["me"] = .init("me", at: 7, .dead) }
+    #expect(await !network.sidecar.isAccepted)
+    try await network.pass(seconds: 1) { $0[2]?.nodes["me"] = Self.me }
+    #expect(await network.sidecar.isAccepted)
+    try await network.pass(seconds: 1) { $0[1]?.nodes["me"]?.address = .host(8) }
+    #expect(await !network.sidecar.isAccepted)
+  }
+
+  @Test("Its join is tried less and less often until it succeeds, with one warning")
   func unreachableMember() async throws {
     let network = cluster()
+    try await network.pass(seconds: 1)
     try await network.pass(seconds: 600) { $0[2]?.failure = .refused }
-    #expect(network[2]?.requests == 15)
+    // One read before the failure, 15 joins, and 20 tests whether it answers over TCP.
+    #expect(network[2]?.requests == 36)
     #expect(network.log.texts(.warning).map { $0.hasPrefix("join incomplete | ") } == [true])
     try await network.pass(seconds: 64) { $0[2]?.failure = nil }
     #expect(network[1]?.intents.count == 1)

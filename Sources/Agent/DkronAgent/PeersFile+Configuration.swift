@@ -1,0 +1,20 @@
+internal import AgentConfiguration
+internal import GossipMembership
+internal import JoinDiscovery
+internal import LocalSystem
+internal import RetryJoin
+
+extension PeersFile {
+  /// Creates the file of the agent with this data folder. A reload changes its fingerprint.
+  init(in folder: String, _ environment: CommandEnvironment, current: @escaping @Sendable () -> AgentConfiguration) {
+    self.init(dataDirectory: folder, nodeName: current()[Settings.nodeName], files: DetachedFileSystem.local) {
+      let configuration: AgentConfiguration = current()
+      let machine: [UInt8] = (try? LocalFileSystem().read("/etc/machine-id", limit: 256)) ?? []
+      let ring: KeyRing? = try? KeyRingFile(folder: folder).load()
+      return Fingerprint(
+        entries: configuration.entries.map(\.entry), registry: environment.registry, environment: environment.variables,
+        label: configuration[Settings.clusterLabel] ?? "", machine: String(decoding: machine, as: UTF8.self),
+        keys: [configuration[Settings.encrypt]].compactMap(\.self) + (ring?.keys.map(\.base64) ?? []))
+    }
+  }
+}

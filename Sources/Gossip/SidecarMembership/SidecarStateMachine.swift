@@ -1,0 +1,175 @@
+package import GossipCore
+package import JoinMembership
+internal import JoinPrimitives
+
+/// Decides when a sidecar reads its program, what that shows, and which members it contacts.
+///
+/// It takes an event and the time, and returns actions. It keeps no seeds: those belong to the retry loop.
+package struct SidecarStateMachine: Sendable {
+  package enum Event: Sendable {
+    /// A `tick` has passed.
+    case tick
+    /// The requests of a tick have ended.
+    case tickEnded
+    case read(ProgramState)
+    case readFailed(MembershipError)
+    /// `socket` identifies the program's socket if that is on this machine.
+    case pinged(isAnswered: Bool, socket: Int?)
+    case joinRequested
+    case introductionBegan
+    case introductionEnded(ExchangeResult)
+    /// The state of the member of `readMember`; nil if it has sent none.
+    case memberRead(RemoteState?)
+    case membersPinged([String: Reachability.Doubt], count: Int, by: ProgramState)
+  }
+
+  package enum Action: Sendable {
+    case readProgram
+    case pingProgram(ProgramState)
+    /// Find out whether a member lists the program.
+    case readMember(NodeState, ProgramState)
+    case introduce(PeerAddress, JoinTerms)
+    /// Let the program ping these members.
+    case pingMembers([NodeState], ProgramState)
+    case emit(MembershipEvent)
+    case reportProgram(ProgramState, hasRestarted: Bool)
+    case warn(String)
+  }
+
+  /// A request to a random member, which is repeated until it succeeds.
+  private struct Errand: Sendable {
+    var due: Duration
+    var tries: Int = 0
+  }
+
+  package static let tick: Duration = .seconds(1)
+  /// The wait for a join after the program was found. Usually, the retry loop has joined by then.
+  private static let waitAfterStart: Duration = .seconds(1)
+  /// The wait after an intent that the sidecar has not sent. It may be from an earlier run, of which a member has told
+  /// the program. But it may also begin a leave, which a join would cancel, and which ends within this time.
+  private static let waitAfterIntent: Duration = .seconds(9)
+
+  /// The result of the last read that has succeeded.
+  package private(set) var program: ProgramState?
+  /// The error of the last read, if that has failed.
+  package private(set) var failure: MembershipError?
+  /// Whether a member has listed the program at its present address.
+  package private(set) var isAccepted: Bool = false
+  private(set) var table: ProgramMembers = .init()
+  private var isStarting: Bool = false
+  private var nextRead: Duration = .zero
+  private var socket: Int?
+  /// Whether the sidecar only shows the members. The first request for a join ends this.
+  private var isPassive: Bool
+  private var openIntroductions: Int = 0
+  /// Members can reach a restarted program before the sidecar does. The retry loop then has no seed to dial, but the
+  /// program may lack their state, and they may list it as leaving. Nil once it has joined.
+  private var owedJoin: Errand?
+  /// When a member is asked whether it lists the program; nil while that runs.
+  private var nextMemberRead: Duration? = .zero
+  private var memberReads: Int = 0
+  private var reachability: Reachability = .init()
+  private var isPingingMembers: Bool = false
+  private var random: SeededGenerator
+
+  package init(isPassive: Bool, seed: UInt64) {
+    self.isPassive = isPassive
+    random = SeededGenerator(seed: seed)
+  }
+
+  /// The members of the last read, sorted by name.
+  package var members: [Member] { table.all }
+  package var localMember: Member? { program.flatMap { table[$0.record.name] } }
+
+  /// Returns what is wrong with the program and its connections. Nothing else is known while it cannot be read.
+  func problem(at now: Duration) -> Problem? {
+    guard let failure else { return program.flatMap { reachability.problem(of: $0, at: now) } }
+    return isStarting ? Problem(.programStarting, failure.description, delay: .seconds(60)) : nil
+  }
+
+  package mutating func handle(_ event: Event, now: Duration) -> [Action] {
+    switch event {
+    case .tick:
+      if now + Self.tick > nextRead { return [.readProgram] }
+      if let program, failure == nil { return [.pingProgram(program)] }
+    case .tickEnded: if let program, failure == nil { return contactMembers(of: program, now) }
+    case .read(let state): return state.startError.map { record($0, isStarting: true, now) } ?? record(state, now)
+    case .readFailed(let error): return record(error, isStarting: false, now)
+    case .pinged(let isAnswered, let new):
+      if exchange(&socket, with: new) ?? new != new || !isAnswered { return [.readProgram] }
+    case .joinRequested: isPassive = false
+    case .introductionBegan: openIntroductions += 1
+    case .introductionEnded(let exchange):
+      openIntroductions -= 1
+      guard case .joined = exchange.result else { break }
+      owedJoin = nil
+      return accept()
+    case .memberRead(let state):
+      // A name is free after about 30 s. Later, a member that refuses the program is asked less and less often.
+      memberReads += 1
+      let pause: Duration = memberReads > 45 ? .seconds(min(memberReads - 45, 30)) : .zero
+      nextMemberRead = now + (state?.readInterval ?? Self.tick) - Self.tick + pause
+      if let program, state?.lists(program.record) == true { return accept() }
+    case .membersPinged(let doubts, let count, let earlier):
+      isPingingMembers = false
+      // A program that has stopped meanwhile has pinged nobody.
+      guard failure == nil, program?.hasRestarted(since: earlier) == false else { break }
+      reachability.record(doubts, among: count, at: now, minimumWait: earlier.state.readInterval)
+    }
+    return []
+  }
+
+  private mutating func accept() -> [Action] { exchange(&isAccepted, with: true) ? [] : [.emit(.changed([]))] }
+
+  private mutating func record(_ state: ProgramState, _ now: Duration) -> [Action] {
+    let hasRestarted: Bool = program.map(state.hasRestarted) ?? false
+    let isNew: Bool = program == nil || failure != nil || hasRestarted
+    if isNew {
+      (owedJoin, reachability) = (Errand(due: now + Self.waitAfterStart), Reachability())
+    } else {
+      if state.intentTime != program?.intentTime { owedJoin = Errand(due: now + Self.waitAfterIntent) }
+      if program.map(state.hasRefuted) == true { reachability.noteRefutation(at: now) }
+    }
+    let isSameNode: Bool = program?.record.name == state.record.name && program?.record.address == state.record.address
+    if !isSameNode || state.state.nodes.values.count(where: { !$0.state.isDeadOrLeft }) == 1 {
+      (isAccepted, memberReads) = (false, 0)
+    }
+    (program, failure, nextRead) = (state, nil, now + state.state.readInterval)
+    let changes: [Action] = table.update(with: state.state).map { [.emit(.changed($0))] } ?? []
+    return isNew ? [.reportProgram(state, hasRestarted: hasRestarted), .emit(.available)] + changes : changes
+  }
+
+  private mutating func record(_ error: MembershipError, isStarting: Bool, _ now: Duration) -> [Action] {
+    // A program logs an error for each request with a wrong key or label.
+    (nextRead, self.isStarting) = (now + (error.code == .unavailable ? Self.tick : .seconds(5)), isStarting)
+    guard exchange(&failure, with: error)?.message != error.message else { return [] }
+    return [.warn("waiting for the program | \(error)"), .emit(.unavailable(reason: error.description))]
+  }
+
+  private mutating func contactMembers(of program: ProgramState, _ now: Duration) -> [Action] {
+    let members: [NodeState] = program.otherMembers
+    var actions: [Action] = []
+    let targets: [NodeState] = isPingingMembers ? [] : reachability.targets(among: members, at: now, using: &random)
+    if !targets.isEmpty {
+      isPingingMembers = true
+      actions.append(.pingMembers(targets, program))
+    }
+    guard let member = members.randomElement(using: &random) else { return actions }
+    if !isAccepted, let due = nextMemberRead, due <= now {
+      nextMemberRead = nil
+      actions.append(.readMember(member, program))
+    }
+    guard let join = owedJoin, join.due <= now, !isPassive, openIntroductions == 0 else { return actions }
+    // The wait doubles, up to about a minute. One failure is normal if that member has just failed.
+    owedJoin = Errand(due: now + .seconds(1 << min(join.tries, 6)), tries: join.tries + 1)
+    if join.tries == 3 {
+      actions.append(
+        .warn(
+          """
+          join incomplete | the program has members, but cannot be introduced to them, for example to \
+          \(member.address); they may list it as leaving; to see the cause, join that address by hand
+          """))
+    }
+    return actions + [.introduce(member.address, JoinTerms(source: .memory, name: member.name))]
+  }
+}

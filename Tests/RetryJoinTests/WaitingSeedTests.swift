@@ -1,0 +1,111 @@
+import JoinMembership
+import JoinPrimitives
+import Testing
+
+@testable import RetryJoin
+
+@Suite("The loop owns the seeds that wait")
+struct WaitingSeedTests {
+  private let seeds = (2...5).map { Seed.host($0, port: 8946) }
+  private var loop = TestLoop.started(["a", "b"], RetryJoinConfiguration(rejoinInterval: .zero))
+
+  private mutating func wait(for obstacle: JoinObstacle = .startingDkron, rank: SeedRank? = nil) {
+    loop.answer(0)
+    loop.answer(1, [seeds[0]])
+    loop.hold(seeds[0], obstacle, rank: rank)
+  }
+
+  @Test("A seed is dialed every second, without a lookup and with one warning, until it is joined")
+  mutating func joined() {
+    wait()
+    for _ in 1...5 {
+      #expect(loop.remaining(.redial) == .seconds(1) && loop.fire(.redial) == [.dial([seeds[0]])])
+      #expect(loop.terms(seeds[0]).name == "seed")
+      loop.hold(seeds[0], .startingDkron)
+    }
+    loop.fire(.redial)
+    loop.finish([seeds[0]], .joined(name: "seed"))
+    #expect(loop.phase == .joined && loop.remaining(.redial) == nil && loop.status.counters.seeds == ["failed": 1])
+    #expect(loop.warnings.map { $0.hasPrefix("waiting for a seed | 10.0.0.2:8946: ") } == [true])
+    #expect(loop.actions.contains(.reportAwaited(.init(name: "seed", endpoint: seeds[0].endpoint))))
+  }
+
+  @Test(
+    "After a reload, it waits only if its entry has stayed",
+    arguments: [["b"], ["a"], ["a", "c"], []] as [[LoopEntry]])
+  mutating func reload(entries: [LoopEntry]) {
+    wait()
+    loop.fire(.redial)
+    loop.send(.reloaded(entries))
+    #expect(loop.fire(.redial) == (entries == ["b"] ? [.dial([seeds[0]])] : []))
+  }
+
+  @Test("It outlasts a failed lookup, but not one that no longer finds it", arguments: [true, false])
+  mutating func lookup(fails: Bool) {
+    wait()
+    loop.fire(.wait)
+    if fails { loop.fail(1) } else { loop.answer(1) }
+    #expect((loop.remaining(.redial) != nil) == fails)
+  }
+
+  @Test("The seed of a manual join keeps its terms, but only for the same node")
+  mutating func manual() {
+    let outcome = SeedOutcome(seed: seeds[0], result: .failed(reason: "wait"))
+    loop.send(.manualOutcome(outcome, JoinVerdict(.wait(.startingDkron), name: "seed")))
+    loop.send(.reloaded([]))
+    #expect(loop.fire(.redial) == [.dial([seeds[0]])])
+    #expect(loop.terms(seeds[0]).source == .command && loop.terms(seeds[0]).name == "seed")
+  }
+
+  @Test("At most 16 seeds wait, for 15 minutes, also while they are down")
+  mutating func limits() {
+    let many = (2...40).map { Seed.host($0, port: 8946) }
+    loop.answer(0, many)
+    for seed in many { loop.hold(seed, .startingDkron) }
+    loop.clearActions()
+    for _ in 0..<200 { if case .dial(let due) = loop.fire(.redial).first { loop.finish(due, .refused) } }
+    #expect(loop.dials.map(\.count) == Array(repeating: 16, count: 180) && !loop.machine.isDialing)
+  }
+
+  @Test("A silent server that stays listed for two minutes counts as alive")
+  mutating func silentServer() {
+    let obstacle = JoinObstacle.silentServer(KnownNode(.server(9)))
+    wait(for: obstacle)
+    for second in 1...121 {
+      loop.fire(.redial)
+      #expect(loop.terms(seeds[0]).trustsLists == (second >= 120))
+      loop.hold(seeds[0], obstacle)
+    }
+  }
+
+  @Test("A name is a problem only while both of its nodes answer", arguments: [true, false])
+  mutating func nameConflict(bothAnswer: Bool) {
+    wait(for: .duplicateName(own: KnownNode(.worker(8)), seed: KnownNode(.worker(9)), bothAnswer: bothAnswer))
+    #expect(loop.status.problems.map(\.kind) == (bothAnswer ? [.nameConflict] : []))
+  }
+
+  @Test("A cluster that has its servers keeps other seeds waiting, unless it is down", arguments: [nil, 2])
+  mutating func awaited(servers: Int?) {
+    wait(rank: SeedRank(.unknown, servers: servers))
+    #expect(loop.terms(seeds[1]).awaited?.seed == (servers == nil ? seeds[0].endpoint : nil))
+    loop.fire(.redial)
+    loop.finish([seeds[0]], .refused)
+    #expect(loop.terms(seeds[1]).awaited == nil)
+  }
+
+  @Test("Postponed seeds wait for lookups, at most 10 s, and take turns until one is joined", arguments: [true, false])
+  mutating func postponed(endsInTime: Bool) {
+    loop.answer(0, seeds)
+    loop.clearActions()
+    for (seed, servers) in zip(seeds, [1, 1, 1, 2]).reversed() {
+      #expect(loop.terms(seed).mayPostpone)
+      loop.hold(seed, .unreadSeeds, rank: SeedRank(.unknown, servers: servers))
+    }
+    #expect(loop.actions == [] && loop.remaining(.patience) == .seconds(10))
+    if endsInTime { loop.answer(1) } else { loop.fire(.patience) }
+    #expect(!loop.terms(seeds[3]).mayPostpone)
+    loop.finish([seeds[3]], .refused)
+    loop.finish([seeds[0]], .joined(name: "b"))
+    #expect(loop.dials == [[seeds[3]], [seeds[0]], [seeds[1], seeds[2]]])
+  }
+}

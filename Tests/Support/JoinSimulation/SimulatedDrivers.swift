@@ -1,0 +1,182 @@
+import GossipCore
+import GossipMembership
+import JoinMembership
+import JoinPrimitives
+import RetryJoin
+import SidecarMembership
+import SimulationKit
+
+/// Connects the loop to the real `GossipNode` of its host.
+final class SimulatedMember: SimulatedDriver {
+  private unowned let agent: SimulatedAgent
+  private var joins: [UInt64: (dial: Dial, verdict: JoinVerdict?)] = [:]
+  private var lastJoin: UInt64 = 0
+  private var isAccepted: Bool?
+
+  init(of agent: SimulatedAgent) {
+    self.agent = agent
+  }
+
+  private var node: GossipNode { agent.world.node(of: agent.host) }
+
+  func tick() {
+    if exchange(&isAccepted, with: node.isAccepted) != node.isAccepted { handle(.membersChanged([])) }
+  }
+
+  func begin(_ dial: Dial) {
+    if node.isAccepted, let member = node.members.first(where: { $0.isLive && $0.endpoint == dial.seed.endpoint }) {
+      return dial.finish(ExchangeResult(.joined(name: member.name)))
+    }
+    lastJoin += 1
+    joins[lastJoin] = (dial, nil)
+    let seed = PeerAddress(dial.seed.address, port: 8946)
+    agent.world.gossip.step(agent.host.machine, .join(JoinID(lastJoin), seed, dial.terms))
+  }
+
+  func dropCancelledDials() {
+    for number in joins.keys.sorted() where joins[number]?.dial.completion == nil {
+      joins[number] = nil
+      agent.world.gossip.step(agent.host.machine, .cancelJoin(JoinID(number)))
+    }
+  }
+
+  func handle(_ effect: GossipEffect) {
+    switch effect {
+    case .membersChanged: agent.report(node.members, isAccepted: node.isAccepted)
+    case .joinDecided(let id, let verdict):
+      joins[id.number]?.verdict = verdict
+      joins[id.number].map { agent.world.referee.check(verdict.answer, of: $0.dial, by: agent.host) }
+    case .joinFinished(let id, let result):
+      tick()
+      joins.removeValue(forKey: id.number).map { $0.dial.finish(ExchangeResult(result, $0.verdict)) }
+    case .log(.clustersMerged): agent.world.referee.checkMergeWarning(of: agent.host)
+    default: break
+    }
+  }
+}
+
+/// Performs the actions of a real `SidecarStateMachine`, and the requests of each `Introduction`.
+final class SimulatedSidecar: SimulatedDriver {
+  private final class Run {
+    let dial: Dial
+    var introduction: Introduction
+    var hasSent: Bool = false
+
+    init(_ dial: Dial, _ introduction: Introduction) {
+      (self.dial, self.introduction) = (dial, introduction)
+    }
+  }
+
+  /// A program's state needs one, but the step functions send nothing.
+  private static let transport: SocketTransport = .init(connectTimeout: .zero, clock: ContinuousClock())
+
+  private unowned let agent: SimulatedAgent
+  private var machine: SidecarStateMachine
+  private var hasEmitted: Bool = false
+  /// The first one has the turn.
+  private var turns: [Run] = []
+
+  init(of agent: SimulatedAgent) {
+    self.agent = agent
+    machine = SidecarStateMachine(isPassive: false, seed: agent.world.random.next())
+  }
+
+  private var world: World { agent.world }
+
+  func tick() {
+    handle(.tick)
+    handle(.tickEnded)
+  }
+
+  func handle(_ effect: GossipEffect) {}
+
+  func dropCancelledDials() {}
+
+  private func handle(_ event: SidecarStateMachine.Event) {
+    for action in machine.handle(event, now: world.now.offset) {
+      switch action {
+      case .readProgram: _ = readProgram()
+      case .pingProgram: handle(.pinged(isAnswered: world.isRunning(agent.host), socket: agent.host.machine))
+      case .readMember(let member, _): handle(.memberRead(send(.pushPull(.empty), to: member.address.endpoint)))
+      case .introduce(let member, let terms):
+        begin(Dial(Seed(member.address, port: member.port), on: terms, at: world.now) { _ in })
+      case .pingMembers(let members, let program): handle(.membersPinged([:], count: members.count, by: program))
+      case .emit(let event): agent.after(.zero) { [unowned self] _ in emit(event) }
+      case .reportProgram, .warn: break
+      }
+    }
+  }
+
+  private func emit(_ event: MembershipEvent) {
+    if exchange(&hasEmitted, with: true), event == .available { agent.handle(.driverRecovered) }
+    guard machine.failure == nil else { return agent.handle(.membersUnknown) }
+    agent.report(machine.members, isAccepted: machine.isAccepted)
+  }
+
+  @discardableResult
+  private func send(_ message: StreamMessage, to endpoint: HostPort) -> RemoteState? {
+    guard let other = world.connect(from: agent.host, to: endpoint).host,
+      case .pushPull(var state) = world.gossip.send(message, to: other.machine, from: agent.host.address)
+    else { return nil }
+    state.nodes.sort { $0.name < $1.name }
+    return RemoteState(state, isEncrypted: false)
+  }
+
+  private func readProgram() -> ProgramState? {
+    if let state = send(.pushPull(.empty), to: agent.host.address.endpoint),
+      let record = state.message.nodes.first(where: { $0.name == agent.host.name })
+    {
+      handle(.read(ProgramState(state, of: record, transport: Self.transport)))
+    } else {
+      handle(.readFailed(MembershipError(.unavailable, "connection refused", remedy: "start it")))
+    }
+    return machine.failure == nil ? machine.program : nil
+  }
+
+  func begin(_ dial: Dial) {
+    guard machine.failure == nil, let program = machine.program,
+      let remote = send(.pushPull(.empty), to: dial.seed.endpoint)
+    else {
+      return dial.finish(ExchangeResult(.failed(reason: "no answer")))
+    }
+    handle(.introductionBegan)
+    let name: String? = world.host(at: dial.seed.endpoint)?.name
+    advance(Run(dial, Introduction(of: program, to: remote, named: name, on: dial.terms)), with: .done)
+  }
+
+  private func advance(_ run: Run, with last: Introduction.Reply?) {
+    guard let last, run.dial.completion != nil else { return end(run, ExchangeResult(.failed(reason: "no answer"))) }
+    let (seed, program): (HostPort, HostPort) = (run.dial.seed.endpoint, agent.host.address.endpoint)
+    var (reply, time): (Introduction.Reply?, Duration) = (.done, world.seconds(upTo: 0.002))
+    switch run.introduction.step(last) {
+    case .takeTurn:
+      turns.append(run)
+      if turns.count > 1 { return }
+    case .readProgram: reply = readProgram().map { .program($0) }
+    case .readSeed: reply = send(.pushPull(.empty), to: seed).map { .seed($0) }
+    case .ping(let nodes):
+      let results = nodes.map { world.connect(from: agent.host, to: $0.endpoint) }
+      reply = .answers(Dictionary(zip(nodes, results).map { ($0, $1.host?.name == $0.name) }) { $1 })
+      time = results.map(\.time).max() ?? time
+    case .joinSeed(let state):
+      if !exchange(&run.hasSent, with: true) { world.referee.check(.join, of: run.dial, by: agent.host) }
+      reply = send(.pushPull(state.message.asJoin), to: seed).map { .seed($0) }
+    case .joinProgram(let state): send(.pushPull(state.message.asJoin), to: program)
+    case .tellProgram(let message): send(message, to: program)
+    case .finish(let result):
+      if !run.hasSent, let answer = result.verdict?.answer { world.referee.check(answer, of: run.dial, by: agent.host) }
+      return end(run, result)
+    }
+    agent.after(time) { [unowned self] _ in advance(run, with: reply) }
+  }
+
+  private func end(_ run: Run, _ result: ExchangeResult) {
+    if run.introduction.warning != nil { world.referee.checkMergeWarning(of: agent.host) }
+    if turns.first === run {
+      turns.removeFirst()
+      turns.first.map { next in agent.after(.zero) { [unowned self] _ in advance(next, with: .done) } }
+    }
+    handle(.introductionEnded(result))
+    run.dial.finish(result)
+  }
+}
