@@ -351,7 +351,8 @@ if tools != nil {
       name: "simulate", dependencies: ["GossipCore", "SimulationKit"], path: "Benchmarks/Simulate",
       swiftSettings: strict),
     .executableTarget(
-      name: "simulate-clusters", dependencies: ["JoinSimulation"], path: "Benchmarks/SimulateClusters",
+      name: "simulate-clusters", dependencies: ["JoinPrimitives", "JoinSimulation"],
+      path: "Benchmarks/SimulateClusters",
       swiftSettings: strict),
     .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
     .executableTarget(

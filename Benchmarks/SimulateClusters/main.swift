@@ -1,4 +1,5 @@
 import Glibc
+import JoinPrimitives
 import JoinSimulation
 
 // simulate-clusters COUNT [FIRST]: runs the stories of COUNT seeds, and counts their endings.
@@ -13,12 +14,13 @@ guard (1...2).contains(numbers.count), numbers.count == CommandLine.arguments.co
 
 let first: UInt64 = numbers.dropFirst().first ?? 0
 var counts: [String: Int] = [:]
-await withTaskGroup(of: (UInt64, (ending: Story.Ending, lines: [String])).self) { group in
-  for seed in first..<(first + numbers[0]) { group.addTask { (seed, Story.run(seed: seed)) } }
-  for await (seed, (ending, lines)) in group {
-    let isViolation: Bool = if case .violation = ending { true } else { false }
-    counts[isViolation ? "violation" : "\(ending)", default: 0] += 1
-    if isViolation || numbers[0] == 1 { print((["seed \(seed): \(ending)"] + lines).joined(separator: "\n  ")) }
+await (first..<(first + numbers[0])).concurrently(limit: sysconf(Int32(_SC_NPROCESSORS_ONLN))) {
+  Story.run(seed: $0)
+} receive: { seed, story in
+  let isViolation: Bool = if case .violation = story.ending { true } else { false }
+  counts[isViolation ? "violation" : "\(story.ending)", default: 0] += 1
+  if isViolation || numbers[0] == 1 {
+    print((["seed \(seed): \(story.ending)"] + story.lines).joined(separator: "\n  "))
   }
 }
 for (ending, count) in counts.sorted(by: { $0.value > $1.value }) { print("\(ending): \(count)") }

@@ -101,6 +101,15 @@ struct StrangerTests {
     #expect(try read(cluster(11...11, tags: ["role": "dkron"]), at: 11) != nil)
   }
 
+  @Test("Two groups that have met since the decision merge without a warning", arguments: [true, false])
+  mutating func warning(haveMet: Bool) throws {
+    test.addMembers(2, 3)
+    let announcement = try #require(try read(cluster(11...13, tags: [:]), at: 11))
+    if haveMet { test.addMembers(12) }
+    test.step(.stream(announcement, .message(.pushPull(try cluster(11...13, tags: [:])))))
+    #expect(test.logEvents.contains { if case .clustersMerged = $0 { true } else { false } } != haveMet)
+  }
+
   @Test("Two joins at the same time do not unite two clusters")
   mutating func bridge() throws {
     #expect(try read(cluster(2...4), at: 2) != nil)

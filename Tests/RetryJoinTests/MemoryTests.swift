@@ -53,6 +53,21 @@ struct MemoryTests {
     #expect(loop.fire(.save) == [.save(loop.machine.memory, at: 1)] && loop.machine.memory.strangers.all.count == 1)
   }
 
+  @Test("If an operator chooses one of two clusters, the other is a stranger")
+  mutating func choice() {
+    let seeds = [2, 11].map { Seed.host($0, port: 8946) }
+    loop.fire(.wait)
+    loop.answer(0, seeds)
+    var verdict = JoinVerdict(.wait(.unreadSeeds))
+    for (seed, host) in zip(seeds, [2, 11] as [UInt8]) {
+      verdict.nodes = [KnownNode(.server(host))]
+      loop.send(.seedOutcome(SeedOutcome(seed: seed, result: .failed(reason: "wait")), verdict))
+    }
+    verdict.answer = .join
+    loop.send(.manualOutcome(SeedOutcome(seed: seeds[1], result: .joined(name: nil)), verdict))
+    #expect(loop.machine.memory.strangers.all.map(\.name) == ["n2"])
+  }
+
   @Test("Whatever has not been seen for three days is forgotten")
   mutating func lifetime() {
     loop.list([.server(2), .server(3)])

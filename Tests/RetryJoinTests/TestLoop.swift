@@ -174,7 +174,7 @@ extension Member {
 extension ExchangeResult {
   static func refusal(of strangers: [Member]) -> ExchangeResult {
     var verdict = JoinVerdict(.refuse(.twoClusters(.dkron, own: [], seed: [])))
-    verdict.nodes = strangers.map(KnownNode.init)
+    verdict.strangers = strangers.map(KnownNode.init)
     return ExchangeResult(.otherCluster(reason: "two clusters"), verdict)
   }
 }

@@ -101,8 +101,8 @@ struct StrangerTests {
     let reason =
       "two clusters: this one has the Dkron servers n1@10.0.0.1:8946, n2@10.0.0.2:8946, n3@10.0.0.3:8946, and the other "
       + "one n11@10.0.0.11:8946, n12@10.0.0.12:8946, n13@10.0.0.13:8946 and 2 more; correct the entries, or merge them "
-      + "on purpose with 'dkron join 10.0.0.11:8946', at the risk of their data; to move only the program, restart "
-      + "it with entries that find only the other cluster"
+      + "on purpose with 'dkron join 10.0.0.11:8946', at the risk of their data; to move only a node, let it "
+      + "leave, and restart it with entries that find only the other cluster"
     #expect(await network.join(12, 15) == [.otherCluster(reason: reason), .otherCluster(reason: reason)])
   }
 
@@ -142,7 +142,7 @@ struct StrangerTests {
   func newcomer() async throws {
     let exchange = try await FakeNetwork(clusters: Self.blue, [Self.green[0]]).introduce(11)
     #expect(exchange.result.explanation.hasPrefix("the server 'n11' at 10.0.0.11:8946 is unknown"))
-    #expect(exchange.verdict?.nodes == [])
+    #expect(exchange.verdict?.strangers == [])
   }
 
   @Test("Equal names do not make one cluster")
@@ -206,7 +206,7 @@ struct StrangerTests {
     var terms = JoinTerms()
     terms.trustsLists = isLong
     let exchange = try await network.introduce(11, on: terms)
-    #expect(exchange.result.explanation.contains("is listed as alive") && exchange.verdict?.nodes == [])
+    #expect(exchange.result.explanation.contains("is listed as alive") && exchange.verdict?.strangers == [])
   }
 
   @Test(

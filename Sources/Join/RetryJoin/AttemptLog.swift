@@ -38,7 +38,7 @@ struct AttemptLog {
   }
 
   func write(awaited peer: AttemptReport.Peer) {
-    logger.info("awaited seed joined", metadata: ["peers": "\(AttemptLine.list([peer]))"])
+    logger.info("awaited seed joined", metadata: ["peers": "\(peer.name.map { "\($0)@" } ?? "")\(peer.endpoint)"])
   }
 
   func warn(_ text: String) {

@@ -92,12 +92,12 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return !isKnown
   }
 
-  /// Returns the waiting seeds to dial now. Those that are being dialed for a lookup wait on.
-  mutating func takeDue(at now: Instant, isDialed: (Seed) -> Bool) -> [Seed] {
+  /// Returns the waiting seeds to dial now. Those that are put off wait for another moment.
+  mutating func takeDue(at now: Instant, isPutOff: (Record) -> Bool) -> [Seed] {
     waiting.filter { $0.wait?.due.map { $0 <= now } == true }.compactMap { record in
-      records[record.seed.endpoint]?.wait?.due = isDialed(record.seed) ? now.advanced(by: Self.pauseAfterFailure) : nil
+      records[record.seed.endpoint]?.wait?.due = isPutOff(record) ? now.advanced(by: .milliseconds(250)) : nil
       if record.dialedAt.duration(to: now) >= Self.longestWait { records[record.seed.endpoint] = nil }
-      return isDialed(record.seed) ? nil : self[record.seed]?.seed
+      return isPutOff(record) ? nil : self[record.seed]?.seed
     }
   }
 

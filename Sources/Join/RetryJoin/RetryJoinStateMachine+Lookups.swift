@@ -126,7 +126,7 @@ extension RetryJoinStateMachine {
 
   mutating func handle(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, _ now: Instant) {
     if let verdict, verdict.obstacle == .unreadSeeds, seeds.postpone(outcome.seed, verdict) {
-      postponedUntil = [postponedUntil, now.advanced(by: verdict.pause)].compactMap(\.self).min()
+      postponedAt = postponedAt ?? now
       return timers[.gather] == nil ? dialSeeds() : ()
     }
     if isJoined, seeds.requeueIfNeeded(outcome) { return gatherSeeds(now) }

@@ -37,8 +37,8 @@ extension RetryJoinStateMachine {
 
   /// Dials postponed seeds once the others have been read. Until one is joined, they take turns.
   mutating func releasePostponedSeeds(_ now: Instant) {
-    guard seeds.hasPostponedSeeds, let end = postponedUntil else {
-      return (postponedUntil, timers[.patience]) = (nil, nil)
+    guard let patience = seeds.patience, let end = postponedAt?.advanced(by: patience) else {
+      return (postponedAt, timers[.patience]) = (nil, nil)
     }
     timers[.patience] = now < end ? end : nil
     guard now >= end || !expectsSeeds && !seeds.isDialing else { return }
@@ -48,13 +48,22 @@ extension RetryJoinStateMachine {
 
   /// Records the outcome of a dial, which has no origins if only a wait has caused it.
   mutating func hold(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, from origins: [SeedOrigin], _ now: Instant) {
+    var verdict: JoinVerdict? = verdict
+    // An operator has chosen one of the clusters that the entries find.
+    if origins == [.command], let chosen = verdict?.nodes, verdict?.answer == .join {
+      verdict?.strangers += seeds.candidates.filter { !$0.contains(where: chosen.contains) }.joined().filter { server in
+        chosen.contains { $0.group == server.group } && !memory.servers.contains(server)
+      }
+    }
     changeMemory(now) { $0.learn(from: ExchangeResult(outcome.result, verdict), at: $1) }
     let wasAwaited: Bool = origins.isEmpty && held[outcome.seed]?.wait != nil
     let isNew: Bool = held.record(outcome, verdict, from: origins, at: now)
     let text: String = "\(outcome.seed.endpoint): \(outcome.result.explanation)"
     switch outcome.result {
     case .joined(let name) where wasAwaited:
-      send(.reportAwaited(AttemptReport.Peer(name: name, endpoint: outcome.seed.endpoint)))
+      let peer = AttemptReport.Peer(name: name, endpoint: outcome.seed.endpoint)
+      if !isJoined { seeds.add(peer) }
+      send(.reportAwaited(peer))
     case .otherCluster where wasAwaited: send(.warn("awaited seed failed | \(text)"))
     // The report of a rejoin check is no warning.
     case .otherCluster: if isNew, isJoined { send(.warn("other cluster found | \(text)")) }
@@ -63,7 +72,11 @@ extension RetryJoinStateMachine {
   }
 
   mutating func dialWaitingSeeds(_ now: Instant) {
-    let due: [Seed] = held.takeDue(at: now) { [seeds] in !seeds.origins(ofDialed: $0).isEmpty }
+    let due: [Seed] = held.takeDue(at: now) { [seeds] record in
+      // New servers must not meet while a cluster that has its own is still being read.
+      record.wait?.verdict.rank?.isEstablished == false && seeds.hasUnfinishedSeeds
+        || !seeds.origins(ofDialed: record.seed).isEmpty
+    }
     if !due.isEmpty { send(.dial(due)) }
   }
 }

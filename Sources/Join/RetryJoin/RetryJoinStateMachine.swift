@@ -104,8 +104,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
   var held: HeldSeeds<Instant> = .init()
-  /// The time at which postponed seeds stop waiting for others; nil if there is none.
-  var postponedUntil: Instant?
+  /// Since when seeds have been postponed; nil if none is.
+  var postponedAt: Instant?
 
   let createdAt: Instant
   /// Whether the driver notices a stranger at the address of a former member.

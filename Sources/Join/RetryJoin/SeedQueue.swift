@@ -44,7 +44,8 @@ struct SeedQueue: Sendable {
   private var waiting: [Seed: Set<SeedOrigin>] = [:]
   /// The queued seeds. The last one is dialed first.
   private var queue: [HostPort] = []
-  private var postponed: [(seed: Seed, rank: SeedRank)] = []
+  /// The best one comes first.
+  private var postponed: [(seed: Seed, rank: SeedRank, patience: Duration)] = []
   /// The servers of the clusters among the postponed seeds of this attempt.
   private(set) var candidates: [[KnownNode]] = []
   /// The postponed seed that was dialed last.
@@ -72,14 +73,15 @@ struct SeedQueue: Sendable {
 
   var hasWaitingSeeds: Bool { !waiting.isEmpty }
   var hasQueuedSeeds: Bool { !queue.isEmpty }
-  var hasPostponedSeeds: Bool { !postponed.isEmpty }
+  /// How long the best postponed seed may wait for others; nil if none is postponed.
+  var patience: Duration? { postponed.first?.patience }
   var isDialing: Bool { dialCount > 0 }
   /// The seeds that are being dialed.
   var dialedSeeds: [Seed] {
     records.values.filter { if case .dialing = $0.state { true } else { false } }.map(\.seed)
   }
   /// Whether any seed has no result yet.
-  var hasUnfinishedSeeds: Bool { hasWaitingSeeds || hasQueuedSeeds || hasPostponedSeeds || isDialing }
+  var hasUnfinishedSeeds: Bool { hasWaitingSeeds || hasQueuedSeeds || !postponed.isEmpty || isDialing }
 
   /// The results of all seeds.
   var counts: SeedCounts { counts(where: { _ in true }) }
@@ -225,7 +227,9 @@ struct SeedQueue: Sendable {
     records[seed.endpoint]?.state = .postponed
     records[seed.endpoint]?.mayPostpone = false
     dialCount -= 1
-    postponed.append((seed, verdict.rank ?? SeedRank(.unknown, servers: 0)))
+    let rank: SeedRank = verdict.rank ?? SeedRank(.unknown, servers: 0)
+    let index: Int? = postponed.firstIndex { $0.rank == rank ? seed.isOrdered(before: $0.seed) : $0.rank < rank }
+    postponed.insert((seed, rank, verdict.pause), at: index ?? postponed.endIndex)
     if candidates.count < Self.sampleLimit, !candidates.contains(verdict.nodes) { candidates.append(verdict.nodes) }
     return true
   }
@@ -234,7 +238,6 @@ struct SeedQueue: Sendable {
   /// agree. So nodes that start together form one group.
   mutating func releasePostponedSeeds() -> [Seed] {
     if let released, !origins(ofDialed: released).isEmpty { return [] }
-    postponed.sort { $0.rank == $1.rank ? $0.seed.isOrdered(before: $1.seed) : $0.rank > $1.rank }
     let hasJoined: Bool = peers.contains { $0.endpoint == released?.endpoint }
     let next: [Seed] = postponed.prefix(min(hasJoined ? .max : 1, dialLimit - dialCount)).map(\.seed)
     postponed.removeFirst(next.count)
@@ -255,6 +258,9 @@ struct SeedQueue: Sendable {
     }
     return record.origins
   }
+
+  /// Adds a member that was joined through a waiting seed.
+  mutating func add(_ peer: AttemptReport.Peer) { peers.append(peer) }
 
   /// Returns `thisNode` if a seed at this node's own port refused the connection, and `result` otherwise.
   private func actualResult(_ result: SeedOutcome.Result, of seed: Seed) -> SeedOutcome.Result {
@@ -312,7 +318,7 @@ struct SeedQueue: Sendable {
   }
 
   mutating func removePostponedSeeds() {
-    for (seed, _) in exchange(&postponed, with: []) { finish(seed.endpoint, .notNeeded) }
+    for (seed, _, _) in exchange(&postponed, with: []) { finish(seed.endpoint, .notNeeded) }
   }
 
   /// Begins an attempt. Only seeds without a result stay.

@@ -20,10 +20,11 @@ final class Referee {
     var found: Set<HostPort> = []
     /// What its present entry has ever found, and the members since it has that entry.
     var wanted: Set<HostPort> = []
+    /// The last change of its members.
     var lastChange: GossipInstant = .init()
   }
 
-  private unowned let world: World
+  unowned let world: World
   var ending: Story.Ending?
   /// The home of each Raft cluster.
   private(set) var clusters: [Int] = []
@@ -32,7 +33,8 @@ final class Referee {
   /// Whether groups may exist that have never met.
   var mayHaveStrangers: Bool = true
   private(set) var mergeWarnings: Int = 0
-  private var lastChange: GossipInstant = .init()
+  /// The last fault.
+  private(set) var lastChange: GossipInstant = .init()
   private var isMergeRequested: Bool = false
 
   init(of world: World) {
@@ -83,7 +85,7 @@ final class Referee {
     }
   }
 
-  private func assign(_ host: Host, to cluster: Int) {
+  func assign(_ host: Host, to cluster: Int) {
     guard exchange(&host.past.cluster, with: cluster) != cluster else { return }
     (host.past.servers, host.past.strangers) = ([], [])
   }
@@ -96,7 +98,10 @@ final class Referee {
     let pair: String = "\(host.label) and \(seed.label)"
     // No decision can know what happens while it is made.
     let isQuiet: Bool = lastChange < dial.start && max(host.past.lastChange, seed.past.lastChange) < dial.start
-    if isQuiet { checkDoctor(answer, dial, host, seed) }
+    if isQuiet {
+      checkDoctor(answer, dial, host, seed)
+      checkReport(answer, dial, host, seed)
+    }
     if case .refuse(.twoClusters) = answer {
       if isOrderly, host.past.cluster != nil, host.past.cluster == seed.past.cluster {
         fail("2: \(pair) are one cluster, but count as two")
@@ -143,6 +148,12 @@ final class Referee {
       }
       let (given, taken): (ClusterView, ClusterView) = (world.node(of: giver).view, world.node(of: taker).view)
       guard max(giver.past.lastChange, taker.past.lastChange) < dial.start else { continue }
+      for member in given.live.values
+      where taken.lists(member.name, elsewhereThan: member.endpoint)
+        && (host.role != .member || member.name != host.name)
+      {
+        fail("3: \(giver.label) and \(taker.label) are joined, although \(member.name) is live at two addresses")
+      }
       for server in given.servers.filter({ taken.servers[$0.key] != nil }).values.joined()
       where !given.suspects.contains(server.name) && taken.live[server.name] == nil
         && world.host(at: server.endpoint).map(world.isRunning) != true
@@ -152,37 +163,7 @@ final class Referee {
     }
   }
 
-  private func checkClusters(_ host: Host, _ seed: Host, _ dial: Dial) {
-    guard let theirs = seed.past.cluster, !servers(of: theirs).isEmpty else { return }
-    let visible: [Host] = listed(by: seed).filter { $0.role == .server && $0.zone == host.zone }
-    let isWarned: Bool = (visible.isEmpty ? [seed] : visible).contains {
-      host.past.strangers.contains($0.address.endpoint)
-    }
-    let isFresh: Bool = world.node(of: host).members.count == 1
-    let isMoved: Bool =
-      isFresh
-      && host.past.found.allSatisfy {
-        [host.address.endpoint].contains($0) || world.host(at: $0)?.past.cluster != host.past.cluster
-          || !host.past.servers.contains($0)
-      }
-    guard let ours = host.past.cluster, ours != theirs else { return visible.isEmpty ? () : assign(host, to: theirs) }
-    if dial.terms.source == .command { return requestMerge(of: host, with: seed, isPlain: !visible.isEmpty) }
-    if isWarned, !isMoved { return fail("1: \(host.label) joins \(seed.label), which it has reported as a stranger") }
-    if servers(of: ours).isEmpty { return visible.isEmpty ? () : assign(host, to: theirs) }
-    let witnesses: [Host] = servers(of: ours).filter { server in
-      server.zone == host.zone && host.past.servers.contains(server.address.endpoint) && (server !== host || !isFresh)
-    }
-    // Servers with the names of missing ones may be those, at new addresses.
-    let unmistakable: [Host] = visible.filter { server in
-      witnesses.contains { $0.name == server.name } || !world.hosts.contains { $0 !== server && $0.name == server.name }
-    }
-    if !isMoved, !witnesses.isEmpty, !unmistakable.isEmpty, max(lastChange, seed.past.lastChange) < dial.start {
-      fail("1: \(host.label) joins the stranger \(seed.label), although \(witnesses[0].label) answers")
-    }
-    ending = ending ?? (isMoved ? .movedByEntries : .unknowable)
-  }
-
-  private func requestMerge(of host: Host, with seed: Host, isPlain: Bool) {
+  func requestMerge(of host: Host, with seed: Host, isPlain: Bool) {
     isMergeRequested = true
     world.after(.seconds(3)) { [unowned self, mergeWarnings] in
       if isPlain, self.mergeWarnings == mergeWarnings { fail("6: \(host.label) merges two clusters without a warning") }

@@ -49,7 +49,7 @@ final class SimulatedAgent {
     loop = RetryJoinStateMachine(
       entries: [LoopEntry(identity: entry, kind: .other, label: entry)],
       configuration: RetryJoinConfiguration(interval: .seconds(10), rejoinInterval: .seconds(15)), canProbe: true,
-      checksSeeds: true, seed: world.random.next(), now: GossipInstant())
+      checksSeeds: true, seed: world.jitter.next(), now: GossipInstant())
     after(world.seconds(upTo: 0.5)) { agent in
       agent.handle(.remembered(agent.savedMemory))
       agent.tick()

@@ -78,7 +78,7 @@ final class SimulatedSidecar: SimulatedDriver {
 
   init(of agent: SimulatedAgent) {
     self.agent = agent
-    machine = SidecarStateMachine(isPassive: false, seed: agent.world.random.next())
+    machine = SidecarStateMachine(isPassive: false, seed: agent.world.jitter.next())
   }
 
   private var world: World { agent.world }
@@ -115,11 +115,16 @@ final class SimulatedSidecar: SimulatedDriver {
 
   @discardableResult
   private func send(_ message: StreamMessage, to endpoint: HostPort) -> RemoteState? {
-    guard let other = world.connect(from: agent.host, to: endpoint).host,
-      case .pushPull(var state) = world.gossip.send(message, to: other.machine, from: agent.host.address)
-    else { return nil }
+    guard let other = world.connect(from: agent.host, to: endpoint).host else { return nil }
+    // A read changes nothing, so it can do without the stream, which would take most of the time.
+    let answer: StreamMessage? =
+      message == .pushPull(.empty)
+      ? .pushPull(world.node(of: other).localState(isJoin: false, origin: 0))
+      : world.gossip.send(message, to: other.machine, from: agent.host.address)
+    guard case .pushPull(var state) = answer else { return nil }
     state.nodes.sort { $0.name < $1.name }
-    return RemoteState(state, isEncrypted: false)
+    if other.lastState?.message != state { other.lastState = RemoteState(state, isEncrypted: false) }
+    return other.lastState
   }
 
   private func readProgram() -> ProgramState? {

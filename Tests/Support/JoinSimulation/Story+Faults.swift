@@ -31,6 +31,10 @@ extension Story {
     case .replace: replace([host])
     case .replaceServers: replace(servers)
     case .addServers:
+      if servers.count > 1, world.chance(0.3) {
+        world.tell("\(servers[0].label) is destroyed")
+        destroy(servers[0])
+      }
       let count: Int = size > 1 && world.chance(0.5) ? size : 1
       let expects: Bool = size > 1 && world.chance(0.6)
       let new: [Host] = (0..<count).map { _ in add(.server, to: home) { if !expects { $0.tags["expect"] = nil } } }

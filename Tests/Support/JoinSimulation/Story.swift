@@ -75,7 +75,7 @@ package final class Story {
     }
     for _ in 0..<Int.random(in: 1...5, using: &world.random) where world.referee.ending == nil {
       causeFault()
-      world.run(for: world.seconds(upTo: world.chance(0.4) ? 2 : 35))
+      world.run(for: .seconds((world.chance(0.4) ? 2 : 35) * world.random.fraction()))
     }
     calm()
   }
@@ -154,6 +154,8 @@ package final class Story {
         $0.home == home && $0.role != .foreign && $0.past.cluster.map { world.referee.clusters[$0] } ?? home == home
       }
       guard !kind.hasServers || hosts.contains(where: { $0.role == .server }) else { continue }
+      // A wrong entry has led a node to its namesake.
+      if Set(hosts.map(\.name)).count < hosts.count { continue }
       // Servers with the names of strangers may be those, at new addresses.
       let isShunned: (Host) -> Bool = { server in hosts.contains { $0.past.strangeNames.contains(server.name) } }
       if hosts.contains(where: { $0.role == .server && !$0.name.hasPrefix("s") && isShunned($0) }) { continue }

@@ -1,6 +1,7 @@
 import GossipCore
 import JoinMembership
 import JoinPrimitives
+import SidecarMembership
 import SimulationKit
 
 /// A machine with its disk. It outlasts its program and its agent.
@@ -26,6 +27,7 @@ final class Host {
   var agent: SimulatedAgent?
   /// The index of the program's latest run in the gossip simulation.
   var machine: Int = 0
+  var lastState: RemoteState?
   /// The content of its peers file.
   var saved: (memory: ClusterMemory, entry: String)?
   /// Only hosts of the same zone reach each other.
@@ -56,7 +58,9 @@ final class World {
   }
 
   var gossip: GossipSimulation
+  /// Chooses the story. It is apart from `jitter`, so that a change of the code leaves the faults of a seed alone.
   var random: SeededGenerator
+  var jitter: SeededGenerator
   var hosts: [Host] = []
   var entries: [Entry] = []
   private(set) lazy var referee: Referee = .init(of: self)
@@ -67,6 +71,7 @@ final class World {
 
   init(seed: UInt64) {
     random = SeededGenerator(seed: seed)
+    jitter = SeededGenerator(seed: random.next())
     gossip = GossipSimulation(seed: random.next())
     gossip.network.delay = .microseconds(200)...(.milliseconds(2))
     gossip.notices = []
@@ -79,7 +84,7 @@ final class World {
   func node(of host: Host) -> GossipNode { gossip.machines[host.machine].node }
   func host(at endpoint: HostPort) -> Host? { hosts.last { !$0.isDestroyed && $0.address.endpoint == endpoint } }
   func chance(_ share: Double) -> Bool { random.fraction() < share }
-  func seconds(upTo limit: Double) -> Duration { random.duration(from: .zero, to: .seconds(limit)) }
+  func seconds(upTo limit: Double) -> Duration { jitter.duration(from: .zero, to: .seconds(limit)) }
 
   /// Adds a line to the story.
   func tell(_ line: String) { lines.append("\((now.offset / .milliseconds(100)).rounded() / 10) s: \(line)") }

@@ -60,6 +60,7 @@ package struct Doctor {
       examiner.terms.memory = await BlockingExecutor.run { file.load().memory }
       if lookups.allSatisfy({ $0.report.error == nil }) { examiner.terms.found = Set(seeds.map(\.endpoint)) }
       examiner.ownView = await Self.ownView(configuration, dataDirectory: dataDirectory)
+      examiner.ownView?.isOfAgent = true
       examination = try await examiner.examine(seeds, limit: SeedDialer.defaultLimit, clock: ContinuousClock()) {
         [progress] in progress("\($0) of \(seeds.count) seeds checked")
       }

@@ -6,7 +6,7 @@ extension GossipNode {
   /// What this node knows about its cluster.
   package var view: ClusterView {
     var view = ClusterView(roster.records.values.lazy.map(\.member), of: configuration.name)
-    view.suspects = Set(suspicions.keys)
+    (view.suspects, view.isOfAgent) = (Set(suspicions.keys), true)
     return view
   }
 
@@ -56,6 +56,16 @@ extension GossipNode {
     joins[id]?.answers[node] = isAnswered
     joins[id]?.openPings -= 1
     if let join = joins[id], join.openPings == 0 { open(.joinRead(id), to: join.seed, for: id) }
+  }
+
+  /// Returns the warning for merging a reply. Groups that start together have often met since the decision.
+  func mergeWarning(of join: JoinProgress, reply: PushPull) -> String? {
+    if join.terms.source == .command { return join.warning }
+    let own: ClusterView = view
+    guard let seed = join.seedView, own.isUnrelated(to: seed, remembering: join.terms.memory),
+      !reply.nodes.contains(where: { $0.name != configuration.name && own.names.contains($0.name) })
+    else { return nil }
+    return own.mergeWarning(with: seed)
   }
 
   /// The state with which a join announces this node. It may have learned of a conflict since it has read the seed.

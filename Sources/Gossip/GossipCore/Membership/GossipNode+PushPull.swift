@@ -34,7 +34,7 @@ extension GossipNode {
   }
 
   /// The full state of this node.
-  func localState(isJoin: Bool, origin: UInt64) -> PushPull {
+  package func localState(isJoin: Bool, origin: UInt64) -> PushPull {
     PushPull(isJoin: isJoin, nodes: peers.all.map(\.record), userState: serfState(), origin: origin)
   }
 

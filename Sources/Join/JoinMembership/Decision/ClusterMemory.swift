@@ -135,10 +135,11 @@ package struct ClusterMemory: Sendable, Equatable {
       if verdict.isFirstMeeting { firstMeeting = now }
       servers.remove { node, _ in verdict.isFirstMeeting || node.group.map(verdict.movedGroups.contains) == true }
       servers.add(verdict.nodes, at: now)
-    } else if case .refuse = verdict.answer {
-      strangers.add(verdict.nodes.filter { $0.group != nil }, at: now)
-      strangeWorkers.add(verdict.nodes.filter { $0.group == nil }, at: now)
+    } else {
+      guard case .refuse = verdict.answer else { return }
     }
+    strangers.add(verdict.strangers.filter { $0.group != nil }, at: now)
+    strangeWorkers.add(verdict.strangers.filter { $0.group == nil }, at: now)
   }
 
   private mutating func forget(before limit: Int64) {

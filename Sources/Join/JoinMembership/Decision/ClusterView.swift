@@ -16,6 +16,8 @@ package struct ClusterView: Sendable {
 
   /// The node that has this view; nil if it is unknown.
   package var node: Member?
+  /// Whether that node is an agent of this program.
+  package var isOfAgent: Bool = false
   /// The live members by name.
   package private(set) var live: [String: Member] = [:]
   /// The members that have failed or left, as far as more than their names is known.
@@ -101,8 +103,9 @@ package struct ClusterView: Sendable {
   }
 
   /// Returns whether both sides are clusters, and neither has ever known a live member of the other.
-  package func isUnrelated(to other: ClusterView) -> Bool {
-    isCluster && other.isCluster && names.isDisjoint(with: other.live.keys) && other.names.isDisjoint(with: live.keys)
+  package func isUnrelated(to other: ClusterView, remembering memory: ClusterMemory = .init()) -> Bool {
+    isCluster && !other.live.keys.contains(where: memory.names.contains) && other.isCluster
+      && names.isDisjoint(with: other.live.keys) && other.names.isDisjoint(with: live.keys)
   }
 
   /// Returns the warning for a join that has united this side with another cluster.
@@ -113,7 +116,7 @@ package struct ClusterView: Sendable {
       + "entries of both"
   }
 
-  private var isCluster: Bool { live.count >= Self.smallestCluster || servers.keys.contains(where: isComplete) }
+  private var isCluster: Bool { live.count >= Self.smallestCluster || servers.values.contains(where: \.formCluster) }
 
   private var summary: String {
     "\(live.count) \(live.count == 1 ? "node" : "nodes"): \(Self.describe(live.values.map(KnownNode.init)))"

@@ -6,28 +6,35 @@ extension JoinDecision {
   private enum Relation {
     /// The same cluster, or a side that has no servers to lose.
     case same
-    /// The cluster of this node from now on.
-    case successor
+    /// The cluster of this node from now on. The servers of the former one that still answer become strangers.
+    case successor(former: [KnownNode])
     case stranger(own: [KnownNode], seed: [KnownNode])
     case other(JoinVerdict.Answer)
   }
 
   func judgeServers(_ verdict: inout JoinVerdict) throws(RollCall) {
-    let isUnited: Bool = own.node.map(seed.lists) == true && seed.node.map(own.lists) == true
-    var isMerge: Bool = own.isUnrelated(to: seed) && !seed.live.keys.contains(where: memory.names.contains)
-    for group in Set(memory.servers.times.keys.compactMap(\.group)).union(own.servers.keys).sorted() where !isUnited {
+    var isMerge: Bool = own.isUnrelated(to: seed, remembering: memory)
+    for group in Set(memory.servers.times.keys.compactMap(\.group)).union(own.servers.keys).sorted() {
       switch try relation(in: group) {
       case .same: break
-      case .successor: verdict.movedGroups.insert(group)
+      case .successor(let former):
+        verdict.movedGroups.insert(group)
+        if seed.isEstablished(group) { verdict.strangers += former.filter { !seed.lists($0) } }
       case .stranger where terms.source == .command: isMerge = true
       case .other where terms.source == .command: break
       case .stranger(let ours, let theirs):
         verdict.answer = .refuse(.twoClusters(group.product, own: ours, seed: theirs))
-        verdict.nodes = (theirs + [seed.node].compactMap { $0.map(KnownNode.init) }).filter {
+        verdict.strangers = (theirs + [seed.node].compactMap { $0.map(KnownNode.init) }).filter {
           !memory.servers.contains($0) && !own.lists($0)
         }
         return
       case .other(let answer): return verdict.answer = answer
+      }
+    }
+    // A server that now bootstraps by itself has been split off on purpose.
+    for group in own.servers.keys where terms.source == .memory && own.isFresh && own.isComplete(group) {
+      if seed.voters(in: group).contains(where: { $0.name != own.node?.name }) {
+        verdict.answer = .refuse(.unknownNode)
       }
     }
     verdict.nodes = seed.servers.keys.filter(seed.isEstablished).flatMap(seed.voters).map(KnownNode.init).sorted()
@@ -86,7 +93,7 @@ extension JoinDecision {
     if !isStranger, unknown.count * 2 <= theirs.count, !unknown.compactMap({ seed.live[$0.name] }).formCluster {
       return .same
     }
-    if !isBound, isMovedByEntries(from: ours, isAnswered: !bonds.isEmpty) { return .successor }
+    if !isBound, isMovedByEntries(from: ours, isAnswered: !bonds.isEmpty) { return .successor(former: bonds) }
     if isStranger {
       return .stranger(own: listed.count > 1 ? listed : ours, seed: theirs.isEmpty ? strangers(in: group) : theirs)
     }
@@ -104,7 +111,7 @@ extension JoinDecision {
     }
     // A former worker leads nobody into its new cluster.
     if terms.source == .memory { return .other(.refuse(.unknownNode)) }
-    return isEstablished ? .successor : .same
+    return isEstablished ? .successor(former: []) : .same
   }
 
   private func strangers(in group: RaftGroup) -> [KnownNode] { memory.strangers.all.filter { $0.group == group } }

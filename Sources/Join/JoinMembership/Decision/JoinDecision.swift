@@ -83,10 +83,6 @@ package struct JoinDecision {
   private var unknownNode: JoinObstacle? {
     if let name = terms.name { return seed.live[name] == nil || seed.node?.name ?? name != name ? .unknownNode : nil }
     guard terms.source == .memory else { return nil }
-    // A server that now bootstraps by itself has been split off on purpose.
-    for group in own.servers.keys where own.isFresh && own.isComplete(group) {
-      if seed.voters(in: group).contains(where: { $0.name != own.node?.name }) { return .unknownNode }
-    }
     // A peers file of an earlier version has no names.
     let isKnown: Bool = !remembersMembers || seed.names.contains(where: memory.names.contains)
     return isKnown && seed.node.map { own.leavers.contains($0.name) } != true ? nil : .unknownNode
@@ -105,8 +101,8 @@ package struct JoinDecision {
   // MARK: - What a join must not hand on
 
   private var unfinishedStart: JoinObstacle? {
-    // Agents of this program may share Dkron's role among themselves, but have neither of these tags.
-    if let tags = seed.node?.tags, DkronTags.markStart(tags), tags["version"] ?? own.node?.tags["port"] != nil {
+    // Agents of this program may share Dkron's role among themselves, but have no tag for a version.
+    if let tags = seed.node?.tags, DkronTags.markStart(tags), tags["version"] != nil || !own.isOfAgent {
       return .startingDkron
     }
     guard let ours = own.silences, let theirs = seed.silences, ours != theirs else { return nil }

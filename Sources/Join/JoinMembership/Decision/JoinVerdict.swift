@@ -16,8 +16,10 @@ package struct JoinVerdict: Sendable, Equatable {
   package var rank: SeedRank?
   /// The time after which a waiting seed may be read again, or the longest wait for other seeds.
   package var pause: Duration = .seconds(1)
-  /// The nodes to remember: as own servers after a join, as strangers after a refusal, and else as a candidate.
+  /// The servers of the seed's cluster, if that is established. After a join, they are those of this node.
   package var nodes: [KnownNode] = []
+  /// The nodes to remember as strangers, after a refusal or a completed join.
+  package var strangers: [KnownNode] = []
   /// The groups in which a join replaces the servers of this node.
   package var movedGroups: Set<RaftGroup> = []
   /// Whether a server without a past and without `expect` meets a new node. They then only look like a cluster.
@@ -95,8 +97,8 @@ package enum JoinObstacle: Sendable, Equatable {
     case .twoClusters(let product, let own, let seed):
       "two clusters: this one has the \(product.name ?? "") servers \(ClusterView.describe(own)), and the other one "
         + "\(ClusterView.describe(seed)); correct the entries, or merge them on purpose with "
-        + "'\(program) join \(seed.min().map { "\($0.endpoint)" } ?? "")', at the risk of their data; to move only "
-        + "\(side), restart it with entries that find only the other cluster"
+        + "'\(program) join \(seed.min().map { "\($0.endpoint)" } ?? "")', at the risk of their data; to move only a "
+        + "node, let it leave, and restart it with entries that find only the other cluster"
     case .twoCandidates(let one, let other):
       "two clusters: the entries find the servers \(ClusterView.describe(one)), and apart from them "
         + "\(ClusterView.describe(other)); correct the entries, or choose one with '\(program) join ADDRESS'"
