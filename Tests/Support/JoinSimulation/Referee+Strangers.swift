@@ -5,6 +5,10 @@ import JoinPrimitives
 // What a host could know when it meets another cluster, and so must not get wrong.
 extension Referee {
   func checkClusters(_ host: Host, _ seed: Host, _ dial: Dial) {
+    if isMoved(host), seed.past.cluster == nil, host.past.strangeNames.contains(seed.name) {
+      // The move begins with a node that has no cluster yet.
+      (host.past.servers, host.past.strangers) = ([], [])
+    }
     guard let theirs = seed.past.cluster, !servers(of: theirs).isEmpty else { return }
     let visible: [Host] = visibleServers(of: seed)
     guard let ours = host.past.cluster, ours != theirs else { return visible.isEmpty ? () : assign(host, to: theirs) }

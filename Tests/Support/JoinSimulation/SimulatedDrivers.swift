@@ -139,7 +139,7 @@ final class SimulatedSidecar: SimulatedDriver {
   }
 
   func begin(_ dial: Dial) {
-    guard machine.failure == nil, let program = machine.program,
+    guard let program = readProgram(),
       let remote = send(.pushPull(.empty), to: dial.seed.endpoint)
     else {
       return dial.finish(ExchangeResult(.failed(reason: "no answer")))

@@ -48,9 +48,8 @@ extension Story {
     case .transferWorker where homes.count > 1 && host.role != .server:
       guard world.hosts.count(where: { $0.name == host.name }) == 1 else { return }
       destroy(host)
-      world.tell(
-        "\(host.label) is created again in the other cluster, as \(add(host.role, to: 1 - home, named: host.name).label)"
-      )
+      let new: Host = add(host.role, to: 1 - home, named: host.name)
+      world.tell("\(host.label) is created again in the other cluster, as \(new.label)")
     case .partition:
       for host in world.hosts { host.zone = world.chance(0.4) ? 1 : 0 }
       world.tell("\(world.hosts.filter { $0.zone == 1 }.map(\.label).joined(separator: ", ")) are cut off")
@@ -104,9 +103,8 @@ extension Story {
       let label: String = host.label
       if moves { host.number = nextNumber() }
       if dropsExpect, host.role == .server, !host.past.servers.isEmpty { host.tags["expect"] = nil }
-      world.tell(
-        "\(label) restarts as \(host.label)\(host.role == .server && host.tags["expect"] == nil ? ", without expect" : "")"
-      )
+      let lacksExpect: Bool = host.role == .server && host.tags["expect"] == nil
+      world.tell("\(label) restarts as \(host.label)\(lacksExpect ? ", without expect" : "")")
       world.start(host)
     }
     if hosts.count > 1 || moves { world.referee.isOrderly = false }

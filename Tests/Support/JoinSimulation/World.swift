@@ -126,7 +126,7 @@ final class World {
   func start(_ host: Host) {
     let first: [String: String] = host.tags.filter { !["port", "rpc_addr"].contains($0.key) }
     let machine: Int = gossip.start(host.name, at: host.number, tags: first) { $0.imitatesSerf = host.role != .member }
-    host.machine = machine
+    (host.machine, host.past.lastChange) = (machine, now)
     owners.append(host)
     if !hosts.contains(where: { $0 === host }) { hosts.append(host) }
     applyZones()

@@ -72,7 +72,7 @@ package struct ClusterMemory: Sendable, Equatable {
   package var strangers: RecentSet<KnownNode> = .init(limit: 64)
   /// The seeds in those clusters that are no servers. After a restart, they look like new nodes.
   package var strangeWorkers: RecentSet<KnownNode> = .init(limit: 64)
-  /// When this server had a `JoinVerdict.isFirstMeeting`; nil once it has had time to find its cluster. It is not saved.
+  /// When this server had a `JoinVerdict.isFirstMeeting`; nil after the `searchTime`. It is not saved.
   private(set) var firstMeeting: Int64?
   /// When servers have appeared beside the known ones, within the last `overlapTime`. It is not saved.
   private var arrivals: RecentSet<KnownNode> = .init(limit: 64)

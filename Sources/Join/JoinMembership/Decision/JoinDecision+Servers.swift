@@ -56,10 +56,11 @@ extension JoinDecision {
   }
 
   /// Returns whether a server has the name of one that this side has known. The name of a worker proves nothing, and
-  /// neither does one that another cluster has too.
-  func hasFamiliarName(_ server: KnownNode) -> Bool {
+  /// neither does one that another cluster has too, unless that server is `present` elsewhere.
+  func hasFamiliarName(_ server: KnownNode, present: Set<KnownNode> = []) -> Bool {
     let name: String = server.name
-    if memory.strangers.times.keys.contains(where: { $0.name == name }) { return false }
+    let namesakes: [KnownNode] = memory.strangers.times.keys.filter { $0.name == name }
+    guard namesakes.isEmpty || namesakes.contains(where: { $0 != server && present.contains($0) }) else { return false }
     // Of the members from before its memory, a sidecar may know only the names.
     guard memory.names.contains(name) else {
       return (own.live[name] ?? own.gone[name]).map { KnownNode($0).group != nil } ?? own.names.contains(name)
@@ -71,23 +72,31 @@ extension JoinDecision {
     let local: KnownNode? = own.node.map(KnownNode.init)
     let listed: [KnownNode] = own.voters(in: group).map(KnownNode.init).sorted()
     let ours: [KnownNode] = listed + memory.servers.all.filter { $0.group == group && !listed.contains($0) }
+    let voters: [Member] = seed.voters(in: group)
     // Workers that are cut off from their servers still belong to them.
-    let claimed: [KnownNode] = (seed.servers[group] ?? Array(seed.gone.values)).map(KnownNode.init)
+    let claimed: [KnownNode] = (voters.isEmpty ? Array(seed.gone.values) : voters).map(KnownNode.init)
       .filter { $0.group == group }.sorted()
     let isStranger: Bool = isRememberedStranger(claimed, in: group)
+    // A worker that strangers have brought in does not lead them to its former servers.
+    if !listed.isEmpty, listed.allSatisfy({ memory.isStranger($0) && !seed.lists($0) }), let server = claimed.first {
+      return .other(.refuse(.newcomer(server)))
+    }
     if !isStranger, ours.isEmpty || claimed.allSatisfy(ours.contains) { return .same }
     // A server without a past asks for itself.
     if local?.group == group, !isRunning(group), !isStranger { return .same }
 
-    let present: Set<KnownNode> = Set(
-      try answering(Array(ours.prefix(Self.pingLimit) + claimed.prefix(Self.pingLimit))))
+    let namesakes: [KnownNode] = strangers(in: group).filter { stranger in
+      !isStranger && claimed.contains { $0.name == stranger.name }
+    }
+    let present: Set<KnownNode> = Set(try answering([ours, claimed, namesakes].flatMap { $0.prefix(Self.pingLimit) }))
     let (witnesses, theirs) = (ours.filter(present.contains), claimed.filter(present.contains))
     // A server that has just started speaks for no cluster, unless it is the only one.
     let isBound: Bool = !own.isFresh || own.isComplete(group) || ours.allSatisfy { $0.name == local?.name }
     let bonds: [KnownNode] = witnesses.filter { $0 != local || isBound }
     if !bonds.isEmpty, bonds.allSatisfy(seed.lists) { return .same }
     let unknown: [KnownNode] = theirs.filter { server in
-      !ours.contains(server) && (!hasFamiliarName(server) || witnesses.contains { $0.name == server.name })
+      !ours.contains(server)
+        && (!hasFamiliarName(server, present: present) || witnesses.contains { $0.name == server.name })
     }
     // One server that has moved to another cluster does not make that this one.
     if !isStranger, unknown.count * 2 <= theirs.count, !unknown.compactMap({ seed.live[$0.name] }).formCluster {
@@ -98,7 +107,7 @@ extension JoinDecision {
       return .stranger(own: listed.count > 1 ? listed : ours, seed: theirs.isEmpty ? strangers(in: group) : theirs)
     }
 
-    let isEstablished: Bool = seed.servers[group] == nil || seed.isEstablished(group)
+    let isEstablished: Bool = voters.isEmpty || seed.isEstablished(group)
     let newcomer: Relation = .other(.refuse(.newcomer(unknown[0])))
     if bonds.contains(where: { memory.servers.contains($0) || isRunning(group) }) {
       return isEstablished && !theirs.contains(where: ours.contains)
@@ -118,7 +127,7 @@ extension JoinDecision {
 
   private func isRememberedStranger(_ servers: [KnownNode], in group: RaftGroup) -> Bool {
     if servers.contains(where: { !own.lists($0) && memory.isStranger($0) }) { return true }
-    guard seed.servers[group] == nil else { return false }
+    guard seed.voters(in: group).isEmpty else { return false }
     let isKnownWorker: Bool = seed.node.map { memory.isStranger(KnownNode($0)) } ?? false
     return strangers(in: group).contains {
       isKnownWorker || seed.names.contains($0.name) && !memory.names.contains($0.name)

@@ -143,7 +143,7 @@ package struct JoinDecision {
       if servers.contains(where: memory.servers.contains) {
         .address
       } else {
-        servers.contains(where: hasFamiliarName) ? .name : .unknown
+        servers.contains { hasFamiliarName($0) } ? .name : .unknown
       }
     return SeedRank(familiarity, servers: groups.allSatisfy(seed.isEstablished) ? nil : servers.count)
   }
@@ -155,8 +155,9 @@ package struct JoinDecision {
   }
 
   private var mayHaveRival: Bool {
-    guard isUndecided, !seed.servers.isEmpty else { return false }
-    return twoCandidates != nil || !Set(terms.openSeeds).isSubset(of: seed.live.values.map(\.endpoint))
+    guard isUndecided else { return false }
+    return twoCandidates != nil
+      || !seed.servers.isEmpty && !Set(terms.openSeeds).isSubset(of: seed.live.values.map(\.endpoint))
   }
 
   private var twoCandidates: JoinObstacle? {
