@@ -22,7 +22,7 @@ struct StoryTests {
     409,  // The workers of strangers are remembered.
     618,  // New servers wait while the old cluster is read.
     5393,  // A worker leads no strangers to its former servers.
-    5787, 7450,  // A shared name counts if the stranger answers elsewhere.
+    7450,  // A node moves to strangers only if its entries find nothing else.
   ]
 
   @Test("Nothing that must always hold is violated", arguments: seeds)

@@ -188,7 +188,7 @@ struct StrangerTests {
 
   @Test(
     "A stranger stays one, until the program restarts with entries that find only that cluster",
-    arguments: [true, false], [[11], [2, 11], nil] as [[UInt8]?])
+    arguments: [true, false], [[11], [2, 11], [7, 11], nil] as [[UInt8]?])
   func remembered(hasRestarted: Bool, found: [UInt8]?) async throws {
     var terms = try await warnedWorker()
     terms.found = found.map { Set($0.map { PeerAddress.host($0).endpoint }) }
@@ -197,6 +197,21 @@ struct StrangerTests {
     terms.memory.learn(from: try await network.introduce(11, on: terms), at: 0)
     #expect(network.isJoined(to: 11) == (hasRestarted && found == [11]))
     #expect(terms.memory.servers.all.map(\.name) == (network.isJoined(to: 11) ? ["n11", "n12", "n13"] : ["n2"]))
+  }
+
+  @Test("A name that both clusters have counts while the stranger answers elsewhere", arguments: [true, false])
+  func sharedName(answers: Bool) async throws {
+    func servers(from host: UInt8) -> [NodeState] {
+      (0..<3).map { NodeState("s\($0)", at: host + $0, tags: Tags.dkron()) }
+    }
+    var terms = JoinTerms(savedNames: ["s0", "s1", "s2"])
+    let before = FakeNetwork(clusters: members(1...1, Tags.worker), servers(from: 2), servers(from: 11))
+    for host: UInt8 in [2, 11] { terms.memory.learn(from: try await before.introduce(host), at: 0) }
+    let network = FakeNetwork(
+      clusters: members(1...1, Tags.worker) + servers(from: 21)[..<1], Array(servers(from: 21)[1...]),
+      answers ? servers(from: 11) : [])
+    _ = await network.join(22, on: terms)
+    #expect(network.isJoined(to: 22) == answers)
   }
 
   @Test("Own servers that are only listed make no stranger, however long", arguments: [true, false])

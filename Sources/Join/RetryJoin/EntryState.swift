@@ -31,8 +31,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var expectsPage: Bool = false
   /// Whether a lookup has skipped pages, and no rejoin check was due since.
   var hasUnreadPages: Bool = false
-  /// The addresses of remembered servers that the lookup has found.
-  var foundServers: Set<HostPort> = []
+  /// The first seeds that the lookup has found, and the remembered servers among the others.
+  var found: Set<HostPort> = []
   private var warnings: Set<String> = []
 
   init(_ entry: LoopEntry) {

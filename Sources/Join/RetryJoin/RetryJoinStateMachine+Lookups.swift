@@ -13,7 +13,7 @@ extension RetryJoinStateMachine {
       return readSavedPeers()
     }
     entries[index].lookup = .running(found: 0)
-    entries[index].foundServers = []
+    entries[index].found = []
     held.beginLookup(of: index)
     send(.startLookup(index))
   }
@@ -22,9 +22,10 @@ extension RetryJoinStateMachine {
     guard entries.indices.contains(index), case .running(let found) = entries[index].lookup else { return }
     entries[index].lookup = .running(found: found + page.count)
     held.receive(page, from: index, joinPort: seeds.local?.joinPort)
+    entries[index].found.formUnion(page.prefix(max(SeedQueue.sampleLimit - found, 0)).map(\.endpoint))
     for server in memory.servers.times.keys
     where page.contains(where: { $0.address == server.address && $0.port ?? server.port == server.port }) {
-      entries[index].foundServers.insert(server.endpoint)
+      entries[index].found.insert(server.endpoint)
     }
     // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
     if !page.isEmpty, exchange(&entries[index].expectsPage, with: false) { seeds.forgetPeer(of: .entry(index)) }

@@ -26,7 +26,8 @@ extension RetryJoinStateMachine {
       .compactMap { other in other.wait?.verdict.rank.map { (seed: other.seed.endpoint, rank: $0) } }
       .filter(\.rank.isEstablished).max { $0.rank < $1.rank }
     if entries.allSatisfy(\.hasSuccessfulLookup) {
-      terms.found = entries.reduce(into: []) { $0.formUnion($1.foundServers) }
+      terms.found = Set(
+        entries.flatMap(\.found).map { HostPort(host: $0.host, port: $0.port ?? seeds.local?.joinPort) })
       if let local = census.local, entries.indices.contains(where: { seeds.result(of: .entry($0))?.thisNode ?? 0 > 0 })
       {
         terms.found?.insert(local.endpoint)

@@ -36,8 +36,8 @@ struct SeedQueue: Sendable {
   static let defaultDialLimit = 4096
   /// The most seeds of one attempt. Further ones are counted, but not dialed.
   static let seedLimit = 200_000
-  /// The most open seeds, and the most clusters, that a decision compares.
-  private static let sampleLimit: Int = 64
+  /// The most seeds, and the most clusters, that a decision compares.
+  static let sampleLimit: Int = 64
 
   private var records: [HostPort: Record] = [:]
   /// Seeds that wait for `local` or its join port.

@@ -17,7 +17,10 @@ extension Referee {
     let isWarned: Bool = (visible.isEmpty ? [seed] : visible).contains {
       host.past.strangers.contains($0.address.endpoint)
     }
-    if isWarned, !isMoved(host) { return fail("\(join), although it has reported it") }
+    let findsOwn: Bool = host.past.found.compactMap(world.host).contains {
+      $0 !== host && $0.role == .server && $0.past.cluster == ours
+    }
+    if isWarned, !isMoved(host) || findsOwn { return fail("\(join), although it has reported it") }
     let isPlain: Bool = isUnmistakable(seed, for: host) && max(lastChange, seed.past.lastChange) < dial.start
     if isPlain, dial.terms.source == .memory, dial.terms.name == nil, !host.past.servers.isEmpty {
       return fail("\(join), which no entry finds")
@@ -41,7 +44,7 @@ extension Referee {
     else { return }
     switch answer {
     case .refuse(.twoClusters):
-      let findsOnlyOthers: Bool = host.past.found.allSatisfy { world.host(at: $0)?.past.cluster == seed.past.cluster }
+      let findsOnlyOthers: Bool = host.past.found.allSatisfy(listed(by: seed).map(\.address.endpoint).contains)
       guard isMoved(host), findsOnlyOthers, host.role != .server, dial.terms.found != nil else { return }
       fail("2: \(host.label) has restarted with entries that find only \(seed.label), but does not join it")
     case .wait(.duplicateName), .wait(.silentServer), .refuse(.newcomer):

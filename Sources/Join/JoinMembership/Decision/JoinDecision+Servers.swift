@@ -102,7 +102,9 @@ extension JoinDecision {
     if !isStranger, unknown.count * 2 <= theirs.count, !unknown.compactMap({ seed.live[$0.name] }).formCluster {
       return .same
     }
-    if !isBound, isMovedByEntries(from: ours, isAnswered: !bonds.isEmpty) { return .successor(former: bonds) }
+    if !isBound, isMovedByEntries(from: ours, isAnswered: !bonds.isEmpty), !isStranger || findsOnlySeedCluster {
+      return .successor(former: bonds)
+    }
     if isStranger {
       return .stranger(own: listed.count > 1 ? listed : ours, seed: theirs.isEmpty ? strangers(in: group) : theirs)
     }
@@ -132,6 +134,13 @@ extension JoinDecision {
     return strangers(in: group).contains {
       isKnownWorker || seed.names.contains($0.name) && !memory.names.contains($0.name)
     }
+  }
+
+  /// Whether the entries find nothing that could be an own server at a new address, before its start.
+  private var findsOnlySeedCluster: Bool {
+    let members: [Member] = Array(seed.live.values) + seed.gone.values + own.live.values
+    let strangers: [KnownNode] = memory.strangers.all + memory.strangeWorkers.all
+    return terms.found?.isSubset(of: members.map(\.endpoint) + strangers.map(\.endpoint)) == true
   }
 
   /// Returns whether the entries of a node that has just started find nothing of its former cluster.

@@ -16,8 +16,8 @@ package struct JoinTerms: Sendable {
   package var memory: ClusterMemory
   /// The name of the only node that may be joined at this address; nil for any node.
   package var name: String?
-  /// Among the addresses of this node and of its remembered servers, those that the entries find. It may have others
-  /// too. Nil while a lookup runs, and if one has failed.
+  /// What the entries find: at least the first seeds, this node and its remembered servers. Nil while a lookup runs,
+  /// and if one has failed.
   package var found: Set<HostPort>?
   /// Whether the seed may wait until the others were read.
   package var mayPostpone: Bool = false
