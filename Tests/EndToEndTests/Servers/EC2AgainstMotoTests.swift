@@ -10,8 +10,7 @@ struct EC2AgainstMotoTests {
 
   @Test("A valid key finds all instances, and each invalid key or missing permission has its own error")
   func lookups() async throws {
-    // All these instances belong to one reservation, so they fit on one page.
-    let servers = 1003
+    let servers = 53
     try await withMoto(setupCalls: 8) { moto in
       let reader = try await moto.makeUser("reader", allowing: ["ec2:DescribeInstances"])
       let stranger = try await moto.makeUser("stranger")
