@@ -11,7 +11,7 @@ struct RealSidecarTests {
     MemberlistProgram.allCases.map { ($0, "new") } + [MemberlistProgram.serf, .consul, .nomad].map { ($0, "peer") }
 
   @Test(
-    "It joins a peer past twenty dead seeds, and then its replacement with a new or the old name",
+    "It joins a peer past twenty dead seeds, and then its replacement, unless that is an unknown server",
     arguments: replacements)
   func replacement(_ kind: MemberlistProgram, name: String) async throws {
     try await NetworkNamespaces.with("me", "peer", "new") { network in
@@ -35,6 +35,18 @@ struct RealSidecarTests {
               try await waitForCluster(with: peer, sidecar)
               first.send(SIGKILL)
               try await kind.run(name, on: new) { _ in
+                if name == "new", [.consul, .nomad].contains(kind) {
+                  // An unknown server must ask by itself.
+                  try await eventually("the refusal", within: .seconds(400), seen: { sidecar.errors }) {
+                    sidecar.errors.contains("is unknown, and this cluster has its own")
+                  }
+                  #expect(try await kind.liveMembers(on: new) == ["\(new.address)"])
+                  try await Program.with { other in
+                    try await other.withAgent(kind.sidecarFlags + ["--retry-join", "\(me.address)"], on: new) {
+                      try await waitForCluster(with: new, $0)
+                    }
+                  }
+                }
                 try await waitForCluster(with: new, sidecar)
                 try await sidecar.stop()
                 #expect(try await kind.liveMembers(on: new) == ["\(me.address)", "\(new.address)"])
