@@ -74,6 +74,9 @@ struct PeersFileTests {
       for text in ["", "{", "[]", #"{"version":1}"#] {
         try text.write(toFile: file().path, atomically: false, encoding: .utf8)
         #expect(file().load().objection == "the file is invalid", "\(text)")
+        let log = LogCapture()
+        #expect(PeersFileStore(file: file(), logger: log.logger).recall() == ClusterMemory())
+        #expect(log.text.contains("saved peers ignored file=\(file().path) | the file is invalid"))
       }
       try String(repeating: " ", count: 3 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
       #expect(file().load().objection == "\(file().path) is larger than 2097152 bytes")

@@ -18,17 +18,26 @@ final class PeersFileStore: Sendable {
     self.logger = logger
   }
 
+  /// Reads the memory at the start, and logs if all of it is lost.
+  func recall() -> ClusterMemory {
+    let content: PeersFile.Content = file.load()
+    if let reason = content.objection, content.memory == ClusterMemory(), !Task.isCancelled { logIgnored(reason) }
+    return content.memory
+  }
+
   /// Reads the file, and logs whether its addresses are used.
   func read() -> PeersFile.Content {
     let content: PeersFile.Content = file.load()
     if Task.isCancelled { return content }
     if let reason = content.objection {
-      log("saved peers ignored file=\(file.path) | \(reason)")
+      logIgnored(reason)
     } else if !content.seeds.isEmpty {
       log("dialing saved peers file=\(file.path) count=\(content.seeds.count) | the entries have brought no member")
     }
     return content
   }
+
+  private func logIgnored(_ reason: String) { log("saved peers ignored file=\(file.path) | \(reason)") }
 
   private func log(_ message: String) {
     let isNew = lastMessage.withLock { last in

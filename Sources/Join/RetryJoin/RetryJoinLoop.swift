@@ -47,7 +47,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
 
   /// Serves until the service's requests end or the task is cancelled. Returns an error if the loop gives up for good.
   func run() async -> RetryJoinExhausted? {
-    if let peersFile { handle(.remembered(await BlockingExecutor.run { peersFile.file.load().memory })) }
+    if let peersFile { handle(.remembered(await BlockingExecutor.run { peersFile.recall() })) }
     await withDiscardingTaskGroup { group in
       group.addTask { await self.followMembers() }
       group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile] in await peersFile?.run() }
