@@ -5,23 +5,31 @@ import Testing
 struct StoryTests {
   /// Each seed has failed without the rules beside it.
   private static let seeds: [UInt64] = [
-    0,  // The newcomer asks. A Dkron must have finished its start.
-    1,  // A member must list the program. No name is live at two addresses.
-    9,  // A restart with other entries moves a node. A name that answers elsewhere proves nothing.
-    18,  // Other products are refused.
-    25,  // A server without a past asks for itself.
-    29,  // A reload forgets the members that have gone.
-    31,  // Strangers are remembered.
-    46,  // A merge on request has a warning.
-    58,  // No silent server is handed on.
-    77,  // Servers without `expect` are a cluster.
-    130,  // A reload drops the waiting seeds of a removed entry.
-    232,  // A node waits until its listed servers have failed.
-    281,  // A new node chooses neither of two clusters.
-    282, 1923, 6997,  // Servers without a vote count as workers.
-    409,  // The workers of strangers are remembered.
-    618,  // New servers wait while the old cluster is read.
-    5393,  // A worker leads no strangers to its former servers.
+    9,  // A restart with other entries moves a node.
+    25,  // Other products are refused. A server without a past asks for itself.
+    29,  // The newcomer asks. A reload forgets the members that have gone.
+    46,  // A merge on request has a warning. A member must list the program.
+    214,  // Servers are recognized by their names.
+    282,  // Servers without a vote count as workers.
+    409,  // Strangers are remembered, also their workers. A name that answers elsewhere proves nothing.
+    804,  // A namesake does not hide its cluster.
+    1014,  // A node waits until its listed servers have failed.
+    1374,  // New servers read all seeds before they meet.
+    1394,  // New servers without `expect` that have just met are no cluster.
+    1414,  // A seed that lists all own servers is no stranger.
+    1614,  // A restarted node prefers its own cluster, and waits for probes.
+    2174,  // Replaced servers are forgotten.
+    2234,  // A better seed is joined first.
+    2284,  // A reload drops the waiting seeds of a removed entry. No name is live at two addresses.
+    2304,  // One familiar server does not make a cluster familiar.
+    2354,  // A new node chooses neither of two clusters.
+    2404,  // No silent server is handed on. New servers wait while the old cluster is read.
+    2504,  // Servers without `expect` are a cluster. A name that both clusters have proves nothing.
+    3674,  // A worker carries no server into a running cluster.
+    3684,  // A former worker leads nobody into its new cluster.
+    3894,  // A worker leads no strangers to its former servers.
+    4764,  // Remembered members are dialed. A Dkron must have finished its start.
+    4824,  // A server that was split off stays away.
     7450,  // A node moves to strangers only if its entries find nothing else.
   ]
 
@@ -33,7 +41,7 @@ struct StoryTests {
 
   @Test("A seed gives the same story each time")
   func repeatable() {
-    let lines = Story.run(seed: 1).lines
-    #expect(lines == Story.run(seed: 1).lines && lines != Story.run(seed: 2).lines)
+    let lines = Story.run(seed: 25).lines
+    #expect(lines == Story.run(seed: 25).lines && lines != Story.run(seed: 4764).lines)
   }
 }

@@ -51,6 +51,7 @@ struct DownSeeds: Sendable {
   private struct Record: Sendable {
     let seed: Seed
     let origins: [SeedOrigin]
+    let hasTimedOut: Bool
   }
 
   /// The most seeds. Further ones wait for the next attempt.
@@ -69,12 +70,15 @@ struct DownSeeds: Sendable {
 
   var isEmpty: Bool { waiting.isEmpty && probing.isEmpty }
 
+  /// The running probes that should end in a moment, since their machines have answered the dial.
+  var expected: [HostPort] { probing.filter { !$0.value.hasTimedOut }.map(\.key) }
+
   /// Adds a seed whose dial has failed, unless it belongs to another cluster.
   mutating func add(_ outcome: SeedOutcome, from origins: [SeedOrigin]) {
     switch outcome.result {
     case .refused, .timedOut, .failed:
       guard added.count < Self.limit, added.insert(outcome.seed.endpoint).inserted else { return }
-      waiting.append(Record(seed: outcome.seed, origins: origins))
+      waiting.append(Record(seed: outcome.seed, origins: origins, hasTimedOut: outcome.result == .timedOut))
     case .joined, .notNeeded, .thisNode, .otherCluster: break
     }
   }

@@ -6,6 +6,9 @@ extension RetryJoinStateMachine {
   /// The time in which even a single worker suspects all servers that have died.
   private static var detectionTime: Duration { .seconds(120) }
 
+  /// These seeds count as unread. Otherwise, the nearest cluster would win.
+  private var expectedProbes: [HostPort] { downSeeds?.expected ?? [] }
+
   /// Returns the terms for a seed that is being dialed.
   package func terms(for seed: Seed, at now: Instant) -> JoinTerms {
     let record: HeldSeeds<Instant>.Record? = held[seed]
@@ -21,7 +24,7 @@ extension RetryJoinStateMachine {
     }
     guard terms.source != .command else { return terms }
     terms.mayPostpone = seeds.mayPostpone(seed)
-    (terms.openSeeds, terms.candidates) = (seeds.openSample, seeds.candidates)
+    (terms.openSeeds, terms.candidates) = (seeds.openSample + expectedProbes, seeds.candidates)
     terms.awaited = held.waiting.filter { $0.seed.endpoint != seed.endpoint }
       .compactMap { other in other.wait?.verdict.rank.map { (seed: other.seed.endpoint, rank: $0) } }
       .filter(\.rank.isEstablished).max { $0.rank < $1.rank }
@@ -42,7 +45,7 @@ extension RetryJoinStateMachine {
       return (postponedAt, timers[.patience]) = (nil, nil)
     }
     timers[.patience] = now < end ? end : nil
-    guard now >= end || !expectsSeeds && !seeds.isDialing else { return }
+    guard now >= end || !expectsSeeds && !seeds.isDialing && expectedProbes.isEmpty else { return }
     let next: [Seed] = seeds.releasePostponedSeeds()
     if !next.isEmpty { send(.dial(next)) }
   }

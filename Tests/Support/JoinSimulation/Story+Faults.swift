@@ -96,7 +96,7 @@ extension Story {
     if world.referee.listed(by: host).count < count { world.referee.fail("2: \(host.label) lacks its members") }
   }
 
-  private func restart(_ hosts: [Host], moves: Bool) {
+  func restart(_ hosts: [Host], moves: Bool) {
     let dropsExpect: Bool = world.chance(0.3)
     for host in hosts { world.stop(host, withAgent: moves || world.chance(0.5)) }
     for host in hosts {
@@ -120,7 +120,7 @@ extension Story {
     (world.referee.isOrderly, world.referee.mayHaveStrangers) = (false, true)
   }
 
-  private func destroy(_ host: Host) {
+  func destroy(_ host: Host) {
     world.stop(host, withAgent: true)
     host.isDestroyed = true
   }

@@ -34,6 +34,7 @@ package final class Story {
   let kind: Kind
   let size: Int
   let homes: Range<Int>
+  private let plot: Plot?
   private let hasEqualNames: Bool
   private var lastNumber: Int = 0
 
@@ -46,11 +47,13 @@ package final class Story {
 
   private init(seed: UInt64) {
     world = World(seed: seed)
-    kind = world.chance(0.5) ? .dkron : Kind.allCases.randomElement(using: &world.random) ?? .dkron
-    size = kind.hasServers && world.chance(0.3) ? 1 : 3
-    homes = 0..<(kind.hasServers && world.chance(0.6) ? 2 : 1)
-    hasEqualNames = homes.count > 1 && world.chance(0.25)
-    let (findsWorkers, findsStopped): (Bool, Bool) = (!kind.hasServers || world.chance(0.4), world.chance(0.6))
+    plot = Plot(seed: seed)
+    kind = plot != nil || world.chance(0.5) ? .dkron : Kind.allCases.randomElement(using: &world.random) ?? .dkron
+    size = plot?.servers ?? (kind.hasServers && world.chance(0.3) ? 1 : 3)
+    homes = 0..<(plot?.clusters ?? (kind.hasServers && world.chance(0.6) ? 2 : 1))
+    hasEqualNames = plot.map { $0 == .namesakesMove } ?? (homes.count > 1 && world.chance(0.25))
+    let findsWorkers: Bool = plot == nil && (!kind.hasServers || world.chance(0.4))
+    let findsStopped: Bool = world.chance(0.6)
     world.entries = homes.map {
       World.Entry(identity: "first", homes: [$0], findsWorkers: findsWorkers, findsStopped: findsStopped)
     }
@@ -67,6 +70,7 @@ package final class Story {
     awaitHealing(within: 40)
     world.run(for: .seconds(11))
     world.referee.mayHaveStrangers = homes.count > 1
+    if let plot { return play(plot) }
     if homes.count > 1, world.chance(0.7) {
       changeEntries(of: 0, to: world.chance(0.7) ? [0, 1] : [1])
       world.run(for: .seconds(18))
@@ -142,7 +146,7 @@ package final class Story {
     world.run(for: .seconds(8))
   }
 
-  private func awaitHealing(within seconds: Int) {
+  func awaitHealing(within seconds: Int) {
     for _ in 0..<seconds where world.referee.ending == nil && gap != nil { world.run(for: .seconds(1)) }
     if let gap { world.referee.fail("2: after \(seconds) s, \(gap)") }
   }
@@ -158,7 +162,9 @@ package final class Story {
       if Set(hosts.map(\.name)).count < hosts.count { continue }
       // Servers with the names of strangers may be those, at new addresses.
       let isShunned: (Host) -> Bool = { server in hosts.contains { $0.past.strangeNames.contains(server.name) } }
-      if hosts.contains(where: { $0.role == .server && !$0.name.hasPrefix("s") && isShunned($0) }) { continue }
+      if plot == nil, hosts.contains(where: { $0.role == .server && !$0.name.hasPrefix("s") && isShunned($0) }) {
+        continue
+      }
       for host in hosts {
         let listed: [Host] = world.referee.listed(by: host)
         if let other = hosts.first(where: { other in !listed.contains { $0 === other } }) {

@@ -32,6 +32,8 @@ final class Host {
   var saved: (memory: ClusterMemory, entry: String)?
   /// Only hosts of the same zone reach each other.
   var zone: Int = 0
+  /// How much longer a connect to it takes.
+  var lag: Duration = .zero
   var isDestroyed: Bool = false
   var past: Referee.Past = .init()
 
@@ -107,7 +109,7 @@ final class World {
   /// Returns the running host at an address, or the result of a connect and the time that it takes.
   func connect(from host: Host, to endpoint: HostPort) -> (host: Host?, failure: SeedOutcome.Result, time: Duration) {
     guard let other = self.host(at: endpoint), other.zone == host.zone else { return (nil, .timedOut, .seconds(1.5)) }
-    return (isRunning(other) ? other : nil, .refused, seconds(upTo: 0.002))
+    return (isRunning(other) ? other : nil, .refused, other.lag + seconds(upTo: 0.002))
   }
 
   /// Returns what the entry of a host finds now.

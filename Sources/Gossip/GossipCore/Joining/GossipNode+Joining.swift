@@ -106,7 +106,10 @@ extension GossipNode {
     if let record, record.state != .left, join.nameCheck == .pending, !isCurrent(record.address),
       !acceptance.isFormer(record.address)
     {
+      // A namesake in another cluster must not hide that cluster from the memory.
+      if isAccepted, !mayBeOwnCluster(state, for: join) { return }
       joins[id]?.record = record
+      joins[id]?.answers = [:]
       if join.failureDeadline == nil {
         joins[id]?.failureDeadline = now + configuration.timing.failureTimeout(for: state.nodes.count)
       }

@@ -13,33 +13,48 @@ extension GossipNode {
   /// Returns whether a join may announce this node to a seed with this state. If not, the join ends, or pings some
   /// nodes and then reads the seed again.
   mutating func admit(_ state: PushPull, to join: inout JoinProgress) -> Bool {
+    guard let (verdict, seed) = decide(state, for: join) else { return false }
+    (join.seedView, join.warning) = (seed, verdict.warning)
+    return apply(verdict, to: join.id)
+  }
+
+  /// Returns false if the join ends because the seed is a stranger, or must ping some nodes first.
+  mutating func mayBeOwnCluster(_ state: PushPull, for join: JoinProgress) -> Bool {
+    guard let verdict = decide(state, for: join)?.verdict else { return false }
+    guard case .refuse(.twoClusters) = verdict.answer else { return true }
+    return apply(verdict, to: join.id)
+  }
+
+  /// Returns nil if it has begun a roll call.
+  private mutating func decide(_ state: PushPull, for join: JoinProgress) -> (verdict: JoinVerdict, seed: ClusterView)?
+  {
     // Two joins that are each harmless could together unite two clusters.
     var own: ClusterView = view
     for other in joins.values.sorted(by: { $0.id.number < $1.id.number }) {
       if let announced = other.seedView { own.formUnion(announced) }
     }
-    // The name check has dealt with a record of this node at another address.
+    // The name check deals with a record of this node at another address.
     var state: PushPull = state
     state.nodes.removeAll { $0.name == configuration.name && !$0.address.hasSameEndpoint(as: configuration.address) }
     let live: [NodeState] = state.nodes.filter { !$0.state.isDeadOrLeft }
     let senders: [NodeState] = live.filter { live.count == 1 || $0.address.hasSameEndpoint(as: join.seed) }
     let seed: ClusterView = state.view(of: senders.count == 1 ? senders[0].name : nil)
-    let verdict: JoinVerdict
     do {
-      verdict = try JoinDecision.verdict(own: own, seed: seed, terms: join.terms, answers: join.answers)
+      return (try JoinDecision.verdict(own: own, seed: seed, terms: join.terms, answers: join.answers), seed)
     } catch {
       begin(error, for: join.id)
-      return false
+      return nil
     }
-    emit(.joinDecided(join.id, verdict))
-    guard let obstacle = verdict.obstacle else {
-      (join.seedView, join.warning) = (seed, verdict.warning)
-      return true
-    }
+  }
+
+  /// Returns whether the join goes on.
+  private mutating func apply(_ verdict: JoinVerdict, to id: JoinID) -> Bool {
+    emit(.joinDecided(id, verdict))
+    guard let obstacle = verdict.obstacle else { return true }
     if case .duplicateName(_, let moved, _) = obstacle, let peer = peers[moved.name], !peer.state.isDeadOrLeft {
       logConflict(over: peer, claimed: PeerAddress(moved))
     }
-    finishJoin(join.id, obstacle.result())
+    finishJoin(id, obstacle.result())
     return false
   }
 
