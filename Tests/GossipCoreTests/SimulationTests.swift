@@ -90,6 +90,17 @@ struct SimulationTests {
     #expect(simulation.violations == [])
   }
 
+  @Test("No member fails after a partition of three seconds", arguments: [4, 19, 23, 31, 73])
+  func shortPartition(seed: UInt64) async {
+    var simulation = cluster(9, seed: seed)
+    #expect(await simulation.run(atMost: .seconds(30)) { $0.hasConverged })
+    simulation.partition { $0 < 3 ? 0 : 1 }
+    simulation.run(for: .seconds(3))
+    simulation.heal()
+    let hasFailure = await simulation.run(atMost: .seconds(30)) { !$0.hasConverged }
+    #expect(!hasFailure)
+  }
+
   @Test("A killed node can return with its name and new tags before it counts as failed")
   func restart() async {
     var simulation = cluster(8, seed: 41)

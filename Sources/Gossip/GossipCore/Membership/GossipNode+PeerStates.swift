@@ -91,7 +91,14 @@ extension GossipNode {
 
 extension GossipNode {
   /// Handles the message that a node does not answer.
-  mutating func handleSuspect(_ accusation: Accusation) { handle(accusation, claiming: .suspect) }
+  mutating func handleSuspect(_ accusation: Accusation) {
+    handle(accusation, claiming: .suspect)
+    // The accuser may miss the broadcast of the refutation, or may have missed it.
+    guard accusation.node == configuration.name, accusation.from != configuration.name, departure.isRunning,
+      let accuser = peers[accusation.from], !accuser.state.isDeadOrLeft
+    else { return }
+    send([PacketMessage.alive(peers.local.alive).encoded], to: accuser.address, versions: accuser.versions)
+  }
 
   /// Handles the message that a node is dead. A node that sends it about itself has left.
   mutating func handleDead(_ accusation: Accusation) {
@@ -118,7 +125,18 @@ extension GossipNode {
       counters.suspicions += 1
       suspicions[name] = Suspicion(by: accusation.from, size: peers.count, timing: configuration.timing, now: now)
     }
-    if let deadline = suspicions[name]?.deadline { timers.schedule(.suspicion(name), at: deadline) }
+    guard let deadline = suspicions[name]?.deadline else { return }
+    let answerTime: Duration = configuration.timing.probeTimeout
+    let end: GossipInstant = max(deadline, now + answerTime)
+    timers.schedule(.lastCall(name), at: end.advanced(by: .zero - answerTime))
+    timers.schedule(.suspicion(name), at: end)
+  }
+
+  /// Gives a suspect a last chance. A short partition can have swallowed all broadcasts about it.
+  mutating func callSuspect(_ name: String) {
+    guard let peer = peers[name] else { return }
+    let accusation = Accusation(incarnation: peer.incarnation, node: name, from: configuration.name)
+    send([PacketMessage.suspect(accusation).encoded], to: peer.address, versions: peer.versions)
   }
 
   /// Declares a suspect dead after it has not refuted in time.
@@ -128,7 +146,9 @@ extension GossipNode {
   }
 
   private mutating func clearSuspicion(of name: String) {
-    if suspicions.removeValue(forKey: name) != nil { timers.cancel(.suspicion(name)) }
+    guard suspicions.removeValue(forKey: name) != nil else { return }
+    timers.cancel(.lastCall(name))
+    timers.cancel(.suspicion(name))
   }
 
   /// Refutes a message about this node: broadcasts that it is alive, with a higher incarnation.

@@ -130,6 +130,7 @@ package struct GossipNode: Sendable {
       case .reconnect: reconnect()
       case .probeTimeout: probeIndirectly()
       case .probeEnd: endProbe()
+      case .lastCall(let name): callSuspect(name)
       case .suspicion(let name): endSuspicion(of: name)
       case .doubt(let name): challenge(name)
       case .relayedProbe(let sequence): endRelayedProbe(sequence)

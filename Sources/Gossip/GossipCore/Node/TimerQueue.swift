@@ -18,6 +18,8 @@ enum GossipTimer: Sendable, Hashable {
   case probeTimeout
   /// End the probe.
   case probeEnd
+  /// Tell a suspect directly that its time is about to end.
+  case lastCall(String)
   /// Declare a suspect dead, because it has not refuted in time.
   case suspicion(String)
   /// Ask a member to announce that it runs, because other members may list it as leaving.
