@@ -153,6 +153,17 @@ struct MembershipRuleTests {
     #expect(test.sentMessages.contains(.alive(test.node.peers.local.alive)))
   }
 
+  @Test("A packet with many accusations gets one direct answer, and only for a member", arguments: ["n2", "n9"])
+  func directAnswer(accuser: String) {
+    var test = TestNode()
+    test.addMembers(2)
+    test.advance(by: .milliseconds(900))
+    let before = test.node.statistics.packetsSent
+    let accusation = PacketMessage.suspect(Accusation(incarnation: 0, node: "local", from: accuser))
+    test.receive(accusation, accusation, accusation)
+    #expect(test.node.statistics.packetsSent - before == (accuser == "n2" ? 1 : 0))
+  }
+
   @Test("Three refutations within five minutes are logged as frequent, rarer ones are not")
   func frequentRefutations() {
     for (pause, isLogged) in [(Duration.seconds(149), true), (.seconds(151), false)] {

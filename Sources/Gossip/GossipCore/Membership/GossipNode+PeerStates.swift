@@ -91,12 +91,13 @@ extension GossipNode {
 
 extension GossipNode {
   /// Handles the message that a node does not answer.
-  mutating func handleSuspect(_ accusation: Accusation) {
-    handle(accusation, claiming: .suspect)
-    // The accuser may miss the broadcast of the refutation, or may have missed it.
-    guard accusation.node == configuration.name, accusation.from != configuration.name, departure.isRunning,
-      let accuser = peers[accusation.from], !accuser.state.isDeadOrLeft
-    else { return }
+  mutating func handleSuspect(_ accusation: Accusation) { handle(accusation, claiming: .suspect) }
+
+  /// Tells a member that suspects this node that it runs. That member may miss the broadcast of the refutation.
+  mutating func answerAccuser(_ name: String) {
+    guard name != configuration.name, departure.isRunning, let accuser = peers[name], !accuser.state.isDeadOrLeft else {
+      return
+    }
     send([PacketMessage.alive(peers.local.alive).encoded], to: accuser.address, versions: accuser.versions)
   }
 

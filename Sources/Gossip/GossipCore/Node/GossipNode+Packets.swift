@@ -19,6 +19,10 @@ extension GossipNode {
       case .user(let message): handleSerfMessage(message)
       }
     }
+    // One answer for each packet, however many accusations it has. A last call is the first message of its packet.
+    for case .suspect(let accusation) in packet.messages where accusation.node == configuration.name {
+      return answerAccuser(accusation.from)
+    }
   }
 
   /// Sends messages in one packet. If the receiver is a member, broadcasts fill the rest of the packet.
