@@ -32,10 +32,10 @@ FORMING_LIMIT = 60
 FAILURE_LIMIT = 60
 HEALING_LIMIT = 300
 
-NEW_SERVERS = Target(must=10, goal=3)
-LATER_SERVERS = Target(must=15, goal=5)
-PARTITION_OF_MEMBERS = Target(must=1.0, goal=0.25, is_ratio=True)
-PARTITION_WITH_SIDECARS = Target(must=1.0, goal=0.25, is_ratio=True)
+NEW_SERVERS = Target(must=5, goal=1)
+LATER_SERVERS = Target(must=5, goal=1)
+PARTITION_OF_MEMBERS = Target(must=0.7, goal=0.1, is_ratio=True)
+PARTITION_WITH_SIDECARS = Target(must=0.7, goal=0.1, is_ratio=True)
 
 
 def seeing_exactly(members: Sequence[Agent]) -> Callable[[Agent], bool]:

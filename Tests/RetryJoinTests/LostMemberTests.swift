@@ -67,19 +67,28 @@ struct LostMemberTests {
     }
   }
 
-  @Test("The hour after a loss costs about 140 lookups in a cluster of any size", arguments: [10, 1000])
+  @Test("The hour after a loss costs about 220 lookups in a cluster of any size", arguments: [10, 1000])
   func cost(size: Int) {
     let lookups = (0..<size).reduce(0) { $0 + lookupsAfterLoss(others: size - 1, seed: UInt64($1)).count }
-    #expect((115...165).contains(lookups))
+    #expect((190...250).contains(lookups))
   }
 
-  @Test("Twelve nodes take turns, so one of them looks soon after any moment", arguments: [(20, 2), (60, 5)])
+  @Test("Twelve nodes take turns, so one of them looks soon after any moment", arguments: [(20, 1), (120, 6)])
   func turns(moment: Int, meanWait: Int) {
-    let waits = (0..<20).map { cluster in
+    #expect(waits(from: moment).reduce(.zero, +) / 40 < .seconds(meanWait))
+  }
+
+  @Test("In the first minute, no cluster waits five seconds for a lookup", arguments: [25, 45, 58])
+  func firstMinute(moment: Int) {
+    #expect(waits(from: moment).filter { $0 >= .seconds(4.5) } == [])
+  }
+
+  /// Returns the time from a moment after a loss to the next lookup, for each of 40 clusters of twelve.
+  private func waits(from moment: Int) -> [Duration] {
+    (0..<40).map { cluster in
       let times = (0..<12).flatMap { lookupsAfterLoss(others: 11, seed: UInt64(cluster * 12 + $0)) }
       return times.map { $0 - .seconds(moment) }.filter { $0 >= .zero }.min() ?? .seconds(3600)
     }
-    #expect(waits.reduce(.zero, +) / waits.count < .seconds(meanWait))
   }
 
   /// Returns a node whose first check after a loss has found seeds that are down.
@@ -145,15 +154,15 @@ struct LostMemberTests {
     return loop.lookups(in: loop.actions).count
   }
 
-  @Test("A member that flaps causes ten checks, and then one a minute", arguments: [1, 7, 30, 100], [60, 900])
+  @Test("A member that flaps causes twenty checks, and then one a minute", arguments: [1, 7, 30, 100], [60, 900])
   func flapping(period: Int, interval: Int) {
-    #expect((55...72).contains(lookupsWhileFlapping(every: period, others: 2, interval: interval, seed: 1)))
+    #expect((65...82).contains(lookupsWhileFlapping(every: period, others: 2, interval: interval, seed: 1)))
   }
 
   @Test("In a large cluster, about eight nodes take part in each of them")
   func largeCluster() {
     // A tenth of a cluster of 400 nodes.
     let lookups = (0..<40).reduce(0) { $0 + lookupsWhileFlapping(every: 30, others: 400, seed: UInt64($1)) }
-    #expect((5 * 65...11 * 65).contains(lookups * 10))
+    #expect((5 * 75...11 * 75).contains(lookups * 10))
   }
 }

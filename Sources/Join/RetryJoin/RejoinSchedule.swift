@@ -6,9 +6,10 @@ import JoinPrimitives
 /// follow once per rejoin interval. Each node takes part in a check by chance, so that even in a large cluster only
 /// about eight nodes do so.
 ///
-/// When a member is lost, new nodes may replace it. The time after that is divided into rounds, which grow until they
-/// reach the interval. Each node has its check at a random moment of a round, so the cluster looks about eight times in
-/// each. However many members are lost, only a few rounds follow each other closely, and then one per minute.
+/// When a member is lost, new nodes may replace it. The time after that is divided into rounds, which are short for a
+/// minute and then grow until they reach the interval. Each node has its check at a random moment of a round, so the
+/// cluster looks about eight times in each. However many members are lost, only twenty rounds follow each other
+/// closely, and then one per minute.
 struct RejoinSchedule: Sendable {
   /// The rounds after the loss of a member. All times count from the join.
   private struct Loss: Sendable {
@@ -23,8 +24,10 @@ struct RejoinSchedule: Sendable {
   /// The time from a loss to the first round. A member that has left still answers for a moment.
   private static let lossDelay: Duration = .seconds(2)
   private static let shortestRound: Duration = .seconds(5)
+  /// How long after a loss the rounds begin to grow, by half of the further time.
+  private static let steadyTime: Duration = .seconds(60)
   /// The number of rounds that need not keep the pace.
-  private static let lossBurst: Int = 10
+  private static let lossBurst: Int = 20
   /// The least length of further ones.
   private static let lossPace: Duration = .seconds(60)
 
@@ -78,7 +81,7 @@ struct RejoinSchedule: Sendable {
     guard let loss else { return nil }
     let pacedStart: Duration = pacedTime - Self.lossPace * (Self.lossBurst - 1)
     let start: Duration = max(loss.nextRound, age, pacedStart)
-    let usualLength: Duration = max((start - loss.time) / 2, Self.shortestRound)
+    let usualLength: Duration = Self.shortestRound + max((start - loss.time - Self.steadyTime) / 2, .zero)
     guard usualLength < interval else { return nil }
     let length: Duration = start == pacedStart ? max(usualLength, Self.lossPace) : usualLength
     self.loss?.nextRound = start + length
