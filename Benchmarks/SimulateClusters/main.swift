@@ -13,15 +13,17 @@ guard (1...2).contains(numbers.count), numbers.count == CommandLine.arguments.co
 }
 
 let first: UInt64 = numbers.dropFirst().first ?? 0
-var counts: [String: Int] = [:]
+var seeds: [String: [UInt64]] = [:]
 await (first..<(first + numbers[0])).concurrently(limit: sysconf(Int32(_SC_NPROCESSORS_ONLN))) {
   Story.run(seed: $0)
 } receive: { seed, story in
   let isViolation: Bool = if case .violation = story.ending { true } else { false }
-  counts[isViolation ? "violation" : "\(story.ending)", default: 0] += 1
+  seeds[isViolation ? "violation" : "\(story.ending)", default: []].append(seed)
   if isViolation || numbers[0] == 1 {
     print((["seed \(seed): \(story.ending)"] + story.lines).joined(separator: "\n  "))
   }
 }
-for (ending, count) in counts.sorted(by: { $0.value > $1.value }) { print("\(ending): \(count)") }
-exit(counts["violation"] == nil ? 0 : 1)
+for (ending, all) in seeds.sorted(by: { $0.value.count > $1.value.count }) {
+  print("\(ending): \(all.count), such as \(all.sorted().prefix(10).map(String.init).joined(separator: " "))")
+}
+exit(seeds["violation"] == nil ? 0 : 1)

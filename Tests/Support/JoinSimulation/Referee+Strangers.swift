@@ -5,7 +5,7 @@ import JoinPrimitives
 // What a host could know when it meets another cluster, and so must not get wrong.
 extension Referee {
   func checkClusters(_ host: Host, _ seed: Host, _ dial: Dial) {
-    if isMoved(host), seed.past.cluster == nil, host.past.strangeNames.contains(seed.name) {
+    if isMoved(host, dial), seed.past.cluster == nil, host.past.strangeNames.contains(seed.name) {
       // The move begins with a node that has no cluster yet.
       (host.past.servers, host.past.strangers) = ([], [])
     }
@@ -20,21 +20,22 @@ extension Referee {
     let findsOwn: Bool = host.past.found.compactMap(world.host).contains {
       $0 !== host && $0.role == .server && $0.past.cluster == ours
     }
-    if isWarned, !isMoved(host) || findsOwn { return fail("\(join), although it has reported it") }
+    if isWarned, !isMoved(host, dial) || findsOwn { return fail("\(join), although it has reported it") }
     let isPlain: Bool = isUnmistakable(seed, for: host) && max(lastChange, seed.past.lastChange) < dial.start
     if isPlain, dial.terms.source == .memory, dial.terms.name == nil, !host.past.servers.isEmpty {
       return fail("\(join), which no entry finds")
     }
     if servers(of: ours).isEmpty { return visible.isEmpty ? () : assign(host, to: theirs) }
-    if isPlain, !isMoved(host), let witness = witnesses(of: host).first {
+    if isPlain, !isMoved(host, dial), let witness = witnesses(of: host).first {
       fail("\(join), although \(witness.label) answers")
     }
-    if isPlain, isComplete(seed), let server = listed(by: host).first(where: { $0 !== host && $0.role == .server }),
+    if isPlain, !dial.sawFreshProgram, isComplete(seed),
+      let server = listed(by: host).first(where: { $0 !== host && $0.role == .server }),
       server.zone == host.zone && host.role != .server || host.past.servers.contains(server.address.endpoint)
     {
       fail("\(join), although it lists \(server.label)")
     }
-    ending = ending ?? (isMoved(host) ? .movedByEntries : .unknowable)
+    ending = ending ?? (isMoved(host, dial) ? .movedByEntries : .unknowable)
   }
 
   /// Checks that a healthy other cluster is reported as one, unless a restart has moved a worker there.
@@ -45,7 +46,7 @@ extension Referee {
     switch answer {
     case .refuse(.twoClusters):
       let findsOnlyOthers: Bool = host.past.found.allSatisfy(listed(by: seed).map(\.address.endpoint).contains)
-      guard isMoved(host), findsOnlyOthers, host.role != .server, dial.terms.found != nil else { return }
+      guard isMoved(host, dial), findsOnlyOthers, host.role != .server, dial.terms.found != nil else { return }
       fail("2: \(host.label) has restarted with entries that find only \(seed.label), but does not join it")
     case .wait(.duplicateName), .wait(.silentServer), .refuse(.newcomer):
       if !isFresh(host) { fail("1: \(host.label) does not report the stranger \(seed.label)") }
@@ -56,8 +57,9 @@ extension Referee {
   private func isFresh(_ host: Host) -> Bool { world.node(of: host).members.count == 1 }
 
   /// Returns whether a host has just started, and its entry finds none of its other servers.
-  private func isMoved(_ host: Host) -> Bool {
-    isFresh(host) && host.past.found.intersection(host.past.servers).isSubset(of: [host.address.endpoint])
+  private func isMoved(_ host: Host, _ dial: Dial) -> Bool {
+    (isFresh(host) || dial.sawFreshProgram)
+      && host.past.found.intersection(host.past.servers).isSubset(of: [host.address.endpoint])
   }
 
   private func visibleServers(of seed: Host) -> [Host] {

@@ -179,6 +179,11 @@ final class Referee {
     else { return }
     if case .wait = answer { return }
     var terms = JoinTerms(memory: agent.savedMemory)
+    // The file has a new stranger a second later.
+    let recently: Int64 = world.now.offset.components.seconds - 1
+    if dial.terms.memory.strangers.times.contains(where: { $1 >= recently && !terms.memory.strangers.contains($0) }) {
+      return
+    }
     terms.found = dial.terms.found.map { _ in host.past.found }
     terms.candidates = dial.terms.candidates
     let states: [ClusterView] = [host, seed].map { side in

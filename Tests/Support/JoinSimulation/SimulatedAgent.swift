@@ -10,6 +10,8 @@ final class Dial {
   let seed: Seed
   let terms: JoinTerms
   let start: GossipInstant
+  /// Whether the program had met nobody when its sidecar last read it. Another node can join it a moment later.
+  var sawFreshProgram: Bool = false
   /// Nil once it has ended, or was cancelled.
   var completion: ((ExchangeResult) -> Void)?
 

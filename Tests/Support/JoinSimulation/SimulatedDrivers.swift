@@ -157,7 +157,9 @@ final class SimulatedSidecar: SimulatedDriver {
     case .takeTurn:
       turns.append(run)
       if turns.count > 1 { return }
-    case .readProgram: reply = readProgram().map { .program($0) }
+    case .readProgram:
+      reply = readProgram().map { .program($0) }
+      run.dial.sawFreshProgram = world.node(of: agent.host).members.count == 1
     case .readSeed: reply = send(.pushPull(.empty), to: seed).map { .seed($0) }
     case .ping(let nodes):
       let results = nodes.map { world.connect(from: agent.host, to: $0.endpoint) }

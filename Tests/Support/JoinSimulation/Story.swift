@@ -18,6 +18,8 @@ package final class Story {
     case unknowable
     /// New servers could not reach the old ones, and have become a cluster of their own.
     case secondElection
+    /// Parts of one cluster stay apart, because they cannot be told from strangers.
+    case keptApart
     case violation(String)
   }
 
@@ -147,31 +149,46 @@ package final class Story {
   }
 
   func awaitHealing(within seconds: Int) {
-    for _ in 0..<seconds where world.referee.ending == nil && gap != nil { world.run(for: .seconds(1)) }
-    if let gap { world.referee.fail("2: after \(seconds) s, \(gap)") }
+    for _ in 0..<seconds where world.referee.ending == nil && groups.contains(where: { gap(in: $0) != nil }) {
+      world.run(for: .seconds(1))
+    }
+    let gaps: [(text: String, hosts: [Host])] = groups.compactMap { hosts in gap(in: hosts).map { ($0, hosts) } }
+    if let gap = gaps.first(where: { !looksLikeStrangers($0.hosts) }) {
+      world.referee.fail("2: after \(seconds) s, \(gap.text)")
+    }
+    if let gap = gaps.first, world.referee.ending == nil {
+      world.tell(gap.text)
+      world.referee.ending = .keptApart
+    }
   }
 
-  /// Two hosts that belong together, of which one does not list the other; nil if there are none.
-  private var gap: String? {
-    for home in homes {
-      let hosts: [Host] = world.running.filter {
+  /// The hosts that belong together, for each cluster that can still run.
+  private var groups: [[Host]] {
+    homes.map { home in
+      world.running.filter {
         $0.home == home && $0.role != .foreign && $0.past.cluster.map { world.referee.clusters[$0] } ?? home == home
       }
-      guard !kind.hasServers || hosts.contains(where: { $0.role == .server }) else { continue }
-      // A wrong entry has led a node to its namesake.
-      if Set(hosts.map(\.name)).count < hosts.count { continue }
-      // Servers with the names of strangers may be those, at new addresses.
-      let isShunned: (Host) -> Bool = { server in hosts.contains { $0.past.strangeNames.contains(server.name) } }
-      if plot == nil, hosts.contains(where: { $0.role == .server && !$0.name.hasPrefix("s") && isShunned($0) }) {
-        continue
-      }
-      for host in hosts {
-        let listed: [Host] = world.referee.listed(by: host)
-        if let other = hosts.first(where: { other in !listed.contains { $0 === other } }) {
-          return "\(host.label) does not list \(other.label)"
-        }
+    }.filter { !kind.hasServers || $0.contains { $0.role == .server } }
+  }
+
+  /// Describes two hosts of which one does not list the other; nil if there are none.
+  private func gap(in hosts: [Host]) -> String? {
+    for host in hosts {
+      let listed: [Host] = world.referee.listed(by: host)
+      if let other = hosts.first(where: { other in !listed.contains { $0 === other } }) {
+        return "\(host.label) does not list \(other.label)"
       }
     }
     return nil
+  }
+
+  private func looksLikeStrangers(_ hosts: [Host]) -> Bool {
+    // A wrong entry has led a node to its namesake.
+    if Set(hosts.map(\.name)).count < hosts.count { return true }
+    guard plot == nil else { return false }
+    let strangeNames: Set<String> = Set(hosts.flatMap(\.past.strangeNames))
+    // A server that was reported as a stranger may be one: it has the name of one, or has members and no `expect`.
+    let strays: [Host] = hosts.flatMap(world.referee.listed).filter { $0.tags["expect"] == nil }
+    return (hosts + strays).contains { $0.role == .server && !$0.name.hasPrefix("s") && strangeNames.contains($0.name) }
   }
 }
