@@ -30,6 +30,9 @@ struct StoryTests {
     3894,  // A worker leads no strangers to its former servers.
     4764,  // Remembered members are dialed. A Dkron must have finished its start.
     4824,  // A server that was split off stays away.
+    4892,  // The other part of a partition is no stranger to a node that has joined during it.
+    6881,  // Workers without servers are no cluster, and so cause no warning.
+    7001,  // A name check does not hide the second of two clusters.
     7450,  // A node moves to strangers only if its entries find nothing else.
   ]
 

@@ -286,7 +286,8 @@ struct StrangerTests {
     "A join warns if both sides were clusters",
     arguments: [
       (Sides("three and three", members(1...3, [:]), members(11...13, [:])), true),
-      (Sides("three and a server", members(1...3, Tags.worker), members(11...11, Tags.dkron(expect: 1))), true),
+      (Sides("three and a server", members(1...3, [:]), members(11...11, Tags.dkron(expect: 1))), true),
+      (Sides("a first server", members(1...3, Tags.worker), members(11...11, Tags.dkron(expect: 1))), false),
       (Sides("two and three", members(1...2, [:]), members(11...13, [:])), false),
       (Sides("three and two", members(1...3, [:]), members(11...12, [:]) + members(13...13, [:], .dead)), false),
       (Sides("a partition", members(1...3, [:]) + members(11...13, [:], .dead), members(11...13, [:])), false),

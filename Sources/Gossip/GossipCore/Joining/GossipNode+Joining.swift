@@ -106,8 +106,8 @@ extension GossipNode {
     if let record, record.state != .left, join.nameCheck == .pending, !isCurrent(record.address),
       !acceptance.isFormer(record.address)
     {
-      // A namesake in another cluster must not hide that cluster from the memory.
-      if isAccepted, !mayBeOwnCluster(state, for: join) { return }
+      // A namesake in another cluster must not hide that cluster from the loop.
+      guard mayBeOwnCluster(state, for: join) else { return }
       joins[id]?.record = record
       joins[id]?.answers = [:]
       if join.failureDeadline == nil {

@@ -18,11 +18,13 @@ extension GossipNode {
     return apply(verdict, to: join.id)
   }
 
-  /// Returns false if the join ends because the seed is a stranger, or must ping some nodes first.
+  /// Returns false if the join ends because the seed is, or may be, in another cluster, or must ping some nodes first.
   mutating func mayBeOwnCluster(_ state: PushPull, for join: JoinProgress) -> Bool {
     guard let verdict = decide(state, for: join)?.verdict else { return false }
-    guard case .refuse(.twoClusters) = verdict.answer else { return true }
-    return apply(verdict, to: join.id)
+    switch verdict.obstacle {
+    case .twoClusters, .twoCandidates, .unreadSeeds: return apply(verdict, to: join.id)
+    default: return true
+    }
   }
 
   /// Returns nil if it has begun a roll call.

@@ -116,7 +116,12 @@ package struct ClusterView: Sendable {
       + "entries of both"
   }
 
-  private var isCluster: Bool { live.count >= Self.smallestCluster || servers.values.contains(where: \.formCluster) }
+  /// Nodes that lack their servers are only a part of a cluster, however many they are.
+  private var isCluster: Bool {
+    if servers.values.contains(where: \.formCluster) { return true }
+    return live.count >= Self.smallestCluster
+      && (servers.keys.contains(where: isEstablished) || live.values.allSatisfy { RaftGroup(serving: $0) == nil })
+  }
 
   private var summary: String {
     "\(live.count) \(live.count == 1 ? "node" : "nodes"): \(Self.describe(live.values.map(KnownNode.init)))"

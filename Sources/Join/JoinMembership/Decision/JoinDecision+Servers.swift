@@ -112,7 +112,11 @@ extension JoinDecision {
     let isEstablished: Bool = voters.isEmpty || seed.isEstablished(group)
     let newcomer: Relation = .other(.refuse(.newcomer(unknown[0])))
     if bonds.contains(where: { memory.servers.contains($0) || isRunning(group) }) {
-      return isEstablished && !theirs.contains(where: ours.contains)
+      // A node that has joined during a partition has never seen the other part, but that misses its servers.
+      let isOtherPart: Bool =
+        !own.isComplete(group) && !seed.isComplete(group)
+        && bonds.allSatisfy { seed.names.contains($0.name) && seed.live[$0.name] == nil }
+      return isEstablished && !isOtherPart && !theirs.contains(where: ours.contains)
         ? .stranger(own: listed.count > 1 ? listed : ours, seed: theirs) : newcomer
     }
     // A worker brings new servers together, but carries none into a running cluster.
