@@ -34,6 +34,7 @@ struct StoryTests {
     6881,  // Workers without servers are no cluster, and so cause no warning.
     7001,  // A name check does not hide the second of two clusters.
     7450,  // A node moves to strangers only if its entries find nothing else.
+    7596,  // Servers that have dropped `expect` do not replace those beside which they have arrived.
   ]
 
   @Test("Nothing that must always hold is violated", arguments: seeds)

@@ -16,6 +16,10 @@ final class Referee {
     /// The servers of the clusters that its agent has reported as others, and has had time to save.
     var strangers: Set<HostPort> = []
     var strangeNames: Set<String> = []
+    /// The names of all members that it has ever listed.
+    var names: Set<String> = []
+    /// Whether it has reported servers as strangers of whose members it had never heard.
+    var hasMetUnknown: Bool = false
     /// What its last lookup has found.
     var found: Set<HostPort> = []
     /// What its present entry has ever found, and the members since it has that entry.
@@ -60,6 +64,7 @@ final class Referee {
     host.past.lastChange = world.now
     guard world.isRunning(host), !isMergeRequested else { return }
     host.past.wanted.formUnion(world.node(of: host).members.filter(\.isLive).map(\.endpoint))
+    host.past.names.formUnion(world.node(of: host).members.map(\.name))
     let servers: [Host] = listed(by: host).filter { $0.role == .server }
     var found: Set<Int> = Set(servers.compactMap(\.past.cluster))
     if found.count > 1 { return ending = ending ?? .mergedByGossip }
@@ -108,6 +113,7 @@ final class Referee {
       }
       let strangers: [HostPort] = listed(by: seed).filter { $0 === seed || $0.role == .server && $0.zone == host.zone }
         .map(\.address.endpoint)
+      if host.past.names.isDisjoint(with: world.node(of: seed).members.map(\.name)) { host.past.hasMetUnknown = true }
       host.past.strangeNames.formUnion(listed(by: seed).map(\.name))
       if !host.past.strangers.contains(dial.seed.endpoint) { world.tell("\(host.label) refuses \(seed.label)") }
       host.agent?.after(.seconds(seed.role == .server ? 2 : 11)) { [cluster = host.past.cluster] _ in
@@ -216,6 +222,8 @@ final class Referee {
 
   func checkMergeWarning(of host: Host) {
     mergeWarnings += 1
-    if !mayHaveStrangers { fail("6: \(host.label) says that clusters have merged, but there is only one") }
+    if mayHaveStrangers { return }
+    if host.past.hasMetUnknown { return ending = ending ?? .mistakenForMerge }
+    fail("6: \(host.label) says that clusters have merged, but there is only one")
   }
 }

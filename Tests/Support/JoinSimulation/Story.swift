@@ -20,6 +20,8 @@ package final class Story {
     case secondElection
     /// Parts of one cluster stay apart, because they cannot be told from strangers.
     case keptApart
+    /// Such parts have met again, and a node that had only ever known one of them has warned of a merge.
+    case mistakenForMerge
     case violation(String)
   }
 

@@ -108,7 +108,8 @@ package struct ClusterMemory: Sendable, Equatable {
         }
         strangers.remove { node, _ in live.contains(node) }
       }
-      if known.allSatisfy(arrivals.contains), voters.formCluster(isAlone: chosen.isEmpty || firstMeeting != nil) {
+      let needsExpect: Bool = chosen.isEmpty || firstMeeting != nil || !known.isEmpty
+      if known.allSatisfy(arrivals.contains), voters.formCluster(isAlone: needsExpect) {
         servers.remove { node, _ in node.group == group }
         arrivals.remove { node, _ in node.group == group }
       } else if known.isEmpty {
