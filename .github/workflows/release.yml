@@ -35,10 +35,18 @@ jobs:
         run: grep -F "current = \"${GITHUB_REF_NAME#v}\"" Sources/Support/JoinPrimitives/Version.swift
       - name: Build the packages
         run: docker run --rm --volume "$PWD:/dkron" --workdir /dkron swift:6.3-bookworm scripts/package --yes
-      - name: Install the packages
+      - name: Check the libraries that the program needs
+        run: scripts/check-libraries
+      - name: Install the Debian packages
         run: |
           docker run --rm --volume "$PWD/.build-package:/packages" debian:bookworm-slim \
             sh -c 'apt-get update && apt-get install --yes /packages/*.deb && dkron version && dkron-sidecar version'
+      - name: Install the rpm packages
+        run: |
+          for image in almalinux:9 amazonlinux:2023; do
+            docker run --rm --volume "$PWD/.build-package:/packages" "$image" \
+              sh -c 'dnf install --assumeyes /packages/*.rpm && dkron version && dkron-sidecar version'
+          done
       - name: Build the image
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(dpkg --print-architecture)"
