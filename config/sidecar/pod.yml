@@ -1,14 +1,20 @@
-# A Dkron worker with a sidecar. Its `spec` also fits the template of a Deployment or StatefulSet. See docs/sidecar.md.
+# A Dkron worker with a sidecar. Its `spec` also fits the template of a Deployment or StatefulSet.
+# See docs/kubernetes.md.
 apiVersion: v1
 kind: Pod
 metadata:
   name: dkron-worker
 spec:
   automountServiceAccountToken: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 10001
+    runAsGroup: 10001
+    seccompProfile: { type: RuntimeDefault }
   containers:
     - name: dkron
-      image: dkron/dkron
-      args: [agent]
+      image: dkron/dkron:4.1.2
+      args: [agent, --tag=worker=true]
       env:
         - name: DKRON_ENCRYPT
           valueFrom:
@@ -17,6 +23,9 @@ spec:
         - { name: gossip, containerPort: 8946 }
         - { name: gossip-udp, containerPort: 8946, protocol: UDP }
         - { name: grpc, containerPort: 6868 }
+      securityContext:
+        allowPrivilegeEscalation: false
+        capabilities: { drop: [ALL] }
     - name: sidecar
       image: dkron
       imagePullPolicy: IfNotPresent
@@ -36,11 +45,9 @@ spec:
       resources:
         requests: { cpu: 10m, memory: 32Mi }
       securityContext:
-        runAsNonRoot: true
         allowPrivilegeEscalation: false
         capabilities: { drop: [ALL] }
         readOnlyRootFilesystem: true
-        seccompProfile: { type: RuntimeDefault }
       volumeMounts:
         - { name: sidecar-data, mountPath: /var/lib/dkron }
   volumes:
