@@ -2,7 +2,8 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: dkron
+  # Dkron's Helm chart has a service named dkron.
+  name: dkron-join
 spec:
   clusterIP: None
   # A pod is not ready before it has joined, and it finds the others only if they have addresses here.
@@ -17,6 +18,7 @@ metadata:
   name: dkron
 spec:
   replicas: 3
+  # Kubernetes refuses a change of this field. The nodes need no service of this name.
   serviceName: dkron
   podManagementPolicy: Parallel
   selector:
@@ -25,7 +27,7 @@ spec:
     metadata:
       labels: { app: dkron }
     spec:
-      automountServiceAccountToken: false # for provider=k8s, write instead: serviceAccountName: dkron
+      automountServiceAccountToken: false # for provider=k8s, write instead: serviceAccountName: dkron-join
       securityContext:
         runAsNonRoot: true
         fsGroup: 10001
@@ -42,7 +44,7 @@ spec:
           imagePullPolicy: IfNotPresent
           env:
             - name: DKRON_RETRY_JOIN
-              value: dkron # or: provider=k8s namespace=default tag.app=dkron
+              value: dkron-join # or: provider=k8s namespace=default tag.app=dkron
             - name: DKRON_ENCRYPT
               valueFrom:
                 secretKeyRef: { name: dkron, key: encrypt, optional: true }

@@ -1,13 +1,14 @@
 # A service account that may list pods. Only nodes with provider=k8s use it.
+# Dkron's Helm chart has objects of these kinds named dkron.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: dkron
+  name: dkron-join
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: dkron
+  name: dkron-join
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -19,12 +20,11 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: dkron
+  name: dkron-join
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: dkron
+  name: dkron-join
 subjects:
   - kind: ServiceAccount
-    name: dkron
-    namespace: default # the namespace of the pods
+    name: dkron-join

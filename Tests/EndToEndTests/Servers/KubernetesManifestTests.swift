@@ -35,12 +35,15 @@ struct KubernetesManifestTests {
       for document in (try Self.text("rbac.yml") + "---\n" + manifest).split(separator: "\n---\n") {
         objects.append(try await server.apply(document, in: "jobs"))
       }
-      _ = try await server.apply(try Self.text("../sidecar/pod.yml")[...], in: "jobs")
+      try await server.make(
+        "api/v1/namespaces",
+        #"{"metadata":{"name":"strict","labels":{"pod-security.kubernetes.io/enforce":"restricted"}}}"#)
+      _ = try await server.apply(try Self.text("../sidecar/pod.yml")[...], in: "strict")
       let set = try JSONDecoder().decode(StatefulSet.self, from: Data(try #require(objects.last).utf8))
       let labels = String(decoding: try JSONEncoder().encode(set.spec.template.metadata.labels), as: UTF8.self)
       try await server.makePod("dkron-0", in: "jobs", metadata: #""labels":\#(labels)"#, address: "10.0.0.1")
 
-      let token = try await server.makeToken(for: "dkron", in: "jobs")
+      let token = try await server.makeToken(for: "dkron-join", in: "jobs")
       let files = ["/config": try server.kubeconfig(user: "{token: \(token)}")]
       // The server learns of a new role a moment later.
       try await eventually("the pod", seen: { log.text }) {
@@ -53,7 +56,7 @@ struct KubernetesManifestTests {
       try await server.withEndpointController {
         try await eventually("the pod of the service", within: .seconds(180), seen: { log.text }) {
           let service = try await transport.lookUp(
-            "provider=k8s namespace=jobs service=dkron kubeconfig=/config", files: files, log: log)
+            "provider=k8s namespace=jobs service=dkron-join kubeconfig=/config", files: files, log: log)
           try #require(service.report.error == nil)
           return service.seeds.map { "\($0.address) \($0.name ?? "")" } == ["10.0.0.1 jobs/dkron-0"]
         }
