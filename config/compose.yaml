@@ -3,6 +3,7 @@ name: dkron
 
 x-node: &node
   build: ..
+  restart: unless-stopped
   environment:
     DKRON_RETRY_JOIN: one,two,three
     # Docker forwards your requests for the status page from an address of its own.

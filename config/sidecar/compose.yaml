@@ -1,39 +1,80 @@
 # Three Dkron servers without a join setting, each with a sidecar: docker compose -f config/sidecar/compose.yaml up
+# See docs/compose.md.
 name: dkron-sidecar
 
-x-dkron: &dkron
-  image: dkron/dkron
-  command: [agent, --server, --bootstrap-expect=3]
+x-image: &image dkron/dkron
 
-# A sidecar shares the network of its Dkron, so it finds port 8946 there and can look up the names of the services.
+# A container that restarts gets a new network, and those that shared the old one stay there. So an idle container holds
+# the network of each node, as in a Kubernetes pod. Dkron and its sidecar then keep their address through a crash.
+x-network: &network
+  image: *image
+  entrypoint: [tail, -f, /dev/null]
+  stop_signal: SIGKILL
+  restart: unless-stopped
+
+x-dkron: &dkron
+  image: *image
+  restart: unless-stopped
+
 x-sidecar: &sidecar
   build: ../..
+  restart: unless-stopped
   environment:
     DKRON_MEMBERSHIP: sidecar
     DKRON_RETRY_JOIN: one,two,three
     DKRON_REJOIN_INTERVAL: 1m
 
-# Docker gives a container a new network when it restarts, so its sidecar must restart too.
 services:
+  one-network:
+    <<: *network
+    networks: { default: { aliases: [one] } }
+    ports: ["127.0.0.1:8080:8080"]
   one:
     <<: *dkron
-    hostname: one
-    ports: ["127.0.0.1:8080:8080"]
+    command: [agent, --server, --bootstrap-expect=3, --data-dir=/data, --node-name=one]
+    volumes: ["one:/data"]
+    network_mode: service:one-network
+    depends_on: { one-network: { condition: service_started, restart: true } }
   one-sidecar:
     <<: *sidecar
-    network_mode: service:one
-    depends_on: { one: { condition: service_started, restart: true } }
+    volumes: ["one-sidecar:/var/lib/dkron"]
+    network_mode: service:one-network
+    depends_on: { one-network: { condition: service_started, restart: true } }
+
+  two-network:
+    <<: *network
+    networks: { default: { aliases: [two] } }
   two:
     <<: *dkron
-    hostname: two
+    command: [agent, --server, --bootstrap-expect=3, --data-dir=/data, --node-name=two]
+    volumes: ["two:/data"]
+    network_mode: service:two-network
+    depends_on: { two-network: { condition: service_started, restart: true } }
   two-sidecar:
     <<: *sidecar
-    network_mode: service:two
-    depends_on: { two: { condition: service_started, restart: true } }
+    volumes: ["two-sidecar:/var/lib/dkron"]
+    network_mode: service:two-network
+    depends_on: { two-network: { condition: service_started, restart: true } }
+
+  three-network:
+    <<: *network
+    networks: { default: { aliases: [three] } }
   three:
     <<: *dkron
-    hostname: three
+    command: [agent, --server, --bootstrap-expect=3, --data-dir=/data, --node-name=three]
+    volumes: ["three:/data"]
+    network_mode: service:three-network
+    depends_on: { three-network: { condition: service_started, restart: true } }
   three-sidecar:
     <<: *sidecar
-    network_mode: service:three
-    depends_on: { three: { condition: service_started, restart: true } }
+    volumes: ["three-sidecar:/var/lib/dkron"]
+    network_mode: service:three-network
+    depends_on: { three-network: { condition: service_started, restart: true } }
+
+volumes:
+  one:
+  one-sidecar:
+  two:
+  two-sidecar:
+  three:
+  three-sidecar:
