@@ -36,14 +36,17 @@ build_debian_root() {
   printf '%s\n' "$recipe" >"$folder.recipe"
 }
 
-# Creates `image`, the file system of the container image without the program, and `machine`, a system with systemd and
-# the libraries of the Debian package. The tests can then install the package without a network.
+# Creates `image`, the file system of the container image without the program.
+build_debian_image() { build_debian_root image --customize-hook="chroot \"\$1\" sh -ec '$(image_commands)'"; }
+
+# Also creates `machine`, a system with systemd and the libraries of the Debian package. The tests can then install the
+# package without a network.
 build_debian() {
   if [ -z "$(debian_sources)" ]; then
     say "This system has no Debian repository, so the tests of the package and the container image are skipped"
     return
   fi
-  build_debian_root image --customize-hook="chroot \"\$1\" sh -ec '$(image_commands)'" || return
+  build_debian_image || return
   build_debian_root machine \
     --include=systemd-sysv,dbus,iproute2,libexpat1,libssl3,libstdc++6,libyaml-0-2,zlib1g
 }

@@ -1,0 +1,193 @@
+"""What happens to the files in a Kubernetes. The folder `previous` has those of version 0.2.0."""
+
+import json
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+import dkron
+import kubernetes
+from commands import eventually, expect, follow, shell, step
+
+LONGEST_ROLLOUT_PAUSE = 10
+UPGRADE = "installation.md", "Upgrade the files of 0.2.0"
+CHART = "kubernetes.md", "With Dkron's Helm chart"
+
+
+def check_agents() -> None:
+    pods = kubernetes.addresses("pods -l app=dkron")
+    expect(len(pods) == 3, f"the pods are {pods}")
+    for name in pods:
+        rows = [line.split() for line in shell(f"kubectl exec {name} -- dkron members").splitlines()]
+        alive = {row[0]: row[1].removesuffix(":8946") for row in rows if "alive" in row[2:3]}
+        expect(alive == pods, f"{name} lists {alive} instead of {pods}")
+
+
+def named_dkron() -> list[object]:
+    """Returns the content of the objects whose kind and name Dkron's chart uses."""
+    items = kubernetes.objects("service,serviceaccount,role,rolebinding --field-selector metadata.name=dkron")
+    return [item | {"metadata": None} for item in items]
+
+
+def agents() -> None:
+    with step("start", check_agents):
+        follow("installation.md", "Kubernetes")
+    expect(not named_dkron(), "the files use a name of Dkron's chart")
+    with step("rollout", check_agents):
+        shell("kubectl rollout restart statefulset/dkron; kubectl rollout status statefulset/dkron")
+    with step("all pods deleted", check_agents):
+        shell("kubectl delete pods --all")
+    with step("all programs crashed", check_agents):
+        kubernetes.crash("dkron")
+
+
+def agents_upgrade() -> None:
+    with step("start of the old files, without a key", check_agents):
+        shell("kubectl apply -f previous/config/kubernetes/")
+    with step("key added", check_agents):
+        follow("installation.md", "Add a key later")
+    # Only the volumes have this second key.
+    shell("kubectl exec dkron-0 -- dkron keys install $(openssl rand -base64 32)")
+    keys = shell("kubectl exec dkron-0 -- dkron keys list")
+    with step("upgrade", check_agents):
+        follow(*UPGRADE)
+        follow(*UPGRADE, block=2)
+    expect(not named_dkron(), "old objects are left")
+    expect(shell("kubectl exec dkron-0 -- dkron keys list") == keys, "the keys have changed")
+
+
+def admission() -> None:
+    shell("kubectl create namespace jobs")
+    for files in "-k config/sidecar/kubernetes", "-f config/sidecar/pod.yml":
+        shell(f"kubectl apply --dry-run=server --warnings-as-errors {files}")
+
+
+class Cluster:
+    """The Dkron pods of the current namespace, with a job that runs on one worker each second."""
+
+    def __init__(self, count: int, tag: str) -> None:
+        self.count: int = count
+        self.tags: dict[str, str] = {tag: "true:1"}
+        self.runs: dkron.Runs = dkron.Runs(kubernetes.NODE)
+        eventually(self.check)
+        with self.step("first run"):
+            dkron.add_job(self.server(), "tick", 1, self.runs.command, self.tags)
+
+    def server(self) -> str:
+        return next(address for name, address in kubernetes.addresses().items() if "server" in name)
+
+    def check(self) -> None:
+        shell("kubectl wait --for condition=Ready --timeout 0 pods --all")
+        pods = kubernetes.addresses()
+        expect(len(pods) == self.count, f"the pods are {pods}")
+        dkron.check_cluster([name for name in pods if "server" in name], pods)
+        for name in pods:
+            shell(f"kubectl exec {name} -c sidecar -- dkron join-status")
+
+    @contextmanager
+    def step(self, name: str, pause_limit: float = float("inf")) -> Iterator[None]:
+        """After the body, the job must run again, and the cluster must be whole."""
+        start = time.monotonic()
+        with step(name, self.check):
+            yield
+            end = time.monotonic()
+            eventually(lambda: expect(self.runs.since(end), "the job does not run"))
+        pause = self.runs.longest_pause(start)
+        print(f"    longest pause of the job: {pause:.0f} s")
+        expect(pause <= pause_limit, f"the job has paused for more than {pause_limit} s")
+
+    def survive_outages(self) -> None:
+        with self.step("all servers deleted"):
+            shell("kubectl delete pods -l statefulset.kubernetes.io/pod-name")
+        with self.step("all pods deleted"):
+            shell("kubectl delete pods --all")
+        with self.step("all Dkrons crashed"):
+            kubernetes.crash("dkron")
+
+
+def evict(pod: str) -> str:
+    """Does for one pod what `kubectl drain` does, and returns the answer."""
+    request = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
+    return shell(f"kubectl create --raw /api/v1/namespaces/jobs/pods/{pod}/eviction -f - 2>&1 || true", request)
+
+
+def evict_leader(cluster: Cluster) -> None:
+    servers = kubernetes.addresses("pods -l app.kubernetes.io/name=dkron-servers")
+    leader = dkron.get(cluster.server(), "leader")["Name"]
+    follower = next(name for name in servers if name != leader)
+    dkron.add_job(servers[leader], "slow", 20, "sleep 40", cluster.tags)
+
+    def runs() -> dict[str, bool]:
+        return {run["id"]: run["success"] for run in dkron.get(servers[follower], "jobs/slow/executions")}
+
+    eventually(lambda: expect(runs(), "the long run does not start"))
+    first = min(runs())
+    expect("Success" in evict(leader), "no server can be evicted")
+    expect("disruption budget" in evict(follower), "two servers can be evicted at once")
+    eventually(lambda: expect(runs()[first], "the result of the long run is lost"))
+    shell(f"curl -fsS -X DELETE {servers[follower]}:8080/v1/jobs/slow")
+
+
+def with_dkron() -> None:
+    shell("kubectl config set-context --current --namespace jobs")
+    follow("kubernetes.md", "Start Dkron")
+    output = follow("kubernetes.md", "Run a job")
+    expect('"output":"Hello' in output, f"the job has not run: {output}")
+    cluster = Cluster(5, "worker")
+    with cluster.step("rollout", LONGEST_ROLLOUT_PAUSE):
+        follow("kubernetes.md", "Update or restart")
+    with cluster.step("new image", LONGEST_ROLLOUT_PAUSE):
+        shell("""
+            sed -i 's/newTag: 4.1.2/newTag: next/' config/sidecar/kubernetes/kustomization.yaml
+            kubectl apply -k config/sidecar/kubernetes | grep configured
+            kubectl rollout status statefulset/dkron-servers deployment/dkron-workers
+            """)
+    with cluster.step("leader evicted during a long run", LONGEST_ROLLOUT_PAUSE):
+        evict_leader(cluster)
+    cluster.survive_outages()
+    with cluster.step("key changed"):
+        follow("kubernetes.md", "Add or change the key")
+    with cluster.step("removed and applied again"):
+        follow("kubernetes.md", "Remove it")
+        shell("kubectl wait --for delete --timeout 5m pods --all; kubectl apply -k config/sidecar/kubernetes")
+    with cluster.step("pod.yml as the only worker"):
+        follow("kubernetes.md", "Workers of your own")
+        shell("kubectl delete --cascade=foreground deployment/dkron-workers")
+        cluster.count = 4
+
+
+def install_chart() -> None:
+    # The chart's pods run as root. Helm takes dkron/dkron for a folder if there is one.
+    shell("""
+        kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=baseline
+        mkdir dkron; cp -r ../HELM_CHART dkron/dkron
+        echo "{image: {tag: 4.1.2}, envs: {DKRON_ENCRYPT: '$(openssl rand -base64 32)'}}" >values.yaml
+        """)
+    follow(*CHART)
+
+
+def chart() -> None:
+    install_chart()
+    cluster = Cluster(4, "agent")
+    with cluster.step("rollout of the servers", LONGEST_ROLLOUT_PAUSE):
+        shell("kubectl rollout restart statefulset/dkron-server; kubectl rollout status statefulset/dkron-server")
+    cluster.survive_outages()
+    shell("helm4 plugin install config/sidecar/helm")
+    with cluster.step("upgrade with Helm 4"):
+        before = kubernetes.addresses()
+        shell("helm4 upgrade dkron dkron/dkron --values values.yaml --post-renderer dkron-sidecar --wait")
+        expect(kubernetes.addresses() == before, "the two versions of Helm make different pods")
+
+
+def chart_repair() -> None:
+    install_chart()
+    original = named_dkron()
+    shell("kubectl apply -f config/kubernetes/; kubectl delete -f config/kubernetes/")
+    expect(named_dkron() == original, "the files have changed objects of the chart")
+    with step("start of the old files", lambda: shell("kubectl get pod dkron-2")):
+        shell("kubectl apply -f previous/config/kubernetes/")
+    expect(named_dkron() != original, "the old files do no harm")
+    with step("upgrade", check_agents):
+        for block in range(3):
+            follow(*UPGRADE, block=block)
+    expect(named_dkron() == original, f"the chart's objects are {named_dkron()} instead of {original}")
