@@ -9,10 +9,12 @@ resources: [chart.yml]
 patches:
   - path: sidecar.yml
     target: { kind: StatefulSet|Deployment }
-  # The chart's hook runs ./dkron, which the image does not have.
+  # The chart's hook runs ./dkron, which the image does not have. ../kubernetes/servers.yml explains the two calls.
   - target: { kind: StatefulSet }
     patch: |
-      - { op: replace, path: /spec/template/spec/containers/0/lifecycle/preStop/exec/command, value: [dkron, leave] }
+      - op: replace
+        path: /spec/template/spec/containers/0/lifecycle/preStop/exec/command
+        value: [sh, -c, "timeout 5 dkron leave & sleep 2; dkron leave; wait"]
   # A worker has no probe. A rollout must not stop the old one before the new one has joined.
   - target: { kind: Deployment }
     patch: |
