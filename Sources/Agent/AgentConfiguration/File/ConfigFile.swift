@@ -89,6 +89,9 @@ struct ConfigFile {
     return ConfigurationProblem(at: origin, "\(error)", remedy: remedy)
   }
 
+  /// Returns whether both are one file, or copies. The content also shows this across links and separate mounts.
+  func isSame(as other: ConfigFile) -> Bool { path == other.path || bytes == other.bytes }
+
   var isJSON: Bool { path.lowercased().hasSuffix(".json") }
 
   /// Returns the root of the file; nil if the file contains only comments and whitespace. With `uniqueKeys`, all other

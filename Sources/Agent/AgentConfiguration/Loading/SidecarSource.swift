@@ -1,13 +1,44 @@
 import JoinDiscovery
 
 /// Adapts the settings to a sidecar, which shares its machine, and perhaps a file, with another program.
-enum SidecarSource {
-  /// Adds the defaults of a sidecar to the given values. Does nothing for another membership.
-  static func complete(_ given: inout [String: ConfigNode], _ context: inout ConfigurationContext) {
-    guard isSidecar(given, context) else { return }
+struct SidecarSource {
+  /// The settings that a sidecar takes from Dkron's file.
+  static let usedKeys: Set<String> = [Settings.encrypt.key, Settings.bindAddress.key]
+  /// The folder and the port, which two programs cannot share.
+  private static let resourceKeys: [String] = [Settings.dataDirectory.key, Settings.httpAddress.key]
+  private static let entryKeys: Set<String> = [Settings.retryJoin.key, Settings.joinOnce.key]
+  /// The settings that Dkron has too, except for the entries.
+  private static let commonKeys: Set<String> = usedKeys.union(resourceKeys).union([
+    Settings.advertiseAddress.key, Settings.enablePrometheus.key, Settings.logLevel.key, Settings.nodeName.key,
+    Settings.profile.key, Settings.retryInterval.key, Settings.retryMax.key, Settings.serfReconnectTimeout.key,
+    Settings.tags.key,
+  ])
+
+  /// The file that `sidecar-dkron-config` names.
+  private let dkronFile: Result<ConfigFile?, ConfigurationProblem>
+  /// The configuration file, if it is that file too.
+  private let sharedFile: ConfigFile?
+
+  /// Reads Dkron's file. `file` is the configuration file. Returns nil for another membership.
+  init?(_ given: [String: ConfigNode], file: ConfigFile?, _ context: ConfigurationContext) {
+    guard Self.value(of: Settings.membership, in: given, context) == .sidecar else { return nil }
+    dkronFile = Result { () throws(ConfigurationProblem) in try Self.openDkronFile(given, context) }
+    sharedFile = if let file, let other = try? dkronFile.get(), file.isSame(as: other) { file } else { nil }
+  }
+
+  /// Returns whether the configuration file is Dkron's, and has nothing that is meant for the sidecar: neither its only
+  /// entries, nor a setting that Dkron lacks.
+  func isFileOnlyForDkron(hasOtherEntries: Bool) -> Bool {
+    guard let sharedFile, let fields = try? FileSource.fields(of: sharedFile, uniqueKeys: []) else { return false }
+    return fields.filter { !$0.value.isEmpty }.compactMap { Settings.named($0.key)?.key }.allSatisfy {
+      Self.commonKeys.contains($0) || hasOtherEntries && Self.entryKeys.contains($0)
+    }
+  }
+
+  /// Adds the defaults of a sidecar to the given values.
+  func complete(_ given: inout [String: ConfigNode], _ context: inout ConfigurationContext) {
     removeDkronResources(from: &given, &context)
-    let dkron: [String: ConfigNode] =
-      value(of: Settings.sidecarDkronConfig, in: given, context).flatMap { $0 }.map { read($0, given, &context) } ?? [:]
+    let dkron: [String: ConfigNode] = dkronValues(&context)
     let defaults: [String: ConfigNode?] = [
       Settings.encrypt.key: dkron[Settings.encrypt.key],
       Settings.sidecarAddress.key: given[Settings.bindAddress.key] ?? dkron[Settings.bindAddress.key],
@@ -18,10 +49,6 @@ enum SidecarSource {
     }
   }
 
-  private static func isSidecar(_ given: [String: ConfigNode], _ context: ConfigurationContext) -> Bool {
-    value(of: Settings.membership, in: given, context) == .sidecar
-  }
-
   /// Returns nil for an invalid value, which the loader reports later.
   private static func value<Value>(
     of setting: Setting<Value>, in given: [String: ConfigNode], _ context: ConfigurationContext
@@ -30,15 +57,11 @@ enum SidecarSource {
     return (try? setting.untyped.evaluate(given[setting.key], &context))?.value as? Value
   }
 
-  /// Removes the folder and the port that a file with settings of the scheduler names. Dkron needs them itself.
-  /// Does nothing for another membership.
-  static func removeDkronResources(
-    from given: inout [String: ConfigNode], _ context: inout ConfigurationContext
-  ) {
-    guard isSidecar(given, context),
-      given.contains(where: { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile })
-    else { return }
-    for key in [Settings.dataDirectory.key, Settings.httpAddress.key] {
+  /// Removes the folder and the port of a configuration file that is also Dkron's, or has settings of the scheduler.
+  func removeDkronResources(from given: inout [String: ConfigNode], _ context: inout ConfigurationContext) {
+    let hasScheduler: Bool = given.contains { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile }
+    guard sharedFile != nil || hasScheduler else { return }
+    for key in Self.resourceKeys {
       guard let origin = given[key]?.origin, origin.isFile else { continue }
       given[key] = nil
       context.warnings.append(
@@ -46,21 +69,23 @@ enum SidecarSource {
     }
   }
 
-  /// Returns the values of Dkron's file by key. Mistakes in other settings are Dkron's own matter.
-  private static func read(
-    _ path: String, _ given: [String: ConfigNode], _ context: inout ConfigurationContext
-  ) -> [String: ConfigNode] {
+  private static func openDkronFile(
+    _ given: [String: ConfigNode], _ context: ConfigurationContext
+  ) throws(ConfigurationProblem) -> ConfigFile? {
+    guard case let path?? = value(of: Settings.sidecarDkronConfig, in: given, context) else { return nil }
     let origin: SettingOrigin = given[Settings.sidecarDkronConfig.key]?.origin ?? .default
+    let file: ConfigFile? = try ConfigFile.open(path, at: origin, files: context.files)
+    if file != nil || context.skipsReferences { return file }
+    throw ConfigurationProblem(
+      at: origin, "\(FileError(path: path, reason: .notFound))", remedy: "correct \(Settings.sidecarDkronConfig.key)")
+  }
+
+  /// Returns the values of Dkron's file by key. Mistakes in other settings are Dkron's own matter.
+  private func dkronValues(_ context: inout ConfigurationContext) -> [String: ConfigNode] {
     do throws(ConfigurationProblem) {
-      guard let file = try ConfigFile.open(path, at: origin, files: context.files) else {
-        if context.skipsReferences { return [:] }
-        throw ConfigurationProblem(
-          at: origin, "\(FileError(path: path, reason: .notFound))",
-          remedy: "correct \(Settings.sidecarDkronConfig.key)")
-      }
-      let usedKeys: Set<String> = [Settings.encrypt.key, Settings.bindAddress.key]
-      let fields: [ConfigField] = try FileSource.fields(of: file, uniqueKeys: usedKeys) ?? []
-      warnOfRepeatedKey(in: file, &context)
+      guard let file = try dkronFile.get() else { return [:] }
+      let fields: [ConfigField] = try FileSource.fields(of: file, uniqueKeys: Self.usedKeys) ?? []
+      Self.warnOfRepeatedKey(in: file, &context)
       return Dictionary(fields.filter { !$0.value.isEmpty }.map { ($0.key.lowercased(), $0.value) }) { $1 }
     } catch {
       context.problems.append(error)
