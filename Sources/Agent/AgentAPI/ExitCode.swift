@@ -36,6 +36,7 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
       [
         "a temporary problem, for example no network address yet, or a `bind-addr` or `data-dir` in use; try again later",
         "too few [descriptors or threads](limits.md#descriptors-and-threads) to start",
+        "`agent`: a sidecar [has lost its network](sidecar.md#if-the-network-is-lost)",
       ]
     case .configuration: ["an invalid option, key or entry"]
     }

@@ -9,8 +9,8 @@ internal import UnixSignals
 
 /// The agent: this node of the cluster, its status servers, and the signals that stop or reload them.
 package enum Agent {
-  /// Runs until SIGTERM, SIGINT or `dkron leave`. Throws `CommandFailure` if the agent cannot start, or if it gives
-  /// up joining and `retry-exhausted` is `exit`.
+  /// Runs until SIGTERM, SIGINT or `dkron leave`. Throws `CommandFailure` if the agent cannot start, if it gives up
+  /// joining and `retry-exhausted` is `exit`, or if it is a sidecar that has lost its network.
   ///
   /// - Parameters:
   ///   - threshold: the minimum level of `logger`. A reload can change it.
@@ -59,6 +59,13 @@ package enum Agent {
         service: LeaveRequestService(requests: node.leaveRequests.stream, onRequest: expectExit),
         successTerminationBehavior: .gracefullyShutdownGroup, serviceName: "leave"),
     ]
+    if configuration.isSidecar {
+      let network = NetworkLossService(node: node, firstEvent: await .current(for: configuration)) {
+        watchdog.expectExit(within: stopTime, after: $0)
+      }
+      services.append(
+        .init(service: network, failureTerminationBehavior: .gracefullyShutdownGroup, serviceName: "network"))
+    }
     if let systemd {
       services.insert(.init(service: SystemdService(notifier: systemd, node: node), serviceName: "systemd"), at: 0)
     }

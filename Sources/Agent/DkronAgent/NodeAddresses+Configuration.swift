@@ -16,9 +16,13 @@ extension NodeAddresses {
   /// Returns the port for seeds without one: `join-port`, or the port of `bind-addr` or `sidecar-addr`. Nil if none is
   /// set.
   package static func joinPort(in configuration: AgentConfiguration) -> UInt16? {
+    configuration[Settings.joinPort] ?? gossipPort(in: configuration)
+  }
+
+  /// Returns the port of `bind-addr`, or for a sidecar of `sidecar-addr`. Nil if it has none.
+  static func gossipPort(in configuration: AgentConfiguration) -> UInt16? {
     let address: String? = configuration[configuration.isSidecar ? Settings.sidecarAddress : Settings.bindAddress]
-    return configuration[Settings.joinPort]
-      ?? address.flatMap { AddressTemplate.port(in: $0) ?? (try? ListenAddress(parsing: $0))?.port }
+    return address.flatMap { AddressTemplate.port(in: $0) ?? (try? ListenAddress(parsing: $0))?.port }
   }
 
   /// Throws if a setting makes this node advertise a loopback address, and an entry is the address of another machine.

@@ -37,6 +37,15 @@ extension Doctor {
       members ?? [Member(name: name, address: .loopbackV4, port: 0, tags: configuration.tags)], of: name)
   }
 
+  /// Reports a sidecar that has neither an interface nor its program. This comes first, since it causes the rest.
+  mutating func checkNetwork(_ configuration: AgentConfiguration, _ examiner: SeedExaminer, seeds: [Seed]) async {
+    let needsInterface: Bool = seeds.isEmpty || seeds.contains { !$0.address.isLoopback }
+    guard configuration.isSidecar, examiner.programNode == nil, needsInterface,
+      await NetworkLoss.Event.current(for: configuration) == .nothingFound
+    else { return }
+    diagnosis.problems.insert(Diagnosis.Problem(kind: "no_network", message: NetworkLoss.message), at: 0)
+  }
+
   /// Finds the address that this node or the sidecar's program advertises, and checks it.
   mutating func checkAddress(
     _ configuration: AgentConfiguration, _ examiner: SeedExaminer, entries: [JoinEntry], seeds: [Seed],

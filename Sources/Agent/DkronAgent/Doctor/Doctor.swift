@@ -54,6 +54,7 @@ package struct Doctor {
 
     let usualPort: UInt16 = configuration[Settings.membership] == .serf ? Self.serfPort : NodeAddresses.defaultPort
     let (lookups, seeds) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
+    await checkNetwork(configuration, examiner, seeds: seeds)
     var examination: Examination?
     if examiner.hasKeys {
       let file = PeersFile(in: dataDirectory, environment) { configuration }
