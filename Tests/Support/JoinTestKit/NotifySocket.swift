@@ -39,6 +39,9 @@ package final class NotifySocket: Sendable {
 
   deinit { shutdown(descriptor, Int32(SHUT_RDWR)) }
 
+  /// The messages that `messages(until:)` has not removed.
+  package var unreadMessages: [String] { messages.current }
+
   /// Waits for the first message that contains `text`, and removes it and the messages before it. Returns them.
   @discardableResult
   package func messages(until text: String) async throws -> [String] {
