@@ -162,11 +162,11 @@ struct Moto: Sendable {
 
 /// Runs a moto server for as long as `body` runs. It accepts any signature for the first `setupCalls` calls.
 func withMoto<Result: Sendable>(setupCalls: Int, _ body: (Moto) async throws -> Result) async throws -> Result {
-  let port = try FreePort.find()
-  let arguments = ["-m", "moto.server", "-H", "127.0.0.1", "-p", "\(port)"]
+  let arguments = ["-m", "moto.server", "-H", "127.0.0.1", "-p", "0"]
   let environment = ["INITIAL_NO_AUTH_ACTION_COUNT": "\(setupCalls)", "PYTHONUNBUFFERED": "1"]
   return try await withProcess(Moto.python, arguments, environment: environment) { process in
-    try await process.waitForLine(containing: "Running on")
+    let line = try await process.waitForLine(containing: "Running on")
+    let port = try #require(line.firstMatch(of: /127\.0\.0\.1:(\d+)/)).1
     return try await AsyncHTTPTransport.with(environment: [:]) { transport in
       try await body(Moto(url: "http://127.0.0.1:\(port)/", transport: transport))
     }
