@@ -35,44 +35,20 @@ struct SidecarTests {
     #expect(!configuration.warnings.contains { $0.contains("runs no jobs") })
   }
 
-  /// Returns a machine whose default file is Dkron's, although it has no setting of the scheduler.
-  private func container(adding lines: String, at path: String = "/etc/dkron/dkron.yml") -> TestMachine {
-    let text = "encrypt: \(Self.key)\nbind-addr: ':9000'\ndata-dir: theirs\nhttp-addr: ':8080'\nretry-max: 3\n\(lines)"
+  @Test(
+    "A configuration file that is also Dkron's, under any path, gives everything but the port and the folder",
+    arguments: ["/etc/dkron/dkron.yml", "/mount/..data/dkron.yml"], [nil, "/etc/dkron/dkron.yml"])
+  func sharedFile(path: String, configFile: String?) throws {
+    let text = "encrypt: \(Self.key)\nbind-addr: ':9000'\ndata-dir: theirs\nhttp-addr: ':8080'\nretry-join: [10.0.0.9]"
     var machine = TestMachine(files: ["/etc/dkron/dkron.yml": text])
     machine.files[path] = text
+    machine.configFile = configFile
     machine.environment = ["DKRON_MEMBERSHIP": "sidecar", "DKRON_SIDECAR_DKRON_CONFIG": path]
-    return machine
-  }
-
-  private func expectOwnResources(on machine: TestMachine, retryMax: Int) throws {
     let configuration = try machine.load()
     #expect(configuration[Settings.encrypt]?.reveal() == Self.key && configuration[Settings.sidecarAddress] == ":9000")
     #expect(configuration[Settings.httpAddress] == ":8947" && configuration[Settings.dataDirectory] == "dkron.data")
     #expect(try machine.loadDataDirectory() == "dkron.data")
-    #expect(configuration[Settings.retryMax] == retryMax)
-  }
-
-  @Test(
-    "Only the key and the address count if Dkron's file is the default file, under any path",
-    arguments: ["/etc/dkron/dkron.yml", "/mount/..data/dkron.yml"],
-    ["", "retry-join: [10.0.0.9]", "server: true\nserver: true", "log-levle: debug", "profile: none\ntag: [a=b]"])
-  func defaultFile(path: String, lines: String) throws {
-    var machine = container(adding: lines, at: path)
-    machine.environment["DKRON_RETRY_JOIN"] = "10.0.0.1"
-    try expectOwnResources(on: machine, retryMax: 0)
-  }
-
-  @Test(
-    "A file that is meant for both gives the sidecar everything but the port and the folder",
-    arguments: [
-      ("retry-join: [10.0.0.9]", nil), ("join: [10.0.0.9]", nil), ("rejoin-interval: 1m", nil),
-      ("membership: sidecar", nil), ("", "/etc/dkron/dkron.yml"),
-    ] as [(String, String?)])
-  func sharedFile(lines: String, configFile: String?) throws {
-    var machine = container(adding: lines)
-    machine.configFile = configFile
-    try expectOwnResources(on: machine, retryMax: 3)
-    #expect(try machine.load().entries.count == (lines.contains("10.0.0.9") ? 1 : 0))
+    #expect(configuration.entries.count == 1)
   }
 
   @Test("Commands find the sidecar's folder although they may not read Dkron's file", arguments: ["", "mine"])

@@ -14,14 +14,14 @@ extension ProgramTests {
           try FileManager.default.createSymbolicLink(atPath: "\(program.folder)/config", withDestinationPath: "mount")
           try await program.start(["agent"], on: network["pod"], variables: variables) { sidecar in
             #expect(try await sidecar.waitForLine(containing: "HTTP server started").contains(":8947"))
-            try program.write("http-addr: ':8081'\ndata-dir: moved\nretry-max: 1\n", to: "mount/dkron.yml")
+            try program.write("http-addr: ':8081'\ndata-dir: moved\n", to: "mount/dkron.yml")
             sidecar.send(SIGHUP)
             try await sidecar.waitForLine(containing: "reloaded")
             try await eventually("the sidecar is healthy") {
               try await program.run(["health"], on: network["pod"], variables: variables).status == .code(0)
             }
             try await sidecar.stop()
-            #expect(!["http-addr", "data-dir", "retry-max"].contains(where: sidecar.errors.contains))
+            #expect(!sidecar.errors.contains("restart"))
             #expect(!FileManager.default.fileExists(atPath: "\(program.folder)/theirs"))
           }
         }

@@ -29,9 +29,9 @@ package struct ConfigurationLoader: Sendable {
     flags: [FlagValue] = [], configFile: String? = nil
   ) throws(ConfigurationError) -> AgentConfiguration {
     var context = context
-    let (file, fromFile, overriding, sidecar) = Self.read(flags, configFile, &context)
+    let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     var given = (fromFile ?? [:]).merging(overriding) { $1 }
-    sidecar?.complete(&given, &context)
+    SidecarSource(given, file: file, context)?.complete(&given, &context)
 
     var values: [String: SettingValue] = [:]
     for setting in Settings.all {
@@ -61,10 +61,10 @@ package struct ConfigurationLoader: Sendable {
     flags: [FlagValue] = [], configFile: String? = nil
   ) throws(ConfigurationError) -> String {
     var context = context
-    let (_, fromFile, overriding, sidecar) = Self.read(flags, configFile, &context)
+    let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     let setting = Settings.dataDirectory.untyped
     var given: [String: ConfigNode] = (fromFile ?? [:]).merging(overriding) { $1 }
-    sidecar?.removeDkronResources(from: &given, &context)
+    SidecarSource(given, file: file, context)?.removeDkronResources(from: &given, &context)
     let node: ConfigNode? = given[setting.key]
     if node != nil { context.problems = [] }
     var values: [String: SettingValue] = [:]
@@ -84,19 +84,11 @@ package struct ConfigurationLoader: Sendable {
   /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.
   private static func read(
     _ flags: [FlagValue], _ configFile: String?, _ context: inout ConfigurationContext
-  ) -> (file: ConfigFile?, fromFile: [String: ConfigNode]?, overriding: [String: ConfigNode], sidecar: SidecarSource?) {
+  ) -> (file: ConfigFile?, fromFile: [String: ConfigNode]?, overriding: [String: ConfigNode]) {
     let overriding = VariableSource.read(&context).merging(FlagSource.read(flags, &context)) { $1 }
     let hasEntries = overriding[Settings.retryJoin.key] != nil || overriding[Settings.joinOnce.key] != nil
     let file = open(configFile, isOptional: hasEntries, &context)
-    let contextWithoutFile: ConfigurationContext = context
-    var fromFile: [String: ConfigNode]? = file.flatMap { FileSource.read($0, &context) }
-    let sidecar = SidecarSource((fromFile ?? [:]).merging(overriding) { $1 }, file: file, context)
-    if configFile == nil, sidecar?.isFileOnlyForDkron(hasOtherEntries: hasEntries) == true {
-      // Mistakes in the other settings are Dkron's own matter.
-      context = contextWithoutFile
-      fromFile = fromFile?.filter { SidecarSource.usedKeys.contains($0.key) }
-    }
-    return (file, fromFile, overriding, sidecar)
+    return (file, file.flatMap { FileSource.read($0, &context) }, overriding)
   }
 
   /// Opens the configuration file. If `isOptional` is true, a missing file causes only a warning: Dkron's Helm chart

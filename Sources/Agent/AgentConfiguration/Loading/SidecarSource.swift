@@ -3,36 +3,20 @@ import JoinDiscovery
 /// Adapts the settings to a sidecar, which shares its machine, and perhaps a file, with another program.
 struct SidecarSource {
   /// The settings that a sidecar takes from Dkron's file.
-  static let usedKeys: Set<String> = [Settings.encrypt.key, Settings.bindAddress.key]
+  private static let usedKeys: Set<String> = [Settings.encrypt.key, Settings.bindAddress.key]
   /// The folder and the port, which two programs cannot share.
   private static let resourceKeys: [String] = [Settings.dataDirectory.key, Settings.httpAddress.key]
-  private static let entryKeys: Set<String> = [Settings.retryJoin.key, Settings.joinOnce.key]
-  /// The settings that Dkron has too, except for the entries.
-  private static let commonKeys: Set<String> = usedKeys.union(resourceKeys).union([
-    Settings.advertiseAddress.key, Settings.enablePrometheus.key, Settings.logLevel.key, Settings.nodeName.key,
-    Settings.profile.key, Settings.retryInterval.key, Settings.retryMax.key, Settings.serfReconnectTimeout.key,
-    Settings.tags.key,
-  ])
 
   /// The file that `sidecar-dkron-config` names.
   private let dkronFile: Result<ConfigFile?, ConfigurationProblem>
-  /// The configuration file, if it is that file too.
-  private let sharedFile: ConfigFile?
+  /// Whether that is the configuration file too.
+  private let isFileShared: Bool
 
   /// Reads Dkron's file. `file` is the configuration file. Returns nil for another membership.
   init?(_ given: [String: ConfigNode], file: ConfigFile?, _ context: ConfigurationContext) {
     guard Self.value(of: Settings.membership, in: given, context) == .sidecar else { return nil }
     dkronFile = Result { () throws(ConfigurationProblem) in try Self.openDkronFile(given, context) }
-    sharedFile = if let file, let other = try? dkronFile.get(), file.isSame(as: other) { file } else { nil }
-  }
-
-  /// Returns whether the configuration file is Dkron's, and has nothing that is meant for the sidecar: neither its only
-  /// entries, nor a setting that Dkron lacks.
-  func isFileOnlyForDkron(hasOtherEntries: Bool) -> Bool {
-    guard let sharedFile, let fields = try? FileSource.fields(of: sharedFile, uniqueKeys: []) else { return false }
-    return fields.filter { !$0.value.isEmpty }.compactMap { Settings.named($0.key)?.key }.allSatisfy {
-      Self.commonKeys.contains($0) || hasOtherEntries && Self.entryKeys.contains($0)
-    }
+    isFileShared = if let file, let other = try? dkronFile.get() { file.isSame(as: other) } else { false }
   }
 
   /// Adds the defaults of a sidecar to the given values.
@@ -60,7 +44,7 @@ struct SidecarSource {
   /// Removes the folder and the port of a configuration file that is also Dkron's, or has settings of the scheduler.
   func removeDkronResources(from given: inout [String: ConfigNode], _ context: inout ConfigurationContext) {
     let hasScheduler: Bool = given.contains { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile }
-    guard sharedFile != nil || hasScheduler else { return }
+    guard isFileShared || hasScheduler else { return }
     for key in Self.resourceKeys {
       guard let origin = given[key]?.origin, origin.isFile else { continue }
       given[key] = nil
