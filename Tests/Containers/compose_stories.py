@@ -79,7 +79,7 @@ def with_dkron() -> None:
 
     with step("start", check_cluster):
         follow("compose.md", "Start Dkron")
-    dkron.add_job("127.0.0.1", "tick", 1, "true", {})
+    dkron.add_job("127.0.0.1", "tick", "@every 1s", "true", {"server": "true:1"})
     project.survive_restarts(check)
     project.run("down --volumes")
 
@@ -87,9 +87,11 @@ def with_dkron() -> None:
     with step("start of the old file, with a restart policy", check_cluster):
         shell(rf"sed -i 's/^x-.*/&\n  restart: unless-stopped/' {old.file}")
         old.run("up --detach")
-    dkron.add_job("127.0.0.1", "tick", 1, "true", {})
+    dkron.add_job("127.0.0.1", "tick", "@every 1s", "true", {"server": "true:1"})
     with step("a sidecar follows its Dkron into a new network", check):
         shell("podman kill dkron-sidecar-two-1; podman container cleanup dkron-sidecar-two-1")
         old.run("start two")
     with step("upgrade", check):
         follow("compose.md", "Upgrade from 0.2.0")
+        answer = follow("compose.md", "Upgrade from 0.2.0", block=1)
+        expect("success create tick" in answer, f"the answer is {answer}")

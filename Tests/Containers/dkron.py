@@ -15,8 +15,8 @@ def get(server: str, path: str) -> Any:
     return json.loads(shell(f"curl -fsS -m 5 {server}:8080/v1/{path}"))
 
 
-def add_job(server: str, name: str, seconds: int, command: str, tags: dict[str, str]) -> None:
-    job = {"name": name, "schedule": f"@every {seconds}s", "tags": tags}
+def add_job(server: str, name: str, schedule: str, command: str, tags: dict[str, str]) -> None:
+    job = {"name": name, "schedule": schedule, "tags": tags}
     body = json.dumps(job | {"executor": "shell", "executor_config": {"command": command}})
     shell(f"curl -fsS -m 30 --json @- {server}:8080/v1/jobs", body)
 

@@ -51,8 +51,7 @@ def agents_upgrade() -> None:
     keys = shell("kubectl exec dkron-0 -- dkron keys list")
     with step("upgrade", check_agents):
         follow(*UPGRADE)
-        follow(*UPGRADE, block=2)
-    expect(not named_dkron(), "old objects are left")
+        shell("kubectl delete service,serviceaccount,role,rolebinding dkron; kubectl delete pods --all")
     expect(shell("kubectl exec dkron-0 -- dkron keys list") == keys, "the keys have changed")
 
 
@@ -71,7 +70,7 @@ class Cluster:
         self.runs: dkron.Runs = dkron.Runs(kubernetes.NODE)
         eventually(self.check)
         with self.step("first run"):
-            dkron.add_job(self.server(), "tick", 1, self.runs.command, self.tags)
+            dkron.add_job(self.server(), "tick", "@every 1s", self.runs.command, self.tags)
 
     def server(self) -> str:
         return next(address for name, address in kubernetes.addresses().items() if "server" in name)
@@ -115,17 +114,20 @@ def evict_leader(cluster: Cluster) -> None:
     servers = kubernetes.addresses("pods -l app.kubernetes.io/name=dkron-servers")
     leader = dkron.get(cluster.server(), "leader")["Name"]
     follower = next(name for name in servers if name != leader)
-    dkron.add_job(servers[leader], "slow", 20, "sleep 40", cluster.tags)
+    # One run on a worker ends while the leader has a run of its own, and the other outlasts the leader.
+    jobs = {"own": (16, {"server": "true"}), "short": (10, cluster.tags), "long": (45, cluster.tags)}
+    schedule = time.strftime("@at %FT%TZ", time.gmtime(time.time() + 10))
+    for name, (seconds, tags) in jobs.items():
+        dkron.add_job(servers[leader], name, schedule, f"sleep {seconds}", tags)
 
-    def runs() -> dict[str, bool]:
-        return {run["id"]: run["success"] for run in dkron.get(servers[follower], "jobs/slow/executions")}
+    def results(job: str) -> list[bool]:
+        return [run["success"] for run in dkron.get(servers[follower], f"jobs/{job}/executions")]
 
-    eventually(lambda: expect(runs(), "the long run does not start"))
-    first = min(runs())
+    eventually(lambda: expect(all(map(results, jobs)), "the runs do not start"))
     expect("Success" in evict(leader), "no server can be evicted")
     expect("disruption budget" in evict(follower), "two servers can be evicted at once")
-    eventually(lambda: expect(runs()[first], "the result of the long run is lost"))
-    shell(f"curl -fsS -X DELETE {servers[follower]}:8080/v1/jobs/slow")
+    eventually(lambda: expect(all(results("long")), "the result of the long run is lost"))
+    expect(all(results("short") + results("own")), "results are lost while the leader stops")
 
 
 def with_dkron() -> None:
@@ -138,11 +140,11 @@ def with_dkron() -> None:
         follow("kubernetes.md", "Update or restart")
     with cluster.step("new image", LONGEST_ROLLOUT_PAUSE):
         shell("""
-            sed -i 's/newTag: 4.1.2/newTag: next/' config/sidecar/kubernetes/kustomization.yaml
+            sed -i 's/4.1.2/next/' config/sidecar/kubernetes/kustomization.yaml
             kubectl apply -k config/sidecar/kubernetes | grep configured
             kubectl rollout status statefulset/dkron-servers deployment/dkron-workers
             """)
-    with cluster.step("leader evicted during a long run", LONGEST_ROLLOUT_PAUSE):
+    with cluster.step("leader evicted during long runs", LONGEST_ROLLOUT_PAUSE):
         evict_leader(cluster)
     cluster.survive_outages()
     with cluster.step("key changed"):
@@ -161,16 +163,16 @@ def install_chart() -> None:
     shell("""
         kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=baseline
         mkdir dkron; cp -r ../HELM_CHART dkron/dkron
-        echo "{image: {tag: 4.1.2}, envs: {DKRON_ENCRYPT: '$(openssl rand -base64 32)'}}" >values.yaml
         """)
+    follow(*CHART, block=1)
     follow(*CHART)
 
 
 def chart() -> None:
     install_chart()
     cluster = Cluster(4, "agent")
-    with cluster.step("rollout of the servers", LONGEST_ROLLOUT_PAUSE):
-        shell("kubectl rollout restart statefulset/dkron-server; kubectl rollout status statefulset/dkron-server")
+    with cluster.step("rollout", LONGEST_ROLLOUT_PAUSE):
+        shell("kubectl rollout restart statefulset,deployment; kubectl rollout status statefulset,deployment")
     cluster.survive_outages()
     shell("helm4 plugin install config/sidecar/helm")
     with cluster.step("upgrade with Helm 4"):
@@ -188,6 +190,6 @@ def chart_repair() -> None:
         shell("kubectl apply -f previous/config/kubernetes/")
     expect(named_dkron() != original, "the old files do no harm")
     with step("upgrade", check_agents):
-        for block in range(3):
+        for block in range(2):
             follow(*UPGRADE, block=block)
     expect(named_dkron() == original, f"the chart's objects are {named_dkron()} instead of {original}")

@@ -6,6 +6,7 @@ metadata:
   name: dkron-worker
 spec:
   automountServiceAccountToken: false
+  enableServiceLinks: false
   securityContext:
     runAsNonRoot: true
     runAsUser: 10001

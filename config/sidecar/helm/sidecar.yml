@@ -24,7 +24,7 @@ spec:
             - { name: DKRON_REJOIN_INTERVAL, value: 1m }
             - name: DKRON_ENCRYPT
               valueFrom:
-                configMapKeyRef: { name: any, key: DKRON_ENCRYPT, optional: true }
+                configMapKeyRef: { name: CHART_ENVS, key: DKRON_ENCRYPT, optional: true }
           ports:
             - { name: sidecar-http, containerPort: 8947 }
           livenessProbe:
@@ -39,6 +39,6 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           volumeMounts:
             - { name: sidecar-data, mountPath: /var/lib/dkron }
-      # Only root may write to the chart's volume. The entry finds all pods of the release, so a new pod needs no memory.
+      # Only root may write to the chart's volume. The entry finds all pods, so a new pod needs no memory.
       volumes:
         - { name: sidecar-data, emptyDir: {} }

@@ -5,8 +5,8 @@ kind: Kustomization
 # The namespace and the key are not among the resources, so that no `apply` or `delete` can change or remove them.
 namespace: jobs
 images:
-  - { name: sidecar, newName: dkron, newTag: latest } # the image that you have built
-  - { name: dkron/dkron, newTag: 4.1.2 }
+  - { name: sidecar, newName: dkron, newTag: "latest" } # the image that you have built
+  - { name: dkron/dkron, newTag: "4.1.2" }
 
 resources: [servers.yml, workers.yml, rbac.yml]
 patches:

@@ -31,12 +31,19 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 3
             successThreshold: 2
-          # Dkron does not leave on SIGTERM. In the first call, a leader starts no more runs, but stays the leader
-          # until all have ended. The second call does not wait for them, so that a long run cannot hold up other jobs.
+          # Dkron does not leave on SIGTERM. A leader that has left drops the results of all runs until it ends, so it
+          # first waits for those in its own pod. In the first `leave`, it starts no more runs, but stays the leader
+          # until all have ended. The second does not wait for them, so that a long run cannot hold up other jobs.
           lifecycle:
             preStop:
               exec:
-                command: [sh, -c, "timeout 5 dkron leave & sleep 2; dkron leave; wait"]
+                command:
+                  - sh
+                  - -c
+                  - |
+                    ask() { timeout 2 wget -qO- "127.0.0.1:8080/v1/$1"; }
+                    for _ in $(seq 20); do ask isleader && ask busy | grep -q "\"$HOSTNAME\"" || break; sleep 1; done
+                    timeout 5 dkron leave & sleep 2; dkron leave; wait
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -5,7 +5,7 @@ metadata:
   name: dkron-workers
 spec:
   replicas: 2
-  # A worker cannot leave, so the leader sends it runs until its failure is noticed. Only one at a time is in that state.
+  # A worker cannot leave, so the leader sends it runs until its failure is noticed. So they stop one by one.
   minReadySeconds: 15
   strategy:
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
