@@ -1,6 +1,8 @@
 """A Kubernetes of one node. It has no kube-proxy, so only headless services work."""
 
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -107,6 +109,24 @@ def objects(query: str) -> Any:
 
 def addresses(query: str = "pods") -> dict[str, str]:
     return {pod["metadata"]["name"]: pod["status"].get("podIP") for pod in objects(query)}
+
+
+@contextmanager
+def replacing(query: str = "pods") -> Iterator[None]:
+    """Waits after the body until these pods are gone. kubectl's own wait can hang if a new pod has the same name."""
+
+    def identifiers() -> set[str]:
+        return {pod["metadata"]["uid"] for pod in objects(query)}
+
+    old = identifiers()
+    expect(old, f"there are no {query}")
+    yield
+    eventually(lambda: expect(not old & identifiers(), "a pod was not deleted"))
+
+
+def delete(selector: str = "") -> None:
+    with replacing(f"pods {selector}"):
+        shell(f"kubectl delete --wait=false pods {selector or '--all'}")
 
 
 def crash(container: str) -> None:

@@ -36,7 +36,7 @@ def agents() -> None:
     with step("rollout", check_agents):
         shell("kubectl rollout restart statefulset/dkron; kubectl rollout status statefulset/dkron")
     with step("all pods deleted", check_agents):
-        shell("kubectl delete pods --all")
+        kubernetes.delete()
     with step("all programs crashed", check_agents):
         kubernetes.crash("dkron")
 
@@ -44,14 +44,15 @@ def agents() -> None:
 def agents_upgrade() -> None:
     with step("start of the old files, without a key", check_agents):
         shell("kubectl apply -f previous/config/kubernetes/")
-    with step("key added", check_agents):
+    with step("key added", check_agents), kubernetes.replacing():
         follow("installation.md", "Add a key later")
     # Only the volumes have this second key.
     shell("kubectl exec dkron-0 -- dkron keys install $(openssl rand -base64 32)")
     keys = shell("kubectl exec dkron-0 -- dkron keys list")
     with step("upgrade", check_agents):
         follow(*UPGRADE)
-        shell("kubectl delete service,serviceaccount,role,rolebinding dkron; kubectl delete pods --all")
+        shell("kubectl delete service,serviceaccount,role,rolebinding dkron")
+        kubernetes.delete()
     expect(shell("kubectl exec dkron-0 -- dkron keys list") == keys, "the keys have changed")
 
 
@@ -97,9 +98,9 @@ class Cluster:
 
     def survive_outages(self) -> None:
         with self.step("all servers deleted"):
-            shell("kubectl delete pods -l statefulset.kubernetes.io/pod-name")
+            kubernetes.delete("-l statefulset.kubernetes.io/pod-name")
         with self.step("all pods deleted"):
-            shell("kubectl delete pods --all")
+            kubernetes.delete()
         with self.step("all Dkrons crashed"):
             kubernetes.crash("dkron")
 
@@ -147,11 +148,12 @@ def with_dkron() -> None:
     with cluster.step("leader evicted during long runs", LONGEST_ROLLOUT_PAUSE):
         evict_leader(cluster)
     cluster.survive_outages()
-    with cluster.step("key changed"):
+    with cluster.step("key changed"), kubernetes.replacing():
         follow("kubernetes.md", "Add or change the key")
     with cluster.step("removed and applied again"):
-        follow("kubernetes.md", "Remove it")
-        shell("kubectl wait --for delete --timeout 5m pods --all; kubectl apply -k config/sidecar/kubernetes")
+        with kubernetes.replacing():
+            follow("kubernetes.md", "Remove it")
+        shell("kubectl apply -k config/sidecar/kubernetes")
     with cluster.step("pod.yml as the only worker"):
         follow("kubernetes.md", "Workers of your own")
         shell("kubectl delete --cascade=foreground deployment/dkron-workers")
