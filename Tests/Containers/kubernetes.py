@@ -74,6 +74,9 @@ def start_node() -> None:
         path = "/run/opt"
         [plugins."io.containerd.grpc.v1.cri"]
         cni.bin_dir = "{Path("../tools/lib/cni").resolve()}"
+        # Debian's runc. That of conda-forge has a path into the clone built in, which this user may be unable to enter.
+        containerd.runtimes.runc.runtime_type = "io.containerd.runc.v2"
+        containerd.runtimes.runc.options.BinaryName = "{Path("../tools/usr/sbin/runc").resolve()}"
         cni.conf_dir = "/run/networks"
         sandbox_image = "docker.io/library/pause:latest"
         # The root of a user namespace may not use these.

@@ -11,7 +11,7 @@ install_container_tools() {
   # These are only unpacked. Installed, they would start a service, and replace Docker's containerd or BusyBox.
   if [ ! -x "$folder/usr/bin/containerd" ]; then
     as_root apt-get update -q
-    for package in aardvark-dns busybox-static containerd; do
+    for package in aardvark-dns busybox-static runc containerd; do
       (cd "$folder" && apt-get download -qq "$package" && dpkg-deb --extract "$package"_*.deb . && rm "$package"_*.deb)
     done
   fi
