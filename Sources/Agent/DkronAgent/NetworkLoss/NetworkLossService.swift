@@ -21,9 +21,9 @@ struct NetworkLossService: Service {
   }
 
   private func watch() async throws {
-    let clock: ContinuousClock = ContinuousClock()
+    let clock = ContinuousClock()
     let stopwatch: Stopwatch = .start(clock)
-    var loss: NetworkLoss = NetworkLoss()
+    var loss = NetworkLoss()
     _ = loss.handle(firstEvent, now: .zero)
     while (try? await clock.sleep(for: Self.interval)) != nil {
       let isAnswering: Bool = node.state.withLock { $0.membershipError == nil }
@@ -36,7 +36,7 @@ struct NetworkLossService: Service {
         let wait: String = GoDuration.format(NetworkLoss.gracePeriod)
         node.logger.warning("network lost | the sidecar exits unless an interface or the program is back in \(wait)")
       case .exit:
-        let failure: CommandFailure = CommandFailure(.temporary, NetworkLoss.message)
+        let failure = CommandFailure(.temporary, NetworkLoss.message)
         onFailure(failure)
         throw failure
       }
