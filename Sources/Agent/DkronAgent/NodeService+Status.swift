@@ -95,7 +95,7 @@ extension NodeService: StatusSource {
       peers: status?.liveMembers ?? 0, entries: status?.entries.map(JoinStatus.Entry.init) ?? [],
       seeds: status?.seeds ?? "", hint: isMissed ? nil : status?.hint, membershipError: membershipError,
       addressError: node?.addressMonitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [],
-      problems: problems)
+      problems: problems, votes: votes)
   }
 
   /// This node; nil while it has no address.

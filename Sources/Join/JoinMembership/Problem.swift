@@ -5,12 +5,18 @@ package struct Problem: Sendable, Equatable {
   /// The kinds, the most severe first. Their raw values are in metrics and JSON.
   package enum Kind: String, Sendable, CaseIterable {
     case noServers = "no_servers"
+    case noLeader = "no_leader"
+    case bootstrapExpect = "bootstrap_expect"
+    case severalLeaders = "several_leaders"
+    case membersLost = "members_lost"
     case unreachable
     case notListening = "not_listening"
     case programStarting = "program_starting"
     case otherCluster = "other_cluster"
     case nameConflict = "name_conflict"
+    case deadVoter = "dead_voter"
     case udpBlocked = "udp_blocked"
+    case lookupFailed = "lookup_failed"
   }
 
   package let kind: Kind

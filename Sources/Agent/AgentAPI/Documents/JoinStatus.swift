@@ -107,12 +107,14 @@ package struct JoinStatus: Codable, Sendable {
   package var attempts: [Attempt]?
   /// The current problems, the most severe first; nil if an older agent responds. They do not change `isReady`.
   package var problems: [Problem]?
+  /// The votes of Dkron, Consul or Nomad; empty in other clusters, and nil if an older agent responds.
+  package var votes: [VoteStatus]?
 
   /// Creates a status.
   package init(
     node: String, membership: String, phase: Phase, attempt: Int, gaveUp: Bool = false, peers: Int, entries: [Entry],
     seeds: String = "", hint: String? = nil, membershipError: String? = nil, addressError: String? = nil,
-    attempts: [Attempt] = [], problems: [Problem] = []
+    attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = []
   ) {
     self.node = node
     self.membership = membership
@@ -127,6 +129,7 @@ package struct JoinStatus: Codable, Sendable {
     self.addressError = addressError
     self.attempts = attempts
     self.problems = problems
+    self.votes = votes
   }
 
   /// Whether this node can be reached, and has joined or does not have to join.

@@ -11,6 +11,8 @@ internal import Synchronization
 extension NodeService {
   private static let problemInterval: Duration = .seconds(5)
 
+  var votes: [VoteStatus] { [] }
+
   /// Keeps the list of problems up to date, and logs its changes, until the task is cancelled.
   func watchProblems(of node: ClusterNode) async {
     let clock = ContinuousClock()

@@ -30,6 +30,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
       // Names and errors come from the network and may contain control characters.
       StandardOutput.write("\(UntrustedText.excerpt(status.headline, limit: 4000))\n")
       for line in details { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
+      for votes in status.votes ?? [] { StandardOutput.write("\(UntrustedText.excerpt(votes.summary, limit: 4000))\n") }
       for problem in status.problems ?? [] {
         StandardOutput.write("problem: \(UntrustedText.excerpt(problem.message, limit: 4000))\n")
       }

@@ -1,0 +1,38 @@
+/// The leader and the votes of the servers of one region or datacenter. Text in it may come from the network.
+package struct VoteStatus: Codable, Sendable, Equatable {
+  /// A server that has a vote.
+  package struct Voter: Codable, Sendable, Equatable {
+    package var name: String
+    /// Its address in Raft.
+    package var address: String
+    /// Whether gossip lists it as a live server.
+    package var alive: Bool
+
+    package init(name: String, address: String, alive: Bool) {
+      self.name = name
+      self.address = address
+      self.alive = alive
+    }
+  }
+
+  /// `Dkron`, `Consul` or `Nomad`.
+  package var product: String
+  /// The region; for Consul, the datacenter.
+  package var region: String
+  /// Whether a server has told the votes. If not, both lists are empty, and `summary` has the reason.
+  package var checked: Bool
+  /// The names of the servers that lead. A healthy cluster has one.
+  package var leaders: [String]
+  package var voters: [Voter]
+  /// All of this in one line.
+  package var summary: String
+
+  package init(product: String, region: String, checked: Bool, leaders: [String], voters: [Voter], summary: String) {
+    self.product = product
+    self.region = region
+    self.checked = checked
+    self.leaders = leaders
+    self.voters = voters
+    self.summary = summary
+  }
+}
