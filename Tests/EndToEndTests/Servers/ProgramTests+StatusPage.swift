@@ -23,8 +23,8 @@ extension ProgramTests {
           let page = try await load(from: agent)
           let parts = [
             ">me has joined</h1>", "2 live members", ">other<", "\(ownAddress):\(otherPort)</small>",
-            "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined</dd>", "<span class=\"good\">joined</span>",
-            "note=&lt;img src=x class=injected&gt;",
+            "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined<small>", "<span class=\"good\">joined</span>",
+            "note=&lt;img src=x class=injected&gt;", " s ago</small></dd>", "aria-labelledby=\"votes-title\" hidden",
           ]
           for part in parts { #expect(page.contains(part), "\(part) is missing in \(page)") }
           #expect(!page.contains("<img"))
