@@ -238,6 +238,154 @@ tests:
           - { labels: '{alertname="DkronNameConflict", job="dkron-name-both"}', value: 1 }
           - { labels: '{alertname="DkronProgramUnavailable", job="dkron-starting"}', value: 1 }
 
+  - name: problems of leaders, votes, lost members and lookups raise one alert for each cause
+    interval: 1m
+    input_series:
+      # Each problem lasts a minute too little.
+      - { series: 'dkron_problems{job="dkron-short", instance="b", kind="no_leader"}', values: "0x5 1x2 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", instance="b", kind="several_leaders"}', values: "0x5 1x1 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", instance="b", kind="bootstrap_expect"}', values: "0x5 1x9 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", instance="b", kind="dead_voter"}', values: "0x5 1x7 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", instance="b", kind="members_lost"}', values: "0x5 1x7 0x20" }
+
+      # A vote is removed seven minutes after a crash. In another cluster, three servers reboot in turn.
+      - { series: 'dkron_problems{job="dkron-removed", instance="b", kind="dead_voter"}', values: "0x6 1x6 0x20" }
+      - { series: 'dkron_members{job="dkron-removed", instance="b", status="failed"}', values: "0x5 1x5 0x20" }
+      - series: 'dkron_problems{job="dkron-rolling", instance="b", kind="dead_voter"}'
+        values: "0 1x3 0 1x3 0 1x3 0x20"
+      - series: 'dkron_problems{job="dkron-rolling", instance="b", kind="no_leader"}'
+        values: "0 1 0x3 1 0x3 1 0x20"
+
+      # A server stays dead. In another cluster, a worker has failed too.
+      - { series: 'dkron_problems{job="dkron-dead", instance="b", kind="dead_voter"}', values: "0x6 1x29" }
+      - { series: 'dkron_votes{job="dkron-dead", instance="b", group="eu", state="dead"}', values: "0x5 1x30" }
+      - { series: 'dkron_members{job="dkron-dead", instance="b", status="failed"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-worker", instance="b", kind="dead_voter"}', values: "0x6 1x29" }
+      - { series: 'dkron_votes{job="dkron-worker", instance="b", group="eu", state="dead"}', values: "0x5 1x30" }
+      - { series: 'dkron_members{job="dkron-worker", instance="b", status="failed"}', values: "0x5 2x30" }
+      - { series: 'dkron_problems{job="dkron-dead", instance="a", kind="dead_voter"}', values: "0x35" }
+
+      # Dead voters prevent an election. In another cluster, a node knows that too few servers are alive.
+      - { series: 'dkron_problems{job="dkron-votes", instance="a", kind="no_leader"}', values: "0x25 1x10" }
+      - { series: 'dkron_problems{job="dkron-votes", instance="b", kind="no_leader"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-votes", instance="b", kind="dead_voter"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-few", instance="a", kind="no_servers"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-few", instance="b", kind="no_leader"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-few", instance="b", kind="dead_voter"}', values: "0x5 1x30" }
+
+      # Only a node that is cut off sees no leader.
+      - { series: 'dkron_problems{job="dkron-cut", instance="b", kind="no_leader"}', values: "0x5 1x30" }
+      - { series: 'dkron_retry_join_phase{job="dkron-cut", instance="b", phase="waiting"}', values: "0x5 1x30" }
+      - { series: 'dkron_members{job="dkron-cut", instance="a", status="alive"}', values: "3x5 2x30" }
+      - { series: 'dkron_members{job="dkron-cut", instance="b", status="alive"}', values: "3x5 1x30" }
+      - { series: 'dkron_members{job="dkron-cut", instance="c", status="alive"}', values: "3x5 2x30" }
+
+      # Two servers lead.
+      - { series: 'dkron_problems{job="dkron-two", instance="a", kind="several_leaders"}', values: "0x25 1x10" }
+      - { series: 'dkron_problems{job="dkron-two", instance="b", kind="several_leaders"}', values: "0x5 1x30" }
+
+      # A wrong bootstrap-expect leads to no leader, to one, and to two.
+      - { series: 'dkron_problems{job="dkron-expect-0", instance="b", kind="bootstrap_expect"}', values: "0x5 1x30" }
+      - { series: 'dkron_leaders{job="dkron-expect-0", instance="b", group="eu"}', values: "0x35" }
+      - { series: 'dkron_problems{job="dkron-expect-1", instance="b", kind="bootstrap_expect"}', values: "0x5 1x30" }
+      - { series: 'dkron_leaders{job="dkron-expect-1", instance="b", group="eu"}', values: "1x35" }
+      - { series: 'dkron_problems{job="dkron-expect-2", instance="b", kind="bootstrap_expect"}', values: "0x5 1x30" }
+      - { series: 'dkron_leaders{job="dkron-expect-2", instance="b", group="eu"}', values: "2x35" }
+
+      # A node cannot reach the address that another one advertises.
+      - { series: 'dkron_problems{job="dkron-lost", instance="b", kind="members_lost"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-lost", instance="a", kind="unreachable"}', values: "0x5 1x30" }
+      - { series: 'dkron_retry_join_phase{job="dkron-lost", instance="b", phase="waiting"}', values: "0x5 1x30" }
+
+      # Lookups fail often, after an earlier outage. Others fail every two hours, and others only for a while.
+      - { series: 'dkron_problems{job="dkron-often", instance="b", kind="lookup_failed"}', values: "1x170" }
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-often", instance="b", provider="aws", cause="denied"}'
+        values: "1+1x170"
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-often", instance="b", provider="aws", cause="proxy"}'
+        values: "500x170"
+      - { series: 'dkron_problems{job="dkron-rare", instance="b", kind="lookup_failed"}', values: "1x170" }
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-rare", instance="b", provider="aws", cause="denied"}'
+        values: "2 3x119 4x50"
+      - { series: 'dkron_problems{job="dkron-outage", instance="b", kind="lookup_failed"}', values: "0 1x15 0x155" }
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-outage", instance="b", provider="aws", cause="denied"}'
+        values: "1 2 3x170"
+    promql_expr_test:
+      - expr: count by (alertname, job) (count_over_time(ALERTS{alertstate="firing", job!=""}[3h]))
+        eval_time: 170m
+        exp_samples:
+          - { labels: '{alertname="DkronDeadVoter", job="dkron-dead"}', value: 1 }
+          - { labels: '{alertname="DkronDeadVoter", job="dkron-worker"}', value: 1 }
+          - { labels: '{alertname="DkronMemberFailed", job="dkron-worker"}', value: 1 }
+          - { labels: '{alertname="DkronNoLeader", job="dkron-votes"}', value: 1 }
+          - { labels: '{alertname="DkronNoLeader", job="dkron-expect-0"}', value: 1 }
+          - { labels: '{alertname="DkronNoServers", job="dkron-few"}', value: 1 }
+          - { labels: '{alertname="DkronNotJoined", job="dkron-cut"}', value: 1 }
+          - { labels: '{alertname="DkronSeveralLeaders", job="dkron-two"}', value: 1 }
+          - { labels: '{alertname="DkronSeveralLeaders", job="dkron-expect-2"}', value: 1 }
+          - { labels: '{alertname="DkronBootstrapExpect", job="dkron-expect-1"}', value: 1 }
+          - { labels: '{alertname="DkronMembersLost", job="dkron-lost"}', value: 1 }
+          - { labels: '{alertname="DkronLookupFailing", job="dkron-often"}', value: 1 }
+          - { labels: '{alertname="DkronLookupFailing", job="dkron-rare"}', value: 1 }
+    alert_rule_test:
+      - alertname: DkronNoLeader
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: dkron-votes }
+            exp_annotations:
+              summary: The cluster dkron-votes has no leader, so no job runs
+              description: &no_leader >-
+                Run `dkron join-status` on b. Start the dead servers that have a vote, with their data. Check that the
+                servers reach each other at their Raft addresses, and that all have the same bootstrap-expect.
+          - exp_labels: { severity: critical, job: dkron-expect-0 }
+            exp_annotations:
+              summary: The cluster dkron-expect-0 has no leader, so no job runs
+              description: *no_leader
+      - alertname: DkronSeveralLeaders
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: dkron-two }
+            exp_annotations:
+              summary: The cluster dkron-two has several leaders, so jobs can run twice
+              description: &several_leaders >-
+                Run `dkron join-status` on b. It names the leaders. Keep the one whose jobs you need. Save the jobs of
+                the others, stop them and their voters, and start those without their data and without bootstrap-expect
+                1.
+          - exp_labels: { severity: critical, job: dkron-expect-2 }
+            exp_annotations:
+              summary: The cluster dkron-expect-2 has several leaders, so jobs can run twice
+              description: *several_leaders
+      - alertname: DkronBootstrapExpect
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: dkron-expect-1 }
+            exp_annotations:
+              summary: Servers in the cluster dkron-expect-1 have a wrong bootstrap-expect
+              description: >-
+                Run `dkron join-status` on b. Set bootstrap-expect to the number of servers on all of them, and restart
+                them one at a time.
+      - alertname: DkronDeadVoter
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: dkron-dead }
+            exp_annotations:
+              summary: A dead server in the cluster dkron-dead still has a vote
+              description: &dead_voter >-
+                Run `dkron join-status` on b. Start the server that it names. If it will not return, run `dkron
+                force-leave NAME` beside a live server. Jobs stop when half of the voters are dead.
+          - exp_labels: { severity: warning, job: dkron-worker }
+            exp_annotations:
+              summary: A dead server in the cluster dkron-worker still has a vote
+              description: *dead_voter
+      - alertname: DkronMembersLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: dkron-lost }
+            exp_annotations:
+              summary: "Nodes in the cluster dkron-lost that lose all members again and again: 1"
+              description: >-
+                Run `dkron join-status`, first on b. Correct the addresses that the other members advertise, or let this
+                node reach them over UDP and TCP.
+
   - name: an alert names a node that has the problem
     interval: 1m
     input_series:
@@ -262,7 +410,8 @@ tests:
               summary: The cluster dkron-eu has too few live servers to elect a leader
               description: >-
                 Run `dkron join-status` on b. Start the missing servers, or check their network.
-                Raft's votes are not visible in gossip, so the end of this alert does not prove that there is a leader.
+                The votes of Consul and Nomad are not checked,
+                so the end of this alert does not prove that they have a leader.
       - alertname: DkronNodeUnreachable
         eval_time: 15m
         exp_alerts:

@@ -39,6 +39,21 @@ groups:
             The last lines of its log before each restart contain the cause.
             To check the configuration, run `dkron validate` on {{ $labels.instance }}.
 
+      # This alert names the cause, so it comes before DkronNotJoined and DkronNodeUnreachable, and replaces them.
+      - alert: DkronMembersLost
+        expr: >-
+          count by (job) (dkron_problems{kind="members_lost"} == 1)
+        for: 8m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Nodes in the cluster {{ $labels.job }} that lose all members again and again: {{ $value }}"
+          description: >-
+            Run `dkron join-status`, first on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='members_lost'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            Correct the addresses that the other members advertise, or let this node reach them over UDP and TCP.
+
       # A node whose other members have all left may stay alone. If its only other member has failed, DkronMemberFailed
       # is enough. A sidecar cannot tell these cases from a program that has restarted and forgotten its members.
       # A program that is still starting cannot be joined: see DkronProgramUnavailable.
@@ -51,6 +66,10 @@ groups:
             unless on (job, instance) dkron_membership_info{driver="sidecar"}
           )
           unless on (job, instance) dkron_problems{kind="program_starting"} == 1
+          unless on (job, instance) (
+            dkron_problems{kind="members_lost"} == 1
+            and on (job) ALERTS{alertname="DkronMembersLost", alertstate="firing"}
+          )
         for: 10m
         labels:
           severity: critical
@@ -91,8 +110,71 @@ groups:
             Run `dkron join-status` on
             {{ with printf "topk(1, dkron_problems{job='%s', kind='no_servers'})" $labels.job | query -}}
             {{ . | first | label "instance" }}{{ end }}.
-            Start the missing servers, or check their network. Raft's votes are not visible in gossip,
-            so the end of this alert does not prove that there is a leader.
+            Start the missing servers, or check their network. The votes of Consul and Nomad are not checked,
+            so the end of this alert does not prove that they have a leader.
+
+      # This waits longer than DkronNoServers, which names the cause, and leaves out the same agents.
+      - alert: DkronNoLeader
+        expr: >-
+          count by (job) (
+            (
+              dkron_problems{kind="no_leader"} == 1
+              or dkron_problems{kind="bootstrap_expect"} == 1 and on (job, instance) dkron_leaders == 0
+            )
+            unless on (job, instance) (
+              2 * dkron_members{status="alive"} < on (job) group_left count by (job) (dkron_members{status="alive"})
+              unless on (job, instance) dkron_retry_join_phase{phase=~"alone|idle"} == 1
+            )
+          )
+          unless on (job) ALERTS{alertname="DkronNoServers", alertstate="firing"}
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster {{ $labels.job }} has no leader, so no job runs
+          description: >-
+            Run `dkron join-status` on
+            {{ $problem := printf "dkron_problems{job='%s', kind='no_leader'} == 1" $labels.job -}}
+            {{ with printf "%s or on (job) dkron_leaders{job='%s'} == 0" $problem $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            Start the dead servers that have a vote, with their data. Check that the servers reach each other at
+            their Raft addresses, and that all have the same bootstrap-expect.
+
+      # Each region has its own leader, so a sum of dkron_is_leader would not do.
+      - alert: DkronSeveralLeaders
+        expr: >-
+          count by (job) (
+            dkron_problems{kind="several_leaders"} == 1
+            or dkron_problems{kind="bootstrap_expect"} == 1 and on (job, instance) dkron_leaders > 1
+          )
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster {{ $labels.job }} has several leaders, so jobs can run twice
+          description: >-
+            Run `dkron join-status` on
+            {{ $problem := printf "dkron_problems{job='%s', kind='several_leaders'} == 1" $labels.job -}}
+            {{ with printf "%s or on (job) dkron_leaders{job='%s'} > 1" $problem $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            It names the leaders. Keep the one whose jobs you need. Save the jobs of the others, stop them and their
+            voters, and start those without their data and without bootstrap-expect 1.
+
+      # If the setting has already led to no leader or to several, the critical alert is enough.
+      - alert: DkronBootstrapExpect
+        expr: >-
+          count by (job) (dkron_problems{kind="bootstrap_expect"} == 1)
+          unless on (job) ALERTS{alertname=~"Dkron(NoServers|NoLeader|SeveralLeaders)", alertstate="firing"}
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Servers in the cluster {{ $labels.job }} have a wrong bootstrap-expect
+          description: >-
+            Run `dkron join-status` on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='bootstrap_expect'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            Set bootstrap-expect to the number of servers on all of them, and restart them one at a time.
 
       # In one cluster, each agent sees at least as many live members as there are agents. The five-minute windows
       # allow for members that start or leave. Agents without other members are left out: see DkronNotJoined.
@@ -110,9 +192,34 @@ groups:
             If they do not find each other within a minute, run `dkron join ADDRESS` with a node of the other part,
             unless `dkron join-status` says that it is another cluster.
 
+      # The agent waits a minute, so this fires after nine: later than `sidecar-remove-dead-servers: 5m` removes a vote,
+      # and earlier than DkronMemberFailed.
+      - alert: DkronDeadVoter
+        expr: >-
+          count by (job) (dkron_problems{kind="dead_voter"} == 1)
+          unless on (job) ALERTS{alertname=~"Dkron(NoServers|NoLeader|ClusterSplit)", alertstate="firing"}
+        for: 8m
+        labels:
+          severity: warning
+        annotations:
+          summary: A dead server in the cluster {{ $labels.job }} still has a vote
+          description: >-
+            Run `dkron join-status` on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='dead_voter'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            Start the server that it names. If it will not return, run `dkron force-leave NAME` beside a live server.
+            Jobs stop when half of the voters are dead.
+
       # A node that is cut off sees all others as failed, so the smallest number is the right one.
+      # DkronDeadVoter is enough unless there are more failed members than dead voters.
       - alert: DkronMemberFailed
-        expr: min by (job) (dkron_members{status="failed"} > 0)
+        expr: >-
+          min by (job) (dkron_members{status="failed"} > 0)
+          unless on (job) (
+            min by (job) (dkron_members{status="failed"} > 0)
+            <= sum by (job) (min by (job, group) (dkron_votes{state="dead"} > 0))
+            and on (job) ALERTS{alertname="DkronDeadVoter", alertstate="firing"}
+          )
         for: 10m
         labels:
           severity: warning
@@ -129,6 +236,7 @@ groups:
             dkron_problems{kind="unreachable"} == 1
             unless on (job, instance) ALERTS{alertname="DkronNotJoined", alertstate="firing"}
           )
+          unless on (job) ALERTS{alertname="DkronMembersLost", alertstate="firing"}
         for: 15m
         labels:
           severity: warning
@@ -172,8 +280,16 @@ groups:
 
       # After a join, a node looks up its entries only every 15 minutes, and after some errors only every 30 minutes.
       # So one failure counts for an hour, and only failures over a longer time raise the alert.
+      # If lookups are rarer still, the most frequent cause of a node counts for as long as it reports the problem.
       - alert: DkronLookupFailing
-        expr: sum by (job, provider, cause) (increase(dkron_retry_join_lookup_failures_total[1h])) > 0
+        expr: >-
+          sum by (job, provider, cause) (
+            increase(dkron_retry_join_lookup_failures_total[1h]) > 0
+            or on (job, instance) (
+              topk by (job, instance) (1, dkron_retry_join_lookup_failures_total)
+              and on (job, instance) dkron_problems{kind="lookup_failed"} == 1
+            )
+          )
         for: 90m
         labels:
           severity: warning
