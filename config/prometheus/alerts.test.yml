@@ -298,16 +298,16 @@ tests:
       - { series: 'dkron_retry_join_phase{job="dkron-lost", instance="b", phase="waiting"}', values: "0x5 1x30" }
 
       # Lookups fail often, after an earlier outage. Others fail every two hours, and others only for a while.
-      - { series: 'dkron_problems{job="dkron-often", instance="b", kind="lookup_failed"}', values: "1x170" }
-      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-often", instance="b", provider="aws", cause="denied"}'
+      - { series: 'dkron_problems{job="dkron-often", kind="lookup_failed"}', values: "1x170" }
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-often", provider="aws", cause="denied"}'
         values: "1+1x170"
-      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-often", instance="b", provider="aws", cause="proxy"}'
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-often", provider="aws", cause="proxy"}'
         values: "500x170"
       - { series: 'dkron_problems{job="dkron-rare", instance="b", kind="lookup_failed"}', values: "1x170" }
       - series: 'dkron_retry_join_lookup_failures_total{job="dkron-rare", instance="b", provider="aws", cause="denied"}'
         values: "2 3x119 4x50"
-      - { series: 'dkron_problems{job="dkron-outage", instance="b", kind="lookup_failed"}', values: "0 1x15 0x155" }
-      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-outage", instance="b", provider="aws", cause="denied"}'
+      - { series: 'dkron_problems{job="dkron-outage", kind="lookup_failed"}', values: "0 1x15 0x155" }
+      - series: 'dkron_retry_join_lookup_failures_total{job="dkron-outage", provider="aws", cause="denied"}'
         values: "1 2 3x170"
     promql_expr_test:
       - expr: count by (alertname, job) (count_over_time(ALERTS{alertstate="firing", job!=""}[3h]))
