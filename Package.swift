@@ -27,6 +27,7 @@ let clouds: TargetDependencyCondition? = .when(traits: ["Clouds"])
 let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
+let nioHTTP2: Target.Dependency = .product(name: "NIOHTTP2", package: "swift-nio-http2", condition: clouds)
 let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl", condition: clouds)
 let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let nioHTTPTypes: Target.Dependency = .product(name: "NIOHTTPTypes", package: "swift-nio-extras", condition: clouds)
@@ -102,6 +103,7 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-extras", from: "1.26.0"),
+    .package(url: "https://github.com/apple/swift-nio-http2", from: "1.36.0"),
     .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
     .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
@@ -128,12 +130,13 @@ let package = Package(
     Folder.agent.library(
       "DkronAgent",
       [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "GossipCore", "GossipMembership", "JoinCryptography",
-        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NameResolution",
-        "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
-        "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, unixSignals,
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "DkronRPC", "GossipCore", "GossipMembership",
+        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem",
+        "NameResolution", "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
+        "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, nioCore, unixSignals,
       ]
     ),
+    Folder.agent.library("DkronRPC", ["JoinMembership", "JoinPrimitives", "SeedDialing", nioCore, nioHTTP1, nioHTTP2]),
     Folder.agent.library(
       "AgentAPI",
       [
@@ -239,7 +242,7 @@ let package = Package(
       "JoinTestKit",
       [
         "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", logging, nioCore, nioHTTP1, nioPosix, subprocess, system,
+        "LocalSystem", logging, nioCore, nioHTTP1, nioHTTP2, nioPosix, subprocess, system,
       ]
     ),
 
@@ -321,6 +324,7 @@ let package = Package(
         "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinPrimitives", "JoinProviders",
         "JoinTestKit", "dkron", argumentParser,
       ]),
+    tests("DkronRPC", ["DkronRPC", "JoinMembership", "JoinPrimitives", "JoinTestKit"]),
     tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),
     tests("StatusServer", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", "StatusServer"]),
     tests(

@@ -20,6 +20,15 @@ struct ProblemListTests {
     #expect(list.current == [])
   }
 
+  @Test("Servers that restart one after the other do not add up", arguments: [("aabbcc", 0), ("aabbbc", 1)])
+  func subjects(servers: String, changes: Int) {
+    var list = ProblemList()
+    let all = servers.enumerated().flatMap {
+      list.update(with: [Problem(.deadVoter, "", delay: .seconds(60), subject: ["\($1)"])], at: .seconds($0 * 30))
+    }
+    #expect(all.count == changes)
+  }
+
   @Test("The most severe problem comes first, with its latest message as plain text")
   func content() {
     var list = ProblemList()

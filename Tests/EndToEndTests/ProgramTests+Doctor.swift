@@ -77,6 +77,31 @@ extension ProgramTests {
       }
     }
 
+    @Test("Beside a Dkron server, it names the closed RPC port of a worker that is no seed", .needs("python3"))
+    func rpcPort() async throws {
+      try await NetworkNamespaces.with("s", "w") { network in
+        let (host, tags) = (network["s"], ["-tag=role=dkron", "-tag=port=6868"])
+        let server = try SerfAgent(
+          "s", on: host, profile: "wan", options: tags + ["-tag=server=true", "-tag=expect=1"])
+        let worker = try SerfAgent(
+          "w", on: network["w"], profile: "wan", options: tags + ["-retry-join=\(host.address)"])
+        try await SerfAgent.run([server, worker]) { _ in
+          try await server.waitFor("w", "alive")
+          try await Program.with { program in
+            let flags = ["--membership", "sidecar", "--sidecar-addr", ":7946", "\(host.address)"]
+            // While the server's own port is closed too, the tags may be wrong.
+            let doubt = try await DoctorResult.of(flags, in: program, on: host)
+            #expect(doubt.problems.isEmpty && doubt.warnings.contains { $0.contains("RPC port is closed") })
+            try await withProcess("python3", ["-um", "http.server", "6868"], on: host) { web in
+              try await web.waitForLine(containing: "Serving HTTP")
+              let problems = try await DoctorResult.of(flags, in: program, on: host).problems
+              #expect(problems.map { [$0.kind] + $0.affected } == [["rpc_blocked", "w@\(worker.address):6868"]])
+            }
+          }
+        }
+      }
+    }
+
     @Test("It uses the label and the stored keys of the agent, and knows this node and its name")
     func ownCluster() async throws {
       try await NetworkNamespaces.with("seed", "me") { network in

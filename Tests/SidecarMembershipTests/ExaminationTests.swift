@@ -49,6 +49,7 @@ struct ExaminationTests {
     Fault(.noState, "does not send its members") { $0?.lostRequests = [2, 3] },
     Fault(.refused, "start the node there") { $0 = nil },
     Fault(.timedOut, "open the port in firewalls") { $0?.failure = .timedOut },
+    Fault(.unreachable, "firewall") { $0?.failure = .unreachable("no route to the host") },
     Fault(.noGossip, "no answer in time") { $0?.failure = .silent },
     Fault(.noGossip, "same cluster label") { $0?.failure = .closed },
     Fault(.noGossip, "it is HTTP") {
@@ -96,7 +97,7 @@ struct ExaminationTests {
     "Beside a program, it names what the sidecar would refuse",
     arguments: [
       (members(2...2, Tags.worker), nil), (members(2...2, Tags.nomad()), "a node of Nomad, not of Dkron"),
-      (members(2...2, Tags.dkron(expect: 1)), "two clusters"),
+      (members(2...2, Tags.dkron(expect: 1)), "bootstrap-expect 1 elects itself"),
       (members(2...2, Tags.worker) + [NodeState("n1", at: 3)], "name conflict"),
     ] as [([NodeState], String?)])
   func sidecar(other: [NodeState], fault: String?) async throws {
@@ -143,6 +144,40 @@ struct ExaminationTests {
             .otherCluster,
             "Consul would have refused the join: the seed is in the datacenter 'west'; use seeds in 'east'")
         ])
+  }
+
+  /// Returns the faults of the tested members by name, beside the program at host 1. No RPC port is open.
+  private func memberFaults(in network: FakeNetwork, seed: UInt8 = 1) async throws -> [String: SeedFault.Kind?] {
+    let examiner = try await SeedExaminer(beside: Self.configuration(), transport: FakeTransport(hosts: network.hosts))
+    let seeds = try await examine([seed], in: network, asSidecar: true)
+    #expect(seeds.findings[0].faults == [])
+    let findings = try await examiner.examineMembers(
+      of: #require(examiner.homeCluster(in: seeds)), after: seeds, clock: ImmediateClock()
+    ) { _ in "refused" }
+    return Dictionary(
+      uniqueKeysWithValues: findings.filter { !$0.isSuspected }.map { ($0.member.name, $0.fault?.kind) })
+  }
+
+  @Test("A load balancer needs no UDP, but the members behind it do, and they must answer where they say")
+  func behindLoadBalancer() async throws {
+    let network = FakeNetwork(clusters: members(1...6, [:]) + members(7...7, [:], .suspect))
+    network.hosts.change { hosts in
+      (hosts[99], hosts[5], hosts[6], hosts[7]) = (hosts[2], nil, hosts[2], nil)
+      for (host, size): (UInt8, Int) in [(99, -1), (3, -1), (4, 1000)] { hosts[host]?.largestPacket = size }
+    }
+    #expect(
+      try await memberFaults(in: network, seed: 99)
+        == ["n2": nil, "n3": .udpBlocked, "n4": .wrongMTU, "n5": .memberUnreachable, "n6": .memberUnreachable])
+  }
+
+  @Test(
+    "It tests all servers and 16 others, and the RPC ports that the program needs",
+    arguments: [(Tags.dkron(), 20 + 16), (Tags.worker, 20), (Tags.dkron(region: "far"), 0), ([:], 0)])
+  func sample(tags: [String: String], ports: Int) async throws {
+    let network = FakeNetwork(
+      clusters: members(1...1, tags) + members(2...60, Tags.worker) + members(61...80, Tags.dkron()))
+    let faults = try await memberFaults(in: network)
+    #expect(faults.count == 20 + 16 && faults.values.count { $0 == .rpcBlocked } == ports)
   }
 
   @Test("No test begins after the time limit")

@@ -61,13 +61,17 @@ struct LeaveTests {
   // MARK: - Dead servers
 
   private let lookups = AwaitableValue(0)
+  /// What the servers answer just before a removal.
+  private let latest = AwaitableValue(VoteAnswers())
 
   /// Removes dead servers after 10 s, while `body` lets time pass. `found` are the hosts of the entries; nil fails.
   private func removing(
     _ network: FakeNetwork, found: [UInt8]? = [1, 2, 3],
     _ body: (_ pass: (Int) async throws -> Void) async throws -> Void
   ) async throws {
-    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(10)) { [lookups] in
+    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(10)) { [latest] _ in
+      latest.current
+    } findAll: { [lookups] in
       lookups.change { $0 += 1 }
       guard let found else { throw MembershipError(.unavailable, "no answer", remedy: "wait") }
       return Set(found.map { PeerAddress.host($0).endpoint })
@@ -115,6 +119,56 @@ struct LeaveTests {
     let network = network(Self.live + [NodeState("old", at: 3, .dead, tags: Tags.dkron())])
     try await removing(network) { pass in try await pass(11) }
     #expect(network[1]?.leaves.map(\.node) == ["old"])
+  }
+
+  /// Gives the sidecar what its agent would find out.
+  private func tell(_ network: FakeNetwork, _ answers: VoteAnswers, saved: ClusterMemory = .init()) async throws {
+    _ = try await network.sidecar.readProgram()
+    let servers = ServerGroup.all(in: try #require(await network.sidecar.view))[0]
+    await network.sidecar.note(Leadership(servers, answers: answers), saved: saved)
+    latest.change { $0 = answers }
+  }
+
+  @Test(
+    "A restarted sidecar tells a dead server from dead workers, by the votes or the saved roles",
+    arguments: [true, false])
+  func afterRestart(hasVotes: Bool) async throws {
+    let network = network(Self.live, unknown: ["n4", "n5", "n6", "n7"])
+    network.hosts.change { $0[3] = FakeNode(Self.live[2], Self.live[0]).withSerf() }
+    var saved = ClusterMemory()
+    let group = RaftGroup(of: Member(name: "", address: .loopbackV4, port: 0, tags: Tags.dkron()))
+    // `n5` was a server, and later a worker.
+    saved.servers.add(
+      [4, 5].map { (KnownNode(name: "n\($0)", address: PeerAddress.host($0).address, port: 8946, group: group), -9) })
+    saved.names.add([("n4", -9), ("n5", -1), ("n6", -1), ("n7", -1)])
+    let votes = answers(of: [1, 2, 3], voters: [1, 2, 3, 4], leader: 3)
+    try await tell(network, hasVotes ? votes : [:], saved: hasVotes ? ClusterMemory() : saved)
+    try await removing(network) { pass in try await pass(60) }
+    #expect(network[1]?.leaves.map(\.node) == ["n4"])
+    // The leader has never known it.
+    let record = try #require(network[3]?.received.last?.nodes.last)
+    #expect(record.name == "n4" && record.state == .left && record.address == .host(4))
+    #expect(MemberTags.decode(record.meta)["server"] == "true")
+    #expect(network.log.texts(.warning).contains { $0.contains("votes were not checked") } != hasVotes)
+  }
+
+  @Test("Nothing is removed until the servers name a leader again, whatever gossip shows")
+  func withoutLeader() async throws {
+    let network = network(Self.live + Self.dead)
+    let led = answers(of: [1, 2, 3], voters: [1, 2, 4], leader: 1)
+    try await tell(network, led)
+    try await removing(network) { pass in
+      latest.change { $0 = answers(of: [1, 2, 3], voters: [1, 2, 4]) }
+      try await pass(30)
+      for later in [latest.current, ["n1": .failure(VoteFailure(""))], answers(of: [2], voters: [1, 2, 4], leader: 1)] {
+        try await tell(network, later)
+        try await pass(70)
+      }
+      #expect(network[1]?.leaves == [])
+      try await tell(network, led)
+      try await pass(2)
+      #expect(network[1]?.leaves.map(\.node) == ["n4"])
+    }
   }
 
   struct Objection: Sendable, CustomTestStringConvertible {

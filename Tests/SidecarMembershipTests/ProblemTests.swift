@@ -32,8 +32,8 @@ struct ProblemTests {
     let left = cluster.filter { $0.state == .left }.map(\.name)
     let network = FakeNetwork([1: FakeNode(cluster[0], Array(cluster[1...])).withSerf(left: left)])
     try await network.pass(seconds: 1)
-    let problem = await Problem.missingServers(
-      among: try network.sidecar.members(), seenBy: network.sidecar.localMember)
+    let problem = ServerGroup.all(in: try #require(await network.sidecar.view))
+      .flatMap { Leadership($0).problems(program: "dkron") }.first
     #expect(problem?.delay == expected.map { .seconds($0.seconds) })
     #expect(problem?.message.contains(expected?.text ?? "") != false, "\(String(describing: problem))")
   }

@@ -88,7 +88,8 @@ struct StrangerTests {
   func apart(sides: Sides) async {
     let network = FakeNetwork(clusters: sides.own, sides.other)
     let reason = await network.join(11).reasons
-    #expect(reason.hasPrefix("two clusters: ") && reason.contains("on purpose with 'dkron join 10.0.0.1"))
+    #expect(reason.hasPrefix("two clusters: "))
+    #expect(reason.contains("on purpose with 'dkron join 10.0.0.1") != reason.contains("bootstrap-expect 1"))
     #expect(network.receivers == [] && network.log.texts(.warning) == [])
     network.hosts.change { $0[3] = FakeNode(.init("n3", at: 3)) }
     #expect(await network.join(11, on: JoinTerms(source: .command)) == [.joined(name: "n11")])

@@ -27,6 +27,8 @@ protocol AgentDriver: MembershipDriver {
   func memberVersions() async -> [String: MemberVersions]
   /// Returns the problems that the list of members does not show.
   func problems() async -> [Problem]
+  /// Returns all that is known about the members; nil while they cannot be read.
+  func view() async -> ClusterView?
 }
 
 extension AgentDriver {
@@ -38,6 +40,7 @@ extension AgentDriver {
   func latencies() async -> [String: MemberLatency] { [:] }
   func memberVersions() async -> [String: MemberVersions] { [:] }
   func problems() async -> [Problem] { [] }
+  func view() async -> ClusterView? { try? await ClusterView(members(), of: localMember?.name) }
 }
 
 extension ClusterNode {
@@ -64,4 +67,5 @@ extension SidecarDriver: AgentDriver {
   func adopt(configured key: GossipKey) async -> Bool { await sidecar.primaryKey == key }
   func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
   func problems() async -> [Problem] { await sidecar.problems() }
+  func view() async -> ClusterView? { await sidecar.view }
 }

@@ -1,4 +1,5 @@
 package import AgentConfiguration
+internal import DkronRPC
 internal import JoinDiscovery
 internal import JoinMembership
 internal import LocalSystem
@@ -43,7 +44,7 @@ extension NodeService {
   func removeDeadServers(of node: ClusterNode) async {
     let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
     guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
-    await driver.sidecar.removeDeadServers(after: delay) {
+    await driver.sidecar.removeDeadServers(after: delay, ask: voteClient.ask) {
       try await node.findAll(self.configuration.entries.map(\.entry), with: self.deadServerLookup)
     }
   }

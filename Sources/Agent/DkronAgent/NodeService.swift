@@ -38,6 +38,7 @@ final class NodeService: Service {
     /// Whether the warning about Dkron members was logged.
     var hasWarnedOfDkron = false
     var problems: ProblemList = .init()
+    var leaderships: [Leadership] = []
     /// Whether the driver has sent an event since the servers were last counted.
     var haveMembersChanged: Bool = true
   }

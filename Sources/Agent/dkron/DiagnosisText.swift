@@ -1,3 +1,4 @@
+import AgentAPI
 import DkronAgent
 import JoinDiscovery
 
@@ -73,7 +74,10 @@ struct DiagnosisText {
       }
       return "cluster\(diagnosis.clusters.count > 1 ? " \(index + 1)" : ""): \(parts.joined(separator: ", "))"
     }
+    let (tested, passed): (Int, Int) = (diagnosis.members.count, diagnosis.members.count { $0.result == "ok" })
     return Self.first(Self.listLimit, of: lines, "clusters")
+      + (tested == 0 ? [] : ["members: \(tested) tested at their advertised addresses, \(passed) ok"])
+      + Self.first(Self.listLimit, of: diagnosis.votes.map(\.summary), "regions")
   }
 
   private var end: String {

@@ -1,62 +1,121 @@
 internal import JoinMembership
 internal import JoinPrimitives
 
-/// Decides which failed Dkron server may lose its vote.
+/// Decides which dead Dkron server may lose its vote.
 struct DeadServers: Sendable {
-  /// Why the failed servers keep their votes.
+  /// Why the dead servers keep their votes.
   struct Objection: Error, Equatable {
     let reason: String
   }
 
-  /// How long a server must have been failed.
+  struct Server: Sendable, Hashable {
+    let name: String
+    let address: IPAddress
+    /// Its gossip port; nil if only the leader's list has it.
+    let port: UInt16?
+    let hasLeft: Bool
+
+    var endpoint: HostPort { HostPort(address, port: port) }
+  }
+
+  /// What the program and the servers of its region say at one moment.
+  struct Evidence: Sendable {
+    let leadership: Leadership
+    /// The failed servers, and those that have a vote but are not alive, sorted by name.
+    let dead: [Server]
+    /// The number of failed members whose role is unknown.
+    let unknownCount: Int
+
+    init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
+      let known: [KnownNode] = leadership.servers.failed + leadership.servers.left
+      let voters: [Voter] = leadership.hasLeadersList ? leadership.deadVoters : []
+      // The leader's list is better than a saved role.
+      let failed: [KnownNode] = leadership.servers.failed.filter {
+        !leadership.hasLeadersList || view.gone[$0.name] != nil
+      }
+      dead = Set(failed.map(\.name) + voters.map(\.name)).sorted().compactMap { name in
+        let hasLeft: Bool = view.leavers.contains(name)
+        if let node = known.first(where: { $0.name == name }) {
+          return Server(name: name, address: node.address, port: node.port, hasLeft: hasLeft)
+        }
+        // A worker may have the name of a former server.
+        guard view.live[name] == nil, view.gone[name] == nil,
+          case .address(let address)? = voters.first(where: { $0.name == name })?.endpoint?.host
+        else { return nil }
+        return Server(name: name, address: address, port: nil, hasLeft: hasLeft)
+      }
+      unknownCount = view.names.subtracting(view.leavers).subtracting(known.map(\.name)).count {
+        view.live[$0] == nil && view.gone[$0] == nil && !memory.names.contains($0)
+      }
+      self.leadership = leadership
+    }
+  }
+
+  /// The live servers that must remain if none has `bootstrap-expect`.
+  private static let usualSize: Int = 3
+
+  /// How long a server must have been dead.
   private let delay: Duration
-  /// The servers of the program's region that are alive or have failed, sorted by name.
-  private var servers: [Member] = []
-  /// The number of failed members that may be servers, since the sidecar has never seen their tags.
-  private var unknownCount: Int = 0
-  private var failedSince: [String: Duration] = [:]
+  private var evidence: Evidence?
+  private var deadSince: [Server: Duration] = [:]
+  /// Whether the last answers of the servers have named no leader.
+  private var lacksLeader: Bool = false
 
   init(delay: Duration) {
     self.delay = delay
   }
 
-  /// Stores the members that the program lists at a time.
-  mutating func update(_ members: [Member], region: String?, unknownCount: Int, at now: Duration) {
-    servers = members.filter { $0.isDkronServer && $0.tags[DkronTags.region] == region }
-    self.unknownCount = unknownCount
-    failedSince = servers.filter { $0.status == .failed }.reduce(into: [:]) {
-      $0[$1.name] = failedSince[$1.name] ?? now
+  /// Stores what is known at a time; nil while the program cannot be read.
+  mutating func update(_ evidence: Evidence?, at now: Duration) {
+    self.evidence = evidence
+    if let leadership = evidence?.leadership, leadership.isChecked { lacksLeader = leadership.leaders.isEmpty }
+    deadSince = (evidence?.dead ?? []).reduce(into: [:]) { $0[$1] = deadSince[$1] ?? now }
+  }
+
+  /// Lets the time of a server begin anew, in case its vote stays.
+  mutating func noteRemoval(of server: Server) { deadSince[server] = nil }
+
+  /// Returns the servers that have been dead for long enough. The leader usually removes one that has left by itself.
+  func overdue(at now: Duration) -> [Server] {
+    (evidence?.dead ?? []).filter { server in
+      deadSince[server].map { now - $0 >= max(delay, server.hasLeft ? Leadership.removalTime : .zero) } ?? false
     }
   }
 
-  /// Returns the servers that have been failed for long enough.
-  func overdue(at now: Duration) -> [Member] {
-    servers.filter { failedSince[$0.name].map { now - $0 >= delay } ?? false }
-  }
-
-  /// Throws unless enough servers are alive. The others may only be cut off from these, and have the leader.
-  func checkMajority() throws(Objection) {
-    let live: [Member] = servers.filter(\.isLive)
-    guard let expected = live.expectedServers else {
+  /// Throws unless enough servers are alive, and have the leader. The others may only be cut off from these.
+  func checkLeader() throws(Objection) {
+    guard let evidence else { return }
+    let (leadership, live): (Leadership, [Member]) = (evidence.leadership, evidence.leadership.servers.live)
+    // A node that has not asked this time does so before a removal.
+    if lacksLeader, !leadership.answers.isEmpty {
+      throw Objection(reason: "the servers say that they have no leader; see join-status")
+    }
+    if leadership.isChecked, !leadership.hasLeadersList {
+      throw Objection(reason: "no single leader tells its voters; run doctor")
+    }
+    guard let expected = live.expectedServers ?? (leadership.isChecked ? Self.usualSize : nil) else {
       throw Objection(reason: "no live server has the tag expect; give Dkron's servers bootstrap-expect")
     }
     guard live.count >= expected else {
       throw Objection(reason: "only \(live.count) of \(expected) expected servers are alive; start a replacement")
     }
-    let total: Int = servers.count + unknownCount
+    if leadership.isChecked { return }
+    guard leadership.replacedTooLate.isEmpty else {
+      throw Objection(reason: "the servers probably have no leader; see join-status")
+    }
+    let total: Int = live.count + leadership.servers.failed.count + evidence.unknownCount
     guard live.count * 2 > total else {
-      let note: String = unknownCount == 0 ? "" : ", if members count that failed before the sidecar started"
+      let note: String = evidence.unknownCount == 0 ? "" : ", if members count that this sidecar has never seen"
       throw Objection(
         reason: "only \(live.count) of \(total) servers are alive\(note); if the others are gone, use force-leave")
     }
   }
 
   /// Returns the server to remove, given all addresses that the entries find; nil if none is overdue.
-  func choose(at now: Duration, found: Set<HostPort>) throws(Objection) -> Member? {
-    let overdue: [Member] = overdue(at: now)
-    if overdue.isEmpty { return nil }
-    try checkMajority()
-    let live: [Member] = servers.filter(\.isLive)
+  func choose(at now: Duration, found: Set<HostPort>) throws(Objection) -> Server? {
+    let overdue: [Server] = overdue(at: now)
+    guard !overdue.isEmpty, let live = evidence?.leadership.servers.live else { return nil }
+    try checkLeader()
     if let missed = live.first(where: { !found.contains($0.endpoint) }) {
       throw Objection(
         reason: "the entries do not find the live server '\(missed.name)' at \(missed.endpoint); make them find all "
@@ -64,9 +123,12 @@ struct DeadServers: Sendable {
     }
     // A replacement may have the address of a dead server.
     let others: Set<HostPort> = found.subtracting(live.map(\.endpoint))
-    guard let server = overdue.first(where: { !others.contains($0.endpoint) }) else {
+    let gone: Server? = overdue.first { server in
+      !others.contains { $0.host == server.endpoint.host && $0.port == server.port ?? $0.port }
+    }
+    guard let gone else {
       throw Objection(reason: "the entries still find it; remove its machine or its entry, or use force-leave")
     }
-    return server
+    return gone
   }
 }

@@ -1,6 +1,6 @@
 internal import GossipCore
 internal import GossipMembership
-internal import JoinMembership
+package import JoinMembership
 package import JoinPrimitives
 internal import Logging
 
@@ -13,6 +13,7 @@ extension SidecarMembership {
 
   /// The most servers that are asked whether they know a dead one.
   private static let laterServerLimit: Int = 16
+  private static let serverTags: Set<String> = ["role", "server", "region", "dc", "version", "port"]
 
   /// Gives the program the intent of Serf's own `force-leave`, which it passes on to all members.
   ///
@@ -23,7 +24,9 @@ extension SidecarMembership {
       throw MembershipError(
         .rejected, "the program is not built on Serf", remedy: "wait, since it removes a failed member by itself")
     }
-    guard program.state.serfMembers?.times[name] != nil else {
+    let isListed: Bool = program.state.serfMembers?.times[name] != nil
+    let record: NodeState? = recordOfDeadServer(name)
+    guard isListed || record != nil else {
       throw MembershipError(
         .rejected, "unknown member '\(name)'",
         remedy: "use a name from the list of members, or run this beside a member that has seen it fail")
@@ -38,23 +41,44 @@ extension SidecarMembership {
         remedy: "leave out --prune; a member that has left is listed for a day")
     }
     try await program.tell(intent)
+    if !isListed, let record { try await program.tell(.pushPull(.leave(of: record))) }
     let after: ProgramState = try await readProgram()
     guard after.state.serfMembers?.times[name] == nil || after.state.serfMembers?.left.contains(name) == true else {
       throw MembershipError(
         .rejected, "the program has not marked '\(name)' as left",
         remedy: "check whether it has returned, and try again")
     }
-    await tellLaterServers(about: name, intent, through: after)
+    if let record { await tellLaterServers(about: record, intent, through: after) }
+  }
+
+  /// Returns the record with which a dead Dkron server can be made known as left; nil if it must not be.
+  private func recordOfDeadServer(_ name: String) -> NodeState? {
+    guard let evidence = evidence() else { return nil }
+    let servers: ServerGroup = evidence.leadership.servers
+    // Before their first election, servers would give it a vote.
+    guard servers.live.formCluster || evidence.leadership.hasLeadersList, let model = servers.live.first else {
+      return nil
+    }
+    var record: NodeState? =
+      machine.table[name].flatMap(RaftGroup.init(of:)) == servers.id ? machine.table.record(of: name) : nil
+    if record == nil, let dead = evidence.dead.first(where: { $0.name == name }) {
+      // Its own record is gone. The leader needs only its name, and the tags that mark a server of the region.
+      let tags: [String: String] = model.tags.filter { Self.serverTags.contains($0.key) }
+        .merging([DkronTags.rpcAddress: "\(HostPort(dead.address, port: model.rpcEndpoint?.port))"]) { $1 }
+      record = machine.table.record(of: model.name)
+      record?.name = name
+      record?.address = PeerAddress(dead.address, port: dead.port ?? model.port)
+      record?.meta = (try? MemberTags.encode(tags)) ?? []
+      record?.incarnation = 1
+    }
+    // Dkron itself handles a reused address.
+    return servers.live.contains { $0.endpoint == record?.address.endpoint } ? nil : record
   }
 
   /// Makes a dead Dkron server known as left to the servers that have joined after its failure. Serf tells them
   /// nothing about it, so as leaders they would never remove its vote.
-  private func tellLaterServers(about name: String, _ intent: StreamMessage, through program: ProgramState) async {
-    guard let dead = machine.table[name], let record = machine.table.record(of: name), let group = RaftGroup(of: dead),
-      group.product == .dkron, let servers = program.view.servers[group],
-      // Before their first election, servers would give it a vote. And Dkron itself handles a reused address.
-      servers.formCluster, !servers.contains(where: { $0.endpoint == dead.endpoint })
-    else { return }
+  private func tellLaterServers(about record: NodeState, _ intent: StreamMessage, through program: ProgramState) async {
+    let (name, servers): (String, [Member]) = (record.name, evidence()?.leadership.servers.live ?? [])
     await withDiscardingTaskGroup { [logger] tasks in
       for server in servers.filter({ $0.name != program.record.name }).prefix(Self.laterServerLimit) {
         tasks.addTask {
@@ -77,9 +101,13 @@ extension SidecarMembership {
   /// Marks dead Dkron servers as left, one at a time, until the task is cancelled.
   ///
   /// - Parameters:
-  ///   - delay: how long a server must have been failed.
+  ///   - delay: how long a server must have been dead.
+  ///   - ask: asks the servers for their voters.
   ///   - findAll: returns all addresses that the entries find, or throws if some may be missing.
-  package func removeDeadServers(after delay: Duration, findAll: @Sendable () async throws -> Set<HostPort>) async {
+  package func removeDeadServers(
+    after delay: Duration, ask: @Sendable (ServerGroup) async -> VoteAnswers,
+    findAll: @Sendable () async throws -> Set<HostPort>
+  ) async {
     var servers = DeadServers(delay: delay)
     var lookup: (due: Duration, wait: Duration) = (.zero, Self.shortestLookupWait)
     var lastWarning: String?
@@ -88,22 +116,28 @@ extension SidecarMembership {
       if let program = machine.program, program.product != .dkron, !exchange(&hasWarnedOfProduct, with: true) {
         logger.warning("sidecar-remove-dead-servers has no effect | the program is no Dkron; remove the setting")
       }
-      update(&servers, at: stopwatch.elapsed)
+      servers.update(machine.program?.product == .dkron ? evidence() : nil, at: stopwatch.elapsed)
       let names: String = servers.overdue(at: stopwatch.elapsed).map(\.name).joined(separator: ",")
       if names.isEmpty { (lookup.wait, lastWarning) = (Self.shortestLookupWait, nil) }
       guard !names.isEmpty, stopwatch.elapsed >= lookup.due else { continue }
       do {
-        try servers.checkMajority()
+        try servers.checkLeader()
         defer { lookup = (stopwatch.elapsed + lookup.wait, min(lookup.wait * 2, Self.longestLookupWait)) }
         let found: Set<HostPort> = try await findAll()
+        guard try servers.choose(at: stopwatch.elapsed, found: found) != nil, let group = evidence()?.leadership.servers
+        else { continue }
         // The lookup may have taken long.
+        let answers: VoteAnswers = await ask(group)
         _ = try await readProgram()
-        update(&servers, at: stopwatch.elapsed)
+        let latest: DeadServers.Evidence? = evidence(answers)
+        servers.update(latest, at: stopwatch.elapsed)
         guard let server = try servers.choose(at: stopwatch.elapsed, found: found) else { continue }
         try await forceLeave(server.name, prune: false)
+        servers.noteRemoval(of: server)
         lookup.wait = Self.shortestLookupWait
+        let note: String = latest?.leadership.isChecked == true ? "" : "; the votes were not checked"
         logger.warning(
-          "dead server removed | Dkron's leader removes its vote within a minute",
+          "dead server removed | Dkron's leader removes its vote within a minute\(note)",
           metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
       } catch {
         let reason: String = (error as? DeadServers.Objection)?.reason ?? "\(error)"
@@ -113,15 +147,14 @@ extension SidecarMembership {
     }
   }
 
-  /// While the program cannot be read, no server counts as failed.
-  private func update(_ servers: inout DeadServers, at now: Duration) {
-    guard let program = machine.program, machine.failure == nil, program.product == .dkron,
-      let serf = program.state.serfMembers
-    else {
-      return servers.update([], region: nil, unknownCount: 0, at: now)
-    }
-    servers.update(
-      machine.table.all, region: localMember?.tags[DkronTags.region],
-      unknownCount: serf.times.keys.count { machine.table[$0] == nil && !serf.left.contains($0) }, at: now)
+  /// Returns the present members with these answers, or with the last ones; nil outside of a Dkron cluster.
+  private func evidence(_ answers: VoteAnswers? = nil) -> DeadServers.Evidence? {
+    guard let view,
+      let servers = ServerGroup.all(in: view, memory: votes.saved).first(where: { $0.id.product == .dkron })
+    else { return nil }
+    let leadership = Leadership(
+      servers, answers: answers ?? votes.leadership?.answers ?? [:],
+      replacedTooLate: votes.leadership?.replacedTooLate ?? [])
+    return DeadServers.Evidence(leadership, view: view, memory: votes.saved)
   }
 }

@@ -28,6 +28,8 @@ package actor SidecarMembership {
   nonisolated let product: Mutex<Product?> = Mutex(nil)
 
   var machine: SidecarStateMachine
+  /// What the agent has last found out about the program's servers, and what an earlier run of it has saved.
+  private(set) var votes: (leadership: Leadership?, saved: ClusterMemory) = (nil, ClusterMemory())
 
   /// Creates a sidecar.
   package init(
@@ -58,6 +60,18 @@ package actor SidecarMembership {
     if let failure = machine.failure { throw failure }
     return machine.members
   }
+
+  /// The members of the last read, with those of which only the names are known; nil if it has failed.
+  package var view: ClusterView? {
+    guard let program = machine.program, machine.failure == nil else { return nil }
+    let serf: (times: [String: UInt64], left: Set<String>) = program.state.serfMembers ?? ([:], [])
+    var view = ClusterView(machine.members, otherNames: serf.times.keys, of: program.record.name)
+    view.leavers.formUnion(serf.left)
+    return view
+  }
+
+  /// Stores what tells dead servers from other members.
+  package func note(_ leadership: Leadership?, saved: ClusterMemory) { votes = (leadership, saved) }
 
   /// Returns the protocol versions by name.
   package func memberVersions() -> [String: MemberVersions] { machine.table.versions }

@@ -24,11 +24,14 @@ package struct Problem: Sendable, Equatable {
   package let message: String
   /// How long it must last before it is reported, since a healthy cluster can have it for a shorter time.
   package let delay: Duration
+  /// What it is about. The delay begins anew for each subject, so that one restart after another does not add up.
+  package let subject: [String]
 
-  package init(_ kind: Kind, _ message: String, delay: Duration = .seconds(10)) {
+  package init(_ kind: Kind, _ message: String, delay: Duration = .seconds(10), subject: [String] = []) {
     self.kind = kind
     self.message = message
     self.delay = delay
+    self.subject = subject
   }
 
   /// Members suspect a node again and again. `setting` is the name of its advertised address.

@@ -42,7 +42,8 @@ package enum Product: String, Sendable, Codable {
 /// Identifies the servers that elect one leader: those of a region of Dkron or Nomad, or of a datacenter of Consul.
 package struct RaftGroup: Sendable, Hashable, Comparable, Codable, CustomStringConvertible {
   package let product: Product
-  private let place: String
+  /// The region or datacenter.
+  package let place: String
 
   /// Returns the group of a server; nil for other members.
   package init?(of member: Member) {
@@ -72,6 +73,9 @@ extension Member {
   /// Whether this is a server of Dkron, Consul or Nomad.
   package var isServer: Bool { RaftGroup(of: self) != nil || Product(of: self) == .consulWAN }
 
+  /// Whether this server has `bootstrap-expect` 1, and so waits for no other one.
+  var electsItself: Bool { tags["bootstrap"] != nil || tags["expect"] == "1" }
+
   /// False for a server of Consul or Nomad that only copies the data.
   var canVote: Bool { tags["nonvoter"] == nil && tags["read_replica"] == nil }
 }
@@ -84,7 +88,7 @@ extension Collection<Member> {
 
   /// Whether these live servers of one group can have elected a leader without any other server.
   package var formCluster: Bool {
-    contains { $0.tags["bootstrap"] != nil || $0.tags["expect"] == "1" } || expectedServers.map { count >= $0 } == true
+    contains(where: \.electsItself) || expectedServers.map { count >= $0 } == true
   }
 
   /// Also counts servers that expect none, since they need no `expect` after their first election. One that is alone

@@ -50,13 +50,24 @@ struct DkronNode: Sendable {
   /// Runs a sidecar with the recipe for Dkron on each node, for as long as `body` runs.
   static func runSidecars(on nodes: [DkronNode], _ body: () async throws -> Void) async throws {
     guard let node = nodes.first else { return try await body() }
-    let arguments = [
-      "agent", "--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "--data-dir", "data", "--retry-join",
-      "provider=file file=\(node.serverList)", "--rejoin-interval", "1m", "--sidecar-remove-dead-servers", "5s",
-    ]
-    try await node.files.start(arguments, on: node.host) { _ in
+    try await node.files.start(["agent"] + node.sidecarFlags, on: node.host) { _ in
       try await runSidecars(on: Array(nodes.dropFirst()), body)
     }
+  }
+
+  private var sidecarFlags: [String] {
+    [
+      "--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "--data-dir", "data", "--retry-join",
+      "provider=file file=\(serverList)", "--rejoin-interval", "1m", "--sidecar-remove-dead-servers", "5s",
+    ]
+  }
+
+  /// Waits until `join-status` has a text, and then returns the problems that `doctor` finds.
+  func problems(onceStatusSays text: String) async throws -> [DoctorResult.Problem] {
+    try await eventually("'\(text)' on \(host.name)", within: .seconds(400)) {
+      try await files.ask("join-status").output.contains(text)
+    }
+    return try await DoctorResult.of(sidecarFlags, in: files, on: host).problems
   }
 
   /// Runs both on each node.

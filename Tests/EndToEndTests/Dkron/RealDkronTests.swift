@@ -8,7 +8,7 @@ import Testing
   .skipped(because: DkronNode.binary == nil ? "cannot find Dkron; set REAL_DKRON to the path of its program" : nil))
 struct RealDkronTests {
   /// Creates the nodes `s1` to `s6`, `w1` and `w2`, of which none runs. The entry finds the first three servers.
-  private func withNodes(_ body: (_ servers: [DkronNode], _ workers: [DkronNode]) async throws -> Void) async throws {
+  func withNodes(_ body: (_ servers: [DkronNode], _ workers: [DkronNode]) async throws -> Void) async throws {
     try await NetworkNamespaces.with("s1", "s2", "s3", "s4", "s5", "s6", "w1", "w2") { network in
       try await withTemporaryFolder { folder in
         let nodes = try network.hosts.map { try DkronNode(on: $0, in: folder) }

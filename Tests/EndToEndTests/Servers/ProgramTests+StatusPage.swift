@@ -61,6 +61,14 @@ extension ProgramTests {
       }
     }
 
+    @Test("The page shows the leader and the votes", .needsSerf)
+    func votes() async throws {
+      try await FakeDkronServer.withSidecar { _, _, agent, _ in
+        let page = try await load(from: agent)
+        #expect(page.contains(">gone") && !page.contains("aria-labelledby=\"votes-title\" hidden"), "\(page)")
+      }
+    }
+
     /// Loads the page of an agent in Chromium, and returns the document after the scripts have run.
     ///
     /// Chromium's virtual time does not pass while a request is open. So the page has always received and shown the

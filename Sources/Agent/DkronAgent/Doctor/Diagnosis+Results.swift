@@ -35,7 +35,8 @@ extension Diagnosis {
   ///   - isThisNode: whether a seed that refuses connections is this node, which does not have to run.
   mutating func add(_ examination: Examination, missed: [HostPort] = [], isThisNode: (HostPort) -> Bool) {
     // With many problems, the output shows only the first ones.
-    add(examination.clusters)
+    add(
+      examination.clusters, isExplained: examination.findings.contains { $0.faults.contains(where: \.isSecondCluster) })
     var shared = SharedProblems()
     for finding in examination.findings {
       let isMissed: Bool = missed.contains(finding.seed)
@@ -47,8 +48,8 @@ extension Diagnosis {
           product: finding.product?.label,
           cluster: examination.cluster(of: finding).map { $0 + 1 }, result: isStopped ? "this_node" : result))
       for fault in finding.faults where !isStopped && !isMissed {
-        // Each seed advertises an address of its own, but the remedy is the same.
-        let key: String = fault.kind == .wrongAddress ? fault.kind.rawValue : fault.message
+        // Each seed has an address or servers of its own, but the remedy is the same.
+        let key: String = fault.kind == .wrongAddress || fault.isSecondCluster ? fault.kind.rawValue : fault.message
         shared.add(Problem(kind: fault.kind.rawValue, message: fault.message), as: key, of: "\(finding.seed)")
       }
     }
@@ -61,25 +62,27 @@ extension Diagnosis {
     }
   }
 
-  private mutating func add(_ views: [ClusterView]) {
+  /// - Parameter isExplained: whether a seed already has the problem that there are two clusters.
+  private mutating func add(_ views: [ClusterView], isExplained: Bool) {
     clusters = views.map { view in
       Cluster(members: view.live.keys.sorted(), servers: view.servers.values.joined().map(\.name).sorted())
     }
-    if views.count > 1 {
-      let message: String =
-        "\(views.count) clusters are among the seeds; correct the entries, or if they should be one cluster, run doctor "
-        + "on a node of each"
-      problems.append(Problem(kind: "several_clusters", message: message))
-      let names: [String: [Member]] = Dictionary(grouping: views.flatMap(\.live.values), by: \.name)
-      if let (name, twins) = names.filter({ $0.value.count > 1 }).min(by: { $0.key < $1.key }) {
-        let conflict: JoinMembership.Problem = .nameConflict(name, at: twins[0].endpoint, and: twins[1].endpoint)
-        problems.append(Problem(kind: conflict.kind.rawValue, message: conflict.message))
-      }
-    } else if let view = views.first,
-      let missing = JoinMembership.Problem.missingServers(among: view.live.values, seenBy: nil)
-    {
-      // The missing server may be this machine, before its first join.
-      warnings.append(missing.message)
+    guard views.count > 1 else { return }
+    let isSelfElected: Bool = Dictionary(grouping: views.flatMap(\.servers.keys), by: \.self).contains { group, all in
+      all.count > 1 && views.contains { $0.hasLoneLeader(group) }
+    }
+    let remedy: String =
+      isSelfElected
+      ? JoinObstacle.selfElectionRemedy
+      : "correct the entries, or if they should be one cluster, run doctor on a node of each"
+    if !isExplained {
+      problems.append(
+        Problem(kind: "several_clusters", message: "\(views.count) clusters are among the seeds; \(remedy)"))
+    }
+    let names: [String: [JoinMembership.Member]] = Dictionary(grouping: views.flatMap(\.live.values), by: \.name)
+    if let (name, twins) = names.filter({ $0.value.count > 1 }).min(by: { $0.key < $1.key }) {
+      let conflict: JoinMembership.Problem = .nameConflict(name, at: twins[0].endpoint, and: twins[1].endpoint)
+      problems.append(Problem(kind: conflict.kind.rawValue, message: conflict.message))
     }
   }
 }

@@ -1,3 +1,5 @@
+package import AgentAPI
+
 /// The result of `dkron doctor`, with the field names of its JSON. Text in it may come from the network.
 package struct Diagnosis: Encodable, Sendable {
   /// This node, or the program of a sidecar.
@@ -33,6 +35,14 @@ package struct Diagnosis: Encodable, Sendable {
     package var result: String
   }
 
+  /// A member that was tested at the addresses that it advertises.
+  package struct Member: Encodable, Sendable {
+    package var name: String
+    package var address: String
+    /// `ok`, or the kind of its problem.
+    package var result: String
+  }
+
   package struct Cluster: Encodable, Sendable {
     /// The names of the live members.
     package var members: [String]
@@ -44,7 +54,7 @@ package struct Diagnosis: Encodable, Sendable {
     package var kind: String
     /// The cause and the remedy.
     package var message: String
-    /// The seeds or entries that have it.
+    /// The seeds, members or entries that have it.
     package var affected: [String] = []
   }
 
@@ -58,9 +68,11 @@ package struct Diagnosis: Encodable, Sendable {
   package var entries: [Entry] = []
   package var seeds: [Seed] = []
   package var clusters: [Cluster] = []
+  package var members: [Member] = []
+  package var votes: [VoteStatus] = []
   /// What may be intended, and so does not change the exit code.
   package var warnings: [String] = []
   package var problems: [Problem] = []
-  /// What no test on this machine can show.
-  package let notChecked: String = "whether other nodes can reach this machine"
+  /// What the tests have left out, or cannot show on this machine.
+  package var notChecked: String = "whether other nodes can reach this machine"
 }

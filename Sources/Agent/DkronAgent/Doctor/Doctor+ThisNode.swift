@@ -26,13 +26,19 @@ extension Doctor {
     }
   }
 
+  /// Returns a document of the running agent; nil if there is none.
+  static func askAgent<Document: Decodable>(in dataDirectory: String, for type: Document.Type, at path: String) async
+    -> Document?
+  {
+    let body: [UInt8]? = try? await LocalAgent(dataDirectory: dataDirectory, timeout: .seconds(3)).get(path).body
+    return body.flatMap { try? JSONDecoder().decode(type, from: Data($0)) }
+  }
+
   /// Returns what an agent that is a member itself knows, or would know after its start.
   static func ownView(_ configuration: AgentConfiguration, dataDirectory: String) async -> ClusterView? {
     guard configuration[Settings.membership] == .gossip else { return nil }
     let name: String = configuration[Settings.nodeName]
-    let body: [UInt8]? = try? await LocalAgent(dataDirectory: dataDirectory, timeout: .seconds(3)).get("/v1/members")
-      .body
-    let members: [Member]? = body.flatMap { try? JSONDecoder().decode([Member].self, from: Data($0)) }
+    let members: [Member]? = await askAgent(in: dataDirectory, for: [Member].self, at: "/v1/members")
     return ClusterView(
       members ?? [Member(name: name, address: .loopbackV4, port: 0, tags: configuration.tags)], of: name)
   }

@@ -14,7 +14,7 @@ internal import SeedDialing
 internal import SidecarMembership
 internal import Synchronization
 
-/// Finds out why a node would not join, without an agent and without a change in any cluster.
+/// Finds out why a node would not join, or its cluster does not work. It needs no agent, and changes no cluster.
 package struct Doctor {
   /// The most seeds that are tested.
   private static let seedLimit: Int = 4096
@@ -78,6 +78,10 @@ package struct Doctor {
     checkName(of: local, in: examination.clusters)
     // Whoever names only this machine wants to know whether it answers.
     diagnosis.add(examination, missed: missed) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
+    progress("checking the members")
+    try await checkCluster(
+      examiner, examination, connectTimeout: configuration[Settings.profile].gossip.connectTimeout,
+      dataDirectory: dataDirectory)
     if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
       examination.findings.contains(where: { $0.faults.first?.kind == .otherKey })
     {

@@ -22,7 +22,8 @@ extension NodeService {
         "dkron_members", "Known members, including this node, by status.", by: "status",
         Member.Status.allCases.map { status in (status.rawValue, members.count { $0.status == status }) })
     }
-    let own: [MetricFamily] = node.agentDriver?.metrics ?? []
+    let name: String? = await node.driver.localMember?.name
+    let own: [MetricFamily] = (node.agentDriver?.metrics ?? []) + VoteMetrics.families(of: votes, node: name)
     let isAvailable: MetricFamily = MetricFamily(
       "dkron_membership_available", "Whether the agent can read the members: 1 or 0.", members == nil ? 0 : 1)
     return general + [driver, isAvailable] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status)

@@ -1,4 +1,5 @@
 internal import AgentAPI
+internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
@@ -11,30 +12,31 @@ internal import Synchronization
 extension NodeService {
   private static let problemInterval: Duration = .seconds(5)
 
-  var votes: [VoteStatus] { [] }
-
   /// Keeps the list of problems up to date, and logs its changes, until the task is cancelled.
   func watchProblems(of node: ClusterNode) async {
     let clock = ContinuousClock()
     let stopwatch: Stopwatch = .start(clock)
-    var servers: Problem?
+    let file = PeersFile(in: configuration[Settings.dataDirectory], environment) { self.configuration }
+    let saved: ClusterMemory = configuration.isSidecar ? await BlockingExecutor.run { file.load().memory } : .init()
+    var watch = LeadershipWatch()
     var missed: Problem?
     while (try? await clock.sleep(for: Self.problemInterval)) != nil {
-      // Listing the members of a large cluster takes time.
-      if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
-        let members: [Member]? = try? await node.driver.members()
-        if members == nil { state.withLock { $0.haveMembersChanged = true } }
-        let local: Member? = await node.driver.localMember
-        servers = members.flatMap { Problem.missingServers(among: $0, seenBy: local) }
-      }
+      let now: Duration = stopwatch.elapsed
+      let leaderships: [Leadership] = await checkVotes(of: node, with: &watch, saved: saved, at: now)
       if node.takeLookupNews() || missed != nil { missed = await Self.missedSeeds(of: node) }
       let own: [Problem] = await node.agentDriver?.problems() ?? []
+      let ofLoop: [Problem] = node.status.problems
+      // A node that its cluster refuses has never seen the servers for that reason.
+      let isRefused: Bool = ofLoop.contains { $0.kind == .otherCluster } && node.status.liveMembers == 0
+      let servers: [Problem] = leaderships.filter { !isRefused || !$0.isFirstStart }
+        .flatMap { $0.problems(program: ProgramName.current) }
       let found: [Problem] =
-        own.map { Self.explain($0, at: node.addressMonitor?.addresses) }
-        + [servers, missed].compactMap(\.self) + node.status.problems
+        own.map { Self.explain($0, at: node.addressMonitor?.addresses) } + servers + [missed].compactMap(\.self)
+        + ofLoop
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
-        $0.isStopping ? [] : $0.problems.update(with: found, at: stopwatch.elapsed)
+        $0.leaderships = leaderships
+        return $0.isStopping ? [] : $0.problems.update(with: found, at: now)
       }
       changes.forEach(log)
     }

@@ -10,7 +10,8 @@ struct ProblemList: Sendable {
     case ended(JoinStatus.Problem)
   }
 
-  private var firstSeen: [Problem.Kind: Duration] = [:]
+  /// The times by kind and subject.
+  private var firstSeen: [Problem.Kind: [[String]: Duration]] = [:]
   private var reported: [Problem.Kind: JoinStatus.Problem] = [:]
 
   /// The reported problems, the most severe first.
@@ -19,13 +20,14 @@ struct ProblemList: Sendable {
   /// Stores everything that is wrong at a time.
   mutating func update(with problems: [Problem], at now: Duration) -> [Change] {
     Problem.Kind.allCases.compactMap { kind in
-      guard let problem = problems.first(where: { $0.kind == kind }) else {
-        firstSeen[kind] = nil
-        return reported.removeValue(forKey: kind).map(Change.ended)
+      let found: [(problem: Problem, since: Duration)] = problems.filter { $0.kind == kind }.map {
+        ($0, firstSeen[kind]?[$0.subject] ?? now)
       }
-      let since: Duration = firstSeen[kind] ?? now
-      firstSeen[kind] = since
-      guard reported[kind] != nil || now - since >= problem.delay else { return nil }
+      firstSeen[kind] = Dictionary(found.map { ($0.problem.subject, $0.since) }, uniquingKeysWith: min)
+      guard
+        let (problem, since) = found.first(where: { now - $1 >= $0.delay })
+          ?? (reported[kind] == nil ? nil : found.first)
+      else { return reported.removeValue(forKey: kind).map(Change.ended) }
       let status = JoinStatus.Problem(
         kind: kind.rawValue, message: UntrustedText.excerpt(problem.message, limit: 1000),
         seconds: Int((now - since).components.seconds))

@@ -6,11 +6,12 @@ import JoinPrimitives
 
 struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "doctor", abstract: "Find out why a node does not join. Needs no agent, and changes no cluster.",
+    commandName: "doctor", abstract: "Find out why a node does not join, or its cluster does not work.",
     discussion: """
       This checks the configuration, the entries, and each seed: TCP, the key and label, UDP, the MTU and its cluster. \
-      Without arguments, it takes the entries from the configuration. It also accepts all options of the agent, such \
-      as --encrypt. Exit code 0: no problem was found; 1: there are problems.
+      Then it checks the members, their RPC ports, and Dkron's leader and votes. It needs no agent, and changes no \
+      cluster. Without arguments, it takes the entries from the configuration. It also accepts all options of the \
+      agent, such as --encrypt. Exit code 0: no problem was found; 1: there are problems.
       """)
 
   @OptionGroup var config: ConfigFileOption

@@ -32,6 +32,14 @@ package struct Examination: Sendable {
     }
   }
 
+  /// Removes the faults of UDP from seeds that no member advertises, such as a load balancer. A join needs only TCP.
+  mutating func excuseGateways() {
+    let advertised: Set<HostPort> = Set(clusters.flatMap { $0.live.values.map(\.endpoint) })
+    for index in findings.indices where findings[index].neighbor != nil && !advertised.contains(findings[index].seed) {
+      findings[index].faults.removeAll { $0 == .udpBlocked || $0 == .wrongMTU }
+    }
+  }
+
   /// Gives the clusters the order of their first seeds, instead of the order of the answers.
   mutating func sortClusters() {
     let order: [Int?] = findings.map(cluster)

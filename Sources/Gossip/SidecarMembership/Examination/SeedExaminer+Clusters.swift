@@ -67,6 +67,7 @@ extension SeedExaminer {
       }
     }
     try await checkAdvertisedAddresses(in: &result, with: answered, limit: limit, stopwatch)
+    result.excuseGateways()
     result.sortClusters()
     checkCandidates(in: &result)
     return result

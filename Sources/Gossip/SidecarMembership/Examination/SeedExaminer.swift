@@ -89,7 +89,7 @@ package struct SeedExaminer: Sendable {
     }
   }
 
-  private func answeredClient(at seed: PeerAddress) async throws -> MemberlistClient {
+  func answeredClient(at seed: PeerAddress) async throws -> MemberlistClient {
     if let program { return try await program.withSeedClient { try await $0.greet(seed) } }
     for client in clients.dropLast() {
       do { return try await client.greet(seed) } catch StreamRequest.Failure.otherKey {}

@@ -3,7 +3,7 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 
-/// Something that is wrong with a seed.
+/// Something that is wrong with a seed or a member.
 package struct SeedFault: Sendable, Hashable {
   /// The kinds of faults. Their raw values are in JSON.
   package enum Kind: String, Sendable {
@@ -22,11 +22,15 @@ package struct SeedFault: Sendable, Hashable {
     case nameConflict = "name_conflict"
     case silentServer = "silent_server"
     case unknownServer = "unknown_server"
+    case memberUnreachable = "member_unreachable"
+    case rpcBlocked = "rpc_blocked"
   }
 
   package let kind: Kind
   /// The cause and the remedy. It may contain text from the network.
   package let message: String
+  /// Whether the seed has servers that are not those of this node, or of another seed.
+  package private(set) var isSecondCluster: Bool = false
 
   init(_ kind: Kind, _ message: String) {
     self.kind = kind
@@ -42,6 +46,17 @@ package struct SeedFault: Sendable, Hashable {
     "it answers a small UDP ping, but none of \(PacketRequest.largestSize) bytes; set the same MTU on all interfaces of a "
       + "network, and let fragments and ICMP through routers and tunnels")
   static let left: SeedFault = .init(.left, Introduction.seedHasLeft)
+  static let memberUnreachable: SeedFault = .init(
+    .memberUnreachable,
+    "this member does not answer at its advertised address; open the gossip port between all members, for TCP and UDP, "
+      + "let it advertise an address that all can reach, or add a route")
+
+  static func rpcBlocked(port: UInt16, _ cause: String) -> SeedFault {
+    SeedFault(
+      .rpcBlocked,
+      "cannot connect to its RPC port \(port): \(cause); open it for TCP in firewalls, publish it from the container, "
+        + "or correct the advertised RPC port")
+  }
 
   /// Creates the fault for a seed that `side` would not join.
   init(_ obstacle: JoinObstacle, side: String) {
@@ -55,6 +70,10 @@ package struct SeedFault: Sendable, Hashable {
         .otherCluster
       }
     self.init(kind, obstacle.result(program: ProgramName.current, side: side).explanation)
+    switch obstacle {
+    case .twoClusters, .twoCandidates: isSecondCluster = true
+    default: break
+    }
   }
 
   /// The seed advertises another address, at which it does not answer.
@@ -62,7 +81,7 @@ package struct SeedFault: Sendable, Hashable {
     SeedFault(
       .wrongAddress,
       "it advertises \(address), where this machine cannot reach it; set its advertised address to one that all "
-        + "members can reach")
+        + "members can reach, add a route, or open the port in firewalls")
   }
 
   /// Creates the fault for a ping over TCP that has failed.
@@ -73,7 +92,10 @@ package struct SeedFault: Sendable, Hashable {
       switch failure {
       case .refused: SeedFault(.refused, usual)
       case .timedOut: SeedFault(.timedOut, usual)
-      case .unreachable: SeedFault(.unreachable, "\(usual); check the address and the routes, or start that machine")
+      case .unreachable:
+        SeedFault(
+          .unreachable,
+          "\(usual); start that machine, open the port in its firewall, or check the address and the routes")
       case .silent, .notGossip, .tooLong: SeedFault(.noGossip, usual)
       case .closed:
         SeedFault(

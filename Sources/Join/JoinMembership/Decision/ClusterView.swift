@@ -21,7 +21,7 @@ package struct ClusterView: Sendable {
   /// The live members by name.
   package private(set) var live: [String: Member] = [:]
   /// The members that have failed or left, as far as more than their names is known.
-  private(set) var gone: [String: Member] = [:]
+  package private(set) var gone: [String: Member] = [:]
   /// The names of all members, also of those that have failed or left.
   package private(set) var names: Set<String>
   /// The live servers.
@@ -75,6 +75,9 @@ package struct ClusterView: Sendable {
     let lost: Int = names.count - live.count - gone.values.count { RaftGroup(of: $0) != group }
     return isComplete(group) || voters.expectedServers.map { voters.count + lost >= $0 } == true
   }
+
+  /// Returns whether a group has a single server, which has elected itself.
+  package func hasLoneLeader(_ group: RaftGroup) -> Bool { voters(in: group).map(\.electsItself) == [true] }
 
   /// Returns the servers that this side offers another one, if its node is one of them. A worker may list dead ones.
   package func candidate(for other: ClusterView) -> [KnownNode] {

@@ -23,7 +23,8 @@ extension JoinDecision {
       case .stranger where terms.source == .command: isMerge = true
       case .other where terms.source == .command: break
       case .stranger(let ours, let theirs):
-        verdict.answer = .refuse(.twoClusters(group.product, own: ours, seed: theirs))
+        let isSelfElected: Bool = own.hasLoneLeader(group) || seed.hasLoneLeader(group)
+        verdict.answer = .refuse(.twoClusters(group.product, own: ours, seed: theirs, isSelfElected: isSelfElected))
         verdict.strangers = (theirs + [seed.node].compactMap { $0.map(KnownNode.init) }).filter {
           !memory.servers.contains($0) && !own.lists($0)
         }

@@ -167,7 +167,7 @@ package struct JoinDecision {
     }
     for one in all {
       for other in all where one[0].group == other[0].group && !one.contains(where: other.contains) {
-        return .twoCandidates(one, other)
+        return .twoCandidates(one, other, isSelfElected: one[0].group.map(seed.hasLoneLeader) == true)
       }
     }
     return nil

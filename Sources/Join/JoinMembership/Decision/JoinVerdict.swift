@@ -47,9 +47,10 @@ package enum JoinObstacle: Sendable, Equatable {
   case unknownNode
   case otherProduct(own: Product, seed: Product)
   case otherDatacenter(own: String, seed: String)
-  case twoClusters(Product, own: [KnownNode], seed: [KnownNode])
+  /// `isSelfElected` says whether `bootstrap-expect` 1 has made one of them a cluster. A merge would keep both leaders.
+  case twoClusters(Product, own: [KnownNode], seed: [KnownNode], isSelfElected: Bool = false)
   /// This node has never had servers, and nothing tells which of these are meant.
-  case twoCandidates([KnownNode], [KnownNode])
+  case twoCandidates([KnownNode], [KnownNode], isSelfElected: Bool)
   /// This side has servers, and does not know this one, which must ask by itself.
   case newcomer(KnownNode)
   /// Other seeds have not been read yet, and may be better.
@@ -69,6 +70,9 @@ package enum JoinObstacle: Sendable, Equatable {
     "is a Dkron that has not finished its start, since it lacks the tag port"
   package static let startingDkronRemedy: String =
     "if this lasts, remove Dkron's own retry-join and restart it: it usually waits for one of those addresses"
+  package static let selfElectionRemedy: String =
+    "a server with bootstrap-expect 1 elects itself; for one cluster, \(BootstrapFault.remedy); "
+    + "\(BootstrapFault.dataRemedy); for separate clusters, correct the entries"
 
   /// Returns the result for the seed. Its text has the names of this program, and of the node that would have joined.
   package func result(program: String = "dkron", side: String = "this node") -> SeedOutcome.Result {
@@ -77,6 +81,12 @@ package enum JoinObstacle: Sendable, Equatable {
     case .otherProduct, .otherDatacenter, .twoClusters, .twoCandidates: .otherCluster(reason: reason)
     default: .failed(reason: reason)
     }
+  }
+
+  private static func mergeRemedy(program: String, seed: [KnownNode]) -> String {
+    "correct the entries, or merge them on purpose with "
+      + "'\(program) join \(seed.min().map { "\($0.endpoint)" } ?? "")', at the risk of their data; to move only a "
+      + "node, let it leave, and restart it with entries that find only the other cluster"
   }
 
   private func reason(program: String, side: String) -> String {
@@ -94,14 +104,15 @@ package enum JoinObstacle: Sendable, Equatable {
       "the seed is a node of \(seed.name ?? ""), not of \(own.name ?? ""); correct the entry or its port"
     case .otherDatacenter(let own, let seed):
       "Consul would have refused the join: the seed is in the datacenter '\(seed)'; use seeds in '\(own)'"
-    case .twoClusters(let product, let own, let seed):
+    case .twoClusters(let product, let own, let seed, let isSelfElected):
       "two clusters: this one has the \(product.name ?? "") servers \(ClusterView.describe(own)), and the other one "
-        + "\(ClusterView.describe(seed)); correct the entries, or merge them on purpose with "
-        + "'\(program) join \(seed.min().map { "\($0.endpoint)" } ?? "")', at the risk of their data; to move only a "
-        + "node, let it leave, and restart it with entries that find only the other cluster"
-    case .twoCandidates(let one, let other):
+        + "\(ClusterView.describe(seed)); "
+        + (isSelfElected ? Self.selfElectionRemedy : Self.mergeRemedy(program: program, seed: seed))
+    case .twoCandidates(let one, let other, let isSelfElected):
       "two clusters: the entries find the servers \(ClusterView.describe(one)), and apart from them "
-        + "\(ClusterView.describe(other)); correct the entries, or choose one with '\(program) join ADDRESS'"
+        + "\(ClusterView.describe(other)); "
+        + (isSelfElected
+          ? Self.selfElectionRemedy : "correct the entries, or choose one with '\(program) join ADDRESS'")
     case .newcomer(let server):
       "the server '\(server.name)' at \(server.endpoint) is unknown, and this cluster has its own; if it belongs here, "
         + "give it entries that find this cluster, or run '\(program) join \(server.endpoint)'"

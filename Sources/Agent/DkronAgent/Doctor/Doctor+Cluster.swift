@@ -1,0 +1,66 @@
+internal import AgentAPI
+internal import DkronRPC
+internal import JoinMembership
+internal import JoinPrimitives
+internal import NIOCore
+internal import SeedDialing
+internal import SidecarMembership
+
+// Whether the cluster works: its members, their RPC ports, its leader and its votes.
+extension Doctor {
+  /// How long it waits for the end of an election.
+  private static let electionTime: Duration = .seconds(8)
+
+  mutating func checkCluster(
+    _ examiner: SeedExaminer, _ examination: Examination, connectTimeout: Duration, dataDirectory: String
+  )
+    async throws
+  {
+    guard let cluster = examiner.homeCluster(in: examination) else {
+      return examination.clusters.isEmpty ? () : diagnosis.skip(["the members and their votes"])
+    }
+    let connect: @Sendable (HostPort) async -> String? = { await Self.connect(to: $0, within: connectTimeout * 2) }
+    async let leaderships: [Leadership] = Self.leaderships(
+      of: ServerGroup.all(in: cluster, memory: examiner.terms.memory), VoteClient(connectTimeout: connectTimeout))
+    let members: [MemberFinding] = try await examiner.examineMembers(
+      of: cluster, after: examination, clock: ContinuousClock(), connect: connect)
+    var hasOwnRPCPort: Bool = true
+    if members.contains(where: { $0.fault?.kind == .rpcBlocked }), let own = cluster.node?.rpcEndpoint {
+      hasOwnRPCPort = await connect(own) == nil
+    }
+    let votes: [Leadership] = try await leaderships
+    diagnosis.add(members, isRPCInDoubt: !hasOwnRPCPort && !votes.contains(where: \.isChecked))
+    let isMember: Bool = cluster.node.map(cluster.lists) == true
+    let lasting: [JoinStatus.Problem] =
+      isMember ? await Self.askAgent(in: dataDirectory, for: JoinStatus.self, at: "/v1/join")?.problems ?? [] : []
+    for leadership in votes { diagnosis.add(leadership, of: cluster, lasting: lasting) }
+    diagnosis.warnings += lasting.filter { $0.kind == Problem.Kind.unreachable.rawValue }.map(\.message)
+    diagnosis.skipUntested(in: cluster)
+  }
+
+  private static func connect(to endpoint: HostPort, within timeout: Duration) async -> String? {
+    do {
+      try await TCPConnector.connect(to: endpoint.host, port: endpoint.port ?? 0, timeout: timeout).close(promise: nil)
+      return nil
+    } catch {
+      return SocketFailure.reason(of: error)
+    }
+  }
+
+  private static func leaderships(of groups: [ServerGroup], _ client: VoteClient) async throws -> [Leadership] {
+    let clock = ContinuousClock()
+    let stopwatch: Stopwatch = .start(clock)
+    var results: [Leadership] = []
+    try await groups.concurrently { group -> Leadership in
+      while true {
+        let result = Leadership(group, answers: await client.ask(group))
+        guard result.isChecked, result.leaders.count != 1, !result.isFirstStart, stopwatch.elapsed < electionTime
+        else { return result }
+        try await clock.sleep(for: .seconds(1))
+      }
+    } receive: {
+      results.append($1)
+    }
+    return results.sorted { $0.servers.id < $1.servers.id }
+  }
+}

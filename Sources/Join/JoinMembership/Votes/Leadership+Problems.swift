@@ -1,0 +1,115 @@
+// What is wrong with a group of servers. One cause is one kind of problem.
+extension Leadership {
+  /// The time in which an election ends, and a server that restarts is back.
+  static let restartTime: Duration = .seconds(30)
+  /// The time in which the servers of a new cluster all start.
+  private static let firstStartTime: Duration = .seconds(180)
+  /// The time for which a single server may be away.
+  private static let absenceTime: Duration = .seconds(60)
+  /// The time in which the leader, which looks once a minute, removes the vote of a server that has left.
+  package static let removalTime: Duration = .seconds(120)
+
+  /// Whether servers are missing that have never been there.
+  package var isFirstStart: Bool {
+    voters.isEmpty && servers.failed.isEmpty && servers.left.isEmpty
+      && servers.live.count < servers.live.expectedServers ?? 1
+  }
+
+  /// Returns the problems, which are all of one kind. `program` is the name of this program.
+  package func problems(program: String) -> [Problem] {
+    if let fault = servers.bootstrapFault, case .severalAlone = fault {
+      let text: String = "\(fault.cause); \(BootstrapFault.remedy)"
+      if hasLeadersList, silentServers.isEmpty {
+        return [problem(.bootstrapExpect, "can get a second leader: \(text)")]
+      }
+      let state: String = leaders.count > 1 ? "has \(leaders.count) leaders" : "may have several leaders"
+      return [problem(.bootstrapExpect, "\(state): \(text); \(BootstrapFault.dataRemedy)")]
+    }
+    if leaders.count > 1 {
+      let text: String =
+        "has the leaders \(leaders.abridged), so jobs can run twice: two clusters were merged, or a server has started "
+        + "with bootstrap-expect 1; \(BootstrapFault.dataRemedy)"
+      return [problem(.severalLeaders, text)]
+    }
+    if leaders.isEmpty { return [missingLeader(program: program)].compactMap(\.self) }
+    let dead: [String] = deadVoters.map(\.name)
+    let spare: Int = (voters.count - 1) / 2 - dead.count
+    let text: String =
+      "has \(dead.count == 1 ? "a dead server with a vote" : "dead servers with votes") (\(dead.abridged))"
+      + "\(spare > 0 ? "" : ", so the next failure stops all jobs"); start the server again, or run "
+      + "'\(program) force-leave NAME' beside a live one, or Dkron's own 'dkron raft remove-peer'"
+    return dead.map { name in
+      let hasLeft: Bool = servers.left.contains { $0.name == name }
+      return problem(.deadVoter, text, about: name, delay: hasLeft ? Self.removalTime : Self.absenceTime)
+    }
+  }
+
+  /// What may be harmless, for a group without problems.
+  package var warnings: [String] {
+    let setting: String? = servers.bootstrapFault.map {
+      "\(servers.id): \($0.cause), so an election without their data may fail; \(BootstrapFault.remedy)"
+    }
+    let failed: String =
+      "\(servers.id) has failed servers, which may still have votes (\(servers.failed.map(\.name).abridged))"
+    return [setting, isChecked || servers.failed.isEmpty ? nil : failed].compactMap(\.self)
+  }
+
+  private func missingLeader(program: String) -> Problem? {
+    if isChecked, voters.isEmpty, silentServers.isEmpty, let fault = servers.bootstrapFault {
+      return problem(
+        .bootstrapExpect,
+        "has no leader: \(fault.cause); \(BootstrapFault.remedy); or make the entries find running servers",
+        delay: fault == .missing ? Self.firstStartTime : Self.restartTime)
+    }
+    if servers.lacksMajority { return missingServers }
+    if isChecked {
+      return problem(
+        .noLeader, "has no leader, so no job runs: \(whyLeaderless)", about: isFirstStart ? "start" : "",
+        delay: isFirstStart ? Self.firstStartTime : Self.restartTime)
+    }
+    if replacedTooLate.isEmpty { return nil }
+    return problem(
+      .noLeader,
+      "probably has no leader: \(replacedTooLate.abridged) had failed before their replacements could get votes; start "
+        + "them with their data, or recover Raft with peers.json; if \(ownCommand) shows a leader, run "
+        + "'\(program) force-leave NAME' for each", delay: .zero)
+  }
+
+  private var whyLeaderless: String {
+    if !voters.isEmpty, deadVoters.count * 2 >= voters.count {
+      return "\(deadVoters.count) of \(voters.count) voters are dead (\(deadVoters.map(\.name).abridged)), and only a "
+        + "leader can give new servers votes; start them with their data, or recover Raft with Dkron's peers.json"
+    }
+    if let (name, reason) = silentServers.first {
+      return "the server '\(name.prefix(64))' cannot be asked (\(reason)); open the RPC port between all servers"
+    }
+    if !voters.isEmpty {
+      return "most voters are alive, but elect none; open the RPC port between all servers, check that they have kept "
+        + "their data, and see their logs"
+    }
+    if let expected = servers.live.expectedServers, servers.live.count < expected {
+      return "bootstrap-expect is \(expected), but only \(servers.live.count) servers are alive; start the others, "
+        + "check that the entries find them, or lower the value on all"
+    }
+    return "the servers have met, but began no election; open the RPC port between all servers, and restart one"
+  }
+
+  private var missingServers: Problem {
+    let (live, lost): ([Member], [KnownNode]) = (servers.live, servers.failed + servers.left)
+    let cause: String =
+      live.isEmpty ? "no live server" : "only \(live.count) of \(live.expectedServers ?? 0) expected servers alive"
+    let names: String = lost.isEmpty ? "" : " (failed or left: \(ClusterView.describe(lost)))"
+    return problem(
+      .noServers,
+      "has \(cause)\(names), so it \(isChecked ? "" : "probably ")has no leader; start the servers, or check that the "
+        + "entries find them and that the gossip port is open"
+        + (isFirstStart && !live.isEmpty ? ", or lower bootstrap-expect" : ""),
+      delay: lost.isEmpty ? Self.firstStartTime : Self.restartTime)
+  }
+
+  private func problem(_ kind: Problem.Kind, _ text: String, about subject: String = "", delay: Duration = restartTime)
+    -> Problem
+  {
+    Problem(kind, "\(servers.id) \(text)", delay: delay, subject: [servers.id.place, subject])
+  }
+}

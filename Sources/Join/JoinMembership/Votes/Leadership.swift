@@ -1,0 +1,114 @@
+package import JoinPrimitives
+
+/// A server with a vote, as a Dkron server lists it.
+package struct Voter: Sendable, Hashable {
+  package let name: String
+  /// Its address in Raft.
+  package let address: String
+  package let isLeader: Bool
+
+  package init(name: String, address: String, isLeader: Bool) {
+    self.name = name
+    self.address = address
+    self.isLeader = isLeader
+  }
+
+  package var endpoint: HostPort? { try? HostPort(parsing: address) }
+}
+
+/// The reason why a server has not told its voters.
+package struct VoteFailure: Error, Equatable {
+  package let reason: String
+
+  package init(_ reason: String) {
+    self.reason = reason
+  }
+}
+
+/// What the servers that were asked have said, by name. A server that belongs to no cluster yet lists no voter.
+package typealias VoteAnswers = [String: Result<[Voter], VoteFailure>]
+
+/// Decides who leads a group of servers, and who votes. Their answers count, and without any, gossip does.
+///
+/// The status, the metrics, `doctor` and the removal of dead servers all ask this type.
+package struct Leadership: Sendable, Equatable {
+  package let servers: ServerGroup
+  package let answers: VoteAnswers
+  /// The servers that any server takes for its leader, sorted.
+  package let leaders: [String]
+  /// The list of the leader, or else the most common one, sorted by name.
+  package let voters: [Voter]
+  /// The failed servers that were replaced while no majority was alive, so that no leader could pass on their votes.
+  package let replacedTooLate: [String]
+
+  package init(_ servers: ServerGroup, answers: VoteAnswers = [:], replacedTooLate: [String] = []) {
+    self.servers = servers
+    self.answers = answers.filter { name, _ in servers.live.contains { $0.name == name } }
+    self.replacedTooLate = replacedTooLate
+    let lists: [String: [Voter]] = self.answers.compactMapValues { try? $0.get().sorted { $0.name < $1.name } }
+    // A leader that listens at 0.0.0.0 does not mark itself, but its followers mark it.
+    leaders = Set(
+      lists.values.compactMap { $0.first(where: \.isLeader)?.name ?? Self.unmarkedLeader(in: $0, lists, servers) }
+    ).sorted()
+    let candidates: [[Voter]] = lists.sorted { $0.key < $1.key }.map(\.value).filter { !$0.isEmpty }
+    voters =
+      leaders.first.flatMap { lists[$0] } ?? candidates.first { $0.contains(where: \.isLeader) }
+      ?? candidates.max { one, other in candidates.count { $0 == one } < candidates.count { $0 == other } } ?? []
+  }
+
+  /// Dkron marks its leader by address. With fewer than three voters, a leader never updates its own address.
+  private static func unmarkedLeader(in list: [Voter], _ lists: [String: [Voter]], _ servers: ServerGroup) -> String? {
+    guard list.count < 3, list.allSatisfy({ lists[$0.name] == list }) else { return nil }
+    let candidates: [Voter] = list.filter { voter in
+      list.count == 1 || servers.live.first { $0.name == voter.name }?.rpcEndpoint != voter.endpoint
+    }
+    return candidates.count == 1 ? candidates[0].name : nil
+  }
+
+  /// Whether any server has answered.
+  package var isChecked: Bool { silentServers.count < answers.count }
+
+  /// Whether there is one leader, and `voters` is its own list.
+  package var hasLeadersList: Bool { leaders.count == 1 && (try? answers[leaders[0]]?.get()) != nil }
+
+  /// The voters that gossip does not list as live servers.
+  package var deadVoters: [Voter] { voters.filter { voter in !servers.live.contains { $0.name == voter.name } } }
+
+  /// The servers that were asked in vain, sorted by name.
+  var silentServers: [(name: String, reason: String)] {
+    answers.sorted { $0.key < $1.key }.compactMap { name, answer in
+      if case .failure(let failure) = answer { (name, failure.reason) } else { nil }
+    }
+  }
+
+  /// The command of the product that shows the votes.
+  var ownCommand: String {
+    switch servers.id.product {
+    case .dkron: "Dkron's own 'dkron raft list-peers'"
+    case .nomad: "'nomad operator raft list-peers'"
+    default: "'consul operator raft list-peers'"
+    }
+  }
+
+  /// Returns the leader and the votes in one line, or why they are unknown. `program` is the name of this program.
+  package func summary(program: String) -> String {
+    guard isChecked else { return "\(servers.id): votes not checked\(whyUnchecked(program: program))" }
+    let (all, dead): ([String], [String]) = (voters.map(\.name), deadVoters.map(\.name))
+    if leaders.count > 1 { return "\(servers.id): \(leaders.count) leaders (\(leaders.abridged))" }
+    let head: String = leaders.isEmpty ? "no leader" : "leader \(leaders.abridged)"
+    if all.isEmpty { return "\(servers.id): \(head), no votes yet" }
+    let lists: [(label: String, names: [String])] = [
+      ("", all.filter { !dead.contains($0) }), ("dead: ", dead),
+      ("without a vote: ", servers.live.map(\.name).filter { !all.contains($0) }),
+    ]
+    return "\(servers.id): \(head), \(all.count) \(all.count == 1 ? "vote" : "votes")"
+      + " (\(lists.filter { !$0.names.isEmpty }.map { $0.label + $0.names.abridged }.joined(separator: "; ")))"
+  }
+
+  private func whyUnchecked(program: String) -> String {
+    if servers.live.isEmpty { return ", since no server is alive" }
+    if let (name, reason) = silentServers.first { return " (\(name.prefix(64)): \(reason)); run \(ownCommand)" }
+    return servers.id.product == .dkron
+      ? " on this node; run '\(program) doctor', or ask the sidecar of a server" : "; run \(ownCommand)"
+  }
+}

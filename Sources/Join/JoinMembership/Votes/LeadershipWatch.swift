@@ -1,0 +1,74 @@
+/// Decides when a running agent asks the servers for their votes, and remembers what only the order of events shows.
+package struct LeadershipWatch: Sendable {
+  private struct Group: Sendable {
+    var servers: ServerGroup
+    var answers: VoteAnswers = [:]
+    var nextCall: Duration = .zero
+    /// Since when gossip has shown too few servers.
+    var minoritySince: Duration?
+    /// The live and failed servers at the time when that had lasted. Only they can have votes.
+    var formerServers: Set<String> = []
+
+    var leadership: Leadership {
+      Leadership(servers, answers: answers, replacedTooLate: servers.failed.map(\.name).filter(formerServers.contains))
+    }
+
+    mutating func trackMajority(at now: Duration) {
+      let survivors: Int = servers.live.count { formerServers.contains($0.name) }
+      // Without a survivor, the servers may be a new cluster, or only this node may be cut off.
+      if survivors == 0 || survivors * 2 > servers.live.expectedServers ?? 0 || leadership.replacedTooLate.isEmpty {
+        formerServers = []
+      }
+      minoritySince = servers.lacksMajority && !servers.live.isEmpty ? minoritySince ?? now : nil
+      if let minoritySince, now - minoritySince >= Leadership.restartTime, formerServers.isEmpty {
+        formerServers = Set(servers.live.map(\.name) + servers.failed.map(\.name))
+      }
+    }
+  }
+
+  /// The wait between two calls, unless the servers change or say that they have no single leader.
+  private static let interval: Duration = .seconds(15)
+
+  private var groups: [Group] = []
+  private var isCaller: Bool = false
+
+  package init() {}
+
+  package var leaderships: [Leadership] { groups.map(\.leadership) }
+
+  /// Stores the members. `memory` has the roles of those that had failed before the start of this agent.
+  package mutating func update(_ view: ClusterView, memory: ClusterMemory) {
+    isCaller = Self.isCaller(in: view)
+    groups = ServerGroup.all(in: view, memory: memory).map { servers in
+      var group: Group = groups.first { $0.servers.id == servers.id } ?? Group(servers: servers)
+      if exchange(&group.servers, with: servers) != servers { group.nextCall = .zero }
+      if !isCaller { (group.answers, group.nextCall) = ([:], .zero) }
+      return group
+    }
+  }
+
+  /// Lets time pass, and returns the groups to ask now.
+  package mutating func advance(to now: Duration) -> [ServerGroup] {
+    for index in groups.indices { groups[index].trackMajority(at: now) }
+    return groups.filter { isCaller && $0.nextCall <= now }.map(\.servers)
+  }
+
+  package mutating func record(_ answers: VoteAnswers, of id: RaftGroup, at now: Duration) {
+    guard let index = groups.firstIndex(where: { $0.servers.id == id }) else { return }
+    groups[index].answers = answers
+    let result: Leadership = groups[index].leadership
+    groups[index].nextCall = result.isChecked && result.leaders.count != 1 ? now : now + Self.interval
+    if !result.leaders.isEmpty { (groups[index].formerServers, groups[index].minoritySince) = ([], nil) }
+  }
+
+  /// All servers ask. Of the workers and of the observers, only the first does, so that their number costs nothing.
+  private static func isCaller(in view: ClusterView) -> Bool {
+    guard let node = view.node else { return false }
+    let group: RaftGroup? = RaftGroup(serving: node)
+    return node.isServer
+      || !view.live.values.contains { other in
+        other.name < node.name && !other.isServer && RaftGroup(serving: other) == group
+          && (group != nil || other.tags[DkronTags.rpcAddress] == node.tags[DkronTags.rpcAddress])
+      }
+  }
+}

@@ -1,0 +1,45 @@
+import Foundation
+import JoinTestKit
+import Testing
+
+extension RealDkronTests {
+  @Test("doctor names a wrong bootstrap-expect, and its remedy gives one leader", arguments: [0, 1])
+  func bootstrapExpect(value: Int) async throws {
+    try await withNodes { all, _ in
+      func servers(expect: Int) throws -> [DkronNode] {
+        try all[..<3].map { try DkronNode(on: $0.host, in: "\($0.files.folder)/..", expect: expect) }
+      }
+      try await DkronNode.run(servers(expect: value)) {
+        let problems = try await all[0].problems(onceStatusSays: value == 0 ? "2 other live" : "\nproblem: ")
+        #expect(
+          problems.map { $0.message.contains("bootstrap-expect") && !$0.message.contains("dkron join") } == [true])
+      }
+      for server in all[1...2] where value == 1 {
+        for folder in ["dkron", "data"] {
+          try FileManager.default.removeItem(atPath: "\(server.files.folder)/\(folder)")
+        }
+      }
+      try await DkronNode.run(servers(expect: 3)) {
+        let problems = try await all[0].problems(onceStatusSays: ", 3 votes (s1, s2, s3)")
+        #expect(problems.isEmpty)
+      }
+    }
+  }
+
+  @Test("A dead server loses its vote although all programs have restarted, so that only Raft knows it")
+  func voterWithoutRecord() async throws {
+    try await withNodes { all, _ in
+      try await DkronNode.run(Array(all[..<3])) { try await DkronNode.addJob(to: Array(all[..<3])) }
+      try DkronNode.publish(Array(all[1...2]))
+      try await DkronNode.run(Array(all[1...2])) {
+        let before = try await all[1].problems(onceStatusSays: "(s2, s3; dead: s1)")
+        #expect(before.map(\.kind) == ["dead_voter"])
+        try DkronNode.publish(Array(all[1...3]))
+        try await DkronNode.run([all[3]]) {
+          let after = try await all[1].problems(onceStatusSays: ", 3 votes (s2, s3, s4)")
+          #expect(after.isEmpty)
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,63 @@
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import Testing
+
+extension FakeDkronServer {
+  /// Runs a sidecar beside a Serf agent with the tags of the server `one`. It leads `two`, and the dead `gone`.
+  static func withSidecar(_ body: (FakeDkronServer, Program, ChildProcess, _ flags: [String]) async throws -> Void)
+    async throws
+  {
+    try await run { rpc in
+      let voters = ["one", "two", "gone"].map { Voter(name: $0, address: "10.0.0.1:6868", isLeader: $0 == "one") }
+      rpc.state.change { $0.body = Self.body(of: voters) }
+      let tags = ["role=dkron", "server=true", "region=eu", "expect=3", "rpc_addr=127.0.0.1:\(rpc.port)"]
+      let servers = try [("one", IPAddress.own(2)), ("two", .own(3))].map { name, address in
+        try SerfAgent(name, at: address, port: FreePort.find(), profile: "wan", options: tags.map { "-tag=\($0)" })
+      }
+      let flags = [
+        "--membership", "sidecar", "--profile", "wan", "--sidecar-addr", "\(servers[0].seed.endpoint)", "--retry-join",
+        "\(servers[1].seed.endpoint)", "--enable-prometheus",
+      ]
+      try await SerfAgent.run(servers) { _ in
+        try await Program.withAgent(flags) { program, agent in
+          try await eventually("the votes", within: Program.convergence, seen: { agent.errors }) {
+            try await program.ask("join-status").output.contains(
+              "\nDkron in 'eu': leader one, 3 votes (one, two; dead: gone)\n")
+          }
+          try await body(rpc, program, agent, flags)
+        }
+      }
+    }
+  }
+}
+
+extension ProgramTests {
+  @Suite("Dkron's leader and votes", .needsSerf, .needs("curl"))
+  struct Votes {
+    @Test("The status, the metrics and doctor show what the servers say, or that they say nothing")
+    func everywhere() async throws {
+      try await FakeDkronServer.withSidecar { rpc, program, agent, flags in
+        let metrics = try await runTool(
+          "curl", ["-s", "--unix-socket", "\(program.folder)/data/dkron.sock", "http://localhost/metrics"])
+        for sample in [#"leaders{group="eu"} 1"#, #"is_leader{group="eu"} 1"#, #"votes{group="eu",state="alive"} 2"#] {
+          #expect(metrics.contains("\ndkron_\(sample)\n"))
+        }
+        let dead = try await program.run(["doctor"] + flags)
+        #expect(
+          dead.status == .code(1) && dead.output.contains("problem: Dkron in 'eu' has a dead server with a vote (gone)")
+        )
+
+        let voters = ["one", "gone", "lost"].map { Voter(name: $0, address: "10.0.0.1:6868", isLeader: false) }
+        rpc.state.change { $0.body = FakeDkronServer.body(of: voters) }
+        try await eventually("the problem", within: Program.convergence) {
+          agent.errors.contains("problem began kind=no_leader")
+        }
+
+        rpc.state.change { $0.status = 16 }
+        let unknown = try await program.run(["doctor"] + flags)
+        #expect(unknown.status == .code(0) && unknown.output.contains("Not checked: the votes"))
+      }
+    }
+  }
+}
