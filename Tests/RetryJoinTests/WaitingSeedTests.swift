@@ -108,4 +108,15 @@ struct WaitingSeedTests {
     loop.finish([seeds[0]], .joined(name: "b"))
     #expect(loop.dials == [[seeds[3]], [seeds[0]], [seeds[1], seeds[2]]])
   }
+
+  @Test("A live member is no other cluster, whether the merge or the dial ends first", arguments: [true, false])
+  mutating func merge(endsFirst: Bool) {
+    loop.answer(0, [seeds[0]])
+    loop.list([.server(3)] + (endsFirst ? [.server(2)] : []))
+    let refusal = ExchangeResult.refusal(of: [.server(2)])
+    loop.send(.seedOutcome(SeedOutcome(seed: seeds[0], result: refusal.result), refusal.verdict))
+    #expect(loop.warnings.isEmpty == endsFirst)
+    if !endsFirst { loop.list([.server(2), .server(3)]) }
+    #expect(loop.status.problems == [])
+  }
 }

@@ -62,6 +62,10 @@ extension RetryJoinStateMachine {
     changeMemory(now) { $0.learn(from: ExchangeResult(outcome.result, verdict), at: $1) }
     let wasAwaited: Bool = origins.isEmpty && held[outcome.seed]?.wait != nil
     let isNew: Bool = held.record(outcome, verdict, from: origins, at: now)
+    // The clusters may have merged during the dial, and no check dials a member again.
+    if case .otherCluster = outcome.result, memberEndpoints.contains(outcome.seed.endpoint) {
+      return held.forget { $0 == outcome.seed.endpoint }
+    }
     let text: String = "\(outcome.seed.endpoint): \(outcome.result.explanation)"
     switch outcome.result {
     case .joined(let name) where wasAwaited:
