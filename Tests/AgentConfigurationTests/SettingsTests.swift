@@ -135,6 +135,17 @@ struct SettingsTests {
     #expect(try TestMachine().loadDataDirectory() == "dkron.data")
   }
 
+  @Test(
+    "If an error may hide data-dir, no folder is guessed, and the remedy --data-dir works",
+    arguments: ["retry-join: [10.0.0.5\n", "data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n"])
+  func hiddenDataDirectory(text: String) throws {
+    var machine = TestMachine.file(text)
+    let error = try #require(throws: ConfigurationError.self) { try machine.loadDataDirectory() }
+    #expect(error.description.contains("dkron.yml:") && error.description.contains("with --data-dir"))
+    machine.flags = [FlagValue("data-dir", ["/agent"])]
+    #expect(try machine.loadDataDirectory() == "/agent")
+  }
+
   @Test("In a systemd service, the default of data-dir is the first state directory, but not for commands")
   func stateDirectory() throws {
     let machine = TestMachine(environment: ["STATE_DIRECTORY": "/var/lib/x:/var/lib/y"])

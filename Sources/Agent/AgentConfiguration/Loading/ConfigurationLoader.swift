@@ -76,7 +76,11 @@ package struct ConfigurationLoader: Sendable {
     }
     let configuration = AgentConfiguration(file: nil, hasEmptyFile: false, overriddenKeys: [], values: values)
     if !context.problems.isEmpty {
-      throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
+      // The error may hide a `data-dir`, and the default may belong to another agent.
+      let advice = ConfigurationProblem(
+        at: nil, "cannot tell the agent's data-dir from an invalid configuration",
+        remedy: "correct it, or name the folder with --data-dir")
+      throw ConfigurationError(context.problems + [advice], logFormat: configuration[Settings.logFormat])
     }
     return configuration[Settings.dataDirectory]
   }
