@@ -24,17 +24,28 @@ struct ForceLeave: AsyncParsableCommand {
     let path = "/v1/force-leave/\(PercentEncoding.encode(name))\(prune ? "?prune=true" : "")"
     let agent = try await local.agent()
     let shown = UntrustedText.excerpt(name, limit: 500)
-    let members = prune ? try await agent.fetch([Member].self, from: "/v1/members").document : []
+    // If this fails, the next request reports why.
+    let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []
     let response = try await agent.post(path)
     guard response.status == 204 else {
       throw CommandFailure(.unavailable, "cannot mark \(shown) as left: \(response.errorMessage)")
     }
     StandardOutput.write(prune ? "\(shown) is removed.\n" : "\(shown) is marked as left.\n")
-    if members.contains(where: { $0.name == name && $0.isDkronServer }) {
-      StandardError.write(
-        "warning: \(shown) is a Dkron server, and after --prune it keeps its vote in Dkron's Raft cluster; remove the "
-          + "vote with Dkron's own 'raft remove-peer'\n")
+    if let member = members.first(where: { $0.name == name }), let warning = Self.warning(about: member, prune: prune) {
+      StandardError.write("warning: \(shown) \(warning)\n")
     }
+  }
+
+  /// Returns what remains to be done for a member, as the words after its name; nil if nothing does.
+  static func warning(about member: Member, prune: Bool) -> String? {
+    if prune, member.isDkronServer {
+      return "is a Dkron server, and after --prune it keeps its vote in Dkron's Raft cluster; remove the vote with "
+        + "Dkron's own 'raft remove-peer'"
+    }
+    guard Product(of: member) == .consulLAN, member.tags["wan_join_port"] != nil else { return nil }
+    let name: String = UntrustedText.excerpt("\(member.name).\(member.tags["dc"] ?? "")", limit: 500)
+    return "is a Consul server, and the WAN pool, where its name is \(name), needs its own force-leave; use "
+      + "'consul force-leave -wan' on a server, or the sidecar of that pool"
   }
 
   /// Returns the names of the members that have failed or left. The command line selects the agent.
