@@ -105,6 +105,24 @@ import Testing
     #expect(await lookup.failure("provider=dns name=db.example resolver=10.0.0.53")?.code == code)
   }
 
+  @Test(
+    "The remedy for a missing name of a Kubernetes service begins with the readiness of its pods",
+    arguments: ["dns resolver=10.0.0.53 name", "dns type=srv name", "srv service=serf domain"],
+    [("dkron.jobs.svc.cluster.local", true), ("dkron.jobs.svc", true), ("dkron.example", false)])
+  func readiness(query: String, example: (name: String, isService: Bool)) async throws {
+    let lookup = ProviderLookup(dns: ScriptedDNSClient(failure: .notFound))
+    let error = try #require(await lookup.failure("provider=\(query)=\(example.name)"))
+    #expect(error.isMissingName && error.remedy.hasPrefix("a headless Kubernetes service") == example.isService)
+  }
+
+  @Test("In a pod, a short name may be a service too", arguments: [true, false])
+  func shortName(isInPod: Bool) {
+    let error = DiscoveryError(
+      NameResolutionError(name: "dkron", reason: .notFound), in: "dns",
+      environment: isInPod ? ["KUBERNETES_SERVICE_HOST": "10.0.0.1"] : [:])
+    #expect(error.remedy.contains("publishNotReadyAddresses") == isInPod)
+  }
+
   @Test("SRV records are ordered by priority, and their weight decides how often each is the first of its group")
   func order() throws {
     let lines = ["SRV 5 0 1 last", "SRV 1 0 2 a", "SRV 1 20 3 b", "SRV 1 60 4 c", "SRV 1 20 5 d"]

@@ -82,10 +82,10 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
 
 extension DiscoveryError {
   /// Creates the error of a lookup that could not resolve a name. `source` is the provider, or `dns` for a host.
-  package init(_ error: NameResolutionError, in source: String) {
+  package init(_ error: NameResolutionError, in source: String, environment: Environment) {
     let (code, remedy): (Code, String) =
       switch error.reason {
-      case .notFound: (.unreachable, "check the spelling, or wait until the name is published")
+      case .notFound: (.unreachable, Self.remedy(forMissing: error.name, in: environment))
       case .timedOut: (.timedOut, "check that the name servers can be reached")
       case .cancelled: (.cancelled, "no action needed")
       case .busy: (.unreachable, "check that the name servers can be reached")
@@ -93,5 +93,17 @@ extension DiscoveryError {
       }
     self.init(code, in: source, error.description, remedy: remedy)
     isMissingName = error.reason == .notFound
+  }
+
+  /// Pods that are ready only after their join wait forever for a service that lists only ready ones.
+  private static func remedy(forMissing name: String, in environment: Environment) -> String {
+    let usual: String = "check the spelling, or wait until the name is published"
+    let readiness: String = "a headless Kubernetes service lists only ready pods"
+    if name.lowercased().split(separator: ".").dropFirst(2).contains("svc") {
+      return "\(readiness): set its publishNotReadyAddresses, \(usual)"
+    }
+    // In a pod, the search domains complete a short name.
+    guard environment["KUBERNETES_SERVICE_HOST"] != nil else { return usual }
+    return "\(usual); without publishNotReadyAddresses, \(readiness)"
   }
 }

@@ -17,12 +17,14 @@ struct NameLookup: Sendable {
   /// The name server to ask; nil for those of this machine.
   private let server: HostPort?
   private let client: any DNSClient
+  private let environment: Environment
 
   /// Creates a lookup for an entry of a provider that has the option `resolver`.
   init(_ options: ResolvedOptions, provider: String, in context: DiscoveryContext) {
     self.provider = provider
     server = options[Self.resolver]
     client = context.dns
+    environment = context.environment
   }
 
   /// Reports the addresses of a host.
@@ -80,10 +82,9 @@ struct NameLookup: Sendable {
     do {
       return try await answer(to: DNSQuestion(name, .srv)).get()
     } catch {
-      guard error.reason == .notFound else { throw discoveryError(error) }
-      throw DiscoveryError(
-        .unreachable, in: provider, "\(name) has no SRV record",
-        remedy: "check the spelling, or wait until the record is published")
+      var failure: DiscoveryError = discoveryError(error)
+      if failure.isMissingName { failure.message = "\(name) has no SRV record" }
+      throw failure
     }
   }
 
@@ -116,7 +117,7 @@ struct NameLookup: Sendable {
   }
 
   private func discoveryError(_ error: NameResolutionError) -> DiscoveryError {
-    var discoveryError = DiscoveryError(error, in: provider)
+    var discoveryError = DiscoveryError(error, in: provider, environment: environment)
     if server != nil, ![.notFound, .cancelled].contains(error.reason) { discoveryError.remedy = "check resolver=" }
     return discoveryError
   }

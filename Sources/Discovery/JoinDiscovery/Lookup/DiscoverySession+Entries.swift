@@ -145,7 +145,7 @@ extension DiscoverySession {
         try await report(SeedPage(seeds: seeds, rowCount: seeds.count))
       }
     } catch let error as NameResolutionError {
-      throw DiscoveryError(error, in: "dns")
+      throw DiscoveryError(error, in: "dns", environment: context.environment)
     } catch let error as DiscoveryError {
       throw error
     } catch {
