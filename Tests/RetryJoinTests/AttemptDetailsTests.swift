@@ -33,7 +33,8 @@ struct AttemptDetailsTests {
         ["outcome": "refused", "count": .stringConvertible(1), "seeds": ["10.0.0.5:8946"]],
         ["outcome": "failed", "count": .stringConvertible(1), "seeds": ["10.0.0.6:8946"], "reason": "no route"],
       ],
-      "hint": "refused: start the node there, or correct the port; 'dkron doctor' tests all seeds",
+      "hint":
+        "refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds",
     ]
     #expect(AttemptDetails(Self.report).fields == expected)
   }

@@ -62,7 +62,7 @@ struct AttemptLineTests {
       line: "join failed attempt=1 next_attempt=2.3s | db.example: 7 found"
         + " | seeds: 5 timed out (10.0.0.11:8946, 10.0.0.12:8946, 10.0.0.13:8946 and 2 more),"
         + " 2 refused (10.0.0.21:8946, 10.0.0.22:8946), 1 is this node"
-        + " | hint: refused: start the node there, or correct the port;"
+        + " | hint: refused: start the node there, correct the port, or open it in firewalls;"
         + " timed out: check the address, and open the port in firewalls for TCP and UDP; 'dkron doctor' tests all seeds"
     ),
     Example(
@@ -71,7 +71,8 @@ struct AttemptLineTests {
         number: 1, conclusion: .failed, entries: [entry("10.0.0.5:8946", found: 1), entry("2001:db8::1", found: 1)],
         seeds: counts { $0.refused = seeds(5...5) }, nextAttempt: .seconds(1)),
       line: "join failed attempt=1 next_attempt=1s | seeds: 1 refused (10.0.0.5:8946)"
-        + " | hint: refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"),
+        + " | hint: refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
+    ),
     Example(
       testDescription: "results after the end of the attempt",
       report: AttemptReport(

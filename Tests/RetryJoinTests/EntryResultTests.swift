@@ -110,7 +110,7 @@ struct AssumedPortTests {
       "10.0.0.2", .host(2),
       "10.0.0.2 names no port, so port 9000 of this node's own bind-addr was dialed;"
         + " if members listen at another port, add it, as in 10.0.0.2:8946, or set join-port;"
-        + " refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"
+        + " refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
     ),
     (
       "10.0.0.1", .host(1),
@@ -122,11 +122,11 @@ struct AssumedPortTests {
       "provider=aws tag_key=dkron", .host(2),
       "an entry names no port, so port 9000 of this node's own bind-addr was dialed;"
         + " if members listen at another port, set join-port;"
-        + " refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"
+        + " refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
     ),
     (
       "10.0.0.2:9000", .host(2, port: 9000),
-      "refused: start the node there, or correct the port; 'dkron doctor' tests all seeds"
+      "refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
     ),
   ]
 
@@ -148,6 +148,18 @@ struct AssumedPortTests {
     configured.answer(0, [.host(2)])
     configured.finish([.host(2, port: 9000)], .refused)
     #expect(
-      configured.status.hint == "refused: start the node there, or correct the port; 'dkron doctor' tests all seeds")
+      configured.status.hint
+        == "refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds")
+  }
+
+  @Test(
+    "The hint names firewalls for each way in which they block, unless a seed has another key",
+    arguments: [SeedOutcome.Result.refused, .timedOut, .failed(reason: "no route to the host")], [true, false])
+  func firewalls(result: SeedOutcome.Result, hasOtherKey: Bool) {
+    var loop = TestLoop.started()
+    loop.answer(0, [.host(2), .host(3)])
+    loop.finish([.host(2, port: 8946)], result)
+    loop.finish([.host(3, port: 8946)], hasOtherKey ? .otherCluster(reason: "another key") : result)
+    #expect(loop.status.hint?.contains("firewall") == !hasOtherKey)
   }
 }

@@ -36,10 +36,13 @@ public struct SeedOutcome: Sendable, Hashable {
 }
 
 extension SeedOutcome.Result {
+  /// The reason for `EHOSTUNREACH`, which has no case of its own. firewalld rejects connections in this way.
+  package static let noRouteReason: String = "no route to the host"
+
   /// The cause and the remedy of a failure; empty for other results.
   package var explanation: String {
     switch self {
-    case .refused: "refused: start the node there, or correct the port"
+    case .refused: "refused: start the node there, correct the port, or open it in firewalls"
     case .timedOut: "timed out: check the address, and open the port in firewalls for TCP and UDP"
     case .otherCluster(let reason), .failed(let reason): reason
     case .joined, .thisNode, .notNeeded: ""

@@ -70,8 +70,14 @@ package enum AttemptLine {
     }
     var hints = [report.assumedPort?.hint].compactMap(\.self)
     let seeds: SeedCounts = report.seeds
-    if seeds.refused.count > 0 { hints.append(SeedOutcome.Result.refused.explanation) }
-    if seeds.timedOut.count > 0 { hints.append(SeedOutcome.Result.timedOut.explanation) }
+    // Once a seed rejects this node, its own remedy counts. The others are probably just down.
+    if !report.hasOtherCluster {
+      if seeds.refused.count > 0 { hints.append(SeedOutcome.Result.refused.explanation) }
+      if seeds.timedOut.count > 0 { hints.append(SeedOutcome.Result.timedOut.explanation) }
+      if seeds.failed[SeedOutcome.Result.noRouteReason] != nil {
+        hints.append("no route: start that machine, open the port in its firewall, or check the address and the routes")
+      }
+    }
     if !hints.isEmpty || !seeds.failed.isEmpty { hints.append("'\(ProgramName.current) doctor' tests all seeds") }
     return hints.isEmpty ? nil : hints.joined(separator: "; ")
   }

@@ -69,6 +69,8 @@ package struct AttemptReport: Sendable, Equatable {
   package var seeds: SeedCounts
   /// An entry that may need a port.
   var assumedPort: AssumedPort?
+  /// Whether a seed has answered, but has another key or cluster.
+  var hasOtherCluster: Bool = false
   /// The time until the next attempt; nil if none follows.
   package var nextAttempt: Duration?
 

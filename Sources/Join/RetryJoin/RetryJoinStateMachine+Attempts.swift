@@ -101,6 +101,7 @@ extension RetryJoinStateMachine {
       entries.indices.lazy.compactMap { [entries, seeds] index in
         AssumedPort(entries[index].entry, seeds.result(of: .entry(index)), seeds.local)
       }.first
+    report.hasOtherCluster = seeds.hasOtherCluster
     lastReport = report
     history.append(report, at: now)
     counters.count(conclusion)

@@ -19,7 +19,7 @@ package enum SocketFailure {
     switch code(of: error) {
     case ECONNREFUSED?: "connection refused"
     case ETIMEDOUT?: "no answer in time"
-    case EHOSTUNREACH?: "no route to the host"
+    case EHOSTUNREACH?: SeedOutcome.Result.noRouteReason
     case ENETUNREACH?: "the network is unreachable"
     case ECONNRESET?: "the connection was reset"
     case EPIPE?: "the connection was closed"
