@@ -25,8 +25,8 @@ extension ProgramTests {
             return output.hasPrefix("me: joined") && lines.allSatisfy { output.contains("\n  \($0)") }
           }
           let json = try await program.ask("join-status", "--json").output
-          #expect(json.contains(#""result":"refused","seeds":{"refused":1}"#))
-          #expect(json.contains(#""result":"this node","seeds":{"this_node":1}"#))
+          #expect(json.contains(#""result":"refused","secondsAgo":"#) && json.contains(#""seeds":{"refused":1}"#))
+          #expect(json.contains(#""result":"this node","secondsAgo":"#) && json.contains(#""seeds":{"this_node":1}"#))
           try await agent.stop()
         }
       }
@@ -48,7 +48,7 @@ extension ProgramTests {
         ) { program, agent in
           try await agent.waitForLine(containing: "1 failed (\(ownAddress):\(httpPort)): \(hint)")
           let status = try await program.ask("join-status")
-          #expect(status.output.contains("\(ownAddress):\(httpPort): failed: \(hint)\n"))
+          #expect(status.output.contains("\(ownAddress):\(httpPort): failed: \(hint) ("))
           try await agent.stop()
         }
         try await server.stop()
@@ -65,7 +65,7 @@ extension ProgramTests {
         let line = try await agent.waitForLine(containing: "alone attempt=1 ")
         #expect(line.contains(hint))
         let status = try await program.ask("join-status")
-        #expect(status.output.contains("\n  \(ownAddress): this node\n  hint: "))
+        #expect(status.output.contains("\n  \(ownAddress): this node (") && status.output.contains(" ago)\n  hint: "))
         #expect(status.output.contains("\(hint); if members listen at another port, add it, as in \(ownAddress):8946"))
         try await agent.stop()
       }

@@ -32,7 +32,7 @@ extension ProgramTests {
         #expect(agent.status == nil)
         let status = try await program.ask("join-status")
         #expect(status.status == .code(1), "still trying")
-        #expect(status.output.contains("\n  \(ownAddress):\(closed): refused\n"))
+        #expect(status.output.contains("\n  \(ownAddress):\(closed): refused ("))
         try await agent.stop()
       }
     }

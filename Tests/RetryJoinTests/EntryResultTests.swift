@@ -162,4 +162,16 @@ struct AssumedPortTests {
     loop.finish([.host(3, port: 8946)], hasOtherKey ? .otherCluster(reason: "another key") : result)
     #expect(loop.status.hint?.contains("firewall") == !hasOtherKey)
   }
+
+  @Test("A result is as old as its lookup, but that of a live member's address is current")
+  func ages() {
+    var loop = TestLoop.started(["10.0.0.2", "failed", "answered", "running"])
+    loop.answer(0, [.host(2)])
+    loop.list([.worker(2)])
+    loop.fail(1)
+    loop.advance(by: .seconds(5))
+    loop.answer(2)
+    loop.advance(by: .seconds(60))
+    #expect(loop.status.entries.map(\.age) == [.zero, .seconds(65), .seconds(60), nil])
+  }
 }

@@ -66,6 +66,15 @@ struct StatusServerTests {
     #expect(lines(failed).last == "20 more lines; use --json to see all")
   }
 
+  @Test(
+    "A line ends with the age of its oldest result",
+    arguments: [([0], "a: x (0s ago)"), ([65], "a: x (1m5s ago)"), (Array(1...9), "a, a, a and 6 more: x (9s ago)")])
+  func ages(seconds: [Int], line: String) {
+    var status = Self.status(.joined)
+    status.entries = seconds.map { JoinStatus.Entry(entry: "a", result: "x", secondsAgo: $0) }
+    #expect(status.entryLines == [line])
+  }
+
   @Test("The response of an older agent, which has fewer fields, can be decoded")
   func olderAgent() throws {
     let text = #"""

@@ -147,7 +147,8 @@ extension JoinStatus.Entry {
   fileprivate init(_ entry: RetryJoinStatus.Entry) {
     self.init(
       entry: entry.entry, result: AttemptLine.describe(entry), found: entry.found, seeds: entry.seeds?.counts,
-      error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil)
+      error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil,
+      secondsAgo: entry.age.map { Int($0.components.seconds) })
   }
 }
 

@@ -19,6 +19,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   let entry: LoopEntry
   var lookup = Lookup.pending
   var hold = Hold<Instant>()
+  /// The end of the last lookup.
+  var lookedUpAt: Instant?
   /// The error of the last lookup.
   var lastError: DiscoveryError?
   /// `lastError` in words, created once because the status is read often.

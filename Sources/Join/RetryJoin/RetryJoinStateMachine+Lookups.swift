@@ -60,6 +60,7 @@ extension RetryJoinStateMachine {
       send(.warn("lookup warning | \(entries[index].label): \(warning)"))
     }
     entries[index].lookup = .ended(report)
+    entries[index].lookedUpAt = now
     entries[index].hasUnreadPages = report.hasSkippedPages
     entries[index].lastError = report.error
     entries[index].lastErrorText = report.error.map { "\($0.message); \($0.remedy)" }

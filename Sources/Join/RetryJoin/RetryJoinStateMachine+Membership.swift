@@ -121,7 +121,8 @@ extension RetryJoinStateMachine {
         RetryJoinStatus.Entry(
           entry: entry.label, kind: entry.entry.kind, isRunning: entry.isRunning, found: entry.lastAnswer?.found,
           hasSkippedPages: entry.lastAnswer?.hasSkippedPages ?? false, error: entry.lastErrorText,
-          heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index))
+          heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index),
+          age: entry.lookedUpAt.map { isLiveMember(entry.entry) ? .zero : $0.duration(to: now) })
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
@@ -135,11 +136,14 @@ extension RetryJoinStateMachine {
 
   /// Returns the results of an entry's seeds. An address counts as joined while a live member has it.
   private func seedResults(of index: Int) -> SeedCounts? {
-    guard let address = entries[index].entry.kind.address,
-      memberEndpoints.contains(HostPort(host: address.host, port: address.port ?? seeds.local?.joinPort))
-    else { return seeds.result(of: .entry(index)) }
+    guard isLiveMember(entries[index].entry) else { return seeds.result(of: .entry(index)) }
     var results = SeedCounts()
     results.joined = 1
     return results
+  }
+
+  private func isLiveMember(_ entry: LoopEntry) -> Bool {
+    guard let address = entry.kind.address else { return false }
+    return memberEndpoints.contains(HostPort(host: address.host, port: address.port ?? seeds.local?.joinPort))
   }
 }

@@ -44,6 +44,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let summary: String?
     /// The results of the entry's seeds; nil before the first.
     package let seeds: SeedCounts?
+    /// The time since the last lookup; nil before the first, and zero for the address of a live member.
+    package let age: Duration?
   }
 
   /// The result of an attempt or rejoin check, in the words of the log.

@@ -1,3 +1,5 @@
+internal import JoinPrimitives
+
 /// The response to `GET /v1/join`: whether this node has joined a cluster, and the result of each entry.
 package struct JoinStatus: Codable, Sendable {
   /// The phase of joining.
@@ -28,11 +30,13 @@ package struct JoinStatus: Codable, Sendable {
     package var error: String?
     /// True if the last successful lookup has not read its list to the end, because this node had joined; else nil.
     package var hasSkippedPages: Bool?
+    /// The age of the result in whole seconds; nil before the first lookup has ended, and if an older agent responds.
+    package var secondsAgo: Int?
 
     /// Creates a result.
     package init(
       entry: String, result: String, found: Int? = nil, seeds: [String: Int]? = nil, error: String? = nil,
-      hasSkippedPages: Bool? = nil
+      hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil
     ) {
       self.entry = entry
       self.result = result
@@ -40,6 +44,7 @@ package struct JoinStatus: Codable, Sendable {
       self.seeds = seeds
       self.error = error
       self.hasSkippedPages = hasSkippedPages
+      self.secondsAgo = secondsAgo
     }
   }
 
@@ -154,14 +159,19 @@ package struct JoinStatus: Codable, Sendable {
     let groups = Dictionary(grouping: entries.indices) { entries[$0].result }
     let lines = groups.flatMap { result, indices in
       guard indices.count > Self.maximumGroup else {
-        return indices.map { (index: $0, text: "\(entries[$0].entry): \(result)") }
+        return indices.map { (index: $0, text: "\(entries[$0].entry): \(result)\(age(of: [$0]))") }
       }
       let examples = indices.prefix(Self.exampleCount).map { entries[$0].entry }.joined(separator: ", ")
-      return [(indices[0], "\(examples) and \(indices.count - Self.exampleCount) more: \(result)")]
+      return [(indices[0], "\(examples) and \(indices.count - Self.exampleCount) more: \(result)\(age(of: indices))")]
     }
     let shown = lines.sorted { $0.index < $1.index }.map(\.text)
     guard shown.count > Self.maximumLines else { return shown }
     return shown.prefix(Self.maximumLines) + ["\(shown.count - Self.maximumLines) more lines; use --json to see all"]
+  }
+
+  /// Returns the age of the oldest of these results, for the end of a line.
+  private func age(of indices: [Int]) -> String {
+    indices.compactMap { entries[$0].secondsAgo }.max().map { " (\(GoDuration.format(.seconds($0))) ago)" } ?? ""
   }
 
   /// The maximum number of entries with the same result that have a line each.
