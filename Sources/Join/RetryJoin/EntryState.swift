@@ -35,6 +35,14 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var hasUnreadPages: Bool = false
   /// The first seeds that the lookup has found, and the remembered servers among the others.
   var found: Set<HostPort> = []
+  /// Nil unless the last lookup has failed.
+  var outage: LookupOutage<Instant>?
+  /// Whether a lookup has succeeded, also before a reload.
+  var hasEverAnswered: Bool = false
+  /// Whether the running lookup only tests if the outage has ended.
+  var isRetry: Bool = false
+  /// Whether a retry has succeeded, and no rejoin check has followed yet.
+  var needsCheck: Bool = false
   private var warnings: Set<String> = []
 
   init(_ entry: LoopEntry) {
@@ -46,6 +54,9 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var isRunning: Bool {
     if case .running = lookup { true } else { false }
   }
+
+  /// Whether the last lookup has succeeded, and has found seeds.
+  var hasSeeds: Bool { lastError == nil && lastAnswer?.found ?? 0 > 0 }
 
   var hasSuccessfulLookup: Bool {
     if case .ended(let report) = lookup { report.error == nil } else { false }

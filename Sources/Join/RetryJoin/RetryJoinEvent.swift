@@ -83,6 +83,8 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case redial
   /// The memory is written to the peers file.
   case save
+  /// A joined node looks up the entries again that have failed.
+  case lookupRetry
 }
 
 /// An action that the retry loop takes.

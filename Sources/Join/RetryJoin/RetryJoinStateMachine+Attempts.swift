@@ -35,7 +35,7 @@ extension RetryJoinStateMachine {
   /// for lookups.
   mutating func endAttemptIfDone(_ now: Instant) {
     guard !seeds.hasUnfinishedSeeds else { return }
-    let isRunning = entries.contains(where: \.isRunning)
+    let isRunning = entries.contains { $0.isRunning && !$0.isRetry }
     switch phase {
     case .attempting(let isLastChance):
       // The entries may not know the members, or only their former addresses.

@@ -6,6 +6,7 @@ import JoinPrimitives
 extension RetryJoinStateMachine {
   mutating func startLookup(_ index: Int, _ now: Instant) {
     seeds.forgetPeer(of: .entry(index))
+    (entries[index].isRetry, entries[index].needsCheck) = (false, false)
     if entries[index].isRunning { return }
     (entries[index].hasDroppedSeeds, entries[index].expectsPage) = (false, false)
     if entries[index].hold.remaining(at: now) != nil {
@@ -29,7 +30,7 @@ extension RetryJoinStateMachine {
     }
     // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
     if !page.isEmpty, exchange(&entries[index].expectsPage, with: false) { seeds.forgetPeer(of: .entry(index)) }
-    guard isWanted(.entry(index)) else {
+    guard isWanted(.entry(index)), !entries[index].isRetry else {
       entries[index].hasDroppedSeeds = true
       return
     }
@@ -45,6 +46,8 @@ extension RetryJoinStateMachine {
     guard configuration.rejoinInterval > .zero, !configuration.isOneShot, census.local?.isServer != true else {
       return .read
     }
+    // A later page may be the one that fails.
+    if entries.contains(where: \.isRetry) { return .read }
     switch phase {
     case .attempting, .waiting: return seeds.hasUnfinishedSeeds ? .undecided : .read
     case .joined(let joined) where !joined.isPassive && !joined.check.isActive && knowsMembers:
@@ -70,6 +73,7 @@ extension RetryJoinStateMachine {
     } else {
       readSavedPeers()
     }
+    updateOutage(of: index, with: report, now)
     if entries[index].hold.record(report.error, at: now), let error = report.error {
       let wait = entries[index].hold.remaining(at: now) ?? .zero
       send(.warn("entry held next_lookup=\(AttemptLine.format(wait)) | \(entries[index].label): \(error)"))

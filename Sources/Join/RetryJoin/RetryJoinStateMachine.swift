@@ -188,6 +188,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
       return []
     }
     releasePostponedSeeds(now)
+    scheduleRetries(now)
     timers[.redial] = held.nextDial
     defer { actions = [] }
     return actions
@@ -216,6 +217,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .patience: break
     case .redial: dialWaitingSeeds(now)
     case .save: save(now)
+    case .lookupRetry: retryLookups(now)
     }
   }
 
@@ -237,7 +239,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     // A removed entry may have brought the members that have gone since.
     if hasNewEntries { memory.peers = [] }
     refreshMemory(now)
-    entries = newEntries.map(EntryState.init)
+    let former: [EntryState<Instant>] = exchange(&entries, with: newEntries.map(EntryState.init))
+    keepOutages(of: former, at: indices, now)
     for index in entries.indices { entries[index].hold = throttled[entries[index].entry.identity] ?? Hold() }
     throttled = throttled.filter { $0.value.remaining(at: now) != nil }
     seeds = SeedQueue(local: seeds.local)
@@ -276,6 +279,7 @@ extension RetryJoinStateMachine {
     case (.attemptEnd, .attempting), (.wait, .waiting), (.probe, .waiting): true
     case (.deadline, .idle), (.deadline, .attempting), (.deadline, .waiting): true
     case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined), (.probe, .joined): true
+    case (.lookupRetry, .joined): true
     default: false
     }
   }

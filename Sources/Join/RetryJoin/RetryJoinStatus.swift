@@ -83,7 +83,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   package let attempts: [Attempt]
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
-  /// The problems if an entry finds another cluster, or a name at two addresses.
+  /// The problems that lookups, dials and probes show.
   package let problems: [Problem]
 
   /// The results of the seeds in the last report, in words; empty if there were none.
