@@ -85,6 +85,8 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case save
   /// A joined node looks up the entries again that have failed.
   case lookupRetry
+  /// A member is probed, since all were lost repeatedly.
+  case memberProbe
 }
 
 /// An action that the retry loop takes.

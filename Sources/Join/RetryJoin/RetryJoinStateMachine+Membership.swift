@@ -51,6 +51,7 @@ extension RetryJoinStateMachine {
         phase = .joined(joined)
       }
       recordJoin(now)
+      probeMember(now)
     } else if case .joined(let joined) = phase, timers[.isolation] == nil {
       let delay = joined.formerMembers == 0 ? Self.confirmationTime : randomDelay(for: joined.formerMembers)
       timers[.isolation] = now.advanced(by: delay)
@@ -68,6 +69,7 @@ extension RetryJoinStateMachine {
     guard case .joined(let joined) = phase, liveMembers == 0 else { return }
     if timers[.joinReport] != nil { reportJoin(now) }
     counters.isolations += 1
+    recordLoss(now)
     if entries.isEmpty {
       phase = .idle
     } else if joined.isPassive || configuration.isOneShot {
@@ -126,7 +128,8 @@ extension RetryJoinStateMachine {
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
-      problems: held.problems(at: now, lifetime: resultLifetime) + [lookupProblem].compactMap(\.self))
+      problems: held.problems(at: now, lifetime: resultLifetime)
+        + [lookupProblem, lossProblem(at: now)].compactMap(\.self))
   }
 
   /// How long the result of a seed counts unless it is confirmed. In a large cluster, other nodes make the next checks.

@@ -35,6 +35,7 @@ extension RetryJoinStateMachine {
   }
 
   mutating func handleProbe(_ outcome: SeedOutcome, _ now: Instant) {
+    handleMemberProbe(outcome)
     guard let origins = downSeeds?.finish(outcome), isProbing(now) else { return }
     if case .joined(var joined) = phase {
       if memberEndpoints.contains(outcome.seed.endpoint) { return }

@@ -116,6 +116,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   private(set) var lastManualJoin: Instant?
 
   var census: Census = .init()
+  var losses: RepeatedLosses<Instant> = .init()
   var liveMembers = 0
   var memberEndpoints: TreeSet<HostPort> = []
   /// Whether the membership layer lists members at the moment.
@@ -218,6 +219,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .redial: dialWaitingSeeds(now)
     case .save: save(now)
     case .lookupRetry: retryLookups(now)
+    case .memberProbe: probeMember(now)
     }
   }
 
@@ -275,7 +277,7 @@ extension RetryJoinStateMachine {
   private func isValid(_ timer: RetryJoinTimer) -> Bool {
     switch (timer, phase) {
     case (_, .stopped): false
-    case (.gather, _), (.localPoll, _), (.patience, _), (.redial, _), (.save, _): true
+    case (.gather, _), (.localPoll, _), (.patience, _), (.redial, _), (.save, _), (.memberProbe, _): true
     case (.attemptEnd, .attempting), (.wait, .waiting), (.probe, .waiting): true
     case (.deadline, .idle), (.deadline, .attempting), (.deadline, .waiting): true
     case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined), (.probe, .joined): true
