@@ -71,7 +71,8 @@ struct AttemptLineTests {
         number: 1, conclusion: .failed, entries: [entry("10.0.0.5:8946", found: 1), entry("2001:db8::1", found: 1)],
         seeds: counts { $0.refused = seeds(5...5) }, nextAttempt: .seconds(1)),
       line: "join failed attempt=1 next_attempt=1s | seeds: 1 refused (10.0.0.5:8946)"
-        + " | hint: refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds"
+        + " | hint: refused: start the node there, correct the port, or open it in firewalls;"
+        + " 'dkron doctor' tests all seeds"
     ),
     Example(
       testDescription: "results after the end of the attempt",

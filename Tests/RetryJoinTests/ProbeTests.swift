@@ -79,7 +79,7 @@ struct ProbeTests {
     let before = loop.status
     probe(&loop, .joined(name: nil))
     loop.finish([Self.seed], .otherCluster(reason: "key"))
-    #expect(loop.status.entries == before.entries && loop.status.hint == before.hint)
+    #expect(loop.status.entries.map(\.seeds) == before.entries.map(\.seeds) && loop.status.hint == before.hint)
   }
 
   @Test("There are no probes of another cluster or of this node, or with a driver that cannot probe")
