@@ -45,7 +45,7 @@ struct ForceLeave: AsyncParsableCommand {
     guard Product(of: member) == .consulLAN, member.tags["wan_join_port"] != nil else { return nil }
     let name: String = UntrustedText.excerpt("\(member.name).\(member.tags["dc"] ?? "")", limit: 500)
     return "is a Consul server, and the WAN pool, where its name is \(name), needs its own force-leave; use "
-      + "'consul force-leave -wan' on a server, or the sidecar of that pool"
+      + "'consul force-leave' on a server, or the sidecar of that pool"
   }
 
   /// Returns the names of the members that have failed or left. The command line selects the agent.
