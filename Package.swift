@@ -321,8 +321,8 @@ let package = Package(
     tests(
       "Dkron",
       [
-        "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinPrimitives", "JoinProviders",
-        "JoinTestKit", "dkron", argumentParser,
+        "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
+        "JoinProviders", "JoinTestKit", "dkron", argumentParser,
       ]),
     tests("DkronRPC", ["DkronRPC", "JoinMembership", "JoinPrimitives", "JoinTestKit"]),
     tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),

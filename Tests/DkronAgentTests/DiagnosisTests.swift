@@ -14,6 +14,7 @@ struct DiagnosisTests {
       ("abc", "abc", true, "a", nil), ("ab", "", false, "a", "warning"), ("abC", "abc", true, "a", "warning"),
       ("ab", "abc", true, "a", "dead_voter"), ("aBC", "abc", false, "a", "no_servers"),
       ("aBC", "abc", false, "b", "warning"), ("ade", "abc", false, "a", "no_leader"),
+      ("aBC", "abc", false, "d", "no_servers"),
     ] as [(String, String, Bool, Character, String?)])
   func severity(servers: String, voters: String, hasLeader: Bool, node: Character, result: String?) {
     func server(_ letter: Character) -> Member {
@@ -27,10 +28,11 @@ struct DiagnosisTests {
     let list = voters.map { Voter(name: "\($0)", address: "", isLeader: hasLeader && $0 == "a") }
     let leadership = Leadership(ServerGroup.all(in: cluster)[0], answers: ["a": .success(list)])
     var later = Diagnosis()
-    later.add(
-      leadership, of: cluster, lasting: Problem.Kind.allCases.map { .init(kind: $0.rawValue, message: "", seconds: 0) })
+    let all = Problem.Kind.allCases.map { JoinStatus.Problem(kind: $0.rawValue, message: "", seconds: 0) }
+    let agent = JoinStatus(node: "", membership: "", phase: .joined, attempt: 1, peers: 1, entries: [], problems: all)
+    later.add(leadership, of: cluster, agent: agent)
     #expect(later.warnings.isEmpty && later.problems.isEmpty == (result == nil))
-    diagnosis.add(leadership, of: cluster, lasting: [])
+    diagnosis.add(leadership, of: cluster, agent: nil)
     #expect(diagnosis.problems.map(\.kind) + diagnosis.warnings.map { _ in "warning" } == [result].compactMap(\.self))
   }
 }

@@ -29,6 +29,14 @@ struct ProblemListTests {
     #expect(all.count == changes)
   }
 
+  @Test("Replacements that bring no leader change the problem without a gap")
+  func changedCause() {
+    var list = ProblemList()
+    for second in [0, 30] { _ = list.update(with: [Self.servers], at: .seconds(second)) }
+    _ = list.update(with: [Problem(.noLeader, "", delay: .seconds(30))], at: .seconds(35))
+    #expect(list.current == [.init(kind: "no_leader", message: "", seconds: 35)])
+  }
+
   @Test("The most severe problem comes first, with its latest message as plain text")
   func content() {
     var list = ProblemList()

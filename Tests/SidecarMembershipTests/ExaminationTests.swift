@@ -180,6 +180,13 @@ struct ExaminationTests {
     #expect(faults.count == 20 + 16 && faults.values.count { $0 == .rpcBlocked } == ports)
   }
 
+  @Test("A Dkron that hangs in its start is found among many members")
+  func startingMember() async throws {
+    let network = FakeNetwork(
+      clusters: members(1...60, Tags.worker) + members(61...61, ["role": "dkron", "version": "4"]))
+    #expect(try await memberFaults(in: network).compactMapValues(\.self) == ["n61": .starting])
+  }
+
   @Test("No test begins after the time limit")
   func timeLimit() async throws {
     let network = FakeNetwork([:])

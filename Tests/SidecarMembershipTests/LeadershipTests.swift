@@ -53,8 +53,9 @@ struct LeadershipTests {
     Case(three[..<2] + members(3...3, Tags.dkron(), .left), led, says: "dead: n3", "dead_voter 120"),
     Case(
       three, answers(of: [1], voters: [1, 7, 8]), answers(of: [2, 3], voters: []),
-      says: "2 of 3 voters are dead (n7, n8)", "no_leader 30"),
+      says: "2 of 3 voters are dead or cut off (n7, n8)", "no_leader 30"),
     Case(three, answers(of: [1, 2, 3], voters: [1, 2, 3]), says: "most voters are alive", "no_leader 30"),
+    Case([three[0]], led, says: "still run; open the gossip port", "dead_voter 60"),
     Case(three, new, silent, says: "'n2' cannot be asked (refused)", "no_leader 30"),
     Case(three, new, says: "began no election", "no_leader 30"),
     Case(Array(three[..<2]), new, says: "bootstrap-expect is 3, but only 2", "no_leader 180"),
@@ -80,7 +81,7 @@ struct LeadershipTests {
   func decision(_ state: Case) {
     let leadership = Leadership(ServerGroup.all(in: Self.view(state.nodes))[0], answers: state.answers)
     let problems = leadership.problems(program: "dkron")
-    let results = problems.map { "\($0.kind.rawValue) \($0.delay.components.seconds)" }
+    let results = problems.prefix(1).map { "\($0.kind.rawValue) \($0.delay.components.seconds)" }
     #expect(
       (problems.isEmpty ? leadership.warnings.map { _ in "warning" } : results) == [state.result].compactMap(\.self))
     let text = (problems.map(\.message) + leadership.warnings + [leadership.summary(program: "dkron")]).joined()

@@ -171,6 +171,14 @@ struct LeaveTests {
     }
   }
 
+  @Test("Servers keep their votes if only gossip has lost them, since the leader needs them")
+  func brokenGossip() async throws {
+    let network = network(members(1...1, Tags.dkron(expect: 1)) + members(2...3, Tags.dkron(expect: nil), .dead))
+    try await tell(network, answers(of: [1], voters: [1, 2, 3], leader: 1))
+    try await removing(network, found: [1]) { pass in try await pass(30) }
+    #expect(network[1]?.leaves == [] && network.log.texts(.warning).contains { $0.contains("still reaches") })
+  }
+
   struct Objection: Sendable, CustomTestStringConvertible {
     let testDescription: String
     var nodes = LeaveTests.live + LeaveTests.dead

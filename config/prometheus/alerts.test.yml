@@ -332,13 +332,13 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: dkron-votes }
             exp_annotations:
-              summary: The cluster dkron-votes has no leader, so no job runs
+              summary: Servers of the cluster dkron-votes have no leader, so they start no job
               description: &no_leader >-
                 Run `dkron join-status` on b. Start the dead servers that have a vote, with their data. Check that the
                 servers reach each other at their Raft addresses, and that all have the same bootstrap-expect.
           - exp_labels: { severity: critical, job: dkron-expect-0 }
             exp_annotations:
-              summary: The cluster dkron-expect-0 has no leader, so no job runs
+              summary: Servers of the cluster dkron-expect-0 have no leader, so they start no job
               description: *no_leader
       - alertname: DkronSeveralLeaders
         eval_time: 20m

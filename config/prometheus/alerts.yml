@@ -131,7 +131,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The cluster {{ $labels.job }} has no leader, so no job runs
+          summary: Servers of the cluster {{ $labels.job }} have no leader, so they start no job
           description: >-
             Run `dkron join-status` on
             {{ $problem := printf "dkron_problems{job='%s', kind='no_leader'} == 1" $labels.job -}}

@@ -28,7 +28,7 @@ struct DeadServers: Sendable {
 
     init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
       let known: [KnownNode] = leadership.servers.failed + leadership.servers.left
-      let voters: [Voter] = leadership.hasLeadersList ? leadership.deadVoters : []
+      let voters: [Voter] = leadership.leaders.count == 1 ? leadership.deadVoters : []
       // The leader's list is better than a saved role.
       let failed: [KnownNode] = leadership.servers.failed.filter {
         !leadership.hasLeadersList || view.gone[$0.name] != nil
@@ -98,6 +98,10 @@ struct DeadServers: Sendable {
     }
     guard live.count >= expected else {
       throw Objection(reason: "only \(live.count) of \(expected) expected servers are alive; start a replacement")
+    }
+    if leadership.lacksVoters {
+      throw Objection(
+        reason: "the leader still reaches servers that gossip does not; check the gossip port and the key")
     }
     if leadership.isChecked { return }
     guard leadership.replacedTooLate.isEmpty else {

@@ -42,8 +42,9 @@ extension Diagnosis {
 
   /// Adds the leader and the votes. It sees only one moment, so what a start or a restart explains is a warning.
   ///
-  /// - Parameter lasting: the problems of the running agent, which has seen more than that moment.
-  mutating func add(_ leadership: Leadership, of cluster: ClusterView, lasting: [JoinStatus.Problem]) {
+  /// - Parameter agent: the status of the running agent, which has seen more than that moment.
+  mutating func add(_ leadership: Leadership, of cluster: ClusterView, agent: JoinStatus?) {
+    let lasting: [JoinStatus.Problem] = agent?.problems ?? []
     votes.append(VoteStatus(leadership))
     guard let problem = leadership.problems(program: ProgramName.current).first else {
       guard !leadership.isChecked, !leadership.servers.failed.isEmpty,
@@ -53,12 +54,11 @@ extension Diagnosis {
     }
     let mayPass: Bool =
       switch problem.kind {
-      // The missing server may be this one, before its join.
-      case .noServers, .noLeader:
-        leadership.isFirstStart || cluster.node.map { $0.isServer && !cluster.lists($0) } == true
+      case .noServers, .noLeader: Self.awaitsServers(leadership, in: cluster)
       // Gossip has the record of a member for about 30 s after its failure.
       case .deadVoter:
-        leadership.deadVoters.allSatisfy { cluster.gone[$0.name] != nil || cluster.leavers.contains($0.name) }
+        agent?.votes?.contains(where: \.checked) == true
+          || leadership.deadVoters.allSatisfy { cluster.gone[$0.name] != nil || cluster.leavers.contains($0.name) }
       default: false
       }
     // A node that cannot join lacks its servers for that reason.
@@ -70,6 +70,17 @@ extension Diagnosis {
     } else {
       problems.insert(Problem(kind: problem.kind.rawValue, message: problem.message), at: 0)
     }
+  }
+
+  /// Returns whether the missing servers have never run, or this one is missing and about to join.
+  private static func awaitsServers(_ leadership: Leadership, in cluster: ClusterView) -> Bool {
+    if let node = cluster.node, node.isServer, !cluster.lists(node) {
+      return leadership.voters.isEmpty || leadership.voters.contains { $0.name == node.name }
+    }
+    // A failed member of which only the name is left may have been a server.
+    return leadership.isFirstStart
+      && (leadership.isChecked
+        || cluster.names.subtracting(cluster.leavers).allSatisfy { cluster.live[$0] ?? cluster.gone[$0] != nil })
   }
 
   /// Adds what the tests of a cluster have left out to `notChecked`.

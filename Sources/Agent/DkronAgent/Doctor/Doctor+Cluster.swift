@@ -31,10 +31,10 @@ extension Doctor {
     let votes: [Leadership] = try await leaderships
     diagnosis.add(members, isRPCInDoubt: !hasOwnRPCPort && !votes.contains(where: \.isChecked))
     let isMember: Bool = cluster.node.map(cluster.lists) == true
-    let lasting: [JoinStatus.Problem] =
-      isMember ? await Self.askAgent(in: dataDirectory, for: JoinStatus.self, at: "/v1/join")?.problems ?? [] : []
-    for leadership in votes { diagnosis.add(leadership, of: cluster, lasting: lasting) }
-    diagnosis.warnings += lasting.filter { $0.kind == Problem.Kind.unreachable.rawValue }.map(\.message)
+    let agent: JoinStatus? =
+      isMember ? await Self.askAgent(in: dataDirectory, for: JoinStatus.self, at: "/v1/join") : nil
+    for leadership in votes { diagnosis.add(leadership, of: cluster, agent: agent) }
+    diagnosis.warnings += (agent?.problems ?? []).filter { $0.kind == Problem.Kind.unreachable.rawValue }.map(\.message)
     diagnosis.skipUntested(in: cluster)
   }
 

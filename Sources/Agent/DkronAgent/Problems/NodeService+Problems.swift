@@ -28,7 +28,7 @@ extension NodeService {
       let ofLoop: [Problem] = node.status.problems
       // A node that its cluster refuses has never seen the servers for that reason.
       let isRefused: Bool = ofLoop.contains { $0.kind == .otherCluster } && node.status.liveMembers == 0
-      let servers: [Problem] = leaderships.filter { !isRefused || !$0.isFirstStart }
+      let servers: [Problem] = leaderships.filter { !isRefused || !$0.isNew }
         .flatMap { $0.problems(program: ProgramName.current) }
       let found: [Problem] =
         own.map { Self.explain($0, at: node.addressMonitor?.addresses) } + servers + [missed].compactMap(\.self)

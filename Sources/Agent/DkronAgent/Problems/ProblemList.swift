@@ -19,9 +19,12 @@ struct ProblemList: Sendable {
 
   /// Stores everything that is wrong at a time.
   mutating func update(with problems: [Problem], at now: Duration) -> [Change] {
-    Problem.Kind.allCases.compactMap { kind in
+    let earlier: [Problem.Kind: [[String]: Duration]] = firstSeen
+    return Problem.Kind.allCases.compactMap { kind in
+      // The time without a leader goes on when its cause changes.
+      let related: Problem.Kind = [.noServers: .noLeader, .noLeader: .noServers][kind] ?? kind
       let found: [(problem: Problem, since: Duration)] = problems.filter { $0.kind == kind }.map {
-        ($0, firstSeen[kind]?[$0.subject] ?? now)
+        ($0, earlier[kind]?[$0.subject] ?? earlier[related]?[$0.subject] ?? now)
       }
       firstSeen[kind] = Dictionary(found.map { ($0.problem.subject, $0.since) }, uniquingKeysWith: min)
       guard

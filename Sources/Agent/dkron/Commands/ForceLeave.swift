@@ -33,6 +33,10 @@ struct ForceLeave: AsyncParsableCommand {
     StandardOutput.write(prune ? "\(shown) is removed.\n" : "\(shown) is marked as left.\n")
     if let member = members.first(where: { $0.name == name }), let warning = Self.warning(about: member, prune: prune) {
       StandardError.write("warning: \(shown) \(warning)\n")
+    } else if !members.contains(where: { $0.name == name }), members.contains(where: { Product(of: $0) == .consulLAN })
+    {
+      // A sidecar that has started after the failure knows only the name.
+      StandardError.write("warning: if \(shown) is a Consul server, the WAN pool needs its own force-leave\n")
     }
   }
 

@@ -16,7 +16,7 @@ extension SeedExaminer {
   /// The most members that are tested, apart from servers and seeds.
   package static let sampleSize: Int = 16
   private static let serverLimit: Int = 64
-  /// The time in which a cluster suspects a member that has stopped.
+  /// The time in which a cluster suspects a member that has stopped, and in which a Dkron ends its start.
   private static let suspicionTime: Duration = .seconds(4)
 
   /// Returns the cluster that this node is in, or else the only one that it would join; nil if there is none.
@@ -49,10 +49,11 @@ extension SeedExaminer {
         && (!seeds.contains(member.endpoint) || neededRPCEndpoint(of: member) != nil)
     }.sorted { ($0.address, $0.port) < ($1.address, $1.port) }
     // Evenly spread addresses are from many subnets.
-    let others: [Member] = members.filter { !$0.isServer }
+    let others: [Member] = members.filter { !$0.isServer && !Self.isStarting($0) }
     let count: Int = min(others.count, Self.sampleSize)
     let chosen: [Member] =
-      members.filter(\.isServer).prefix(Self.serverLimit) + (0..<count).map { others[$0 * others.count / count] }
+      members.filter { $0.isServer || Self.isStarting($0) }.prefix(Self.serverLimit)
+      + (0..<count).map { others[$0 * others.count / count] }
 
     var findings: [MemberFinding] = chosen.map { MemberFinding(member: $0) }
     func test(_ indices: [Int]) async throws {
@@ -68,7 +69,7 @@ extension SeedExaminer {
     }
     try await test(Array(chosen.indices))
     let absent: [Int] = findings.indices.filter {
-      [.memberUnreachable, .rpcBlocked].contains(findings[$0].fault?.kind)
+      [.memberUnreachable, .rpcBlocked].contains(findings[$0].fault?.kind) || Self.isStarting(chosen[$0])
     }
     if absent.isEmpty { return findings }
     try await clock.sleep(for: Self.suspicionTime)
@@ -77,8 +78,19 @@ extension SeedExaminer {
     guard let witness = witnesses.first.map({ PeerAddress($0.address, port: $0.port) }) ?? program?.address,
       let state = try? await answeredClient(at: witness).read(witness)
     else { return findings }
-    for index in absent { findings[index].isSuspected = state.nodes[chosen[index].name]?.state != .alive }
+    for index in absent {
+      let record: NodeState? = state.nodes[chosen[index].name]
+      findings[index].isSuspected = record?.state != .alive
+      if let record, Self.isStarting(Member(record, in: state)) {
+        findings[index].fault = findings[index].fault ?? .startingMember
+      }
+    }
     return findings
+  }
+
+  /// Agents of this program may share Dkron's role, but have no tag for a version.
+  private static func isStarting(_ member: Member) -> Bool {
+    DkronTags.markStart(member.tags) && member.tags["version"] != nil
   }
 
   private func neededRPCEndpoint(of member: Member) -> HostPort? {

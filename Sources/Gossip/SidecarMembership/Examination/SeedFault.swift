@@ -46,6 +46,8 @@ package struct SeedFault: Sendable, Hashable {
     "it answers a small UDP ping, but none of \(PacketRequest.largestSize) bytes; set the same MTU on all interfaces of a "
       + "network, and let fragments and ICMP through routers and tunnels")
   static let left: SeedFault = .init(.left, Introduction.seedHasLeft)
+  static let startingMember: SeedFault = .init(
+    .starting, "it \(JoinObstacle.startingDkronCause), so its runs are lost; \(JoinObstacle.startingDkronRemedy)")
   static let memberUnreachable: SeedFault = .init(
     .memberUnreachable,
     "this member does not answer at its advertised address; open the gossip port between all members, for TCP and UDP, "

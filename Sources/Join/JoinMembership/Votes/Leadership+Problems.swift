@@ -8,12 +8,15 @@ extension Leadership {
   private static let absenceTime: Duration = .seconds(60)
   /// The time in which the leader, which looks once a minute, removes the vote of a server that has left.
   package static let removalTime: Duration = .seconds(120)
+  /// A recovery on one side of a partition would create a second leader.
+  private static let majorityRemedy: String =
+    "start them with their data, or repair the network; only if they are gone for good, recover Raft with peers.json"
+
+  /// Whether nothing shows an earlier election, or a server that has gone.
+  package var isNew: Bool { voters.isEmpty && servers.failed.isEmpty && servers.left.isEmpty }
 
   /// Whether servers are missing that have never been there.
-  package var isFirstStart: Bool {
-    voters.isEmpty && servers.failed.isEmpty && servers.left.isEmpty
-      && servers.live.count < servers.live.expectedServers ?? 1
-  }
+  package var isFirstStart: Bool { isNew && servers.live.count < servers.live.expectedServers ?? 1 }
 
   /// Returns the problems, which are all of one kind. `program` is the name of this program.
   package func problems(program: String) -> [Problem] {
@@ -32,13 +35,8 @@ extension Leadership {
       return [problem(.severalLeaders, text)]
     }
     if leaders.isEmpty { return [missingLeader(program: program)].compactMap(\.self) }
-    let dead: [String] = deadVoters.map(\.name)
-    let spare: Int = (voters.count - 1) / 2 - dead.count
-    let text: String =
-      "has \(dead.count == 1 ? "a dead server with a vote" : "dead servers with votes") (\(dead.abridged))"
-      + "\(spare > 0 ? "" : ", so the next failure stops all jobs"); start the server again, or run "
-      + "'\(program) force-leave NAME' beside a live one, or Dkron's own 'dkron raft remove-peer'"
-    return dead.map { name in
+    let text: String = deadVotersText(program: program)
+    return deadVoters.map(\.name).map { name in
       let hasLeft: Bool = servers.left.contains { $0.name == name }
       return problem(.deadVoter, text, about: name, delay: hasLeft ? Self.removalTime : Self.absenceTime)
     }
@@ -54,6 +52,17 @@ extension Leadership {
     return [setting, isChecked || servers.failed.isEmpty ? nil : failed].compactMap(\.self)
   }
 
+  private func deadVotersText(program: String) -> String {
+    let dead: [String] = deadVoters.map(\.name)
+    if lacksVoters {
+      return "has a leader, so some of the voters that seem dead (\(dead.abridged)) still run; open the gossip port "
+        + "between the servers, give all the same key, and let the entries find them"
+    }
+    return "has \(dead.count == 1 ? "a dead server with a vote" : "dead servers with votes") (\(dead.abridged))"
+      + "\(dead.count < (voters.count - 1) / 2 ? "" : ", so the next failure stops all jobs"); start the server again, "
+      + "or run '\(program) force-leave NAME' beside a live one, or Dkron's own 'dkron raft remove-peer'"
+  }
+
   private func missingLeader(program: String) -> Problem? {
     if isChecked, voters.isEmpty, silentServers.isEmpty, let fault = servers.bootstrapFault {
       return problem(
@@ -63,22 +72,27 @@ extension Leadership {
     }
     if servers.lacksMajority { return missingServers }
     if isChecked {
+      let state: String =
+        silentServers.isEmpty ? "has no leader, so no job runs" : "has no leader that this node can find"
       return problem(
-        .noLeader, "has no leader, so no job runs: \(whyLeaderless)", about: isFirstStart ? "start" : "",
+        .noLeader, "\(state): \(whyLeaderless)", about: isFirstStart ? "start" : "",
         delay: isFirstStart ? Self.firstStartTime : Self.restartTime)
     }
     if replacedTooLate.isEmpty { return nil }
     return problem(
       .noLeader,
-      "probably has no leader: \(replacedTooLate.abridged) had failed before their replacements could get votes; start "
-        + "them with their data, or recover Raft with peers.json; if \(ownCommand) shows a leader, run "
+      "probably has no leader: \(replacedTooLate.abridged) had failed before their replacements could get votes; "
+        + "\(Self.majorityRemedy); if \(ownCommand) shows a leader, run "
         + "'\(program) force-leave NAME' for each", delay: .zero)
   }
 
   private var whyLeaderless: String {
-    if !voters.isEmpty, deadVoters.count * 2 >= voters.count {
-      return "\(deadVoters.count) of \(voters.count) voters are dead (\(deadVoters.map(\.name).abridged)), and only a "
-        + "leader can give new servers votes; start them with their data, or recover Raft with Dkron's peers.json"
+    if lacksVoters {
+      return "\(deadVoters.count) of \(voters.count) voters are dead or cut off (\(deadVoters.map(\.name).abridged)), "
+        + "and only a leader can give new servers votes; \(Self.majorityRemedy)"
+    }
+    if let server = servers.live.first(where: { DkronTags.markStart($0.tags) }) {
+      return "'\(server.name.prefix(64))' \(JoinObstacle.startingDkronCause); \(JoinObstacle.startingDkronRemedy)"
     }
     if let (name, reason) = silentServers.first {
       return "the server '\(name.prefix(64))' cannot be asked (\(reason)); open the RPC port between all servers"
@@ -104,7 +118,7 @@ extension Leadership {
       "has \(cause)\(names), so it \(isChecked ? "" : "probably ")has no leader; start the servers, or check that the "
         + "entries find them and that the gossip port is open"
         + (isFirstStart && !live.isEmpty ? ", or lower bootstrap-expect" : ""),
-      delay: lost.isEmpty ? Self.firstStartTime : Self.restartTime)
+      about: lost.isEmpty ? "start" : "", delay: lost.isEmpty ? Self.firstStartTime : Self.restartTime)
   }
 
   private func problem(_ kind: Problem.Kind, _ text: String, about subject: String = "", delay: Duration = restartTime)

@@ -74,6 +74,9 @@ package struct Leadership: Sendable, Equatable {
   /// The voters that gossip does not list as live servers.
   package var deadVoters: [Voter] { voters.filter { voter in !servers.live.contains { $0.name == voter.name } } }
 
+  /// Whether gossip lacks at least half of the voters. If there is a leader, some of those still run.
+  package var lacksVoters: Bool { !voters.isEmpty && deadVoters.count * 2 >= voters.count }
+
   /// The servers that were asked in vain, sorted by name.
   var silentServers: [(name: String, reason: String)] {
     answers.sorted { $0.key < $1.key }.compactMap { name, answer in

@@ -49,7 +49,11 @@ package struct LeadershipWatch: Sendable {
 
   /// Lets time pass, and returns the groups to ask now.
   package mutating func advance(to now: Duration) -> [ServerGroup] {
-    for index in groups.indices { groups[index].trackMajority(at: now) }
+    for index in groups.indices {
+      groups[index].trackMajority(at: now)
+      // A node that does not ask would never learn of a recovery. Those that ask know better.
+      if !isCaller, groups[index].servers.id.product == .dkron { groups[index].formerServers = [] }
+    }
     return groups.filter { isCaller && $0.nextCall <= now }.map(\.servers)
   }
 
