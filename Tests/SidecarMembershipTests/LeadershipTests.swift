@@ -45,17 +45,18 @@ struct LeadershipTests {
     Case(members(1...4, Tags.dkron()), led, answers(of: [4], voters: []), says: "without a vote: n4"),
     // The leader listens at 0.0.0.0, or has a new address.
     Case(three, led, answers(of: [1], voters: [1, 2, 3]), says: "leader n1, 3"),
-    Case([moved], answers(of: [1], voters: [1]), says: "leader n1, 1 vote"),
+    Case([.init("n1", at: 9, tags: Tags.dkron(expect: 1))], answers(of: [1], voters: [1]), says: "leader n1, 1 vote"),
     Case([moved] + members(2...2, Tags.dkron(expect: 2)), answers(of: [1, 2], voters: [1, 2]), says: "leader n1, 2"),
     // A server whose vote was removed still lists itself.
     Case(three, answers(of: [1], voters: [1, 2, 3, 4]), answers(of: [2], voters: [2, 3], leader: 2), says: "2 votes"),
     Case(Array(three[..<2]), led, says: "with a vote (n3), so the next failure", "dead_voter 60"),
-    Case(three[..<2] + members(3...3, Tags.dkron(), .left), led, says: "dead: n3", "dead_voter 120"),
+    Case(three[..<2] + members(3...3, Tags.dkron(), .left), led, says: "within a minute", "dead_voter 120"),
     Case(
       three, answers(of: [1], voters: [1, 7, 8]), answers(of: [2, 3], voters: []),
       says: "2 of 3 voters are dead or cut off (n7, n8)", "no_leader 30"),
     Case(three, answers(of: [1, 2, 3], voters: [1, 2, 3]), says: "most voters are alive", "no_leader 30"),
     Case([three[0]], led, says: "still run; open the gossip port", "dead_voter 60"),
+    Case(Array(three[..<2]), answers(of: [1], voters: [1, 2], leader: 1), says: "only 2 of 3", "warning"),
     Case(three, new, silent, says: "'n2' cannot be asked (refused)", "no_leader 30"),
     Case(three, new, says: "began no election", "no_leader 30"),
     Case(Array(three[..<2]), new, says: "bootstrap-expect is 3, but only 2", "no_leader 180"),

@@ -76,7 +76,7 @@ struct DiagnosisText {
     }
     let (tested, passed): (Int, Int) = (diagnosis.members.count, diagnosis.members.count { $0.result == "ok" })
     return Self.first(Self.listLimit, of: lines, "clusters")
-      + (tested == 0 ? [] : ["members: \(tested) tested at their advertised addresses, \(passed) ok"])
+      + (tested == 0 ? [] : ["further tests of members: \(passed) of \(tested) ok"])
       + Self.first(Self.listLimit, of: diagnosis.votes.map(\.summary), "regions")
   }
 

@@ -129,7 +129,7 @@ extension RetryJoinStateMachine {
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
       problems: held.problems(at: now, lifetime: resultLifetime)
-        + [lookupProblem, lossProblem(at: now)].compactMap(\.self))
+        + [lookupProblem, lossProblem(at: now)].compactMap(\.self), awaitsCluster: held.awaitsCluster)
   }
 
   /// How long the result of a seed counts unless it is confirmed. In a large cluster, other nodes make the next checks.

@@ -85,6 +85,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
   package let counters: RetryJoinCounters
   /// The problems that lookups, dials and probes show.
   package let problems: [Problem]
+  /// Whether a seed answers, and is joined once a name is free or a failure is noticed.
+  package var awaitsCluster: Bool = false
 
   /// The results of the seeds in the last report, in words; empty if there were none.
   public var seeds: String { AttemptLine.describe(seedCounts) }

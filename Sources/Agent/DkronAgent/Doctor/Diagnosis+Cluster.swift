@@ -33,11 +33,7 @@ extension Diagnosis {
         "\(suspects.abridged): neither this machine nor the cluster reaches it; unless it has just stopped, check its "
           + "firewall and its advertised address")
     }
-    if !doubtful.isEmpty {
-      warnings.append(
-        "\(doubtful.abridged): its RPC port is closed, and so is that of this program; check that the advertised RPC "
-          + "port is the one at which they listen, and open it in firewalls")
-    }
+    if !doubtful.isEmpty { warnings.append("\(doubtful.abridged): the RPC port is closed there too") }
   }
 
   /// Adds the leader and the votes. It sees only one moment, so what a start or a restart explains is a warning.

@@ -2,7 +2,9 @@ internal import AgentAPI
 internal import DkronRPC
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import NIOCore
+internal import NodeAddress
 internal import SeedDialing
 internal import SidecarMembership
 
@@ -12,7 +14,8 @@ extension Doctor {
   private static let electionTime: Duration = .seconds(8)
 
   mutating func checkCluster(
-    _ examiner: SeedExaminer, _ examination: Examination, connectTimeout: Duration, dataDirectory: String
+    _ examiner: SeedExaminer, _ examination: Examination, from local: LocalNode, connectTimeout: Duration,
+    dataDirectory: String
   )
     async throws
   {
@@ -24,12 +27,24 @@ extension Doctor {
       of: ServerGroup.all(in: cluster, memory: examiner.terms.memory), VoteClient(connectTimeout: connectTimeout))
     let members: [MemberFinding] = try await examiner.examineMembers(
       of: cluster, after: examination, clock: ContinuousClock(), connect: connect)
-    var hasOwnRPCPort: Bool = true
-    if members.contains(where: { $0.fault?.kind == .rpcBlocked }), let own = cluster.node?.rpcEndpoint {
-      hasOwnRPCPort = await connect(own) == nil
-    }
     let votes: [Leadership] = try await leaderships
-    diagnosis.add(members, isRPCInDoubt: !hasOwnRPCPort && !votes.contains(where: \.isChecked))
+    var isRPCInDoubt: Bool = false
+    // Behind a NAT, a machine may not reach the address that it advertises.
+    if let own = examiner.programNode?.member.rpcEndpoint, case .address(let address) = own.host,
+      address.isOnMachine(with: local.interfaces), let cause = await connect(own)
+    {
+      let message: String =
+        "the program advertises the RPC address \(own), but does not answer there: \(cause); advertise the port at "
+        + "which it listens, or open that in the firewall"
+      // Without any answer of a server, the members may only have the tags of the product.
+      isRPCInDoubt = !votes.contains(where: \.isChecked)
+      if isRPCInDoubt {
+        diagnosis.warnings.append(message)
+      } else {
+        report(SeedFault.Kind.rpcBlocked.rawValue, message)
+      }
+    }
+    diagnosis.add(members, isRPCInDoubt: isRPCInDoubt)
     let isMember: Bool = cluster.node.map(cluster.lists) == true
     let agent: JoinStatus? =
       isMember ? await Self.askAgent(in: dataDirectory, for: JoinStatus.self, at: "/v1/join") : nil

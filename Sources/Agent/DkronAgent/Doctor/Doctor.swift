@@ -80,7 +80,7 @@ package struct Doctor {
     diagnosis.add(examination, missed: missed) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
     progress("checking the members")
     try await checkCluster(
-      examiner, examination, connectTimeout: configuration[Settings.profile].gossip.connectTimeout,
+      examiner, examination, from: local, connectTimeout: configuration[Settings.profile].gossip.connectTimeout,
       dataDirectory: dataDirectory)
     if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
       examination.findings.contains(where: { $0.faults.first?.kind == .otherKey })

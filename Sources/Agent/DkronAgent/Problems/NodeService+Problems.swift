@@ -25,20 +25,29 @@ extension NodeService {
       let leaderships: [Leadership] = await checkVotes(of: node, with: &watch, saved: saved, at: now)
       if node.takeLookupNews() || missed != nil { missed = await Self.missedSeeds(of: node) }
       let own: [Problem] = await node.agentDriver?.problems() ?? []
-      let ofLoop: [Problem] = node.status.problems
-      // A node that its cluster refuses has never seen the servers for that reason.
-      let isRefused: Bool = ofLoop.contains { $0.kind == .otherCluster } && node.status.liveMembers == 0
-      let servers: [Problem] = leaderships.filter { !isRefused || !$0.isNew }
-        .flatMap { $0.problems(program: ProgramName.current) }
+      let status: RetryJoinStatus = node.status
+      let servers: [Problem] = leaderships.flatMap { Self.problems(of: $0, during: status) }
       let found: [Problem] =
         own.map { Self.explain($0, at: node.addressMonitor?.addresses) } + servers + [missed].compactMap(\.self)
-        + ofLoop
+        + status.problems
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
         $0.leaderships = leaderships
         return $0.isStopping ? [] : $0.problems.update(with: found, at: now)
       }
       changes.forEach(log)
+    }
+  }
+
+  /// Returns the problems of some servers, as far as the state of this node's join does not explain them.
+  private static func problems(of leadership: Leadership, during status: RetryJoinStatus) -> [Problem] {
+    if leadership.isNew, status.liveMembers == 0, status.problems.contains(where: { $0.kind == .otherCluster }) {
+      return []
+    }
+    // A server that is back at a new address is refused for up to a minute.
+    let extra: Duration = status.awaitsCluster ? .seconds(60) : .zero
+    return leadership.problems(program: ProgramName.current).map {
+      Problem($0.kind, $0.message, delay: $0.delay + extra, subject: $0.subject)
     }
   }
 

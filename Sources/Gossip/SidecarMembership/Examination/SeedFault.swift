@@ -50,13 +50,13 @@ package struct SeedFault: Sendable, Hashable {
     .starting, "it \(JoinObstacle.startingDkronCause), so its runs are lost; \(JoinObstacle.startingDkronRemedy)")
   static let memberUnreachable: SeedFault = .init(
     .memberUnreachable,
-    "this member does not answer at its advertised address; open the gossip port between all members, for TCP and UDP, "
-      + "let it advertise an address that all can reach, or add a route")
+    "no answer at the advertised address; open the gossip port between all members, for TCP and UDP, "
+      + "let them advertise addresses that all can reach, or add a route")
 
   static func rpcBlocked(port: UInt16, _ cause: String) -> SeedFault {
     SeedFault(
       .rpcBlocked,
-      "cannot connect to its RPC port \(port): \(cause); open it for TCP in firewalls, publish it from the container, "
+      "cannot connect to the RPC port \(port): \(cause); open it for TCP in firewalls, publish it from the container, "
         + "or correct the advertised RPC port")
   }
 

@@ -49,7 +49,10 @@ extension Leadership {
     }
     let failed: String =
       "\(servers.id) has failed servers, which may still have votes (\(servers.failed.map(\.name).abridged))"
-    return [setting, isChecked || servers.failed.isEmpty ? nil : failed].compactMap(\.self)
+    let expected: Int = servers.live.expectedServers ?? 0
+    let few: String = "\(servers.id) has only \(servers.live.count) of \(expected) expected servers; start another one"
+    return [setting, isChecked || servers.failed.isEmpty ? nil : failed, servers.live.count < expected ? few : nil]
+      .compactMap(\.self)
   }
 
   private func deadVotersText(program: String) -> String {
@@ -58,16 +61,21 @@ extension Leadership {
       return "has a leader, so some of the voters that seem dead (\(dead.abridged)) still run; open the gossip port "
         + "between the servers, give all the same key, and let the entries find them"
     }
+    let remedy: String =
+      dead.allSatisfy(servers.left.map(\.name).contains)
+      ? "the leader usually removes it within a minute after a leave; if not, run Dkron's own "
+        + "'dkron raft remove-peer --rpc-addr LEADER:PORT --peer-id NAME'"
+      : "start the server again, or start a replacement and run '\(program) force-leave NAME' beside a live one"
     return "has \(dead.count == 1 ? "a dead server with a vote" : "dead servers with votes") (\(dead.abridged))"
-      + "\(dead.count < (voters.count - 1) / 2 ? "" : ", so the next failure stops all jobs"); start the server again, "
-      + "or run '\(program) force-leave NAME' beside a live one, or Dkron's own 'dkron raft remove-peer'"
+      + "\(dead.count < (voters.count - 1) / 2 ? "" : ", so the next failure stops all jobs"); \(remedy)"
   }
 
   private func missingLeader(program: String) -> Problem? {
     if isChecked, voters.isEmpty, silentServers.isEmpty, let fault = servers.bootstrapFault {
       return problem(
         .bootstrapExpect,
-        "has no leader: \(fault.cause); \(BootstrapFault.remedy); or make the entries find running servers",
+        "has no leader: \(fault.cause); \(BootstrapFault.remedy)"
+          + (fault == .missing ? ", unless the entries miss a running cluster" : ""),
         delay: fault == .missing ? Self.firstStartTime : Self.restartTime)
     }
     if servers.lacksMajority { return missingServers }
@@ -95,7 +103,8 @@ extension Leadership {
       return "'\(server.name.prefix(64))' \(JoinObstacle.startingDkronCause); \(JoinObstacle.startingDkronRemedy)"
     }
     if let (name, reason) = silentServers.first {
-      return "the server '\(name.prefix(64))' cannot be asked (\(reason)); open the RPC port between all servers"
+      return "the server '\(name.prefix(64))' cannot be asked (\(reason)); open the RPC port between all servers, or "
+        + "correct its advertise-rpc-port"
     }
     if !voters.isEmpty {
       return "most voters are alive, but elect none; open the RPC port between all servers, check that they have kept "
