@@ -86,7 +86,8 @@ extension ProgramTests {
           try await a.run { _ in
             try await withSidecar(on: network["a"], joining: seed) { _, sidecar in
               try await sidecar.waitForLine(containing: "peers=seed@")
-              try await a.waitForEmptyQueues()
+              // If `cut` hears the intent without the return, Serf dates the leave after it.
+              for agent in [a, seed] { try await agent.waitForEmptyQueues() }
               try await network.heal()
               _ = try await seed.command("join", "\(cut.address)")
               #expect(try await seed.members()["a"]?.status == "alive")
