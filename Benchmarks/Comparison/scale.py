@@ -1,17 +1,16 @@
 """The group `scale`: what one agent pays for the size of its cluster. The other members are invented."""
 
 import socket
-import struct
 import time
-from collections.abc import Mapping
-from ipaddress import IPv4Address
 from statistics import median
 
 from agents import PORT, Agent, Agents, Dkron
 from harness import Settings, say
 from joins import start_seed, wait_for_join
 from network import addresses, private_network, udp_counter
-from results import Report, Row
+from pinger import longest_wait
+from results import BenchmarkError, Report, Row, Target, number
+from wire import ALIVE, PING, exchange, member, packed, ping, state
 
 SIZES = (100, 1_000, 10_000, 60_000)
 CHANGES = 200
@@ -19,37 +18,17 @@ READS = 3
 GOSSIP_SECONDS = 10
 AGENT = "10.1.0.1"
 NEWCOMER = "10.1.0.2"
-# The types of memberlist's messages, and the protocol versions of Serf.
-PING, ALIVE, PUSH_PULL = b"\x00", b"\x04", b"\x06"
-VERSIONS = bytes([1, 5, 2, 2, 5, 4])
+PING_RUNS = 5
+# The agent's two event loops may take streams in turns.
+PING_STREAMS = 4
 
-
-def packed(fields: Mapping[str, int | bytes]) -> bytes:
-    """Returns a MessagePack map with up to 15 fields."""
-
-    def value(item: int | bytes) -> bytes:
-        return struct.pack(">BI", 0xCE, item) if isinstance(item, int) else struct.pack(">BH", 0xDA, len(item)) + item
-
-    return bytes([0x80 + len(fields)]) + b"".join(value(key.encode()) + value(item) for key, item in fields.items())
-
-
-def member(name_key: str, address: str) -> bytes:
-    """Returns a live member without tags. Its name is its address."""
-    identity = {name_key: address.encode(), "Addr": IPv4Address(address).packed}
-    return packed({**identity, "Port": PORT, "Incarnation": 1, "Vsn": VERSIONS})
-
-
-def push_pull(members: list[str]) -> int:
-    """Sends members to the agent, and returns the bytes of the state that it had before."""
-    with socket.create_connection((AGENT, PORT), timeout=60) as stream:
-        stream.sendall(PUSH_PULL + packed({"Nodes": len(members)}) + b"".join(member("Name", m) for m in members))
-        return len(stream.makefile("rb").read())
+PING_WAIT = Target(must=50, goal=5)
 
 
 def start_among(agents: Agents, members: list[str]) -> Agent:
     """Starts the agent, and tells it of invented members."""
     agent, _ = start_seed(agents, AGENT)
-    push_pull(members)
+    exchange(AGENT, state(members))
     with socket.socket(type=socket.SOCK_DGRAM) as packets:
         # After the ping of a member, the agent counts as joined.
         packets.sendto(PING + packed({"SeqNo": 1, "SourceNode": members[0].encode()}), (AGENT, PORT))
@@ -79,7 +58,7 @@ def run_round(settings: Settings, size: int) -> list[Row]:
         reads = []
         for _ in range(READS):
             before = agent.cpu_seconds()
-            reads.append((push_pull([]), agent.cpu_seconds() - before))
+            reads.append((len(exchange(AGENT, state([]))), agent.cpu_seconds() - before))
         state_bytes, state_seconds = map(median, zip(*reads))
         memory = agent.megabytes("RssAnon")
         if state_bytes < size:
@@ -100,8 +79,47 @@ def run_round(settings: Settings, size: int) -> list[Row]:
     ]
 
 
+def ping_during(agents: Agents, push_pull: bytes, size: int) -> float:
+    """Returns the most milliseconds that a ping waits during some push/pulls, which must leave `size` members."""
+
+    def work() -> None:
+        answers = [exchange(AGENT, push_pull) for _ in range(PING_STREAMS)]
+        if len(answers[-1]) < size:
+            raise BenchmarkError(f"cannot measure pings: {size:,} members have a state of {len(answers[-1])} bytes")
+        # The agent merges a state after it has answered, and before it answers the next stream.
+        exchange(AGENT, ping(AGENT, 0))
+        agents.watch(time.monotonic() + 1)
+
+    return longest_wait(AGENT, work) * 1000
+
+
+def ping_waits(settings: Settings, size: int, count: int) -> list[Row]:
+    with Agents(settings, Dkron(settings)) as agents:
+        start_among(agents, addresses("10.16.0.1", size))
+        # Unlike the invented state, this one is compressed, as between real members.
+        full_state = exchange(AGENT, state([]))
+    merges, writes = [], []
+    for _ in range(count):
+        with Agents(settings, Dkron(settings)) as agents:
+            start_among(agents, addresses("10.16.0.1", 1))
+            merges.append(ping_during(agents, full_state, size))
+            writes.append(ping_during(agents, state([]), size))
+    rows = []
+    for verb, waits in [("writes", writes), ("merges", merges)]:
+        work = f"longest wait of a ping while the agent {verb} {size:,} members"
+        say(f"scale: {work}: {'; '.join(map(number, waits))} ms")
+        rows.append(Row(work, "ms", median(waits), target=PING_WAIT))
+    return rows
+
+
 def measure(settings: Settings) -> Report:
-    command = " ".join(["dkron", *Dkron(settings).agent_command("IP", [])[1:]])
+    report = Report("peer", [" ".join(["dkron", *Dkron(settings).agent_command("IP", [])[1:]])])
     with private_network():
-        rows = [row for size in SIZES for row in run_round(settings, size)]
-    return Report("peer", [command], rows, [f"{CHANGES} joins (mean)", f"{READS} full states", "1 new member"])
+        if settings.includes("scale/sizes"):
+            report.rows += [row for size in SIZES for row in run_round(settings, size)]
+            report.runs += [f"{CHANGES} joins (mean)", f"{READS} full states", "1 new member"]
+        if settings.includes("scale/pings"):
+            count = settings.runs or PING_RUNS
+            report.rows += ping_waits(settings, max(SIZES), count)
+            report.runs.append(f"{count} with pings")
+    return report
