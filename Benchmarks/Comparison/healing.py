@@ -3,10 +3,11 @@
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from random import Random
 from statistics import median
 
 from agents import Agent, Agents, Dkron, Program, Serf, Sidecar
-from halves import connected_halves, partitioned
+from halves import Half, connected_halves, partitioned
 from harness import Settings, say
 from network import addresses, private_network
 from results import Report, Row, Target, number
@@ -21,7 +22,8 @@ REPLACEMENT_DELAY = 20
 LATER_DELAYS = (25, 45)
 
 HALF_SIZE = 3
-PARTITION_RUNS = 5
+PARTITION_RUNS = 7
+# The least seconds between the start of the last member and the partition.
 PARTITION_AGE = 45
 PARTITION_SECONDS = 50
 SERF_RECONNECT_SECONDS = 30
@@ -91,19 +93,38 @@ def replace_servers(settings: Settings, index: int, delay: float) -> float:
     return seconds
 
 
-def end_partition(settings: Settings, program: Program, has_sidecars: bool, age: float) -> float:
-    """Cuts a cluster of some age in two, and returns the seconds from the end of that until all see all."""
+def start_apart(
+    settings: Settings, agents: Agents, halves: Sequence[Half], has_sidecars: bool, random: Random
+) -> list[list[Agent]]:
+    """Starts members during one reconnect period of Serf, and returns those of each half at its end.
+
+    Serf's timer runs from a member's start. Members that start together all try at once, which is its worst case.
+    """
+    seeds = halves[0].addresses(2) + halves[1].addresses(1)
+    half_of = {host: half for half in halves for host in half.addresses(HALF_SIZE)}
+    # A seed comes first, so that no member has to repeat its join.
+    delays = {host: 0 if host == seeds[0] else random.uniform(0, SERF_RECONNECT_SECONDS) for host in half_of}
+    sides: dict[Half, list[Agent]] = {half: [] for half in halves}
+    start = time.monotonic()
+    for host in sorted(delays, key=lambda host: delays[host]):
+        agents.watch(start + delays[host])
+        half = half_of[host]
+        sides[half].append(agents.start(host, [] if has_sidecars else seeds, host=half.host))
+        if has_sidecars:
+            agents.start(host, seeds, program=Sidecar(settings), host=half.host)
+    agents.watch(start + SERF_RECONNECT_SECONDS)
+    return list(sides.values())
+
+
+def end_partition(settings: Settings, program: Program, has_sidecars: bool, index: int, age: float) -> float:
+    """Cuts a cluster of some age in two, and returns the seconds from the end of that until all see all.
+
+    Runs with the same index start their members at the same times.
+    """
     with connected_halves() as halves, Agents(settings, program) as agents:
-        seeds = halves[0].addresses(2) + halves[1].addresses(1)
-        start = time.monotonic()
-        sides: list[list[Agent]] = []
-        for half in halves:
-            hosts = half.addresses(HALF_SIZE)
-            sides.append([agents.start(host, [] if has_sidecars else seeds, host=half.host) for host in hosts])
-            for host in hosts if has_sidecars else []:
-                agents.start(host, seeds, program=Sidecar(settings), host=half.host)
+        sides = start_apart(settings, agents, halves, has_sidecars, Random(index))
         members = sides[0] + sides[1]
-        agents.watch(start + age)
+        agents.watch(time.monotonic() + age)
         agents.expect_all(members, "seen all before the partition", 0, seeing_exactly(members))
 
         with partitioned(halves):
@@ -143,7 +164,7 @@ def measure(settings: Settings) -> Report:
         replaced = [begin(replace_servers, index, delay) for index, delay in enumerate(delays)]
         # The ages cover one period of the timer with which Serf tries to reach failed members.
         ages = [PARTITION_AGE + SERF_RECONNECT_SECONDS * (index + 0.5) / partitions for index in range(partitions)]
-        members, sidecars, alone = ([begin(end_partition, *kind, age) for age in ages] for kind in kinds)
+        rounds = [[begin(end_partition, *kind, index, age) for kind in kinds] for index, age in enumerate(ages)]
 
         if replacements:
             work = f"new servers start: until they list all {WORKERS} workers"
@@ -154,6 +175,7 @@ def measure(settings: Settings) -> Report:
             report.rows.append(Row(work, "s", seconds, target=LATER_SERVERS))
             report.runs.append(f"{replacements} with new servers, 1 for each later start")
         if partitions:
+            members, sidecars, alone = zip(*rounds)
             peer = median(times_of("partition, Serf alone", alone))
             for name, runs, target in [
                 ("dkron members", members, PARTITION_OF_MEMBERS),
