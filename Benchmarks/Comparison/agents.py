@@ -7,8 +7,9 @@ import selectors
 import subprocess
 import tempfile
 import time
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Self
 
@@ -67,6 +68,10 @@ class Serf:
 Program = Dkron | Serf
 
 
+def status_field(process: Path, field: str) -> int:
+    return int((process / "status").read_text().partition(f"\n{field}:")[2].split()[0])
+
+
 class Agent:
     """A running agent. Its name is its address."""
 
@@ -90,10 +95,17 @@ class Agent:
         # The clock that clock_getcpuclockid returns on Linux. Unlike schedstat, it includes threads that have ended.
         return time.clock_gettime(~self.process.pid << 3 | 2)
 
+    def wake_ups(self) -> Counter[str]:
+        """Returns the voluntary context switches so far, by the ID of each living thread."""
+        switches: Counter[str] = Counter()
+        for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
+            with suppress(FileNotFoundError, ProcessLookupError):
+                switches[thread.name] = status_field(thread, "voluntary_ctxt_switches")
+        return switches
+
     def megabytes(self, field: str) -> float:
         """Returns a size from the status of the process, such as VmRSS."""
-        status = Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(status.partition(f"\n{field}:")[2].split()[0]) / 1024
+        return status_field(Path(f"/proc/{self.process.pid}"), field) / 1024
 
 
 class Agents:

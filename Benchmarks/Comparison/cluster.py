@@ -9,7 +9,7 @@ from statistics import median
 from agents import Agent, Agents, Dkron, Program, Serf
 from harness import Settings, say
 from joins import start_seed
-from network import addresses, private_network, transferred_bytes
+from network import addresses, byte_counter, private_network, transferred_bytes
 from results import Report, Row, Target, number
 
 SIZE = 100
@@ -23,15 +23,22 @@ FORMING_LIMIT = 180
 # The CPU seconds that other programs may take during the start without a warning.
 FOREIGN_CPU_LIMIT = 3
 
+FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start")
+START_CPU = Target(must=0.6, goal=0.4, is_ratio=True, guard="counts/start")
+IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True, guard="counts/idle")
+RESIDENT = Target(must=27, goal=15)
+PRIVATE = Target(must=4.8, goal=3)
+IDLE_TRAFFIC = Target(must=1.0, goal=0.9, is_ratio=True)
+
 # The work, unit and target of each figure of a round.
 FIGURES = {
-    "forming": (f"{SIZE} agents start at once: until all see all", "s", Target(1.0, 0.5, is_ratio=True, known=1.7)),
-    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", Target(0.6, 0.4, is_ratio=True, known=1.1)),
+    "forming": (f"{SIZE} agents start at once: until all see all", "s", FORMING),
+    "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", START_CPU),
     "forming_traffic": ("traffic of all until all see all", "MB", None),
-    "idle_cpu": ("idle member, CPU", "ms/s", Target(0.55, 0.25, is_ratio=True, known=0.85)),
-    "resident": ("idle member, resident memory", "MB", Target(must=30, goal=15)),
-    "private": ("idle member, private memory", "MB", Target(must=4.8, goal=3)),
-    "idle_traffic": ("idle member, sent traffic", "B/s", None),
+    "idle_cpu": ("idle member, CPU", "ms/s", IDLE_CPU),
+    "resident": ("idle member, resident memory", "MB", RESIDENT),
+    "private": ("idle member, private memory", "MB", PRIVATE),
+    "idle_traffic": ("idle member, sent traffic", "B/s", IDLE_TRAFFIC),
 }
 
 
@@ -76,13 +83,17 @@ def measure_start(agents: Agents, members: list[Agent], start: float, bytes_befo
 
 
 def measure_idle(agents: Agents, members: list[Agent]) -> dict[str, float]:
-    start, bytes_before = time.monotonic(), transferred_bytes()
-    cpu_before = [member.cpu_seconds() for member in members]
-    agents.watch(start + IDLE_SECONDS)
-    seconds = time.monotonic() - start
+    with byte_counter("udp") as udp_bytes, byte_counter("tcp") as tcp_bytes:
+        start, udp_before, tcp_before = time.monotonic(), udp_bytes(), tcp_bytes()
+        cpu_before = [member.cpu_seconds() for member in members]
+        agents.watch(start + IDLE_SECONDS)
+        seconds, udp, tcp = time.monotonic() - start, udp_bytes() - udp_before, tcp_bytes() - tcp_before
+        cpu = median(member.cpu_seconds() - before for member, before in zip(members, cpu_before))
     return {
-        "idle_cpu": median(member.cpu_seconds() - cpu for member, cpu in zip(members, cpu_before)) * 1000 / seconds,
-        "idle_traffic": (transferred_bytes() - bytes_before) / SIZE / seconds,
+        "idle_cpu": cpu * 1000 / seconds,
+        "idle_traffic": (udp + tcp) / SIZE / seconds,
+        "idle_udp": udp / SIZE / seconds,
+        "idle_tcp": tcp / SIZE / seconds,
         "resident": median(member.megabytes("VmRSS") for member in members),
         "private": median(member.megabytes("RssAnon") for member in members),
     }

@@ -23,7 +23,7 @@ QUIET_SECONDS = 4
 
 LATE_JOIN = Target(must=1, goal=0.3)
 SILENT_JOIN = Target(must=0.5, goal=0.15)
-PAGES = Target(must=2, goal=1)
+PAGES = Target(must=1, goal=1)
 
 
 def spread(first: float, last: float, count: int) -> list[float]:

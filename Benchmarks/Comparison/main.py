@@ -7,6 +7,7 @@ from pathlib import Path
 
 import clean_clone
 import cluster
+import counts
 import healing
 import joins
 import lookups
@@ -18,6 +19,7 @@ from results import BenchmarkError, Row, aligned
 GROUPS = {
     "lookups": lookups.measure,
     "cluster": cluster.measure,
+    "counts": counts.measure,
     "joins": joins.measure,
     "healing": healing.measure,
     "scale": scale.measure,
@@ -36,7 +38,8 @@ def run_groups(settings: Settings, writes_page: bool) -> list[Row]:
     rows = []
     for group in groups:
         report = GROUPS[group](settings)
-        print(f"\n{aligned(report.table(with_targets=True))}\n", flush=True)
+        for table in report.tables(with_targets=True):
+            print(f"\n{aligned(table)}\n", flush=True)
         if group in written:
             page.write(group, report)
         rows += report.rows
@@ -61,7 +64,7 @@ def main() -> int:
         if Path(SYSTEM_CONFIGURATION).is_dir():
             (settings.scratch / "empty").mkdir()
             stack.enter_context(mounted(settings.scratch / "empty", SYSTEM_CONFIGURATION))
-        missed = [row for row in run_groups(settings, writes_page=not options.print) if row.is_new_loss]
+        missed = [row for row in run_groups(settings, writes_page=not options.print) if row.is_failure]
     for row in missed:
         say(f"error: a must is missed: {row.work}")
     return 1 if missed else 0

@@ -40,14 +40,14 @@ def silenced(hosts: list[str]) -> Iterator[None]:
 
 
 @contextmanager
-def udp_counter(source: str) -> Iterator[Callable[[], int]]:
-    """Yields a function that returns the size of the UDP packets from an address so far, with their IP headers."""
-    rule = f"ip saddr {source} ip protocol udp counter"
-    run("nft", f"table ip sent {{ chain output {{ type filter hook output priority 0; {rule}; }}; }}")
+def byte_counter(protocol: str, source: str = "0.0.0.0/0") -> Iterator[Callable[[], int]]:
+    """Yields a function that returns the size of the `udp` or `tcp` packets so far, with their IP headers."""
+    table, rule = f"table ip sent_{protocol}", f"ip saddr {source} ip protocol {protocol} counter"
+    run("nft", f"{table} {{ chain output {{ type filter hook output priority 0; {rule}; }}; }}")
     try:
-        yield lambda: int(re.findall(r" bytes (\d+)", run("nft", "list table ip sent"))[0])
+        yield lambda: int(re.findall(r" bytes (\d+)", run("nft", f"list {table}"))[0])
     finally:
-        run("nft", "delete table ip sent")
+        run("nft", f"delete {table}")
 
 
 def transferred_bytes() -> int:

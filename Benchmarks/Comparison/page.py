@@ -27,7 +27,7 @@ def section(report: Report) -> str:
     if package := PACKAGES.get(report.peer):
         facts.append(f"Peer: {report.peer}, package version {run('dpkg-query', '-W', '-f=${Version}', package)}.")
     parts = [
-        markdown(report.table(with_targets=False)),
+        *map(markdown, report.tables(with_targets=False)),
         *(f"![The costs in the table, on logarithmic axes]({name})" for name in report.plots),
         "\n".join(["```sh", *report.commands, "```"]),
         "\n".join(textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts),

@@ -13,10 +13,10 @@ class Target:
     """Upper limits for a figure of dkron: in the unit of its row, or as multiples of the peer's figure."""
 
     must: float
-    goal: float
+    goal: float | None = None
     is_ratio: bool = False
-    # For a must that is known to be missed: up to this limit, the row does not fail the benchmark.
-    known: float | None = None
+    # For a figure that depends on the machine's load: the part of `counts` that fails the benchmark in its place.
+    guard: str | None = None
 
 
 @dataclass(frozen=True)
@@ -32,15 +32,19 @@ class Row:
         return self.dkron / self.peer if self.peer else None
 
     @property
-    def is_new_loss(self) -> bool:
-        """Whether the row misses its must, and by more than is known."""
-        return self.target is not None and not self._is_within(max(self.target.must, self.target.known or 0))
+    def is_failure(self) -> bool:
+        """Whether the row misses its must, and no count guards it."""
+        return self.target is not None and not self.target.guard and not self._is_within(self.target.must)
+
+    @property
+    def figure(self) -> str:
+        return f"{number(self.dkron)} {self.unit}".rstrip()
 
     def cells(self) -> list[str]:
         peer = "" if self.peer is None else f"{number(self.peer)} {self.unit}"
         ratio = "" if self.ratio is None else f"{number(self.ratio)}x"
         limits = [self._must_verdict(self.target), self._verdict(self.target.goal)] if self.target else ["", ""]
-        return [self.work, f"{number(self.dkron)} {self.unit}".rstrip(), peer, ratio, *limits]
+        return [self.work, self.figure, peer, ratio, *limits]
 
     def _is_within(self, limit: float) -> bool:
         figure = self.ratio if self.target and self.target.is_ratio else self.dkron
@@ -49,14 +53,11 @@ class Row:
     def _with_unit(self, limit: float) -> str:
         return f"{limit:g}x" if self.target and self.target.is_ratio else f"{limit:g} {self.unit}".rstrip()
 
-    def _verdict(self, limit: float) -> str:
-        return f"{self._with_unit(limit)}: {'yes' if self._is_within(limit) else 'NO'}"
+    def _verdict(self, limit: float | None) -> str:
+        return "" if limit is None else f"{self._with_unit(limit)}: {'yes' if self._is_within(limit) else 'NO'}"
 
     def _must_verdict(self, target: Target) -> str:
-        if target.known is None or self._is_within(target.must):
-            return self._verdict(target.must)
-        extent = "known up to" if self._is_within(target.known) else "beyond the known"
-        return f"{self._verdict(target.must)}, {extent} {self._with_unit(target.known)}"
+        return self._verdict(target.must) + (f" (guard: {target.guard})" if target.guard else "")
 
 
 @dataclass
@@ -70,8 +71,13 @@ class Report:
     runs: list[str] = field(default_factory=list)
     # The text of each plot, by the name of its file.
     plots: dict[str, str] = field(default_factory=dict)
+    # Figures without targets, as a table with its own heading.
+    grid: list[list[str]] = field(default_factory=list)
 
-    def table(self, *, with_targets: bool) -> list[list[str]]:
+    def tables(self, *, with_targets: bool) -> list[list[list[str]]]:
+        return [table for table in (self.grid, self._table(with_targets=with_targets)) if table]
+
+    def _table(self, *, with_targets: bool) -> list[list[str]]:
         """Returns the heading and the rows, without the columns that are empty."""
         table = [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in self.rows)]
         if not with_targets:

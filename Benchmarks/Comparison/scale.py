@@ -7,7 +7,7 @@ from statistics import median
 from agents import PORT, Agent, Agents, Dkron
 from harness import Settings, say
 from joins import start_seed, wait_for_join
-from network import addresses, private_network, udp_counter
+from network import addresses, byte_counter, private_network
 from pinger import longest_wait
 from results import BenchmarkError, Report, Row, Target, number
 from wire import ALIVE, PING, exchange, member, packed, ping, state
@@ -38,7 +38,7 @@ def start_among(agents: Agents, members: list[str]) -> Agent:
 
 def newcomer_gossip(settings: Settings, size: int) -> Row:
     """Measures what a second agent sends after it has joined through the first, and so learned all members."""
-    with Agents(settings, Dkron(settings)) as agents, udp_counter(NEWCOMER) as sent_bytes:
+    with Agents(settings, Dkron(settings)) as agents, byte_counter("udp", NEWCOMER) as sent_bytes:
         seed = start_among(agents, addresses("10.16.0.1", size))
         newcomer = agents.start(NEWCOMER, [AGENT])
         agents.watch(wait_for_join(agents, seed, NEWCOMER) + GOSSIP_SECONDS)
@@ -46,7 +46,7 @@ def newcomer_gossip(settings: Settings, size: int) -> Row:
         # The invented members answer no ping, so a few have failed by now.
         if (known := len(agents.ask_for_members(newcomer))) < 0.8 * size:
             raise agents.failure(newcomer, f"lists only {known:,} of {size:,} members")
-    return Row(f"{size:,} members: a new member sends over UDP in its first {GOSSIP_SECONDS} s", "kB", kilobytes)
+    return Row(f"a new member sends over UDP in its first {GOSSIP_SECONDS} s", "kB", kilobytes)
 
 
 def run_round(settings: Settings, size: int) -> list[Row]:
@@ -71,10 +71,10 @@ def run_round(settings: Settings, size: int) -> list[Row]:
         agents.expect(agent, "logged all new members", 60, lambda: set(new) <= agent.members.keys())
         change = (agent.cpu_seconds() - before) / CHANGES
     return [
-        Row(f"{size:,} members: one more joins, CPU", "ms", change * 1000),
-        Row(f"{size:,} members: send the full state, CPU", "ms", state_seconds * 1000),
-        Row(f"{size:,} members: size of the full state", "kB", state_bytes / 1024),
-        Row(f"{size:,} members: private memory after that", "MB", memory),
+        Row("one more joins, CPU", "ms", change * 1000),
+        Row("send the full state, CPU", "ms", state_seconds * 1000),
+        Row("size of the full state", "kB", state_bytes / 1024),
+        Row("private memory after that", "MB", memory),
         newcomer_gossip(settings, size),
     ]
 
@@ -116,7 +116,9 @@ def measure(settings: Settings) -> Report:
     report = Report("peer", [" ".join(["dkron", *Dkron(settings).agent_command("IP", [])[1:]])])
     with private_network():
         if settings.includes("scale/sizes"):
-            report.rows += [row for size in SIZES for row in run_round(settings, size)]
+            columns = [run_round(settings, size) for size in SIZES]
+            report.grid = [["members", *map(number, SIZES)]]
+            report.grid += [[rows[0].work, *(row.figure for row in rows)] for rows in zip(*columns)]
             report.runs += [f"{CHANGES} joins (mean)", f"{READS} full states", "1 new member"]
         if settings.includes("scale/pings"):
             count = settings.runs or PING_RUNS
