@@ -295,7 +295,7 @@ let package = Package(
       "GossipMembership",
       [
         "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "JoinTestKit",
-        "LocalSystem", hashTree, logging, nioCore, nioPosix,
+        "LocalSystem", "SeedDialing", hashTree, logging, nioCore, nioPosix,
       ]
     ),
     tests(

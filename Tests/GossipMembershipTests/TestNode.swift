@@ -3,6 +3,7 @@ import GossipMembership
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import Logging
 
 /// A node on loopback with short intervals.
 struct TestNode: Sendable {
@@ -12,7 +13,8 @@ struct TestNode: Sendable {
   init(
     _ name: String = "node", address: IPAddress = .loopbackV4, port: UInt16 = 0, tags: [String: String] = [:],
     key: [UInt8]? = nil,
-    keyRingFile: KeyRingFile? = nil, label: ClusterLabel = .none, clock: any Clock<Duration> = ContinuousClock()
+    keyRingFile: KeyRingFile? = nil, label: ClusterLabel = .none, clock: any Clock<Duration> = ContinuousClock(),
+    logger: Logger? = nil
   ) throws {
     var configuration = GossipMembershipConfiguration(
       name: name, bindAddress: address, port: port, tags: tags, randomSeed: 1)
@@ -20,7 +22,7 @@ struct TestNode: Sendable {
     configuration.key = try key.map { try GossipKey(bytes: $0).base64 }
     configuration.keyRingFile = keyRingFile
     configuration.label = label
-    driver = GossipMembership(configuration, clock: clock, logger: logs.logger)
+    driver = GossipMembership(configuration, clock: clock, logger: logger ?? logs.logger)
   }
 
   /// Runs the node for as long as `body` runs. Passes its port to `body`.

@@ -8,8 +8,8 @@ internal import Synchronization
 enum GossipLoopInput: Sendable {
   /// An input that goes to the node unchanged: a packet, or a command without a response.
   case node(GossipInput)
-  /// A deadline may have passed.
-  case alarm
+  /// The timer for this deadline has fired.
+  case alarm(GossipInstant)
   /// Another node has connected.
   case accepted(StreamID, from: PeerAddress, any Channel)
   /// A connection that the node has requested is open.
@@ -39,6 +39,15 @@ enum GossipLoopInput: Sendable {
   /// Leave the cluster, then finish this async stream.
   case leave(AsyncStream<Never>.Continuation)
 
+  /// Whether the node may write or merge a state for this input, or it is a packet that may take as long.
+  var isSlow: Bool {
+    switch self {
+    case .opened, .stream(_, .message): true
+    case .node(.packet(let packet, from: _)): packet.hasQuery || packet.memorySize > 16 << 10
+    default: false
+    }
+  }
+
   /// Closes the connections of an input that the node will not handle, and resumes the tasks that wait for it.
   func discard() async {
     switch self {
@@ -62,8 +71,7 @@ enum GossipLoopInput: Sendable {
 final class GossipInputQueue: Sendable {
   /// The maximum number of packets that `take` returns from each queue.
   private static let packetBatch = 64
-  /// The maximum number of stream inputs that `take` returns. Pings wait while the node handles these inputs, and the
-  /// state of a large cluster takes milliseconds.
+  /// The maximum number of stream inputs that `take` returns, since gossip and requests wait for them.
   private static let streamBatch = 4
 
   private struct State {
@@ -71,6 +79,7 @@ final class GossipInputQueue: Sendable {
     var requests: [GossipLoopInput] = []
     var streams = CircularBuffer<GossipLoopInput>(initialCapacity: 16)
     var gossip = PacketQueue()
+    var standIn: PingStandIn?
     var isClosed = false
     var reader: CheckedContinuation<Void, Never>?
 
@@ -78,6 +87,12 @@ final class GossipInputQueue: Sendable {
   }
 
   private let state = Mutex(State())
+
+  /// Answers pings before they are posted; nil unless the node is busy.
+  var standIn: PingStandIn? {
+    get { state.withLock { $0.standIn } }
+    set { state.withLock { $0.standIn = newValue } }
+  }
 
   /// Adds an input; false if the queue is closed.
   @discardableResult
@@ -108,6 +123,9 @@ final class GossipInputQueue: Sendable {
       return state.probes.take(Self.packetBatch) + requests + streams + state.gossip.take(Self.packetBatch)
     }
   }
+
+  /// Removes and returns all acks and nacks.
+  func takeAnswers() -> [GossipInput] { state.withLock { $0.probes.takeAnswers() } }
 
   /// Waits until there is an input, the task is cancelled, or the queue is closed.
   func wait() async {
@@ -172,8 +190,17 @@ struct PacketQueue {
     }
   }
 
+  /// Removes and returns the packets with acks or nacks.
+  mutating func takeAnswers() -> [GossipInput] {
+    let taken: [(packet: Packet, sender: PeerAddress)] = packets.filter { $0.packet.isAnswer }
+    packets.removeAll { $0.packet.isAnswer }
+    bytes -= taken.reduce(0) { $0 + $1.packet.memorySize }
+    return taken.map { .packet($0.packet, from: $0.sender) }
+  }
+
   /// Removes and returns the oldest packets, up to `maximumCount`.
   mutating func take(_ maximumCount: Int) -> [GossipLoopInput] {
+    if packets.isEmpty { return [] }
     let taken = Array(packets.prefix(maximumCount))
     packets.removeFirst(taken.count)
     bytes -= taken.reduce(0) { $0 + $1.packet.memorySize }

@@ -13,16 +13,25 @@ struct GossipContext: Sendable {
 }
 
 /// The task that runs the node: it passes the inputs to the node and carries out its effects.
+///
+/// It does brief work on the event loop of the UDP socket. For all other work it moves to Swift's pool of threads, and
+/// the socket answers pings meanwhile.
 struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
+  /// SwiftNIO reads this many packets at a time, so more may be waiting in the socket.
+  private static var manyInputs: Int { 4 }
+  /// The size of a cluster from which a look at all members, which any timer can cause, takes a millisecond.
+  private static var manyMembers: Int { 1000 }
+
   let context: GossipContext
   let snapshot: MembershipSnapshot
   let clock: C
   let start: C.Instant
-  /// The time limit for closing a stream.
+  /// The time limit for closing a stream, and for answering pings at the socket.
   let streamTimeout: Duration
   var node: GossipNode
   var sockets: GossipSockets
   var log: GossipLog
+  var alarm: GossipAlarm<C>
   var streams = StreamTable()
   var joins: [JoinID: AsyncStream<ExchangeResult>.Continuation] = [:]
   var verdicts: [JoinID: JoinVerdict] = [:]
@@ -31,8 +40,6 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
   /// The async streams to finish after the node has left.
   var leaveContinuations: [AsyncStream<Never>.Continuation] = []
   var hasLeft = false
-  /// The ends of the running sleeps.
-  var alarms: [GossipInstant] = []
   /// The open connection of the join that begins in the current step.
   var seedConnection: (peer: PeerAddress, connection: SeedConnection)?
 
@@ -41,7 +48,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     await withDiscardingTaskGroup { group in
       // A write that hangs must not delay the end of a leave.
       group.addTask(executorPreference: BlockingExecutor.shared) { [context] in await context.keys.applyChanges() }
-      await serve()
+      await withTaskExecutorPreference(PacketExecutor.shared) { await serve() }
       await close()
       group.cancelAll()
     }
@@ -52,34 +59,53 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       group.addTask { [sockets, clock] in await sockets.keepOpen(clock: clock) }
       while !Task.isCancelled, !hasLeft {
         snapshot.updateStatistics(from: node)
-        setAlarm(&group)
-        await context.inputs.wait()
-        for input in context.inputs.take() {
-          if hasLeft { await input.discard() } else { handle(input, &group) }
+        if let deadline = [node.nextDeadline, streams.nextDeadline].compactMap({ $0 }).min() {
+          alarm.set(to: deadline, &group)
         }
-        streams.expire(at: now)
-        if let deadline = node.nextDeadline, deadline <= now { step(.deadlineReached, &group) }
+        await context.inputs.wait()
+        let inputs: [GossipLoopInput] = context.inputs.take()
+        if inputs.count < Self.manyInputs, node.memberCount < Self.manyMembers, !inputs.contains(where: \.isSlow) {
+          await handle(inputs, &group)
+        } else {
+          context.inputs.standIn = standIn
+          await withTaskExecutorPreference(globalConcurrentExecutor) { await handle(inputs, &group) }
+          context.inputs.standIn = nil
+        }
       }
+      alarm.cancel()
       group.cancelAll()
     }
   }
 
   private var now: GossipInstant { GossipInstant(offset: start.duration(to: clock.now)) }
 
-  /// Makes sure that an input arrives by the next deadline.
-  ///
-  /// A cancelled sleep costs as much as one that ends, so a sleep is begun only if no earlier one is running.
-  private mutating func setAlarm(_ group: inout DiscardingTaskGroup) {
-    let now: GossipInstant = now
-    alarms.removeAll { $0 <= now }
-    guard let deadline = [node.nextDeadline, streams.nextDeadline].compactMap({ $0 }).min(),
-      alarms.allSatisfy({ deadline < $0 })
-    else { return }
-    alarms.append(deadline)
-    group.addImmediateTask { [clock, context, instant = start.advanced(by: deadline.offset)] in
-      try? await clock.sleep(until: instant, tolerance: nil)
-      context.inputs.post(.alarm)
+  private var standIn: PingStandIn {
+    let end: C.Instant = clock.now.advanced(by: streamTimeout)
+    return PingStandIn(
+      responder: node.pingResponder, sockets: sockets, keys: context.keys, isExpired: { [clock] in clock.now > end })
+  }
+
+  private mutating func handle(_ inputs: [GossipLoopInput], _ group: inout DiscardingTaskGroup) async {
+    for input in inputs {
+      if hasLeft {
+        await input.discard()
+        continue
+      }
+      handle(input, &group)
+      guard input.isSlow else { continue }
+      // The acks that have arrived meanwhile count before their probe can time out.
+      for answer in context.inputs.takeAnswers() {
+        step(answer, at: node.nextDeadline.map { min(now, $0.advanced(by: .nanoseconds(-1))) }, &group)
+      }
+      handleDeadlines(&group)
     }
+    handleDeadlines(&group)
+  }
+
+  private mutating func handleDeadlines(_ group: inout DiscardingTaskGroup) {
+    let now: GossipInstant = now
+    streams.expire(at: now)
+    if let deadline = node.nextDeadline, deadline <= now { step(.deadlineReached, &group) }
   }
 
   private mutating func handle(_ input: GossipLoopInput, _ group: inout DiscardingTaskGroup) {
@@ -102,7 +128,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
       keyResponses?.finish()
       keyResponses = answer
       step(.requestKeys(request), &group)
-    case .alarm: break
+    case .alarm(let deadline): alarm.clear(deadline)
     case .ready(let completion): completion.finish()
     case .latencies(let answer):
       answer.yield(node.latencies)
@@ -135,9 +161,9 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     }
   }
 
-  private mutating func step(_ input: GossipInput, _ group: inout DiscardingTaskGroup) {
+  private mutating func step(_ input: GossipInput, at time: GossipInstant? = nil, _ group: inout DiscardingTaskGroup) {
     let wasAccepted = node.isAccepted
-    let effects = node.step(input, now: now)
+    let effects = node.step(input, now: time ?? now)
     // Update the snapshot first, because receivers of an event or a join result read it.
     let isNewlyAccepted = node.isAccepted && !wasAccepted
     let changes: [MemberChange] = if case .membersChanged(let changes)? = effects.first { changes } else { [] }

@@ -44,7 +44,8 @@ extension GossipMembership {
       ])
     var loop = GossipLoop(
       context: context, snapshot: snapshot, clock: clock, start: start,
-      streamTimeout: configuration.timing.streamTimeout, node: node, sockets: sockets, log: GossipLog(logger: logger))
+      streamTimeout: configuration.timing.streamTimeout, node: node, sockets: sockets, log: GossipLog(logger: logger),
+      alarm: GossipAlarm(clock: clock, start: start, inputs: inputs))
     snapshot.update(from: node)
     snapshot.send(.available)
     await loop.run()

@@ -16,7 +16,7 @@ package enum TCPConnector {
     return try await withTaskCancellationHandler {
       try await withCheckedThrowingContinuation { continuation in
         guard attempt.begin(continuation) else { return }
-        let bootstrap = ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+        let bootstrap = ClientBootstrap(group: EventLoops.connections)
           .connectTimeout(TimeAmount(timeout))
           .channelInitializer { channel in
             attempt.adopt(channel)
@@ -43,7 +43,7 @@ package enum TCPConnector {
         let target = try SocketAddress(packedIPAddress: ByteBuffer(bytes: address.bytes), port: Int(port))
         return bootstrap.connect(to: target)
       } catch {
-        return MultiThreadedEventLoopGroup.singleton.any().makeFailedFuture(error)
+        return EventLoops.connections.makeFailedFuture(error)
       }
     }
   }

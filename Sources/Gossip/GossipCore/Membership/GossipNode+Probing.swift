@@ -76,12 +76,13 @@ extension GossipNode {
 // MARK: - Pings of other members
 
 extension GossipNode {
-  func isForThisNode(_ ping: Ping) -> Bool { ping.node.isEmpty || ping.node == configuration.name }
-
-  mutating func handlePing(_ ping: Ping, from sender: PeerAddress) {
-    guard isForThisNode(ping) else { return }
-    let ack = Ack(sequence: ping.sequence, payload: coordinatePayload)
-    send([.ack(ack)], to: ping.source ?? sender, named: ping.sourceName)
+  mutating func handlePing(_ ping: Ping, from sender: PeerAddress, isAnswered: Bool) {
+    guard ping.isFor(configuration.name) else { return }
+    // A second ack carries the broadcasts, from which a new member learns that it was accepted.
+    if !isAnswered || !broadcasts.isEmpty && peers.isAliveOrSuspect(ping.sourceName) {
+      let ack = Ack(sequence: ping.sequence, payload: coordinatePayload)
+      send([.ack(ack)], to: ping.source ?? sender, named: ping.sourceName)
+    }
     handleContact(from: sender, name: ping.sourceName)
   }
 

@@ -7,9 +7,11 @@ extension GossipNode {
       counters.bytesReceived += bytes
     }
     counters.malformed += packet.errors.count
+    counters.packetsSent += packet.sentAckSizes.count
+    counters.bytesSent += packet.sentAckSizes.reduce(0, +)
     for message in packet.messages {
       switch message {
-      case .ping(let ping): handlePing(ping, from: sender)
+      case .ping(let ping): handlePing(ping, from: sender, isAnswered: !packet.sentAckSizes.isEmpty)
       case .indirectPing(let request): handleIndirectPing(request, from: sender)
       case .ack(let ack): handleAck(ack)
       case .nack(let nack): prober.noteNack(nack.sequence)

@@ -141,7 +141,7 @@ extension GossipNode {
         close(check.key)
         return handleOwnNameCheck(of: join)
       }
-      guard isForThisNode(ping) else { return close(id) }
+      guard ping.isFor(configuration.name) else { return close(id) }
       write(.ack(Ack(sequence: ping.sequence)), on: id)
       close(id)
       // A ping without a sender is a test, and does not show that a member lists this node.

@@ -104,6 +104,9 @@ package struct GossipNode: Sendable {
   /// The same members, by name.
   package var directory: MemberDirectory { roster.directory }
 
+  /// The number of those members.
+  package var memberCount: Int { roster.count }
+
   /// Returns the member with this name.
   package func member(_ name: String) -> Member? { roster[name]?.member }
 

@@ -61,6 +61,8 @@ struct MemberTable: Sendable {
   /// The number of live members, including this node.
   var liveCount: Int { records.values.count { $0.member.status == .alive } }
 
+  var count: Int { records.count }
+
   mutating func takeChanges() -> [MemberChange] { exchange(&changes, with: []) }
 
   /// Handles a node that is new to the failure detector, or alive again.

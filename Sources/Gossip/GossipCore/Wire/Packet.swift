@@ -18,6 +18,8 @@ package struct Packet: Sendable {
   private(set) var errors: [WireError] = []
   /// The size of the received packet. Nil for the gossip that `split` separates, so that each packet counts once.
   private(set) var receivedBytes: Int?
+  /// The sizes of the acks with which a `PingResponder` has answered the packet.
+  var sentAckSizes: [Int] = []
   /// The bytes before and after decompression.
   private var totalBytes = 0
   private var isDecompressed = false
@@ -36,6 +38,23 @@ package struct Packet: Sendable {
 
   /// Whether the packet contains a ping or an answer to one, which must be handled in time.
   package var isProbe: Bool { messages.contains(where: \.isProbe) }
+
+  /// Whether the packet contains an ack or a nack.
+  package var isAnswer: Bool {
+    messages.contains {
+      switch $0 {
+      case .ack, .nack: true
+      default: false
+      }
+    }
+  }
+
+  /// Whether the packet contains a query, whose filter may be a costly regular expression.
+  package var hasQuery: Bool {
+    messages.contains {
+      if case .user(let bytes) = $0 { bytes.first == SerfMessage.Kind.query.rawValue } else { false }
+    }
+  }
 
   /// Returns whether the packet answers the ping with this number.
   package func acknowledges(_ sequence: UInt32) -> Bool {

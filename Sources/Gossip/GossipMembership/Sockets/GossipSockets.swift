@@ -4,6 +4,7 @@ internal import LocalSystem
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import SeedDialing
 
 /// The UDP socket and the TCP listener of the node, which have the same port.
 struct GossipSockets: Sendable {
@@ -54,7 +55,7 @@ struct GossipSockets: Sendable {
   private static func listen(
     _ address: IPAddress, port: UInt16, context: GossipContext
   ) async throws -> any Channel {
-    try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+    try await ServerBootstrap(group: EventLoops.connections)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.backlog, value: 256)
       .serverChannelInitializer { channel in

@@ -3,6 +3,7 @@ internal import JoinPrimitives
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import SeedDialing
 
 /// The UDP socket of the node.
 ///
@@ -58,7 +59,7 @@ final class UDPSocket: Sendable {
   }
 
   private static func bootstrap(_ context: GossipContext) -> DatagramBootstrap {
-    DatagramBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+    DatagramBootstrap(group: EventLoops.packets)
       .channelOption(.socketOption(.so_rcvbuf), value: receiveBuffer)
       .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: packetLimit))
       .channelInitializer { channel in
@@ -66,6 +67,23 @@ final class UDPSocket: Sendable {
           try channel.pipeline.syncOperations.addHandler(PacketHandler(context: context))
         }
       }
+  }
+}
+
+/// Answers pings at the socket while the node is busy.
+struct PingStandIn: Sendable {
+  let responder: PingResponder
+  let sockets: GossipSockets
+  let keys: ClusterKeys
+  /// A node that is stuck must look like a failed one.
+  let isExpired: @Sendable () -> Bool
+
+  func answer(_ packet: inout Packet, from sender: PeerAddress) {
+    if isExpired() { return }
+    for (ack, receiver) in responder.answer(&packet, from: sender) {
+      // If encryption fails, the node logs that with its next packet.
+      if let bytes = try? keys.packetEnvelope.wrap(ack) { sockets.send(bytes, to: receiver) }
+    }
   }
 }
 
@@ -82,7 +100,10 @@ private final class PacketHandler: ChannelInboundHandler {
     guard let sender = PeerAddress(datagram.remoteAddress) else { return }
     do throws(EnvelopeError) {
       let packet = Packet(decoding: try shared.keys.packetEnvelope.unwrap(Array(datagram.data.readableBytesView)))
-      for part in packet.split() { shared.inputs.post(.node(.packet(part, from: sender))) }
+      for var part in packet.split() {
+        shared.inputs.standIn?.answer(&part, from: sender)
+        shared.inputs.post(.node(.packet(part, from: sender)))
+      }
     } catch {
       shared.rejections.note(error, from: sender)
     }
