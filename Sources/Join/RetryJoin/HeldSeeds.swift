@@ -53,6 +53,7 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     }
   }
 
+  var isDialing: Bool { records.values.contains { $0.wait != nil && $0.wait?.due == nil } }
   var dialedSeeds: [Seed] { waiting.filter { $0.wait?.due == nil }.map(\.seed) }
   var nextDial: Instant? { records.values.compactMap { $0.wait?.due }.min() }
 

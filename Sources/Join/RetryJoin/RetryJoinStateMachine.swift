@@ -146,7 +146,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// Whether another live member has accepted this node.
   package var isJoined: Bool { if case .joined = phase { true } else { false } }
   /// Whether a dialed seed has no result yet.
-  package var isDialing: Bool { seeds.isDialing || !held.dialedSeeds.isEmpty }
+  package var isDialing: Bool { seeds.isDialing || held.isDialing }
 
   /// Whether more seeds may be dialed soon.
   var expectsSeeds: Bool {
