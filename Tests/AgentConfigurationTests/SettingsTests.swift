@@ -27,9 +27,9 @@ struct SettingsTests {
     #expect(Set(Settings.all.map(\.flag)).count == Settings.all.count)
   }
 
-  @Test("Each default is a valid value", arguments: Settings.all.map(\.key))
+  @Test("Each default is a valid value", arguments: Settings.all.filter { $0.defaultText != nil }.map(\.key))
   func defaults(_ key: String) throws {
-    guard let text = try #require(Settings.named(key)).defaultText else { return }
+    let text = try #require(Settings.named(key)?.defaultText)
     let given = try TestMachine(flags: [FlagValue(key, [text])]).load()
     #expect(given.origin(of: key) != .default)
     #expect(try TestMachine().load().changes(to: given).isEmpty)

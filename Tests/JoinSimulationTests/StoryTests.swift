@@ -37,10 +37,13 @@ struct StoryTests {
     7596,  // Servers that have dropped `expect` do not replace those beside which they have arrived.
   ]
 
-  @Test("Nothing that must always hold is violated", arguments: seeds)
+  /// All other stories must heal. An ending that the rules merely allow would cut their checks short.
+  private static let endings: [UInt64: Story.Ending] = [9: .movedByEntries, 46: .mergedOnRequest]
+
+  @Test("Each story reaches its ending, and violates nothing that must always hold", arguments: seeds)
   func story(seed: UInt64) {
     let (ending, lines) = Story.run(seed: seed)
-    if case .violation(let rule) = ending { Issue.record("seed \(seed): \(rule)\n\(lines.joined(separator: "\n"))") }
+    #expect(ending == Self.endings[seed] ?? .healed, "\(lines.joined(separator: "\n"))")
   }
 
   @Test("A seed gives the same story each time")

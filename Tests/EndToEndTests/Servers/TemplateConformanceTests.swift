@@ -28,8 +28,7 @@ struct TemplateConformanceTests {
     let before = try await runTool(sockaddr, [Self.templates])
     let interfaces = NetworkInterface.all()
     let after = try await runTool(sockaddr, [Self.templates])
-    // If an interface changed in the meantime, the results cannot be compared.
-    guard after == before else { return }
+    try #require(after == before, "cannot compare the results, because an interface has changed meanwhile")
     for reference in try Self.references(before) {
       let text = try? AddressTemplate.render(reference.template, interfaces: interfaces)
       #expect(text == reference.text, "\(reference.template)")

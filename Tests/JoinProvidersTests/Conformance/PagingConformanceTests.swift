@@ -91,9 +91,11 @@ import Testing
     #expect(lookup.pages.contains { !$0.skipped.isEmpty })
   }
 
-  @Test("Null instead of a list is treated as an empty list or as an error", arguments: ConformanceCase.all)
+  @Test(
+    "Null instead of a list is treated as an empty list or as an error",
+    arguments: ConformanceCase.all.filter { $0.nullList != nil })
   func null(_ testCase: ConformanceCase) async throws {
-    guard let body = testCase.nullList else { return }
+    let body = try #require(testCase.nullList)
     let lookup = try await ConformanceLookup(FakeService(testCase, listBody: body))
     #expect(lookup.pages.addresses.isEmpty)
     #expect(lookup.error == nil || lookup.error?.code == .badResponse)
