@@ -4,12 +4,15 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * 1"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
@@ -27,19 +30,48 @@ jobs:
           - package release
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    steps:
+    steps: &steps
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with:
           persist-credentials: false
+          fetch-depth: 0 # some stages build earlier releases
       # scripts/install needs micromamba for Consul, Nomad and Kubernetes.
       - run: docker run --rm --entrypoint cat mambaorg/micromamba:2 /bin/micromamba | install /dev/stdin ../micromamba
         shell: bash
+      - if: matrix.stages == 'dkron'
+        run: |
+          docker run --rm --entrypoint cat dkron/dkron:4.1.2 /usr/local/bin/dkron |
+            install -D /dev/stdin .build-tools/dkron
+        shell: bash
       # The tests need --privileged, because they create network namespaces and mounts. Some need the address ::1.
+      # Git reads only a clone of its own user.
       - run: |
           read -ra stages <<<"$STAGES"
-          docker run --rm --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0 --env CI \
+          sudo cp -r . /srv/dkron
+          docker run --rm --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0 \
+            --env CI --env LEAN_BUILD=1 --env REAL_DKRON=/dkron/.build-tools/dkron \
             --volume "$PWD/../micromamba:/usr/local/bin/micromamba" \
-            --volume "$PWD:/dkron" --workdir /dkron swift:6.3-bookworm scripts/test --yes --only "${stages[@]}"
+            --volume /srv/dkron:/dkron --workdir /dkron swift:6.3-bookworm scripts/test --yes --only "${stages[@]}"
         shell: bash
         env:
           STAGES: ${{ matrix.stages }}
+
+  # The stage `containers` needs cgroup v1, which the runners do not have.
+  weekly:
+    name: ${{ matrix.stages }}
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        stages:
+          - dkron
+          - long
+          - api upgrade
+          - fuzz
+          - simulate
+          - bench
+          - thread-sanitizer
+          - address-sanitizer
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps: *steps

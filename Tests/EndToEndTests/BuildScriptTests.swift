@@ -78,4 +78,68 @@ struct BuildScriptTests {
       """)
     #expect(lines == [expected])
   }
+
+  @Test("Names of the function list that the map of the linker lacks are counted")
+  func staleNames() async throws {
+    let lines = try await run(
+      """
+      source "$lib/common.sh" && cd "$2"
+      printf '%s\\n' '$s3one' two three >list
+      printf '10 10 4 1 %s\\n' 'a.o:(.text.two)' '$s3one' '$s3one' threefold >map
+      count_stale_names list map
+      """)
+    #expect(lines == ["2"])
+  }
+
+  @Test(
+    "Only tests with other programs get a second try, and only two in all stages", .needs("jq"),
+    arguments: [
+      (["Serf/a"], "passed"), (["SquidTests/a RealDkronTests/a"], "passed"), (["Own/a"], "failed"),
+      (["Serf/a Own/a"], "failed"), (["Serf/broken"], "failed"), (["Serf/a Serf/b SquidTests/a"], "failed"),
+      (["Serf/a", "Serf/b", "SquidTests/a"], "passed passed failed"),
+    ])
+  func secondTry(failuresByStage: [String], expected: String) async throws {
+    let lines = try await run(
+      """
+      logs=$2 && cd "$1" && source "$lib/tests.sh"
+      swift_test() {
+        if [ "$1" = --no-parallel ]; then [[ $3 != *broken* ]] && echo 'Test run with 1 test passed'; return; fi
+        printf 'EndToEndTests.Serf/%s\\n' a b broken >"$SERF_TEST_LIST"
+        printf '{"payload":{"kind":"issueRecorded","testID":"EndToEndTests.%s","messages":[{"symbol":"fail"}]}}' $1 >$3
+        echo '{"payload":{"kind":"runEnded","messages":[{"text":"Test run with 9 tests failed after 1 s"}]}}' >>$3
+        return 1
+      }
+      for stage in '\(failuresByStage.joined(separator: "' '"))'; do
+        (run_tests "$stage") >/dev/null && echo passed || echo failed
+      done
+      """)
+    #expect(lines.joined(separator: " ") == expected)
+  }
+
+  /// Runs a copy of `scripts/test` whose installation fails. Returns the stages of its summary that did not run.
+  private func omittedStages(_ options: String) async throws -> [String: String] {
+    let lines = try await run(
+      """
+      cp -r "$1/scripts" . && echo 'exit 1' >scripts/install
+      (WARNINGS_AS_ERRORS=1 REAL_DKRON= scripts/test \(options) 2>&1 || true)
+      """)
+    let matches = lines.compactMap { $0.wholeMatch(of: /\s+-  (.+): not run: (.+)/) }
+    return Dictionary(uniqueKeysWithValues: matches.map { (String($0.1), String($0.2)) })
+  }
+
+  @Test(
+    "The summary says why a stage did not run",
+    arguments: [
+      ("", "tests", "install has failed"), ("", "servers", "--integration"), ("--integration", "api", "--all"),
+      ("--integration", "dkron", "REAL_DKRON"), ("--all", "containers", "cgroup v1"), ("--only api", "long", "--only"),
+    ])
+  func summary(options: String, stage: String, reason: String) async throws {
+    #expect(try await omittedStages(options)[stage]?.contains(reason) == true)
+  }
+
+  @Test("A workflow runs each stage, except the one that needs cgroup v1")
+  func workflows() async throws {
+    let listed = try await run(#"sed -n 's/^          - //p' "$1/.github/workflows/test.yml" | tr ' ' '\n'"#)
+    #expect(try await Set(omittedStages("").keys) == Set(listed + ["containers"]))
+  }
 }

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Glibc
 import JoinPrimitives
 import JoinTestKit
 import Testing
@@ -47,9 +48,19 @@ struct SerfAgent: Sendable {
   /// The gossip address, as other members dial it.
   var seed: Seed { Seed(address, port: gossipPort, name: name) }
 
+  /// Lists the current test for `scripts/test`, which may give a test with another program a second try.
+  private static func noteTest() {
+    guard let test = Test.current, let path = ProcessInfo.processInfo.environment["SERF_TEST_LIST"],
+      let list = fopen(path, "ae")
+    else { return }
+    fputs("\(test.id)\n", list)
+    fclose(list)
+  }
+
   /// Runs the agent for as long as `body` runs.
   func run<Result: Sendable>(_ body: (ChildProcess) async throws -> Result) async throws -> Result {
-    try await withTemporaryFolder { folder in
+    Self.noteTest()
+    return try await withTemporaryFolder { folder in
       // The agent reads its RPC password only from a file.
       let file = "\(folder)/serf.json"
       try JSONEncoder().encode(key.map { ["rpc_auth": $0] } ?? [:]).write(to: URL(filePath: file))

@@ -32,8 +32,12 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
+# Options for builds that no editor and no debugger reads. A backtrace still has the names of the functions.
+lean_build=(--disable-index-store -debug-info-format none)
+
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
-swift_build() { swift build --explicit-target-dependency-import-check error "$@"; }
+# With LEAN_BUILD=1, it is faster, but shares no results with `swift build`.
+swift_build() { swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+"${lean_build[@]}"} "$@"; }
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
@@ -51,8 +55,22 @@ extract_release() {
   mkdir -p "$folder" && git archive "$1" | tar -x -C "$folder"
 }
 
-# build_release COMMIT: builds the program of a release, and so its libraries, in that folder.
-build_release() { extract_release "$1" && swift build --package-path "$root/.build-releases/$1" --product dkron; }
+# build_release COMMIT: builds the program of a release as `dkron` in that folder. Its modules stay in
+# .build-releases/.build until the next call. All releases share that folder, so their dependencies are compiled once.
+build_release() {
+  local folder="$root/.build-releases"
+  extract_release "$1" &&
+    swift build "${lean_build[@]}" --package-path "$folder/$1" --scratch-path "$folder/.build" \
+      --disable-build-manifest-caching --product dkron &&
+    cp "$folder/.build/debug/dkron" "$folder/$1/dkron"
+}
+
+# count_stale_names LIST MAP: prints how many lines of a list name no symbol in a map of the linker.
+count_stale_names() {
+  awk 'FILENAME == ARGV[1] { names[$0]; count++; next }
+    $NF in names { delete names[$NF]; count-- }
+    END { print count + 0 }' "$1" "$2"
+}
 
 # build_tool KIND NAME OPTION...: builds a program of the kind `benchmarks` or `fuzz`, and prints its path.
 build_tool() {

@@ -9,7 +9,7 @@ install_container_tools() {
     kubernetes-helm=3
   install_conda helm helm helm kubernetes-helm=4
   # These are only unpacked. Installed, they would start a service, and replace Docker's containerd or BusyBox.
-  if [ ! -x "$folder/usr/bin/containerd" ]; then
+  if [[ ! -x $folder/usr/bin/containerd || ! -x $folder/usr/sbin/runc ]]; then
     as_root apt-get update -q
     for package in aardvark-dns busybox-static runc containerd; do
       (cd "$folder" && apt-get download -qq "$package" && dpkg-deb --extract "$package"_*.deb . && rm "$package"_*.deb)
