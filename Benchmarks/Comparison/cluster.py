@@ -16,14 +16,15 @@ SIZE = 100
 SEED_COUNT = 3
 ROUNDS = 3
 START_SECONDS = 30
-IDLE_SECONDS = 15
-# The least time between the forming of the cluster and the idle period, for the last broadcasts.
+# The time between two push/pulls at this size. A shorter period would miss most of them, or all.
+IDLE_SECONDS = 90
+# The time between the start and the idle period, for the last broadcasts, and the first push/pulls of late members.
 SETTLING_SECONDS = 5
 FORMING_LIMIT = 180
 # The CPU seconds that other programs may take during the start without a warning.
 FOREIGN_CPU_LIMIT = 3
 
-FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start")
+FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start", ceiling=1.7)
 START_CPU = Target(must=0.6, goal=0.4, is_ratio=True, guard="counts/start")
 IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True, guard="counts/idle")
 RESIDENT = Target(must=27, goal=15)
@@ -78,11 +79,11 @@ def measure_start(agents: Agents, members: list[Agent], start: float, bytes_befo
     if not agents.watch(start + FORMING_LIMIT, is_formed):
         last = min(members, key=lambda member: len(member.members))
         raise agents.failure(last, f"sees only {len(last.members)} other members after {FORMING_LIMIT} s")
-    agents.watch(start + figures["forming"] + SETTLING_SECONDS)
     return figures
 
 
 def measure_idle(agents: Agents, members: list[Agent]) -> dict[str, float]:
+    agents.watch(time.monotonic() + SETTLING_SECONDS)
     with byte_counter("udp") as udp_bytes, byte_counter("tcp") as tcp_bytes:
         start, udp_before, tcp_before = time.monotonic(), udp_bytes(), tcp_bytes()
         cpu_before = [member.cpu_seconds() for member in members]
@@ -99,11 +100,13 @@ def measure_idle(agents: Agents, members: list[Agent]) -> dict[str, float]:
     }
 
 
-def run_round(settings: Settings, program: Program) -> dict[str, float]:
+def run_round(settings: Settings, program: Program, idles: bool) -> dict[str, float]:
     with Agents(settings, program) as agents:
         bytes_before = transferred_bytes()
         members, start = start_at_once(agents)
-        figures = measure_start(agents, members, start, bytes_before) | measure_idle(agents, members)
+        figures = measure_start(agents, members, start, bytes_before)
+        if idles:
+            figures |= measure_idle(agents, members)
         # The agents answer these commands only now, so that this work is not in the figures.
         for member in members:
             if wrong := agents.ask_for_members(member) ^ {other.address for other in members}:
@@ -127,11 +130,11 @@ def measure(settings: Settings) -> Report:
     with private_network():
         for program, path in zip(programs, [str(settings.dkron), shutil.which("serf") or "serf"]):
             read_from_disk(settings, program, path)
-        rounds = [[run_round(settings, program) for program in programs] for _ in range(count)]
+        rounds = [[run_round(settings, program, idles=index == 0) for program in programs] for index in range(count)]
     commands = [" ".join(["dkron", *programs[0].agent_command("IP", ["SEED"])[1:], "..."])]
     commands.append(" ".join([*programs[1].agent_command("IP", ["SEED"]), "..."]))
-    report = Report("Serf", commands, runs=[f"{count} for each program"])
+    report = Report("Serf", commands, runs=[f"{count} starts and 1 idle period for each program"])
     for name, (work, unit, target) in FIGURES.items():
-        own, peer = (median(figures[name] for figures in side) for side in zip(*rounds))
+        own, peer = (median(figures[name] for figures in side if name in figures) for side in zip(*rounds))
         report.rows.append(Row(work, unit, own, peer, target))
     return report

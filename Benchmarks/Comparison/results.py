@@ -1,5 +1,6 @@
 """The rows of the benchmark, their targets, and the table that shows them."""
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
@@ -17,6 +18,8 @@ class Target:
     is_ratio: bool = False
     # For a figure that depends on the machine's load: the part of `counts` that fails the benchmark in its place.
     guard: str | None = None
+    # Beyond this, a guarded row fails too. No count shows a longer wait for a timer.
+    ceiling: float = math.inf
 
 
 @dataclass(frozen=True)
@@ -33,8 +36,9 @@ class Row:
 
     @property
     def is_failure(self) -> bool:
-        """Whether the row misses its must, and no count guards it."""
-        return self.target is not None and not self.target.guard and not self._is_within(self.target.must)
+        """Whether the row misses its must, or its ceiling if a count guards it."""
+        target = self.target
+        return target is not None and not self._is_within(target.ceiling if target.guard else target.must)
 
     @property
     def figure(self) -> str:
