@@ -27,7 +27,7 @@ FOREIGN_CPU_LIMIT = 3
 FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start", ceiling=1.7)
 START_CPU = Target(must=0.6, goal=0.4, is_ratio=True, guard="counts/start")
 IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True, guard="counts/idle")
-RESIDENT = Target(must=27, goal=15)
+RESIDENT = Target(must=24, goal=15)
 PRIVATE = Target(must=4.8, goal=3)
 IDLE_TRAFFIC = Target(must=1.0, goal=0.9, is_ratio=True)
 
