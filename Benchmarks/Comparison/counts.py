@@ -14,17 +14,19 @@ from results import Report, Row, Target, number
 from wire import exchange, state
 
 # Each must is about 10 % above the figure of the release program on x86-64. Lower it when the figure falls.
-START = Target(must=56.5)
-GROWTH = Target(must=13.3)
-IDLE_INSTRUCTIONS = Target(must=395)
-IDLE_WAKE_UPS = Target(must=16)
+START = Target(must=66)
+GROWTH = Target(must=13)
+IDLE_INSTRUCTIONS = Target(must=365)
+IDLE_WAKE_UPS = Target(must=9)
 
 RUNS = 4
 NEW_MEMBERS = 100
-SETTLING_SECONDS = 10
+SETTLING_SECONDS = 7
 WINDOWS = 13
 # A multiple of the probe interval, so that all windows have the same number of probes. Few have a push/pull.
 WINDOW_SECONDS = 5
+# These checks come at random times, and in a large cluster, few members take part.
+WITHOUT_REJOIN_CHECKS = {"DKRON_REJOIN_INTERVAL": "0s"}
 
 
 def start_joined(agents: Agents, program: Dkron, network: str) -> Agent:
@@ -36,10 +38,15 @@ def start_joined(agents: Agents, program: Dkron, network: str) -> Agent:
 
 
 def start_instructions(settings: Settings) -> float:
-    """Returns the millions of instructions until a member has joined."""
+    """Returns the millions of instructions until a member has joined and settled.
+
+    A slow start meets the first timers before its join, and a fast one after it. So both wait for them.
+    """
     counted = CountedDkron(settings)
-    with Agents(settings, Serf()) as agents:
-        return counted.instructions(start_joined(agents, counted, "10.1.0")) / 1e6
+    with Agents(settings, Serf(), WITHOUT_REJOIN_CHECKS) as agents:
+        agent = start_joined(agents, counted, "10.1.0")
+        agents.watch(time.monotonic() + SETTLING_SECONDS)
+        return counted.instructions(agent) / 1e6
 
 
 def growth_instructions(settings: Settings) -> float:
@@ -51,7 +58,7 @@ def growth_instructions(settings: Settings) -> float:
     with Agents(settings, counted) as agents:
         agent, _ = start_seed(agents, "10.1.0.1")
         exchange(agent.address, state([]))
-        agents.watch(time.monotonic() + 2)
+        agents.watch(time.monotonic() + SETTLING_SECONDS)
         before = counted.instructions(agent)
         exchange(agent.address, state(addresses("10.16.0.1", NEW_MEMBERS)))
         agents.expect(agent, "logged all new members", 60, lambda: len(agent.members) == NEW_MEMBERS)
@@ -62,8 +69,7 @@ def idle_windows(settings: Settings) -> tuple[list[float], list[float]]:
     """Returns the thousands of instructions and the wake-ups of an idle member, per second of each window."""
     counted = CountedDkron(settings)
     instructions, wake_ups = [], []
-    # Rejoin checks come at random times, and in a large cluster, few members take part.
-    with Agents(settings, Serf(), {"DKRON_REJOIN_INTERVAL": "0s"}) as agents:
+    with Agents(settings, Serf(), WITHOUT_REJOIN_CHECKS) as agents:
         # Valgrind runs one thread at a time, so the wake-ups are those of a member without it.
         plain, slow = start_joined(agents, Dkron(settings), "10.1.0"), start_joined(agents, counted, "10.2.0")
         start = time.monotonic() + SETTLING_SECONDS
