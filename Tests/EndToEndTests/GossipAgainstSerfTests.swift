@@ -25,6 +25,18 @@ struct GossipAgainstSerfTests {
     }
   }
 
+  @Test("Serf: a Serf agent reads the coordinate of a node")
+  func coordinate() async throws {
+    let serf = try SerfAgent("serf")
+    let node = try GossipTestNode("node")
+    try await serf.run { _ in
+      try await node.run {
+        try await node.join(serf)
+        try await eventually("an estimate") { try await serf.command("rtt", "node").output.contains("Estimated") }
+      }
+    }
+  }
+
   @Test("A Serf agent joins a node")
   func serfJoins() async throws {
     let serf = try SerfAgent("serf")

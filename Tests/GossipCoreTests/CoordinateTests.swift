@@ -7,7 +7,7 @@ import Testing
 
 @Suite("Network coordinates")
 struct CoordinateTests {
-  @Test("The coordinate of a Serf agent is decoded, and encoded into the same bytes again")
+  @Test("The coordinate of a Serf agent is decoded, and encoded with four bytes less for each of its eleven numbers")
   func captured() throws {
     let packet = Packet(decoding: CapturedPackets.ackWithAlive)
     guard case .ack(let ack)? = packet.messages.last else {
@@ -15,7 +15,12 @@ struct CoordinateTests {
       return
     }
     let coordinate = try NetworkCoordinate(wire: ack.payload)
-    #expect(coordinate.encoded(NetworkCoordinate.typeByte) == ack.payload)
+    let bytes = coordinate.encoded(NetworkCoordinate.typeByte)
+    #expect(bytes.count == ack.payload.count - 44)
+    let numbers = [coordinate, try NetworkCoordinate(wire: bytes)].map {
+      ($0.position + [$0.error, $0.adjustment, $0.height]).map { Float($0) }
+    }
+    #expect(numbers[0] == numbers[1])
   }
 
   static let invalid: [(String, MessagePackValue)] = [

@@ -10,7 +10,7 @@ struct MessagePackTests {
     (.unsigned(256), "cd0100"), (.unsigned(65535), "cdffff"), (.unsigned(65536), "ce00010000"),
     (.unsigned(.max), "cfffffffffffffffff"), (.negative(-1), "ff"), (.negative(-32), "e0"), (.negative(-33), "d0df"),
     (.negative(-128), "d080"), (.negative(-129), "d1ff7f"), (.negative(-32769), "d2ffff7fff"),
-    (.negative(.min), "d38000000000000000"), (.double(1.5), "cb3ff8000000000000"),
+    (.negative(.min), "d38000000000000000"), (.double(1.5), "ca3fc00000"), (.double(0.1), "cb3fb999999999999a"),
     (.string("a"), "a161"), (.binary([1, 2]), "c4020102"), (.array([.unsigned(1), .null]), "9201c0"),
     (.fields(["Seq": .unsigned(0)]), "81a353657100"),
     (.raw([UInt8](repeating: 0x61, count: 32)), "da0020" + String(repeating: "61", count: 32)),
@@ -44,7 +44,8 @@ struct MessagePackTests {
     arguments: [
       ("d10257", MessagePackValue.unsigned(599)), ("d21dcd6500", .unsigned(500_000_000)), ("d07f", .unsigned(127)),
       ("d3ffffffffffffffff", .negative(-1)), ("d9026162", .string("ab")), ("db000000026162", .string("ab")),
-      ("c500026162", .binary([0x61, 0x62])), ("c6000000026162", .binary([0x61, 0x62])), ("ca3fc00000", .double(1.5)),
+      ("c500026162", .binary([0x61, 0x62])), ("c6000000026162", .binary([0x61, 0x62])),
+      ("cb3ff8000000000000", .double(1.5)),
       ("dc0001c0", .array([.null])), ("dd00000001c0", .array([.null])),
       ("de000101c2", .map([.init(key: .unsigned(1), value: .bool(false))])),
       ("df0000000101c2", .map([.init(key: .unsigned(1), value: .bool(false))])),

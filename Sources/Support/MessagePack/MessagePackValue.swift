@@ -130,6 +130,9 @@ extension MessagePackValue {
     case .bool(let value): bytes.append(value ? 0xC3 : 0xC2)
     case .unsigned(let number): Self.encode(number, into: &bytes)
     case .negative(let number): Self.encode(negative: number, into: &bytes)
+    case .double(let number) where Float(exactly: number) != nil:
+      bytes.append(0xCA)
+      Self.append(Float(number).bitPattern, to: &bytes)
     case .double(let number):
       bytes.append(0xCB)
       Self.append(number.bitPattern, to: &bytes)
