@@ -176,12 +176,13 @@ def measure(settings: Settings) -> Report:
             report.runs.append(f"{replacements} with new servers, 1 for each later start")
         if partitions:
             members, sidecars, alone = zip(*rounds)
-            peer = median(times_of("partition, Serf alone", alone))
+            peer = median(times := times_of("partition, Serf alone", alone))
             for name, runs, target in [
                 ("dkron members", members, PARTITION_OF_MEMBERS),
                 ("Serf with sidecars", sidecars, PARTITION_WITH_SIDECARS),
             ]:
                 work = f"a partition of {PARTITION_SECONDS} s ends: until all see all, {name}"
                 report.rows.append(Row(work, "s", median(times_of(f"partition, {name}", runs)), peer, target))
-            report.runs.append(f"{partitions} partitions for each kind of cluster")
+            spread = f"{number(min(times))} to {number(max(times))} s"
+            report.runs.append(f"{partitions} partitions for each kind of cluster (Serf: {spread})")
     return report
