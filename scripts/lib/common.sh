@@ -32,12 +32,9 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
-# Options for builds that no editor and no debugger reads. A backtrace still has the names of the functions.
-lean_build=(--disable-index-store -debug-info-format none)
-
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
-# With LEAN_BUILD=1, it is faster, but shares no results with `swift build`.
-swift_build() { swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+"${lean_build[@]}"} "$@"; }
+# LEAN_BUILD=1 omits the debug information. That is faster, but shares no results with `swift build`.
+swift_build() { swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+-debug-info-format none} "$@"; }
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
@@ -60,8 +57,8 @@ extract_release() {
 build_release() {
   local folder="$root/.build-releases"
   extract_release "$1" &&
-    swift build "${lean_build[@]}" --package-path "$folder/$1" --scratch-path "$folder/.build" \
-      --disable-build-manifest-caching --product dkron &&
+    swift build --disable-index-store -debug-info-format none --package-path "$folder/$1" \
+      --scratch-path "$folder/.build" --disable-build-manifest-caching --product dkron &&
     cp "$folder/.build/debug/dkron" "$folder/$1/dkron"
 }
 
