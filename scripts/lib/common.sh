@@ -34,7 +34,9 @@ unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
 # LEAN_BUILD=1 omits the debug information. That is faster, but shares no results with `swift build`.
-swift_build() { swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+-debug-info-format none} "$@"; }
+swift_build() {
+  swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+-debug-info-format none} "$@"
+}
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
