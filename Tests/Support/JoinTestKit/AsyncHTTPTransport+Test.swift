@@ -2,12 +2,23 @@ package import CloudHTTP
 package import JoinDiscovery
 internal import LocalSystem
 
+/// The files of this machine without its root certificates. They differ between machines, and reading all of them can
+/// take a build with a sanitizer longer than a request may.
+private struct WithoutSystemRoots: FileSystem {
+  static let shared = DetachedFileSystem(Self())
+
+  func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
+    if path.hasPrefix("/etc/ssl/") || path.hasPrefix("/etc/pki/") { throw FileError(path: path, reason: .notFound) }
+    return try LocalFileSystem().read(path, limit: limit)
+  }
+}
+
 extension AsyncHTTPTransport {
-  /// Runs `body` with a transport that uses the network, and then shuts the transport down.
+  /// Runs `body` with a transport that uses the network and has no system roots, and then shuts the transport down.
   package static func with<Value>(
     environment: Environment, _ body: (AsyncHTTPTransport) async throws -> Value
   ) async rethrows -> Value {
-    let transport = AsyncHTTPTransport(environment: environment, files: DetachedFileSystem.local)
+    let transport = AsyncHTTPTransport(environment: environment, files: WithoutSystemRoots.shared)
     do {
       let value = try await body(transport)
       await transport.shutdown()
