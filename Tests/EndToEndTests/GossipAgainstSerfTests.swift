@@ -1,4 +1,5 @@
 import Foundation
+import GossipCore
 import GossipMembership
 import JoinMembership
 import JoinPrimitives
@@ -141,10 +142,11 @@ struct GossipAgainstSerfTests {
         try await member.waitFor("node", .failed)
         try await serf.waitFor("node", "failed")
         if let prune { try await member.driver.forceLeave("node", prune: prune) }
-        let second = try GossipTestNode("node", tags: ["place": "new"])
+        // The node asks only once who still lists its old address. With `local`, answers have less than 2 s.
+        let second = try GossipTestNode("node", tags: ["place": "new"], timing: .wan)
         try await second.run {
-          _ = await second.join(joinsSerf ? serf.seed : member.seed)
-          try await eventually("the agent lists the node at its new address", within: .seconds(30)) {
+          let results = await second.join(joinsSerf ? serf.seed : member.seed)
+          try await eventually("the new address", within: .seconds(30), seen: { "\(results)\n\(second.logs.text)" }) {
             try await serf.members()["node"]?.tags == ["place": "new"]
           }
           try await member.waitFor("node", .alive)

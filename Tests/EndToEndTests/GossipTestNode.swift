@@ -12,17 +12,16 @@ struct GossipTestNode: Sendable {
   let driver: GossipMembership
   let logs = LogCapture()
 
-  /// Creates a node with the profile `local`.
   init(
     _ name: String, at address: IPAddress = ownAddress, port: UInt16? = nil, tags: [String: String] = [:],
-    key: [UInt8]? = nil, keyRingFile: KeyRingFile? = nil
+    key: [UInt8]? = nil, keyRingFile: KeyRingFile? = nil, timing: GossipTiming = .local
   ) throws {
     self.name = name
     let port = try port ?? FreePort.find()
     seed = Seed(address, port: port, name: name)
     var configuration = GossipMembershipConfiguration(
       name: name, bindAddress: address, port: port, tags: tags, randomSeed: UInt64(port))
-    configuration.timing = .local
+    configuration.timing = timing
     configuration.key = try key.map { try GossipKey(bytes: $0).base64 }
     configuration.keyRingFile = keyRingFile
     driver = GossipMembership(configuration, logger: logs.logger)

@@ -61,8 +61,8 @@ extension ProgramTests {
             try await Program.with { second in
               try await driver.withAgent(of: first, named: "one", flags("left"), variables: variables) { one in
                 try await driver.withAgent(of: second, named: "other", flags("right"), variables: variables) { other in
-                  try await one.waitForLine(containing: " peers=left@")
-                  try await other.waitForLine(containing: " peers=right@")
+                  try await one.waitForLine(containing: " joined attempt=")
+                  try await other.waitForLine(containing: " joined attempt=")
                   try await left.waitFor("one", "alive")
                   try await right.waitFor("other", "alive")
                   #expect(try await left.members().count == 2)

@@ -17,7 +17,16 @@ extension ProgramTests {
       let flags = ["--membership", "sidecar", "--sidecar-addr", ":7946", "--rejoin-interval", "0s", "--retry-join"]
       try await Program.with { program in
         let entries = seeds.map { "\($0.address)" }.joined(separator: ",")
-        try await program.withAgent(flags + [entries], on: host) { try await body(program, $0) }
+        try await program.withAgent(flags + [entries, "--enable-prometheus"], on: host) { try await body(program, $0) }
+      }
+    }
+
+    /// Waits until a join is complete. The line `joined` does not wait for a slow one.
+    private func waitForWholeJoin(of sidecar: ChildProcess, on host: NetworkNamespaces.Host) async throws {
+      let line = try await sidecar.waitForLine(containing: "HTTP server started")
+      let address = try #require(line.split(separator: "address=").last)
+      try await eventually("a whole join", within: Program.convergence, seen: { sidecar.errors }) {
+        try await host.run("curl", "-s", "http://\(address)/metrics").contains(/seeds_total\{result="joined"\} [1-9]/)
       }
     }
 
@@ -37,7 +46,9 @@ extension ProgramTests {
           #expect(try await program.run(["template", "{{ GetPrivateIP }}"], on: host).output == "172.20.0.1\n")
           try await a.run { _ in
             try await b.run { _ in
-              try await program.withAgent(flags, on: host) { _ = try await $0.waitForLine(containing: "peers=b@") }
+              try await program.withAgent(flags, on: host) {
+                _ = try await $0.waitForLine(containing: " joined attempt=")
+              }
             }
           }
         }
@@ -51,7 +62,7 @@ extension ProgramTests {
         let (a, b) = (agents[0], agents[1])
         try await b.run { _ in
           try await withSidecar(on: network["a"], joining: b) { _, sidecar in
-            try await a.run { _ in _ = try await sidecar.waitForLine(containing: "peers=b@") }
+            try await a.run { _ in try await waitForWholeJoin(of: sidecar, on: network["a"]) }
             // This intent is the first half of a leave.
             _ = try await b.command("force-leave", "a")
             try await b.waitForEmptyQueues()
@@ -85,7 +96,7 @@ extension ProgramTests {
           try await network.partition([network["cut"]], from: [network["a"], network["seed"]])
           try await a.run { _ in
             try await withSidecar(on: network["a"], joining: seed) { _, sidecar in
-              try await sidecar.waitForLine(containing: "peers=seed@")
+              try await waitForWholeJoin(of: sidecar, on: network["a"])
               // If `cut` hears the intent without the return, Serf dates the leave after it.
               for agent in [a, seed] { try await agent.waitForEmptyQueues() }
               try await network.heal()
@@ -108,7 +119,7 @@ extension ProgramTests {
           _ = try await late.command("join", "\(seed.address)")
           for agent in [seed, late] { try await agent.waitForEmptyQueues() }
           try await withSidecar(on: network["a"], joining: seed) { _, sidecar in
-            try await sidecar.waitForLine(containing: "peers=seed@")
+            try await waitForWholeJoin(of: sidecar, on: network["a"])
             _ = try await a.command("event", "-coalesce=false", "first")
             try await processes[2].waitForLine(containing: "got first", within: Program.convergence)
           }
@@ -131,7 +142,7 @@ extension ProgramTests {
             #expect(status.status == .code(1) && status.output.contains("remove Dkron's own retry-join"))
             for agent in agents { #expect(try await agent.members().count == 1) }
             _ = try await agents[starting == "seed" ? 1 : 0].command("tags", "-set", "port=1")
-            try await sidecar.waitForLine(containing: "peers=seed@")
+            try await waitForWholeJoin(of: sidecar, on: network["program"])
           }
         }
       }
