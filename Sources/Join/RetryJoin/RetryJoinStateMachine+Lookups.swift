@@ -138,11 +138,12 @@ extension RetryJoinStateMachine {
     if isJoined, seeds.requeueIfNeeded(outcome) { return gatherSeeds(now) }
     let lackedPeer: (SeedOrigin) -> Bool = seeds.lacksPeer
     let origins = seeds.finish(outcome)
-    if !origins.isEmpty || held[outcome.seed] == nil { counters.count(outcome.result) }
+    let hasJoined = if case .joined = outcome.result { true } else { false }
+    if hasJoined || !origins.isEmpty || held[outcome.seed] == nil { counters.count(outcome.result) }
     hold(outcome, verdict, from: origins, now)
     recordForRejoinChecks(outcome, verdict)
     if verdict?.obstacle == nil { recordForProbes(outcome, from: origins, now) }
-    if case .joined = outcome.result {
+    if hasJoined {
       if isJoined, origins.contains(where: lackedPeer) { removeUnwantedSeeds() }
       recordJoin(now)
     }
