@@ -136,7 +136,7 @@ extension ProgramTests {
     @Test(
       "A mistake in the configuration or an entry is a problem, and shows no secret",
       arguments: [
-        ([], "there are no entries"), (["--encrypt", "made-up"], "the key is not base64"),
+        ([], "there are no entries"), ([], "--config"), (["--encrypt", "made-up"], "the key is not base64"),
         (["provider=aws secret_access_key=made-up"], "tag_key is missing"),
         (["provider=file file=./empty"], "nothing found"), (["provider=file file=./missing"], "does not exist"),
         (["--membership", "sidecar", "provider=file file=./empty"], "cannot read the program"),

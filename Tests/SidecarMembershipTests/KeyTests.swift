@@ -57,6 +57,7 @@ struct KeyTests {
       (.keyRingFile("/serf/ring"), nil, .notEncrypted, "remove sidecar-keyring-file", "key is from /serf/ring)"),
       (.dkronFile("dkron.yml"), nil, .notEncrypted, "correct sidecar-dkron-config", "key is from dkron.yml)"),
       (.setting("default"), "/serf/ring", .encrypted, "correct sidecar-keyring-file", "(/serf/ring does not exist)"),
+      (.setting("default"), nil, .encrypted, "set encrypt", "or sidecar-dkron-config to Dkron's file"),
       (.dkronFile("dkron.yml"), nil, .encrypted, "from a flag or variable", "(dkron.yml has no key)"),
     ] as [(KeyOrigin, String?, StreamRequest.Failure, String, String)])
   func origin(origin: KeyOrigin, missing: String?, failure: StreamRequest.Failure, step: String, place: String) throws {

@@ -201,7 +201,9 @@ package struct LocalAgent: Sendable {
         .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")
     case _ where folder == Self.serviceDirectory:
       CommandFailure(
-        .unavailable, "no agent answers at \(socket); start it with 'sudo systemctl start \(ProgramName.current)'")
+        .unavailable,
+        "no agent answers at \(socket); start it with 'sudo systemctl start \(ProgramName.current)'; "
+          + "if it has failed, 'sudo journalctl -u \(ProgramName.current)' says why")
     default:
       CommandFailure(
         .unavailable,

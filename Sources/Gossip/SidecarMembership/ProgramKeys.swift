@@ -25,6 +25,8 @@ struct ProgramKeys: Sendable {
   var remedyForOtherKey: String {
     if missingFile != nil { return "correct sidecar-keyring-file, or set encrypt to its current key" }
     return switch origin {
+    case .setting where ring == nil:
+      "set encrypt to its current key, or sidecar-dkron-config to Dkron's file, and restart the sidecar"
     case .setting: "set encrypt to its current key, and restart the sidecar"
     case .dkronFile:
       "restart both if Dkron's file has changed, or give the sidecar encrypt if Dkron gets it from a flag or variable"

@@ -78,8 +78,8 @@ package struct ConfigurationLoader: Sendable {
     if !context.problems.isEmpty {
       // The error may hide a `data-dir`, and the default may belong to another agent.
       let advice = ConfigurationProblem(
-        at: nil, "cannot tell the agent's data-dir from an invalid configuration",
-        remedy: "correct it, or name the folder with --data-dir")
+        at: nil, "cannot tell the agent's data-dir without its configuration",
+        remedy: "solve the problem above, or name the folder with --data-dir")
       throw ConfigurationError(context.problems + [advice], logFormat: configuration[Settings.logFormat])
     }
     return configuration[Settings.dataDirectory]

@@ -71,7 +71,10 @@ package struct Doctor {
       configuration, examiner, entries: entries, seeds: seeds, findings: examination?.findings ?? [])
     let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds, dataDirectory: dataDirectory)
     if entries.isEmpty {
-      report("configuration", "there are no entries; set retry-join, or run '\(ProgramName.current) doctor ENTRY'")
+      report(
+        "configuration",
+        "there are no entries; set retry-join, add the agent's flags, such as --config, "
+          + "or run '\(ProgramName.current) doctor ENTRY'")
     }
     diagnosis.add(lookups)
     guard let examination else { return }
