@@ -32,13 +32,12 @@ extension ProgramTests {
     func remount(otherCount: Int) async throws {
       let seed = try LoopbackListener()
       try await Program.with { program in
-        // With a shorter timeout, the other files would fail again and again on a slow machine, and keep it busy.
-        let files = (0..<otherCount).map { "\($0)" } + ["hosts"]
+        // On a slow machine, the last file needs longer than a second to get its turn.
+        let files = (0..<otherCount).map { "\($0) timeout=1s" } + ["hosts timeout=5s"]
         let flags =
-          files.flatMap { ["--retry-join", "provider=file file=./mount/\($0) timeout=10s"] }
-          + ["--retry-interval", "1s"]
+          files.flatMap { ["--retry-join", "provider=file file=./mount/\($0)"] } + ["--retry-interval", "1s"]
         try await program.withAgent(flags, under: Self.wrapper) { agent in
-          try await agent.waitForLine(containing: "timed out after 10s")
+          try await agent.waitForLine(containing: "join failed attempt=2 ")
           let mount = "\(program.folder)/mount"
           let script = "umount -lc \(mount); mount -t tmpfs new \(mount); echo 127.0.0.1:\(seed.port) >\(mount)/hosts"
           try await runTool("nsenter", ["--mount", "--target", "\(agent.id)", "sh", "-ec", script])

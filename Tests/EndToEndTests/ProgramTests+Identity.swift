@@ -67,7 +67,8 @@ extension ProgramTests {
     func alone(_ driver: DriverUnderTest) async throws {
       let port = try FreePort.find()
       try await Program.with { program in
-        let flags = ["--retry-join", "\(ownAddress):\(port)", "--retry-interval", "1s", "--retry-max", "1"]
+        // An attempt fails if the agent needs longer than the interval to recognize itself.
+        let flags = ["--retry-join", "\(ownAddress):\(port)", "--retry-interval", "15s", "--retry-max", "1"]
         try await driver.withAgent(of: program, port: port, flags) { agent in
           try await agent.waitForLine(containing: "alone attempt=1 ")
           try await agent.waitForLine(containing: "alone attempt=2 repeats=1 ")
