@@ -25,7 +25,8 @@ struct WaitingSeedTests {
     }
     loop.fire(.redial)
     loop.finish([seeds[0]], .joined(name: "seed"))
-    #expect(loop.phase == .joined && loop.remaining(.redial) == nil && loop.status.counters.seeds == ["failed": 1])
+    #expect(loop.phase == .joined && loop.remaining(.redial) == nil)
+    #expect(loop.status.counters.seeds == ["failed": 1, "joined": 1])
     #expect(loop.warnings.map { $0.hasPrefix("waiting for a seed | 10.0.0.2:8946: ") } == [true])
     #expect(loop.actions.contains(.reportAwaited(.init(name: "seed", endpoint: seeds[0].endpoint))))
   }

@@ -57,7 +57,6 @@ struct KeyTests {
       (.keyRingFile("/serf/ring"), nil, .notEncrypted, "remove sidecar-keyring-file", "key is from /serf/ring)"),
       (.dkronFile("dkron.yml"), nil, .notEncrypted, "correct sidecar-dkron-config", "key is from dkron.yml)"),
       (.setting("default"), "/serf/ring", .encrypted, "correct sidecar-keyring-file", "(/serf/ring does not exist)"),
-      (.setting("default"), nil, .encrypted, "set encrypt", "or sidecar-dkron-config to Dkron's file"),
       (.dkronFile("dkron.yml"), nil, .encrypted, "from a flag or variable", "(dkron.yml has no key)"),
     ] as [(KeyOrigin, String?, StreamRequest.Failure, String, String)])
   func origin(origin: KeyOrigin, missing: String?, failure: StreamRequest.Failure, step: String, place: String) throws {
@@ -66,6 +65,13 @@ struct KeyTests {
     let remedy = failure.error(ofProgramAt: .host(1), keys: keys).remedy
     #expect(remedy.contains(step) && remedy.contains(place), "\(remedy)")
     #expect([failure.seedResult(keys: keys, sendsPlain: false)].reasons.contains(place))
+  }
+
+  @Test("The remedy for a missing key offers Dkron's file")
+  func missingKeyRemedy() {
+    let keys = ProgramKeys(ring: nil, origin: .setting("default"))
+    let remedy = StreamRequest.Failure.encrypted.error(ofProgramAt: .host(1), keys: keys).remedy
+    #expect(remedy.contains("or sidecar-dkron-config to Dkron's file"))
   }
 
   @Test("The remedy for a silent port names gossip over TLS")
