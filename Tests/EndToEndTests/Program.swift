@@ -111,10 +111,11 @@ extension ChildProcess {
     #expect(status == expected, "\(errors)")
   }
 
-  /// Waits until the first attempt has joined, and checks the name of the member.
+  /// Waits until the first attempt of a gossip member has joined the member with this name.
   func expectFirstAttempt(joins name: String) async throws {
-    let line = try await waitForLine(containing: "joined attempt=1 ")
-    #expect(line.contains(" peers=\(name)@"))
+    // This line names a peer only if its dial ends within 250 ms.
+    try await waitForLine(containing: "joined attempt=1 ")
+    try await waitForLine(containing: "member joined name=\(name) ")
   }
 
   /// Sends a signal to the agent, and checks that the agent stops without an error.

@@ -79,9 +79,9 @@ extension ProgramTests {
               try await serf.run { _ in
                 try program.setAddresses(of: "db.example", ["\(new.address)"])
                 nameServer.send(SIGHUP)
-                let line = try await agent.waitForLine(containing: " peers=new@\(serf.seed.endpoint)")
-                #expect(line.contains("seeds: 1 joined"))
+                let line = try await agent.waitForLine(containing: " joined attempt=")
                 #expect(!line.contains("\(old.address)"))
+                try await serf.waitFor("me", "alive")
                 try await agent.stop()
               }
             }

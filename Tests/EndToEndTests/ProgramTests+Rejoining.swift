@@ -23,12 +23,12 @@ extension ProgramTests {
             let flags =
               Self.flags + ["--retry-join", FakeEC2.entry, "--join-port", "\(port)", "--rejoin-interval", "0s"]
             try await driver.withAgent(of: program, flags, variables: FakeEC2.variables(cloud)) { agent in
-              let line = try await agent.waitForLine(containing: "joined attempt=1 ")
-              #expect(line.contains(" peers=old@\(old.seed.endpoint)"))
+              try await agent.waitForLine(containing: "joined attempt=1 ")
+              try await old.waitFor("me", "alive")
               address.change { $0 = new.address }
               processes[1].send(SIGKILL)
               try await agent.waitForLine(containing: "all other members lost | joining again")
-              try await agent.waitForLine(containing: " peers=new@\(new.seed.endpoint)")
+              try await new.waitFor("me", "alive")
               try await agent.stop()
             }
           }
