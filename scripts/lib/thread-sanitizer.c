@@ -13,6 +13,7 @@ void __tsan_acquire(void *);
 void __tsan_release(void *);
 
 #define SWIFT __attribute__((swiftcall))
+#define ASYNC __attribute__((swiftasynccall))
 #define SELF __attribute__((swift_context)) void *handle
 #define LOCK "$s15Synchronization12_MutexHandleV9_lockSlowyys6UInt32VF"
 #define TRY_LOCK "$s15Synchronization12_MutexHandleV12_tryLockSlowSbyF"
@@ -21,15 +22,18 @@ void __tsan_release(void *);
 SWIFT void lock(uint32_t thread, SELF) __asm__(LOCK);
 SWIFT bool try_lock(SELF) __asm__(TRY_LOCK);
 SWIFT void unlock(SELF) __asm__(UNLOCK);
+SWIFT void *swift_task_getCurrent(void);
 
 static SWIFT void (*library_lock)(uint32_t, SELF);
 static SWIFT bool (*library_try_lock)(SELF);
 static SWIFT void (*library_unlock)(SELF);
+static ASYNC void (*library_await)(void *);
 
 __attribute__((constructor)) static void find_library(void) {
   *(void **)&library_lock = dlsym(RTLD_NEXT, LOCK);
   *(void **)&library_try_lock = dlsym(RTLD_NEXT, TRY_LOCK);
   *(void **)&library_unlock = dlsym(RTLD_NEXT, UNLOCK);
+  *(void **)&library_await = dlsym(RTLD_NEXT, "swift_continuation_await");
 }
 
 SWIFT void lock(uint32_t thread, SELF) {
@@ -46,6 +50,13 @@ SWIFT bool try_lock(SELF) {
 SWIFT void unlock(SELF) {
   __tsan_release(handle);
   library_unlock(handle);
+}
+
+// The runtime tells the sanitizer that a resume precedes the next run of its task. But a task that is resumed before it
+// suspends just goes on, and the sanitizer would not learn of that order.
+ASYNC void swift_continuation_await(void *context) {
+  __tsan_acquire(swift_task_getCurrent());
+  return library_await(context);
 }
 
 // NIO reuses a receive buffer when the last other thread has released it. Only the reference count orders the two
