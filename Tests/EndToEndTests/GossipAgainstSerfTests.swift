@@ -134,9 +134,9 @@ struct GossipAgainstSerfTests {
     let (first, member) = (try GossipTestNode("node"), try GossipTestNode("member"))
     try await serf.run { _ in
       try await member.run {
-        _ = await member.join(serf.seed)
+        try await member.join(serf)
         try await first.run {
-          _ = await first.join(serf.seed)
+          try await first.join(serf)
           try await member.waitFor("node", .alive)
         }
         try await member.waitFor("node", .failed)
@@ -145,8 +145,8 @@ struct GossipAgainstSerfTests {
         // The node asks only once who still lists its old address. With `local`, answers have less than 2 s.
         let second = try GossipTestNode("node", tags: ["place": "new"], timing: .wan)
         try await second.run {
-          let results = await second.join(joinsSerf ? serf.seed : member.seed)
-          try await eventually("the new address", within: .seconds(30), seen: { "\(results)\n\(second.logs.text)" }) {
+          _ = try await second.answer(toJoining: joinsSerf ? serf.seed : member.seed)
+          try await eventually("the new address", within: .seconds(30), seen: { second.logs.text }) {
             try await serf.members()["node"]?.tags == ["place": "new"]
           }
           try await member.waitFor("node", .alive)

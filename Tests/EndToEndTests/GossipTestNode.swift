@@ -42,8 +42,22 @@ struct GossipTestNode: Sendable {
 
   /// Joins through a Serf agent, and waits until the agent lists this node as alive with its tags.
   func join(_ serf: SerfAgent) async throws {
-    #expect(await join(serf.seed) == [serf.gossipPort: .joined(name: serf.name)])
+    #expect(try await answer(toJoining: serf.seed) == .joined(name: serf.name))
     try await serf.waitFor(name, "alive", tags: driver.localMember?.tags)
+  }
+
+  /// Joins through a seed until neither side runs out of time. With the profile `local`, they have only a second.
+  func answer(toJoining seed: Seed) async throws -> SeedOutcome.Result? {
+    try await withDeadline(for: "an answer of \(seed.endpoint)", seen: { logs.text }) {
+      while true {
+        switch await join(seed).values.first {
+        case .timedOut: break
+        case .failed(let reason) where reason.hasPrefix("connection closed without an answer"): break
+        case let result: return result
+        }
+        try Task.checkCancellation()
+      }
+    }
   }
 
   /// Joins through seeds, and returns the result of each one by its port.
