@@ -19,15 +19,19 @@ extension ProgramTests {
     }
 
     @Test(
-      "A signal that ends a command also ends its programs", arguments: ["discover", "doctor"], stopSignals + [SIGHUP])
+      "A signal that ends a command also ends its programs, and no lookup fails by that", .needs("strace"),
+      arguments: ["discover", "doctor"], stopSignals + [SIGHUP])
     func programs(of command: String, signal: Int32) async throws {
       try await Program.with { program in
         let script = try program.write("sleep 600 & echo $$ $! >new; mv new ids; wait", to: "list")
         let arguments = [command, "exec=sh \(script)"]
-        try await program.start(arguments, under: ["env", "--default-signal"]) { process in
+        // The command raises the signal again after the kill. Delaying that gives a lookup the time to fail.
+        let slowEnd = ["strace", "-Df", "--output=/dev/null", "--trace=tgkill", "--inject=tgkill:delay_enter=1s"]
+        try await program.start(arguments, under: ["env", "--default-signal"] + slowEnd) { process in
           try await eventually("the program runs") { access("\(program.folder)/ids", F_OK) == 0 }
           process.send(signal)
           try await process.expectExit(.signal(signal))
+          #expect(!process.errors.contains("was killed"))
           // A zombie has no folder.
           let check = "for id in $(cat \(program.folder)/ids); do readlink /proc/$id/cwd; done; true"
           try await eventually("the programs have ended") { try await runTool("sh", ["-c", check]).isEmpty }

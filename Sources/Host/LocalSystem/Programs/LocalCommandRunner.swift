@@ -44,7 +44,7 @@ public struct LocalCommandRunner: CommandRunner {
   }
 
   /// Kills all programs with their process groups, and starts no further ones. A process calls this before it ends,
-  /// since the signals of a terminal do not reach these groups.
+  /// since the signals of a terminal do not reach these groups. From then on, no run returns.
   package static func killAll() { ProgramRun.killAll() }
 
   /// Returns the last lines of standard error, without secrets.

@@ -46,7 +46,8 @@ final class ProgramRun: Sendable {
   private var isStuck: Bool { state.withLock { $0.isKilled && $0.caller == nil } }
 
   static func killAll() {
-    for run in active.withLock({ $0.take() }) ?? [] { run.kill() }
+    // The lock keeps a second caller from ending the process before all programs are killed.
+    active.withLock { for run in $0.take() ?? [] { run.kill() } }
   }
 
   /// Returns the standard output of a program that exits with code 0. Cancellation kills the program.
@@ -88,6 +89,8 @@ final class ProgramRun: Sendable {
   }
 
   private func finish(with result: Result<[UInt8], Failure>) {
+    // The process is ending. A caller would report the kill as a failed lookup, and exit first, with its own code.
+    guard Self.active.withLock({ $0 != nil }) else { return }
     state.withLock { $0.caller.take() }?.resume(returning: result)
   }
 
