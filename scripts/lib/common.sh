@@ -32,10 +32,19 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
+# Options for a build that nobody edits or debugs. One compiler reads each module once, instead of one for each batch
+# of files and another for the interface. SwiftPM needs the index to find tests, but not that of the system's modules.
+lean_options=(-debug-info-format none)
+for option in -wmo -disable-batch-mode -no-emit-module-separately-wmo -num-threads 2 -index-ignore-system-modules; do
+  lean_options+=(-Xswiftc "$option")
+done
+
 # Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
-# LEAN_BUILD=1 omits the debug information. That is faster, but shares no results with `swift build`.
+# LEAN_BUILD=1 adds the options above. A first build is then faster, but shares no results with `swift build`.
+# Huge pages save the compiler page faults.
 swift_build() {
-  swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+-debug-info-format none} "$@"
+  GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} \
+    swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+"${lean_options[@]}"} "$@"
 }
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
@@ -59,7 +68,7 @@ extract_release() {
 build_release() {
   local folder="$root/.build-releases"
   extract_release "$1" &&
-    swift build --disable-index-store -debug-info-format none --package-path "$folder/$1" \
+    swift build --disable-index-store "${lean_options[@]}" --package-path "$folder/$1" \
       --scratch-path "$folder/.build" --disable-build-manifest-caching --product dkron &&
     cp "$folder/.build/debug/dkron" "$folder/$1/dkron"
 }
