@@ -156,20 +156,7 @@ extension NetworkNamespaces {
       RULES
 
       """
-    let process = Process()
-    process.executableURL = URL(filePath: "/bin/sh")
-    process.arguments = ["-ec", script]
-    process.environment = ["PATH": programFolders]
-    let errors = Pipe()
-    process.standardError = errors
-    process.standardInput = FileHandle.nullDevice
-    do { try process.run() } catch { return "\(error)" }
-    let message = String(decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-    process.waitUntilExit()
-    // Any other error is a mistake in the script. The tests then run and fail.
-    let causes = ["not permitted", "Permission denied", "not supported", "not found", "No such file"]
-    guard process.terminationStatus != 0, causes.contains(where: message.contains) else { return nil }
-    return "cannot create network namespaces with a bridge and nft: \(message)"
+    return refusal(of: script).map { "cannot create network namespaces with a bridge and nft: \($0)" }
   }()
 }
 

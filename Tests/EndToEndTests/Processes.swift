@@ -1,4 +1,4 @@
-import FoundationEssentials
+import Foundation
 import JoinTestKit
 
 /// How a program ended, and everything that it wrote.
@@ -58,4 +58,22 @@ enum BuiltTool {
 
   /// Returns the path of a file in `Tests/Simulators`.
   static func source(_ name: String) -> String { root.appending(path: "Tests/Simulators/\(name)").path }
+}
+
+/// Runs a shell script, and returns its errors if this machine lacks a tool or a permission for it.
+func refusal(of script: String) -> String? {
+  let process = Process()
+  process.executableURL = URL(filePath: "/bin/sh")
+  process.arguments = ["-ec", script]
+  process.environment = ["PATH": programFolders]
+  let errors = Pipe()
+  process.standardError = errors
+  process.standardInput = FileHandle.nullDevice
+  do { try process.run() } catch { return "\(error)" }
+  let message = String(decoding: errors.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+  process.waitUntilExit()
+  // Any other error is a mistake in the script. The tests then run and fail.
+  let causes = ["not permitted", "Permission denied", "not supported", "not implemented", "not found", "No such file"]
+  guard process.terminationStatus != 0, causes.contains(where: message.contains) else { return nil }
+  return message
 }

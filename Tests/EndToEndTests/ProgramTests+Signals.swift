@@ -19,7 +19,8 @@ extension ProgramTests {
     }
 
     @Test(
-      "A signal that ends a command also ends its programs, and no lookup fails by that", .needs("strace"),
+      "A signal that ends a command also ends its programs, and no lookup fails by that",
+      .skipped(because: refusal(of: "strace --trace=none true").map { "cannot trace a program: \($0)" }),
       arguments: ["discover", "doctor"], stopSignals + [SIGHUP])
     func programs(of command: String, signal: Int32) async throws {
       try await Program.with { program in
@@ -31,7 +32,7 @@ extension ProgramTests {
           try await eventually("the program runs") { access("\(program.folder)/ids", F_OK) == 0 }
           process.send(signal)
           try await process.expectExit(.signal(signal))
-          #expect(!process.errors.contains("was killed"))
+          #expect(!(process.output + process.errors).contains("was killed"))
           // A zombie has no folder.
           let check = "for id in $(cat \(program.folder)/ids); do readlink /proc/$id/cwd; done; true"
           try await eventually("the programs have ended") { try await runTool("sh", ["-c", check]).isEmpty }
