@@ -117,6 +117,8 @@ def evict_leader(cluster: Cluster) -> None:
     follower = next(name for name in servers if name != leader)
     # One run on a worker ends while the leader has a run of its own, and the other outlasts the leader.
     jobs = {"own": (16, {"server": "true"}), "short": (10, cluster.tags), "long": (45, cluster.tags)}
+    # A worker may report to the leader's new pod, which drops results until it has its vote. So that pod has to wait.
+    shell("kubectl cordon $(kubectl get nodes --output name)")
     schedule = time.strftime("@at %FT%TZ", time.gmtime(time.time() + 10))
     for name, (seconds, tags) in jobs.items():
         dkron.add_job(servers[leader], name, schedule, f"sleep {seconds}", tags)
@@ -129,6 +131,7 @@ def evict_leader(cluster: Cluster) -> None:
     expect("disruption budget" in evict(follower), "two servers can be evicted at once")
     eventually(lambda: expect(all(results("long")), "the result of the long run is lost"))
     expect(all(results("short") + results("own")), "results are lost while the leader stops")
+    shell("kubectl uncordon $(kubectl get nodes --output name)")
 
 
 def with_dkron() -> None:
