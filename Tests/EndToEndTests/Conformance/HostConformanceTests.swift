@@ -95,7 +95,8 @@ struct HostConformanceTests {
       try await MixedCluster.run(on: network, profile: "lan") { cluster in
         let all = network.hosts
         let names = all.map(\.name)
-        try await cluster.wait(until: all, see: names, as: "alive", within: .seconds(30))
+        // A Serf agent that misses the gossip of a join needs a push/pull, and makes its first one after up to 60 s.
+        try await cluster.wait(until: all, see: names, as: "alive", within: .seconds(120))
 
         try await network.lose(percent: 20, at: all)
         try await ContinuousClock().sleep(for: .seconds(60))
