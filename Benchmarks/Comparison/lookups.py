@@ -16,8 +16,9 @@ PEER = "go-discover"
 EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
 PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
 
-# The runs of dkron and of the peer, by the size of the fleet.
-RUNS = {10: (21, 21), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
+# The runs of dkron and of the peer, by the size of the fleet. The shortest lookups need many: the ratio with a bundle
+# is within a few percent of its limit, and the median of a few runs varies by as much.
+RUNS = {10: (201, 201), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
 
 SMALL_CPU = Target(must=0.8, goal=0.4, is_ratio=True)
 BUNDLE_CPU = Target(must=1.1, goal=0.7, is_ratio=True)
