@@ -131,7 +131,10 @@ struct GossipAgainstSerfTests {
   func movesAfterFailure(joinsSerf: Bool, prune: Bool?) async throws {
     // With this profile, Serf reserves the name of a failed member for its old address for a minute.
     let serf = try SerfAgent("serf", profile: "wan")
-    let (first, member) = (try GossipTestNode("node"), try GossipTestNode("member"))
+    // Only the seed's first reply has the old address. So it must not give up on that stream, or forget before Serf.
+    var patient = GossipTiming.local
+    (patient.streamTimeout, patient.gossipToTheDeadTime) = (.seconds(600), .seconds(600))
+    let (first, member) = (try GossipTestNode("node"), try GossipTestNode("member", timing: patient))
     try await serf.run { _ in
       try await member.run {
         try await member.join(serf)
@@ -145,8 +148,8 @@ struct GossipAgainstSerfTests {
         // The node asks only once who still lists its old address. With `local`, answers have less than 2 s.
         let second = try GossipTestNode("node", tags: ["place": "new"], timing: .wan)
         try await second.run {
-          _ = try await second.answer(toJoining: joinsSerf ? serf.seed : member.seed)
-          try await eventually("the new address", within: .seconds(30), seen: { second.logs.text }) {
+          let results = await second.join(joinsSerf ? serf.seed : member.seed)
+          try await eventually("the new address", within: .seconds(30), seen: { "\(results)\n\(second.logs.text)" }) {
             try await serf.members()["node"]?.tags == ["place": "new"]
           }
           try await member.waitFor("node", .alive)

@@ -47,12 +47,13 @@ struct GossipTestNode: Sendable {
   }
 
   /// Joins through a seed until neither side runs out of time. With the profile `local`, they have only a second.
-  func answer(toJoining seed: Seed) async throws -> SeedOutcome.Result? {
+  private func answer(toJoining seed: Seed) async throws -> SeedOutcome.Result? {
     try await withDeadline(for: "an answer of \(seed.endpoint)", seen: { logs.text }) {
       while true {
         switch await join(seed).values.first {
         case .timedOut: break
-        case .failed(let reason) where reason.hasPrefix("connection closed without an answer"): break
+        // This is the remedy for a stream that stays silent, is closed or is reset.
+        case .failed(let reason) where reason.contains("the MTU"): break
         case let result: return result
         }
         try Task.checkCancellation()
