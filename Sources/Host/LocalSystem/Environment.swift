@@ -40,6 +40,6 @@ public struct Environment: Sendable, ExpressibleByDictionaryLiteral {
   /// Returns the path with the value of HOME instead of a leading `~`, as in a shell.
   package func expandingHome(_ path: String) -> String {
     guard path == "~" || path.hasPrefix("~/"), let home = self["HOME"] else { return path }
-    return home + path.dropFirst()
+    return home + String(path.dropFirst())
   }
 }

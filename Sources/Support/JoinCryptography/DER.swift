@@ -36,6 +36,8 @@ enum DER {
   /// Returns the elements that follow each other in some bytes, up to the first invalid one.
   static func elements(in bytes: ArraySlice<UInt8>) -> [(whole: ArraySlice<UInt8>, content: ArraySlice<UInt8>)] {
     var elements: [(whole: ArraySlice<UInt8>, content: ArraySlice<UInt8>)] = []
+    // The fields of a certificate.
+    elements.reserveCapacity(8)
     var rest: ArraySlice<UInt8> = bytes
     while case let start = rest.startIndex, rest.popFirst() != nil, let first = rest.popFirst() {
       let lengthSize: Int = first < 0x80 ? 0 : Int(first & 0x7F)

@@ -10,18 +10,16 @@ package struct PEMBlock: Sendable {
   /// Returns the complete blocks of a file. Text between them is ignored.
   package static func all(in text: String) -> [PEMBlock] {
     var blocks: [PEMBlock] = []
-    /// The lines from the last `BEGIN` to the current line; between blocks, the ignored text.
-    var lines: [ArraySlice<UInt8>] = []
+    let lines: [ArraySlice<UInt8>] = Self.lines(of: text)
+    var start: Int = 0
     var begun: Substring?
-    for line in Self.lines(of: text) {
-      lines.append(line)
-      guard line.first == UInt8(ascii: "-") else { continue }
-      let marker: Substring = String(decoding: line, as: UTF8.self)[...]
-      if marker.utf8.starts(with: "-----BEGIN ".utf8) {
-        (lines, begun) = ([line], Self.label(of: marker, after: "BEGIN"))
+    for index in lines.indices where lines[index].first == UInt8(ascii: "-") {
+      let marker: Substring = String(decoding: lines[index], as: UTF8.self)[...]
+      if lines[index].starts(with: "-----BEGIN ".utf8) {
+        (start, begun) = (index, Self.label(of: marker, after: "BEGIN"))
       } else if let label = begun, label == Self.label(of: marker, after: "END") {
-        blocks.append(PEMBlock(label: String(label), lines: lines))
-        (lines, begun) = ([], nil)
+        blocks.append(PEMBlock(label: String(label), lines: Array(lines[start...index])))
+        begun = nil
       }
     }
     return blocks
@@ -30,16 +28,16 @@ package struct PEMBlock: Sendable {
   /// Returns the lines without the spaces at their ends. A bundle has thousands, so plain ones never become strings.
   private static func lines(of text: String) -> [ArraySlice<UInt8>] {
     var lines: [ArraySlice<UInt8>] = []
-    let bytes: [UInt8] = Array(text.utf8) + [UInt8(ascii: "\n")]
-    var (start, isPrintable) = (0, true)
-    for (end, byte) in bytes.enumerated() where !(0x20...0x7E).contains(byte) {
-      guard byte == UInt8(ascii: "\n") else {
-        isPrintable = false
-        continue
-      }
-      defer { (start, isPrintable) = (end + 1, true) }
+    let bytes: [UInt8] = Array(text.utf8)
+    // Most lines have 64 characters.
+    lines.reserveCapacity(bytes.count / 48)
+    var start: Int = 0
+    while start < bytes.count {
+      let printableEnd: Int = (start..<bytes.count).first { !(0x20...0x7E).contains(bytes[$0]) } ?? bytes.count
+      let end: Int = (printableEnd..<bytes.count).first { bytes[$0] == UInt8(ascii: "\n") } ?? bytes.count
       let line: ArraySlice<UInt8> = bytes[start..<end]
-      if isPrintable, line.first != 0x20, line.last != 0x20 {
+      start = end + 1
+      if end == printableEnd, line.first != 0x20, line.last != 0x20 {
         lines.append(line)
       } else {
         // A file that was appended to a bundle may begin with a byte order mark.
@@ -75,7 +73,10 @@ package struct PEMBlock: Sendable {
 
   /// The content in one line.
   package var base64: String {
-    String(decoding: lines.dropFirst().dropLast().reduce(into: []) { $0 += $1 }, as: UTF8.self)
+    var content: [UInt8] = []
+    content.reserveCapacity(lines.reduce(0) { $0 + $1.count })
+    for index in 1..<lines.count - 1 { lines[index].withUnsafeBufferPointer { content += $0 } }
+    return String(decoding: content, as: UTF8.self)
   }
 
   /// The decoded content; nil if it is not base64.

@@ -4,7 +4,7 @@ import JoinPrimitives
 enum EntrySyntax {
   /// Returns the text without white space at its start and end.
   static func trimmed(_ text: some StringProtocol) -> String {
-    String(String.UnicodeScalarView(text.unicodeScalars.trimming(while: \.isSpace)))
+    String(String(text).unicodeScalars.trimming(while: \.isSpace))
   }
 
   // MARK: - Kinds of entries

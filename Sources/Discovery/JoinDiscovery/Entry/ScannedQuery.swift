@@ -200,7 +200,7 @@ private struct QueryScanner {
   private static func bytes(_ scalar: Unicode.Scalar) -> [UInt8] { Array(String(scalar).utf8) }
 
   private static func string(_ scalars: ArraySlice<Unicode.Scalar>) -> String {
-    String(String.UnicodeScalarView(scalars))
+    scalars.reduce(into: "") { $0.unicodeScalars.append($1) }
   }
 
   private var next: Unicode.Scalar? { position < scalars.count ? scalars[position] : nil }

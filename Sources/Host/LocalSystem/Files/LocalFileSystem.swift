@@ -42,6 +42,8 @@ public struct LocalFileSystem: FileSystem {
     guard descriptor >= 0 else { throw error(errno, path: path) }
     defer { _ = close(descriptor) }
     var content: [UInt8] = []
+    var status = stat()
+    if fstat(descriptor, &status) == 0 { content.reserveCapacity(min(Int(clamping: status.st_size), limit)) }
     var chunk = [UInt8](repeating: 0, count: 16384)
     var hasWriter: Bool = false
     while true {

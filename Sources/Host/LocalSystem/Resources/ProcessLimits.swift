@@ -18,10 +18,10 @@ package enum ProcessLimits {
       .map { $0[0].split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false) }
       .filter { $0.count == 3 && ["", "pids"].contains($0[1]) }
     return groups.flatMap { group in
-      let folders: [Substring] = group[2].split(separator: "/")
+      let folders: [String] = group[2].split(separator: "/").map(String.init)
       return (0...folders.count).compactMap { depth in
-        let path: String = "/sys/fs/cgroup/\(group[1])/\(folders.prefix(depth).joined(separator: "/"))/pids.max"
-        return ProcFile.fields(of: path, count: 1).first.flatMap { Int($0[0]) }
+        let path: String = folders.prefix(depth).reduce("/sys/fs/cgroup/" + String(group[1])) { $0 + "/" + $1 }
+        return ProcFile.fields(of: path + "/pids.max", count: 1).first.flatMap { Int($0[0]) }
       }
     }.min() ?? .max
   }()
