@@ -7,7 +7,7 @@ from pathlib import Path
 from statistics import median
 
 from agents import Agent, Agents, Dkron, Program, Serf
-from harness import Settings, say
+from harness import Settings, say, uncache
 from joins import start_seed
 from network import addresses, byte_counter, private_network, transferred_bytes
 from results import Report, Row, Target, number
@@ -116,10 +116,8 @@ def run_round(settings: Settings, program: Program, idles: bool) -> dict[str, fl
 
 
 def read_from_disk(settings: Settings, program: Program, path: str) -> None:
-    """Caches a program file as after a reboot. If it was just written, up to 4 MB more of it would be resident."""
-    with open(path, "rb") as file:
-        os.fsync(file)
-        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    """Caches a program file as after a reboot."""
+    uncache(path)
     with Agents(settings, program) as agents:
         start_seed(agents, "10.1.0.1")
 

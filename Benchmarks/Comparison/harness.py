@@ -1,5 +1,6 @@
 """What all groups need: the settings of a run, and ways to start programs."""
 
+import os
 import shlex
 import subprocess
 import sys
@@ -60,6 +61,13 @@ def run(
         output = (result.stdout[-2000:] + result.stderr[-2000:]).rstrip()
         raise BenchmarkError(f"cannot run {name}: exit code {result.returncode}\n{output}")
     return result.stdout
+
+
+def uncache(program: Path | str) -> None:
+    """Makes the next start read a program from disk. If it was just written, about 4 MB more would be resident."""
+    with open(program, "rb") as file:
+        os.fsync(file)
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
 @contextmanager

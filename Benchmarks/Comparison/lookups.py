@@ -8,7 +8,7 @@ from statistics import median
 
 from cloud import CREDENTIALS, local_cloud
 from fleets import private_address
-from harness import SOURCES, Settings, run, say
+from harness import SOURCES, Settings, run, say, uncache
 from plot import Panel, log_log_plot
 from results import BenchmarkError, Report, Row, Target
 
@@ -98,6 +98,8 @@ def measure(settings: Settings) -> Report:
         own, peer = (settings.runs or count for count in counts)
         report.runs.append(f"{own} for {size:,} machines" + ("" if own == peer else f" ({PEER}: {peer})"))
 
+    uncache(settings.dkron)
+    uncache(settings.discover)
     with local_cloud(settings.scratch) as certificates:
         with certificates.installed():
             sizes = [size for size in RUNS if settings.includes(f"lookups/{size}")]
