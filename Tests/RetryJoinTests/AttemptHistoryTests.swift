@@ -9,7 +9,7 @@ import Testing
 struct AttemptHistoryTests {
   private let start = ManualClock.Instant()
 
-  @Test("An attempt has the words of its log line, with the number as a separate property")
+  @Test("An attempt has the words of its log line and a sentence, with the number as a separate property")
   func words() {
     var seeds = SeedCounts()
     seeds.count(.failed(reason: "no route"), of: Seed.host(5, port: 8946).endpoint)
@@ -19,11 +19,14 @@ struct AttemptHistoryTests {
     history.append(AttemptReport(number: 3, conclusion: .rejoinChecked), at: start.advanced(by: .seconds(10)))
     #expect(
       history.attempts(at: start.advanced(by: .seconds(12))) == [
-        .init(age: .seconds(2), number: nil, event: "rejoin check", details: "joined=none"),
+        .init(
+          age: .seconds(2), number: nil, event: "rejoin check", details: "without finding a new member",
+          summary: "Checked the entries, and joined no new member."),
         .init(
           age: .seconds(12), number: 3, event: "join failed",
           details:
-            "next_attempt=2.1s | seeds: 1 failed (10.0.0.5:8946): no route | hint: 'dkron doctor' tests all seeds"),
+            "next_attempt=2.1s | seeds: 1 failed (10.0.0.5:8946): no route | hint: 'dkron doctor' tests all seeds",
+          summary: "Could not join: 1 address gave an error."),
       ])
   }
 

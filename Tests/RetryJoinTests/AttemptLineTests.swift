@@ -103,7 +103,19 @@ struct AttemptLineTests {
         entries: [.init(LoopEntry(text: aws), .held(for: .seconds(290), because: .denied))],
         nextAttempt: .seconds(30)),
       line: "join failed attempt=9 next_attempt=30s"
-        + " | \(aws): held for 4m50s after: aws: the key was refused; check the key"),
+        + " | \(aws): failed, next lookup in 4m50s: the key was refused; check the key"),
+    Example(
+      testDescription: "a hold that has ended during the attempt",
+      report: AttemptReport(
+        number: 9, conclusion: .failed, entries: [.init("a", .held(for: .zero, because: .denied))],
+        nextAttempt: .seconds(3)),
+      line: "join failed attempt=9 next_attempt=3s | a: failed: the key was refused; check the key"),
+    Example(
+      testDescription: "a query that finds no machine",
+      report: AttemptReport(
+        number: 1, conclusion: .failed, entries: [entry(aws, found: 0, rows: 0)], nextAttempt: .seconds(2)),
+      line: "join failed attempt=1 next_attempt=2s | \(aws): nothing found: no machine matched"
+        + " | hint: correct the entries, or start the machines that they look for"),
     Example(
       testDescription: "no match, and an error after the first page",
       report: AttemptReport(
@@ -151,6 +163,18 @@ struct AttemptLineTests {
       line: "alone attempt=1 next_attempt=2s | seeds: 1 is this node"
         + " | hint: this is correct for the first node of a cluster; on any other node, check the entries"),
     Example(
+      testDescription: "alone, and not even this node is found",
+      report: AttemptReport(number: 1, conclusion: .alone, entries: [entry("a", found: 0)], nextAttempt: .seconds(2)),
+      line: "alone attempt=1 next_attempt=2s | a: nothing found"
+        + " | hint: the source lists no node yet, not even this one; if that lasts, check the entries"),
+    Example(
+      testDescription: "alone, and one of two entries finds this node",
+      report: AttemptReport(
+        number: 1, conclusion: .alone, entries: [entry("a", found: 0), entry("10.0.0.1", found: 1)],
+        seeds: counts { $0.thisNode = 1 }, nextAttempt: .seconds(2)),
+      line: "alone attempt=1 next_attempt=2s | a: nothing found | seeds: 1 is this node"
+        + " | hint: this is correct for the first node of a cluster; on any other node, check the entries"),
+    Example(
       testDescription: "joined",
       report: AttemptReport(
         number: 3, conclusion: .joined(after: .milliseconds(1234)), entries: [entry("db.example", found: 5)],
@@ -165,7 +189,11 @@ struct AttemptLineTests {
     Example(
       testDescription: "a rejoin check that finds no missing member",
       report: AttemptReport(number: 1, conclusion: .rejoinChecked, entries: [entry("db.example", found: 3)]),
-      line: "rejoin check joined=none | db.example: 3 found"),
+      line: "entries checked without finding a new member | db.example: 3 found"),
+    Example(
+      testDescription: "a rejoin check that joins a member",
+      report: AttemptReport(number: 1, conclusion: .rejoinChecked, peers: [peer(5, "n5")]),
+      line: "entries checked joined=n5@10.0.0.5:8946"),
   ]
 
   @Test("A report is described in one line", arguments: examples)
@@ -195,7 +223,8 @@ struct AttemptLineTests {
       Self.failed("10.0.0.5", .unreachable, "no", "do"), .init("10.0.0.6", .held(for: .seconds(3), because: nil)),
     ]
     let line = Self.line(AttemptReport(number: 1, conclusion: .failed, entries: entries))
-    #expect(line.hasSuffix(" | 10.0.0.5: failed: no; do | 10.0.0.6: held for 3s"))
+    let paused = "paused, next lookup in 3s: the service has asked for fewer requests"
+    #expect(line.hasSuffix(" | 10.0.0.5: failed: no; do | 10.0.0.6: \(paused)"))
   }
 
   @Test("The named seeds are the first by address, in whatever order the results come")

@@ -56,7 +56,7 @@ struct HeldEntryTests {
     let actions = loop.fire(.isolation, answersSavedPeers: false)
     #expect(loop.phase == .waiting)
     #expect(loop.lookups(in: actions).isEmpty)
-    #expect(loop.warnings.last?.hasPrefix("all entries are held next_attempt=10m") == true)
+    #expect(loop.warnings.last?.hasPrefix("all lookups paused next_attempt=10m") == true)
     #expect(actions.contains(.readSavedPeers))
     loop.send(.savedPeers([.host(2, port: 8946)]))
     loop.fire(.gather)

@@ -42,7 +42,7 @@ struct StatusServerTests {
       membershipError: membershipError)
   }
 
-  @Test("The headline contains the state, and the membership layer if it is not gossip", arguments: headlines)
+  @Test("The headline contains the state, and the setting membership if it is not gossip", arguments: headlines)
   func headline(_ status: JoinStatus, _ line: String) {
     #expect(status.headline == line)
   }

@@ -88,14 +88,18 @@ extension NodeService: StatusSource {
     let status = node?.status
     // The usual hint would call it correct that this node is alone.
     let isMissed: Bool = status?.phase == .alone && problems.contains { $0.kind == Problem.Kind.notListening.rawValue }
+    let addressError: String? = node?.addressMonitor?.fault
+    var causes = StatedCauses(
+      problems: problems.map(\.message), errors: [membershipError, addressError].compactMap(\.self))
+    let entries: [JoinStatus.Entry] = status?.entries.map { .init($0, shortResult: causes.describe($0)) } ?? []
     return JoinStatus(
       node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),
       attempt: status?.attempt ?? 0,
       gaveUp: status.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
-      peers: status?.liveMembers ?? 0, entries: status?.entries.map(JoinStatus.Entry.init) ?? [],
-      seeds: status?.seeds ?? "", hint: isMissed ? nil : status?.hint, membershipError: membershipError,
-      addressError: node?.addressMonitor?.fault, attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [],
-      problems: problems, votes: votes)
+      peers: status?.liveMembers ?? 0, entries: entries, seeds: status?.seeds ?? "",
+      hint: isMissed ? nil : status?.hint,
+      membershipError: membershipError, addressError: addressError,
+      attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [], problems: problems, votes: votes)
   }
 
   /// This node; nil while it has no address.
@@ -139,15 +143,16 @@ extension JoinStatus.Attempt {
   fileprivate init(_ attempt: RetryJoinStatus.Attempt) {
     self.init(
       secondsAgo: Int(attempt.age.components.seconds), number: attempt.number, event: attempt.event,
-      details: attempt.details)
+      details: attempt.details, summary: attempt.summary)
   }
 }
 
 extension JoinStatus.Entry {
-  fileprivate init(_ entry: RetryJoinStatus.Entry) {
+  fileprivate init(_ entry: RetryJoinStatus.Entry, shortResult: String) {
+    let result: String = AttemptLine.describe(entry)
     self.init(
-      entry: entry.entry, result: AttemptLine.describe(entry), found: entry.found, seeds: entry.seeds?.counts,
-      error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil,
+      entry: entry.entry, result: result, shortResult: shortResult == result ? nil : shortResult, found: entry.found,
+      seeds: entry.seeds?.counts, error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil,
       secondsAgo: entry.age.map { Int($0.components.seconds) })
   }
 }

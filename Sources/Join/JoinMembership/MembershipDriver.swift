@@ -88,7 +88,8 @@ extension MembershipDriver {
   /// Throws, for layers that cannot make members leave.
   public func forceLeave(_ name: String, prune: Bool) async throws {
     throw MembershipError(
-      .rejected, "this membership layer cannot make members leave", remedy: "use the tools of that layer")
+      .rejected, "cannot make a member leave: this kind of membership does not support it",
+      remedy: "stop that member, or remove it with the cluster's own tools")
   }
 }
 

@@ -16,7 +16,9 @@ package struct AttemptDetails: CustomStringConvertible, Sendable {
   /// The facts as `key=value`, then the results and the hint.
   package var description: String {
     let results = repeats == nil ? AttemptLine.parts(report) : []
-    return ([AttemptLine.facts(report, repeats: repeats)] + results).joined(separator: " | ")
+    let facts: String = AttemptLine.facts(report, repeats: repeats)
+    // Only a rejoin check that has joined nobody has no facts.
+    return ([facts.isEmpty ? "without finding a new member" : facts] + results).joined(separator: " | ")
   }
 
   /// The details as fields.

@@ -17,7 +17,7 @@ package enum AttemptLine {
     case .joined: "joined"
     case .alone: "alone"
     case .failed, .finishedLate: "join failed"
-    case .rejoinChecked: "rejoin check"
+    case .rejoinChecked: "entries checked"
     }
   }
 
@@ -25,7 +25,7 @@ package enum AttemptLine {
   static func facts(_ report: AttemptReport, repeats: Int?) -> String {
     var facts: [(key: String, value: String?)] = [("attempt", report.number > 0 ? "\(report.number)" : nil)]
     switch report.conclusion {
-    case .rejoinChecked: facts = [("joined", peers(report.peers) ?? "none")]
+    case .rejoinChecked: facts = [("joined", peers(report.peers))]
     case .joined(let elapsed):
       let members = report.peers.isEmpty ? "\(report.liveMembers)" : nil
       facts += [("elapsed", format(elapsed)), ("live_members", members), ("peers", peers(report.peers))]
@@ -63,12 +63,16 @@ package enum AttemptLine {
   package static func hint(_ report: AttemptReport) -> String? {
     switch report.conclusion {
     case .joined, .rejoinChecked: return nil
+    case .alone where report.findsNothing:
+      let subject: String = report.entries.count == 1 ? "the source lists" : "the sources list"
+      return "\(subject) no node yet, not even this one; if that lasts, check the entries"
     case .alone:
       let hint = "this is correct for the first node of a cluster; on any other node, check the entries"
       return report.assumedPort.map { "\(hint): \($0.hint)" } ?? hint
     case .failed, .finishedLate: break
     }
     var hints = [report.assumedPort?.hint].compactMap(\.self)
+    if report.findsNothing { hints.append("correct the entries, or start the machines that they look for") }
     let seeds: SeedCounts = report.seeds
     // Once a seed rejects this node, its own remedy counts. The others are probably just down.
     if !report.hasOtherCluster {
@@ -117,7 +121,7 @@ package enum AttemptLine {
     }
     var parts = ["\(found) found"]
     if failed > 0 { parts.append("\(failed) failed") }
-    if unanswered > 0 { parts.append("\(unanswered) held or not answered") }
+    if unanswered > 0 { parts.append("\(unanswered) without an answer") }
     return ["\(entries.count) more \(entries.count == 1 ? "entry" : "entries"): \(parts.joined(separator: ", "))"]
   }
 }
@@ -129,15 +133,17 @@ extension AttemptLine {
   package static func describe(_ result: AttemptReport.EntryResult) -> String {
     switch result {
     case .answered(let report): report.summary
-    case .held(let wait, let error?): "held for \(format(wait)) after: \(error)"
-    case .held(let wait, nil): "held for \(format(wait))"
+    case .held(let wait, let error?): "failed\(nextLookup(in: wait)): \(error.message); \(error.remedy)"
+    case .held(let wait, nil): paused(for: wait)
     case .running(found: 0): "no answer yet"
     case .running(let found): "\(found) found, more to come"
     }
   }
 
   /// Describes the results of seeds; empty if there were none.
-  package static func describe(_ counts: SeedCounts) -> String {
+  package static func describe(_ counts: SeedCounts) -> String { describe(counts) { $0 } }
+
+  private static func describe(_ counts: SeedCounts, wordsForCause: (String) -> String) -> String {
     var texts = [
       counted(counts.joined, "joined"), counted(counts.notNeeded, "not needed"), named(counts.timedOut, "timed out"),
       named(counts.refused, "refused"),
@@ -148,7 +154,9 @@ extension AttemptLine {
     ].compactMap(\.self)
     let ranked = counts.failed.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
     // The reason comes last, because it may be a sentence with a remedy.
-    texts += ranked.prefix(shownReasons).map { "\($0.value.count) failed (\($0.value.words)): \($0.key)" }
+    texts += ranked.prefix(shownReasons).map {
+      "\($0.value.count) failed (\($0.value.words)): \(wordsForCause($0.key))"
+    }
     let rest = ranked.dropFirst(shownReasons).reduce(0) { $0 + $1.value.count }
     if rest > 0 { texts.append("\(rest) for other reasons") }
     return texts.joined(separator: ", ")
@@ -168,17 +176,34 @@ extension AttemptLine {
   }
 
   /// Describes the last result of an entry for `dkron join-status`.
-  package static func describe(_ entry: RetryJoinStatus.Entry) -> String {
-    if let wait = entry.heldFor { return "held for \(format(wait)): \(entry.error ?? "throttled")" }
-    if let error = entry.error { return "lookup failed: \(error)" }
+  package static func describe(_ entry: RetryJoinStatus.Entry) -> String { describe(entry) { $0 } }
+
+  /// Describes the last result of an entry, with the words that `wordsForCause` returns in place of each cause.
+  static func describe(_ entry: RetryJoinStatus.Entry, wordsForCause: (String) -> String) -> String {
+    if let error = entry.error { return "lookup failed\(nextLookup(in: entry.heldFor)): \(wordsForCause(error))" }
+    if let wait = entry.heldFor { return paused(for: wait) }
     guard let summary = entry.summary else { return "no answer yet" }
-    if entry.found == 0 { return summary }
+    if entry.found == 0 {
+      let words: String = wordsForCause(summary)
+      return words == summary ? summary : "nothing found: \(words)"
+    }
     guard let seeds = entry.seeds else { return "\(summary), not dialed yet" }
-    guard let place = entry.kind.address else { return "\(summary): \(describe(seeds))" }
+    guard let place = entry.kind.address else { return "\(summary): \(describe(seeds, wordsForCause: wordsForCause))" }
+    if case .failed(let reason) = seeds.onlyResult { return "failed: \(wordsForCause(reason))" }
     // `dkron join-status` shows many entries with the same result in one line, so the result omits the address.
     let port = seeds.refused.named.first?.port ?? seeds.timedOut.named.first?.port
     let words = seeds.onlyResult.map(describe) ?? "being dialed"
     return place.port == nil ? words + (port.map { " at port \($0)" } ?? "") : words
+  }
+
+  /// Describes an entry that still waits after a reload, which has dropped its error.
+  private static func paused(for wait: Duration) -> String {
+    "paused\(nextLookup(in: wait)): the service has asked for fewer requests"
+  }
+
+  private static func nextLookup(in wait: Duration?) -> String {
+    guard let wait, wait >= .milliseconds(1) else { return "" }
+    return ", next lookup in \(format(wait))"
   }
 
   private static func counted(_ count: Int, _ words: String) -> String? {

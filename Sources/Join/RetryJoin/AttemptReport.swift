@@ -74,6 +74,14 @@ package struct AttemptReport: Sendable, Equatable {
   /// The time until the next attempt; nil if none follows.
   package var nextAttempt: Duration?
 
+  /// Whether all lookups have succeeded, and none has found an address, not even that of this node.
+  var findsNothing: Bool {
+    !entries.isEmpty
+      && entries.allSatisfy { entry in
+        if case .answered(let lookup) = entry.result { lookup.error == nil && lookup.found == 0 } else { false }
+      }
+  }
+
   /// Creates a report.
   package init(
     number: Int, conclusion: Conclusion, entries: [Entry] = [], peers: [Peer] = [], liveMembers: Int = 0,

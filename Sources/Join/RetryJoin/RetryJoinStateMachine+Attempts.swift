@@ -23,7 +23,7 @@ extension RetryJoinStateMachine {
 
   /// Waits because all entries are held. The saved peers are dialed meanwhile.
   private mutating func waitForHold(_ wait: Duration, _ now: Instant) {
-    send(.warn("all entries are held next_attempt=\(AttemptLine.format(wait))"))
+    send(.warn("all lookups paused next_attempt=\(AttemptLine.format(wait))"))
     attempt = Attempt(number: attempt.number, startedAt: now)
     beginWait(wait, now)
     seeds.beginAttempt()

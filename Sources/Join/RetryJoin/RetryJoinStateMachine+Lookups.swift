@@ -76,7 +76,7 @@ extension RetryJoinStateMachine {
     updateOutage(of: index, with: report, now)
     if entries[index].hold.record(report.error, at: now), let error = report.error {
       let wait = entries[index].hold.remaining(at: now) ?? .zero
-      send(.warn("entry held next_lookup=\(AttemptLine.format(wait)) | \(entries[index].label): \(error)"))
+      send(.warn("lookups paused next_lookup=\(AttemptLine.format(wait)) | \(entries[index].label): \(error)"))
     }
     // This lookup dropped seeds while none were wanted. The current attempt needs them.
     if case .attempting = phase, entries[index].hasDroppedSeeds { startLookup(index, now) }

@@ -59,6 +59,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let event: String
     /// The facts as `key=value`, then the results and the hint, separated by ` | `. They contain no secrets.
     package let details: String
+    /// The result in a sentence, without causes and remedies.
+    package let summary: String
   }
 
   /// The current phase.

@@ -1,5 +1,3 @@
-internal import JoinPrimitives
-
 /// The response to `GET /v1/join`: whether this node has joined a cluster, and the result of each entry.
 package struct JoinStatus: Codable, Sendable {
   /// The phase of joining.
@@ -22,6 +20,8 @@ package struct JoinStatus: Codable, Sendable {
     package var entry: String
     /// The result in one line.
     package var result: String
+    /// The result without the causes that a problem, an error or an earlier entry states; nil if it has none of those.
+    package var shortResult: String?
     /// The number of seeds that the last successful lookup found; nil before the first one.
     package var found: Int?
     /// The number of seeds for each outcome, such as `joined`, `refused`, `timed_out` or `this_node`.
@@ -35,11 +35,12 @@ package struct JoinStatus: Codable, Sendable {
 
     /// Creates a result.
     package init(
-      entry: String, result: String, found: Int? = nil, seeds: [String: Int]? = nil, error: String? = nil,
-      hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil
+      entry: String, result: String, shortResult: String? = nil, found: Int? = nil, seeds: [String: Int]? = nil,
+      error: String? = nil, hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil
     ) {
       self.entry = entry
       self.result = result
+      self.shortResult = shortResult
       self.found = found
       self.seeds = seeds
       self.error = error
@@ -48,7 +49,7 @@ package struct JoinStatus: Codable, Sendable {
     }
   }
 
-  /// The result of an attempt or rejoin check, in the words of the log.
+  /// The result of an attempt or rejoin check.
   package struct Attempt: Codable, Sendable, Equatable {
     /// The time since its end, in whole seconds.
     package var secondsAgo: Int
@@ -56,15 +57,18 @@ package struct JoinStatus: Codable, Sendable {
     package var number: Int?
     /// The event, such as `join failed`.
     package var event: String
-    /// The facts, the results and the hint.
+    /// The facts, the results and the hint, in the words of the log.
     package var details: String
+    /// The result in a sentence, without causes and remedies; nil if an older agent responds.
+    package var summary: String?
 
     /// Creates a result.
-    package init(secondsAgo: Int, number: Int?, event: String, details: String) {
+    package init(secondsAgo: Int, number: Int?, event: String, details: String, summary: String? = nil) {
       self.secondsAgo = secondsAgo
       self.number = number
       self.event = event
       self.details = details
+      self.summary = summary
     }
   }
 
@@ -103,8 +107,8 @@ package struct JoinStatus: Codable, Sendable {
   package var seeds: String
   /// The suggested remedy for the last attempt; nil if none is needed, or if the results contain it.
   package var hint: String?
-  /// The reason why the membership layer is unavailable, with the remedy. Then `peers` is the last known number. Nil if
-  /// the layer is available.
+  /// The reason why the members cannot be listed, with the remedy; nil if they can. With it, `peers` is the last known
+  /// number.
   package var membershipError: String?
   /// The reason why other members cannot reach this node; nil if no problem is known.
   package var addressError: String?
@@ -143,50 +147,6 @@ package struct JoinStatus: Codable, Sendable {
     return switch phase {
     case .standalone, .alone, .joined: true
     case .trying, .exhausted: false
-    }
-  }
-
-  /// The state in one line, with the membership layer if it is not `gossip`.
-  package var headline: String {
-    let others = peers == 1 ? "1 other live member" : "\(peers) other live members"
-    let layer = membership == "gossip" ? "" : ", membership \(membership)"
-    let age = membershipError == nil ? "" : " (last known)"
-    return "\(node): \(progress), \(others)\(age)\(layer)"
-  }
-
-  /// The results of the entries, at most 41 lines. Many entries with the same result share a line.
-  package var entryLines: [String] {
-    let groups = Dictionary(grouping: entries.indices) { entries[$0].result }
-    let lines = groups.flatMap { result, indices in
-      guard indices.count > Self.maximumGroup else {
-        return indices.map { (index: $0, text: "\(entries[$0].entry): \(result)\(age(of: [$0]))") }
-      }
-      let examples = indices.prefix(Self.exampleCount).map { entries[$0].entry }.joined(separator: ", ")
-      return [(indices[0], "\(examples) and \(indices.count - Self.exampleCount) more: \(result)\(age(of: indices))")]
-    }
-    let shown = lines.sorted { $0.index < $1.index }.map(\.text)
-    guard shown.count > Self.maximumLines else { return shown }
-    return shown.prefix(Self.maximumLines) + ["\(shown.count - Self.maximumLines) more lines; use --json to see all"]
-  }
-
-  /// Returns the age of the oldest of these results, for the end of a line.
-  private func age(of indices: [Int]) -> String {
-    indices.compactMap { entries[$0].secondsAgo }.max().map { " (\(GoDuration.format(.seconds($0))) ago)" } ?? ""
-  }
-
-  /// The maximum number of entries with the same result that have a line each.
-  private static let maximumGroup = 8
-  /// The number of entries that a common line names.
-  private static let exampleCount = 3
-  private static let maximumLines = 40
-
-  private var progress: String {
-    if gaveUp { return "\(phase.rawValue), gave up after attempt \(attempt)" }
-    switch phase {
-    case .standalone: return "standalone, nothing to join"
-    case .joined where attempt == 0: return "joined"
-    case .trying where attempt == 0: return "trying, before the first attempt"
-    case .trying, .alone, .joined, .exhausted: return "\(phase.rawValue), attempt \(attempt)"
     }
   }
 }

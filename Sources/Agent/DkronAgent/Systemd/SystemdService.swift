@@ -36,10 +36,14 @@ struct SystemdService: Service {
     }
   }
 
-  /// Returns the last attempt of a node that has not joined, and otherwise the number of members, in one line.
-  private static func describe(_ join: JoinStatus) -> String {
-    let attempt = join.phase == .joined ? nil : join.attempts?.first
-    let text = attempt.map { "\($0.event) \($0.details)" } ?? join.headline
+  /// Returns one line: why the members cannot be listed, the last attempt of a node that has not joined, or its state.
+  static func describe(_ join: JoinStatus) -> String {
+    var text: String = join.headline
+    if let error = join.membershipError {
+      text += " | \(error)"
+    } else if join.phase != .joined, let attempt = join.attempts?.first, attempt.number != nil {
+      text = "\(attempt.event) \(attempt.details)"
+    }
     return UntrustedText.excerpt(text, limit: statusLimit)
   }
 

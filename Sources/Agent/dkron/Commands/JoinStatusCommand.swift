@@ -20,16 +20,9 @@ struct JoinStatusCommand: AsyncParsableCommand {
     if json {
       StandardOutput.write(text + "\n")
     } else {
-      var details = [status.membershipError, status.addressError].compactMap(\.self) + status.entryLines
-      details.removeAll { line in status.problems?.contains { $0.message == line } == true }
-      if !status.seeds.isEmpty, status.entries.allSatisfy({ $0.seeds == nil }) {
-        // The lines of the entries do not show saved peers or seeds that wait for the join port.
-        details.append("seeds: \(status.seeds)")
-      }
-      if let hint = status.hint { details.append("hint: \(hint)") }
       // Names and errors come from the network and may contain control characters.
       StandardOutput.write("\(UntrustedText.excerpt(status.headline, limit: 4000))\n")
-      for line in details { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
+      for line in status.detailLines { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
       for votes in status.votes ?? [] { StandardOutput.write("\(UntrustedText.excerpt(votes.summary, limit: 4000))\n") }
       for problem in status.problems ?? [] {
         StandardOutput.write("problem: \(UntrustedText.excerpt(problem.message, limit: 4000))\n")
