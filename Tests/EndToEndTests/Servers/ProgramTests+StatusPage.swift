@@ -1,3 +1,4 @@
+import Glibc
 import JoinPrimitives
 import JoinTestKit
 import Testing
@@ -23,14 +24,38 @@ extension ProgramTests {
           let page = try await load(from: agent)
           let parts = [
             ">me has joined</h1>", "2 live members", ">other<", "\(ownAddress):\(otherPort)</small>",
-            "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined<small>", "<span class=\"good\">joined</span>",
+            "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined<small>", "<span class=\"good\">Joined other (",
             "note=&lt;img src=x class=injected&gt;", " s ago</small></dd>", "aria-labelledby=\"votes-title\" hidden",
           ]
           for part in parts { #expect(page.contains(part), "\(part) is missing in \(page)") }
-          #expect(!page.contains("<img"))
+          #expect(!page.contains("<img") && !page.contains("elapsed="))
+          #expect(page.contains("--state: var(--good)"))
+
+          other.send(SIGKILL)
+          try await agent.waitForLine(containing: "member failed name=other", within: Program.convergence)
+          let later = try await load(from: agent)
+          #expect(later.contains(" 1 member has failed</h1>") && !later.contains("--state: var(--good)"), "\(later)")
           try await agent.stop()
         }
-        try await other.stop()
+      }
+    }
+
+    @Test("The page has a cause once, even if two entries have it")
+    func cause() async throws {
+      let (httpPort, cause) = (try FreePort.find(), "it answers HTTP; use the gossip port")
+      try await Program.withAgent(["--http-addr", "\(ownAddress):\(httpPort)"]) { program, server in
+        try await server.waitForLine(containing: "HTTP server started")
+        try program.write("\(ownAddress):\(httpPort)\n", to: "list")
+        let flags = [
+          "--membership", "gossip", "--bind-addr", "\(ownAddress):\(try FreePort.find())", "--retry-join",
+          "\(ownAddress):\(httpPort)", "--retry-join", "provider=file file=\(program.folder)/list",
+        ]
+        try await Program.withAgent(flags) { _, agent in
+          try await agent.waitForLine(containing: "join failed attempt=2 ")
+          let page = try await load(from: agent)
+          #expect(page.contains(">me has not joined</h1>") && page.ranges(of: cause).count == 1, "\(page)")
+          #expect(page.contains("same cause as for \(ownAddress):\(httpPort)"), "\(page)")
+        }
       }
     }
 
@@ -40,7 +65,7 @@ extension ProgramTests {
         try await agent.waitForLine(containing: "waiting for the program")
         let page = try await load(from: agent)
         #expect(
-          page.contains(">me has not joined</h1>") && page.contains("Membership</strong>: cannot read the program"))
+          page.contains(">me has not joined</h1>") && page.contains("Error</strong>: cannot read the program"))
       }
     }
 
@@ -66,6 +91,7 @@ extension ProgramTests {
       try await FakeDkronServer.withSidecar { _, _, agent, _ in
         let page = try await load(from: agent)
         #expect(page.contains(">gone") && !page.contains("aria-labelledby=\"votes-title\" hidden"), "\(page)")
+        #expect(page.contains(">Status</th>") && !page.contains(">Round trip</th>"), "\(page)")
       }
     }
 
