@@ -9,13 +9,14 @@ import Testing
 struct AddressSettingsTests {
   private let interfaces = [
     NetworkInterface(
-      name: "eth0", addresses: ["10.0.0.5", "fd00::5"].compactMap { IPAddress($0) }.map { .init($0, prefixLength: 24) })
+      name: "eth0",
+      addresses: ["10.0.0.5", "10.0.0.6", "fd00::5"].compactMap { IPAddress($0) }.map { .init($0, prefixLength: 24) })
   ]
 
   private let resolver = ScriptedResolver(
     addresses: [
       "web-1": ["127.0.1.1", "10.0.0.5"], "both": ["10.0.0.9", "fd00::5"], "nat": ["203.0.113.7"],
-      "localhost": ["127.0.0.1"],
+      "localhost": ["127.0.0.1"], "two": ["10.0.0.5", "10.0.0.6"],
     ].mapValues { $0.compactMap { IPAddress($0) } })
 
   static let settings: [(AddressSettings, AddressSettings)] = [
@@ -24,6 +25,7 @@ struct AddressSettingsTests {
       AddressSettings(bind: "10.0.0.5:8947", advertise: "203.0.113.7")
     ),
     (AddressSettings(bind: "both", advertise: "both:1"), AddressSettings(bind: "fd00::5", advertise: "[fd00::5]:1")),
+    (AddressSettings(bind: "10.0.0.6", advertise: "two"), AddressSettings(bind: "10.0.0.6", advertise: "10.0.0.6")),
     (AddressSettings(bind: "localhost:1"), AddressSettings(bind: "127.0.0.1:1")),
     (
       AddressSettings(bind: ":8946", advertise: "{{ GetPublicIP }}"),

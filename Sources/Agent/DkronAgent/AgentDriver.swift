@@ -59,7 +59,14 @@ extension GossipDriver: AgentDriver {
   func adopt(configured key: GossipKey) async -> Bool { node.adopt(configured: key) }
   func latencies() async -> [String: MemberLatency] { await node.latencies() }
   func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
-  func problems() async -> [Problem] { await node.problems() }
+
+  func problems() async -> [Problem] {
+    await node.problems().map { problem in
+      // The node knows only its address, not the host name that it came from.
+      guard problem.kind == .unreachable, let address = localMember?.endpoint else { return problem }
+      return .unreachable("this node", at: address, setting: monitor.advertisedSource)
+    }
+  }
 }
 
 extension SidecarDriver: AgentDriver {

@@ -22,7 +22,8 @@ extension GossipDriver {
     public var bindAddress: String?
     /// The address at which other members reach this node, for example behind a NAT; nil for the bound one.
     ///
-    /// It has the same forms as ``bindAddress``, but needs a host.
+    /// It has the same forms as ``bindAddress``, but needs a host. The driver looks up a host name again, about
+    /// twice a minute, and moves the node if the name no longer has its address.
     public var advertiseAddress: String?
     /// The keys and values that other members see, at most 512 bytes when encoded.
     public var tags: [String: String]

@@ -19,12 +19,15 @@ package protocol MovableNode: Sendable {
 /// Keeps this node at an address that other members can reach.
 ///
 /// Until a member has accepted this node, each new seed can change the address before the seed is dialed. After that,
-/// the address changes only if this machine loses it, or if a template in the settings matches for the first time.
+/// the address changes only if this machine loses it, if a template in the settings matches for the first time, or if
+/// the host name in `advertise-addr` no longer has it.
 package final class AddressMonitor: Sendable {
   private struct State {
     var addresses: NodeAddresses
     var seeds: KnownSeeds
     var fault: String?
+    /// What the last lookup of the name in `advertise-addr` asks for.
+    var nameChange: AdvertisedName.Change?
     /// Whether a warning that other members may not reach this node was logged.
     var hasWarned = false
     /// The lookups that wait for the next check. A lookup continues when its stream finishes.
@@ -38,6 +41,7 @@ package final class AddressMonitor: Sendable {
 
   private let settings: AddressSettings
   private let resolver: SystemResolver = SystemResolver()
+  private let advertisedName: AdvertisedName?
   private let node: (any MovableNode)?
   private let logger: Logger
   private let state: Mutex<State>
@@ -48,6 +52,7 @@ package final class AddressMonitor: Sendable {
     _ addresses: NodeAddresses, settings: AddressSettings, seeds: KnownSeeds, node: (any MovableNode)?, logger: Logger
   ) {
     self.settings = settings
+    advertisedName = AdvertisedName(in: settings, resolver: resolver, clock: ContinuousClock())
     self.node = node
     self.logger = logger
     state = Mutex(State(addresses: addresses, seeds: seeds))
@@ -58,6 +63,11 @@ package final class AddressMonitor: Sendable {
 
   /// The reason why other members cannot reach this node; nil if no problem is known.
   package var fault: String? { state.withLock { $0.fault } }
+
+  /// What to correct if the advertised address is wrong, for the remedy of a problem.
+  package var advertisedSource: String {
+    advertisedName.map { "advertise-addr or the address of \($0.name) in DNS" } ?? "advertise-addr"
+  }
 
   /// Replaces the known seeds after a reload of the configuration.
   package func replaceSeeds(with seeds: KnownSeeds) {
@@ -97,6 +107,7 @@ package final class AddressMonitor: Sendable {
         while (try? await ContinuousClock().sleep(for: Self.interval)) != nil { wakeups.continuation.yield() }
         wakeups.continuation.finish()
       }
+      group.addTask { await self.followAdvertisedName() }
       var missingSince: ContinuousClock.Instant?
       let start: ContinuousClock.Instant = .now
       var reviewed: NodeAddresses?
@@ -121,6 +132,16 @@ package final class AddressMonitor: Sendable {
     }
   }
 
+  /// Runs beside the checks, so that a name server that hangs delays no join.
+  private func followAdvertisedName() async {
+    await advertisedName?.follow {
+      addresses
+    } report: { change in
+      state.withLock { $0.nameChange = change }
+      if change != nil { wakeups.continuation.yield() }
+    }
+  }
+
   private func takeWaitingLookups() -> [AsyncStream<Never>.Continuation] {
     state.withLock { exchange(&$0.waitingLookups, with: []) }
   }
@@ -130,20 +151,27 @@ package final class AddressMonitor: Sendable {
   }
 
   private func check(_ node: any MovableNode, isLost: Bool) async {
-    var (current, seeds) = state.withLock { ($0.addresses, $0.seeds) }
+    var (current, seeds, nameChange) = state.withLock { ($0.addresses, $0.seeds, $0.nameChange) }
+    let renamed: AddressSettings? = nameChange?.old == current.settings ? nameChange?.new : nil
+    let isForced: Bool = isLost || renamed != nil
     // A template without a match may match later, for example after a VPN has started.
-    guard isLost || !node.isAccepted || !current.emptyTemplates.isEmpty else { return report(nil) }
+    guard isForced || !node.isAccepted || !current.emptyTemplates.isEmpty else { return report(nil) }
     let lost = isLost ? current.localAddress.map { "this machine has lost the address \($0)" } : nil
     if isLost { seeds.add(node.peerAddresses) }
     guard let interfaces = try? await BlockingExecutor.run({ try NetworkInterface.list() }) else { return }
     do {
-      // Host names are resolved again only after a loss, because DNS can return their addresses in another order.
-      let settings = isLost ? try await settings.resolved(by: resolver, on: interfaces) : current.settings
+      var settings: AddressSettings = renamed ?? current.settings
+      if isLost {
+        // Only the names of the lost address are resolved again, because DNS can return addresses in another order.
+        settings.bind = self.settings.bind
+        if current.advertisedAddress == current.localAddress { settings.advertise = self.settings.advertise }
+        settings = try await settings.resolved(by: resolver, on: interfaces)
+      }
       let new = try NodeAddresses(
         settings, interfaces: interfaces, seeds: seeds,
         isTaken: { [current] in $0 != current.boundAddress && SourceAddress.isInUse($0, port: $1) })
       warnAboutNAT(new, seeds: seeds)
-      let isNeeded = isLost || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
+      let isNeeded = isForced || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
       guard isNeeded, !new.hasSameEndpoints(as: current) else {
         return report(lost.map { "\($0); waiting until it has the address again" })
       }
@@ -165,7 +193,7 @@ package final class AddressMonitor: Sendable {
     try await node.changeAddress(
       bind: new.bound == old.bound ? nil : new.boundAddress, advertise: new.advertisedAddress, port: new.advertisedPort)
     state.withLock { $0.addresses = new }
-    // If advertise-addr is set, only the bound address changes.
+    // If advertise-addr is set, the bound address may change alone.
     let change = new.advertised == old.advertised ? (old.bound, new.bound) : (old.advertised, new.advertised)
     logger.info("address changed", metadata: ["from": "\(change.0)", "to": "\(change.1)"])
   }

@@ -3,6 +3,9 @@ internal import LocalSystem
 
 /// The settings `bind-addr` and `advertise-addr`; nil if they are not set.
 package struct AddressSettings: Sendable, Equatable {
+  /// The time that the lookup of one host name may take.
+  static let lookupTimeout: Duration = .seconds(5)
+
   var bind: String?
   var advertise: String?
 
@@ -20,17 +23,19 @@ package struct AddressSettings: Sendable, Equatable {
     let isLocal = { (address: IPAddress) in address.isOnMachine(with: localAddresses) }
     var settings = self
     settings.bind = try await Self.resolve("bind-addr", bind, by: resolver, on: interfaces) { $0.filter(isLocal) }
-    var family = IPAddress.Family.v4
+    var bound: IPAddress?
     if let bind = settings.bind.flatMap({ try? ListenAddress(parsing: $0) }), case .address(let address)? = bind.host,
       !address.isUnspecified
     {
-      family = address.family
+      bound = address
     }
+    let family: IPAddress.Family = bound?.family ?? .v4
     settings.advertise = try await Self.resolve("advertise-addr", advertise, by: resolver, on: interfaces) {
       addresses in
-      // By preference: the family of `bind-addr`, then an address of this machine.
+      // By preference: the address of `bind-addr`, then its family, then an address of this machine.
       let sameFamily = addresses.filter { $0.family == family }
-      return sameFamily.filter(isLocal) + sameFamily + addresses.filter(isLocal) + addresses
+      let local = sameFamily.filter { $0 == bound } + sameFamily.filter(isLocal)
+      return local + sameFamily + addresses.filter(isLocal) + addresses
     }
     return settings
   }
@@ -41,15 +46,13 @@ package struct AddressSettings: Sendable, Equatable {
     _ key: String, _ value: String?, by resolver: any NameResolver, on interfaces: [NetworkInterface],
     choose: ([IPAddress]) -> [IPAddress]
   ) async throws(NodeAddressError) -> String? {
-    guard let value, !value.contains("{{"), let endpoint = try? ListenAddress(parsing: value),
-      case .name(let name)? = endpoint.host
-    else { return value }
+    guard let name = hostName(in: value) else { return value }
     let found: [IPAddress]
     do {
-      found = try await resolver.addresses(of: name, family: nil, timeout: .seconds(5))
+      found = try await resolver.addresses(of: name, family: nil, timeout: lookupTimeout)
     } catch {
       if interfaces.contains(where: { $0.name == name }) {
-        let template = "{{ GetInterfaceIP \"\(name)\" }}" + (endpoint.port.map { ":\($0)" } ?? "")
+        let template = "{{ GetInterfaceIP \"\(name)\" }}" + (endpoint(in: value)?.port.map { ":\($0)" } ?? "")
         throw .invalid("\(key): \(name) is a network interface; write '\(template)'")
       }
       throw .unresolved("\(key): \(error)")
@@ -59,6 +62,21 @@ package struct AddressSettings: Sendable, Equatable {
       let list = found.map(\.description).joined(separator: ", ")
       throw .unresolved("\(key): \(name) resolves to \(list), not to an address of this machine")
     }
-    return "\(HostPort(address, port: endpoint.port))"
+    return replacingHost(in: value, with: address)
+  }
+
+  /// Returns the host name in a setting; nil for an address or a template.
+  static func hostName(in value: String?) -> String? {
+    if case .name(let name)? = endpoint(in: value)?.host { name } else { nil }
+  }
+
+  /// Returns a setting with this address, and the port of `value`.
+  static func replacingHost(in value: String?, with address: IPAddress) -> String {
+    "\(HostPort(address, port: endpoint(in: value)?.port))"
+  }
+
+  private static func endpoint(in value: String?) -> ListenAddress? {
+    guard let value, !value.contains("{{") else { return nil }
+    return try? ListenAddress(parsing: value)
   }
 }

@@ -28,7 +28,7 @@ extension NodeService {
       let status: RetryJoinStatus = node.status
       let servers: [Problem] = leaderships.flatMap { Self.problems(of: $0, during: status) }
       let found: [Problem] =
-        own.map { Self.explain($0, at: node.addressMonitor?.addresses) } + servers + [missed].compactMap(\.self)
+        own.map { Self.explain($0, with: node.addressMonitor) } + servers + [missed].compactMap(\.self)
         + status.problems
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
@@ -70,12 +70,13 @@ extension NodeService {
   }
 
   /// Acks go to the advertised address. So a wrong one looks like blocked UDP, until this node hears of the suspicions.
-  private static func explain(_ problem: Problem, at addresses: NodeAddresses?) -> Problem {
-    guard problem.kind == .udpBlocked, let addresses,
-      !addresses.advertisedAddress.isOnMachine(with: addresses.interfaceAddresses)
+  private static func explain(_ problem: Problem, with monitor: AddressMonitor?) -> Problem {
+    guard problem.kind == .udpBlocked, let monitor,
+      !monitor.addresses.advertisedAddress.isOnMachine(with: monitor.addresses.interfaceAddresses)
     else { return problem }
     return Problem(
-      .udpBlocked, "advertise-addr may be wrong, since this machine does not have it; or \(problem.message)",
+      .udpBlocked,
+      "\(monitor.advertisedSource) may be wrong, since this machine does not have it; or \(problem.message)",
       delay: problem.delay)
   }
 
