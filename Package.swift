@@ -168,7 +168,9 @@ let package = Package(
       ]),
     Folder.join.library("JoinMembership", ["JoinPrimitives", hashTree]),
     Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
-    Folder.join.library("StubMembership", ["JoinMembership", "JoinPrimitives", "NodeAddress", "SeedDialing", logging]),
+    Folder.join.library(
+      "StubMembership",
+      ["JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress", "SeedDialing", logging, nioCore, nioPosix]),
     Folder.join.library(
       "SerfMembership",
       ["JoinMembership", "JoinPrimitives", "LocalSystem", "MessagePack", "SeedDialing", logging, nioCore]
@@ -277,7 +279,8 @@ let package = Package(
     ),
     tests("JoinSimulation", ["JoinSimulation"]),
     tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
-    tests("StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership"]),
+    tests(
+      "StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership", logging]),
     tests("MessagePack", ["JoinPrimitives", "JoinTestKit", "MessagePack"]),
     tests(
       "GossipCore",

@@ -1,4 +1,5 @@
 import Foundation
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
@@ -9,6 +10,9 @@ struct Program: Sendable {
   /// How long a test waits until all members know about a change. A member that gossip misses learns the change from a
   /// push/pull. Depending on the profile, each member starts one with a random other member every 15 to 60 seconds.
   static let convergence = Duration.seconds(180)
+
+  /// Where a stub listens by default: at an address of the current test that its other servers do not use.
+  static var stubAddress: IPAddress { .own(254) }
 
   /// The working folder of the program, which is also its home folder.
   let folder: String
@@ -61,14 +65,15 @@ struct Program: Sendable {
     try await run([command, "--data-dir", "data"] + arguments)
   }
 
-  /// Runs an agent for as long as `body` runs. Unless the flags say otherwise, it uses the stub membership on loopback
-  /// and serves HTTP on any free port.
+  /// Runs an agent for as long as `body` runs. Unless the flags say otherwise, it uses the stub membership at
+  /// `stubAddress`, and serves HTTP on any free port.
   func withAgent<Result: Sendable>(
     _ flags: [String] = [], under wrapper: [String] = [], on host: NetworkNamespaces.Host? = nil,
     variables: [String: String] = [:], _ body: (ChildProcess) async throws -> Result
   ) async throws -> Result {
+    let address: IPAddress = flags.contains("--membership") ? .loopbackV4 : Self.stubAddress
     let defaults = [
-      ["--data-dir", "data"], ["--http-addr", "127.0.0.1:0"], ["--bind-addr", "127.0.0.1"], ["--node-name", "me"],
+      ["--data-dir", "data"], ["--http-addr", "127.0.0.1:0"], ["--bind-addr", "\(address)"], ["--node-name", "me"],
       ["--membership", "stub"],
     ]
     let missing = defaults.filter { !flags.contains($0[0]) }.joined()

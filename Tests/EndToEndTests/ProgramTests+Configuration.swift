@@ -95,7 +95,7 @@ extension ProgramTests {
         try await program.withAgent(["--retry-join", "192.0.2.7:8946"]) { agent in
           try await agent.expectExit(.code(78))
           #expect(agent.errors.contains("cannot join 192.0.2.7:8946 (--retry-join)"))
-          #expect(agent.errors.contains("this node advertises 127.0.0.1:8946"))
+          #expect(agent.errors.contains("this node advertises \(Program.stubAddress):8946"))
           #expect(agent.errors.contains("set bind-addr or advertise-addr"))
         }
         // With another advertised address, the agent starts and fails to join.

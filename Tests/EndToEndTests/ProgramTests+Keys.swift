@@ -115,6 +115,7 @@ extension ProgramTests {
         try await agent.waitForLine(containing: "HTTP server started")
         let stub = try await program.run("keys", "list", "--data-dir", "data")
         #expect(stub.status == .code(78) && stub.errors.contains("--membership stub"))
+        #expect(stub.errors.contains("use --membership gossip"))
         try await agent.stop()
       }
     }

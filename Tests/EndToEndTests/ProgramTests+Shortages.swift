@@ -102,10 +102,13 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without a free descriptor, the agent logs connections that wait, and does not spin")
-    func accepting() async throws {
+    @Test(
+      "Without a free descriptor, the agent logs connections that wait, and does not spin",
+      arguments: ["gossip", "stub"])
+    func accepting(_ membership: String) async throws {
       try await NetworkNamespaces.with("me") { network in
-        try await GossipAgent.run(on: network["me"], ["--http-addr", "127.0.0.1:8080"]) { agent in
+        let flags = ["--membership", membership, "--http-addr", "127.0.0.1:8080"]
+        try await GossipAgent.run(on: network["me"], flags) { agent in
           try await runTool("prlimit", ["--pid", "\(agent.process.id)", "--nofile=3:"])
           let connect = "exec 3<>/dev/tcp/\(agent.host.address)/8946 4<>/dev/tcp/127.0.0.1/8080; sleep 600"
           try await withProcess("bash", ["-c", connect], on: agent.host) { _ in
@@ -120,6 +123,7 @@ extension ProgramTests {
           }
           try await runTool("prlimit", ["--pid", "\(agent.process.id)", "--nofile=1024:"])
           #expect(try await agent.get("/health").status == 200)
+          try await agent.host.run("bash", "-c", "exec 3<>/dev/tcp/\(agent.host.address)/8946")
         }
       }
     }

@@ -1,11 +1,12 @@
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import Logging
 import SeedDialing
 import StubMembership
 import Testing
 
-@Suite("Stub membership", .realTime)
+@Suite("Stub membership", .realTime, .ownAddresses)
 struct StubMembershipTests {
   let logs = LogCapture()
   let a = HostPort(.loopbackV4, port: 1001)
@@ -14,10 +15,10 @@ struct StubMembershipTests {
 
   /// Creates a driver. Seeds that are neither accepting nor failing time out.
   private func stub(
-    accepting: Set<HostPort> = [], failing: [HostPort: SeedOutcome.Result] = [:]
+    at address: IPAddress = .loopbackV4, accepting: Set<HostPort> = [], failing: [HostPort: SeedOutcome.Result] = [:]
   ) -> StubMembership {
     StubMembership(
-      name: "local", address: .loopbackV4, port: 8946, tags: ["dc": "x"],
+      name: "local", address: address, port: 8946, tags: ["dc": "x"],
       dialer: SeedDialer { seed in accepting.contains(seed.endpoint) ? nil : failing[seed.endpoint] ?? .timedOut },
       logger: logs.logger)
   }
@@ -44,7 +45,7 @@ struct StubMembershipTests {
 
   @Test("Every member has the tag driver=stub, and every log line contains stub")
   func marks() async throws {
-    let stub = stub(accepting: [a])
+    let stub = stub(at: ownAddress, accepting: [a])
     _ = await outcomes(stub, 1001)
     await stub.setTags(["driver": "serf", "role": "web"])
     await stub.set(Member(name: "n", address: .loopbackV4, port: 1))
@@ -89,10 +90,54 @@ struct StubMembershipTests {
     #expect(await stub.localMember?.status == .left)
   }
 
+  @Test(
+    "No address that leads to the stub's own port is joined, and each other one is",
+    arguments: [
+      ("127.0.0.1", "0.0.0.0", true), ("::1", "::", true), ("0.0.0.0", "127.0.1.1", true), ("::", "127.0.0.1", true),
+      ("::", "::1", true), ("127.0.0.1", "127.0.0.2", false), ("127.0.0.2", "0.0.0.0", false),
+      ("127.0.0.1", "::", false), ("0.0.0.0", "::1", false), ("0.0.0.0", "192.0.2.7", false),
+    ])
+  func ownAddresses(bound: String, seed: String, isOwn: Bool) async throws {
+    let seed = Seed(try #require(IPAddress(seed)), port: 8946)
+    let stub = stub(at: try #require(IPAddress(bound)), accepting: [seed.endpoint])
+    let outcome = await stub.join([seed]).first { _ in true }
+    #expect(outcome?.result == (isOwn ? .thisNode : .joined(name: "stub-\(seed.endpoint)")))
+  }
+
+  @Test("While it runs, the stub closes each connection without a byte, and afterwards refuses them")
+  func listens() async throws {
+    let port = try FreePort.find()
+    let stub = StubMembership(name: "local", address: ownAddress, port: port, logger: logs.logger)
+    let run = Task { try await stub.run() }
+    defer { run.cancel() }
+    try await logs.waitForEntry(containing: "started")
+    #expect(try await exchange([], withPort: port).isEmpty)
+    #expect(await stub.members().count == 1)
+    run.cancel()
+    try await run.value
+    #expect(await !SeedDialer().isUp(Seed(ownAddress, port: port)))
+    #expect(logs.texts(.warning).isEmpty)
+  }
+
+  @Test("If its port is taken, the stub warns, and still joins seeds")
+  func takenPort() async throws {
+    let (taken, seed) = (try LoopbackListener(), try LoopbackListener())
+    let stub = StubMembership(name: "local", address: .loopbackV4, port: taken.port, logger: logs.logger)
+    let run = Task { try await stub.run() }
+    defer { run.cancel() }
+    try await logs.waitForEntry(containing: "started")
+    let warning = "cannot bind the stub's port 127.0.0.1:\(taken.port): another program listens there already; "
+    #expect(logs.texts(.warning).map { $0.hasPrefix(warning) } == [true])
+    let results = await outcomes(stub, taken.port, seed.port)
+    #expect(results == [taken.port: .thisNode, seed.port: .joined(name: "stub-127.0.0.1:\(seed.port)")])
+    run.cancel()
+    try await run.value
+  }
+
   @Test("By default, seeds are dialed over TCP")
   func realDial() async throws {
     let stub = StubMembership(name: "local", address: .loopbackV4, port: 1, logger: logs.logger)
-    let port = try FreePort.find()
-    #expect(await outcomes(stub, port) == [port: .refused])
+    let seed = Seed(ownAddress, port: try FreePort.find())
+    #expect(await stub.join([seed]).first { _ in true }?.result == .refused)
   }
 }

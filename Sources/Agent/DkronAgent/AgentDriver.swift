@@ -48,7 +48,9 @@ extension ClusterNode {
   var addressMonitor: AddressMonitor? { agentDriver?.addressMonitor }
 }
 
-extension StubMembership: AgentDriver {}
+extension StubMembership: AgentDriver {
+  nonisolated var keysRemedy: String { "use --membership gossip" }
+}
 
 extension SerfMembership: AgentDriver {}
 

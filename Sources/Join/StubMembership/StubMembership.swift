@@ -1,13 +1,15 @@
 package import JoinMembership
 package import JoinPrimitives
 package import Logging
+internal import NIOCore
 package import NodeAddress
 package import SeedDialing
 
 /// A membership layer without a network protocol. It keeps its members in memory, and a seed counts as a member if its
 /// TCP port accepts connections. Every member has the tag `driver=stub`, and every log line says `stub`.
 ///
-/// It notices a failed member only when it dials that member again.
+/// It accepts connections itself, so that stubs can join each other. It notices a failed member only when it dials that
+/// member again, and keeps the addresses of its start.
 package actor StubMembership: MembershipDriver {
   private static let mark = ["driver": "stub"]
 
@@ -15,12 +17,13 @@ package actor StubMembership: MembershipDriver {
   package nonisolated let addressMonitor: AddressMonitor?
   private nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
   private let dialer: SeedDialer
+  private let listener: StubListener
   private let logger: Logger
   private var local: Member
   private var others: [String: Member] = [:]
   private var hasLeft = false
 
-  /// Creates a driver for a node with this name and address.
+  /// Creates a driver for a node with this name and address. It listens there, or at the monitor's bound address.
   package init(
     name: String, address: IPAddress, port: UInt16, tags: [String: String] = [:], dialer: SeedDialer = SeedDialer(),
     addressMonitor: AddressMonitor? = nil, logger: Logger
@@ -28,16 +31,20 @@ package actor StubMembership: MembershipDriver {
     local = Member(name: name, address: address, port: port, tags: tags.merging(Self.mark) { $1 })
     self.dialer = dialer
     self.addressMonitor = addressMonitor
+    let chosen: NodeAddresses? = addressMonitor?.addresses
+    listener = StubListener(address: chosen?.boundAddress ?? address, port: chosen?.boundPort ?? port)
     self.logger = logger
     (events, eventInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(256))
   }
 
   package func run() async throws {
+    let socket: (any Channel)? = await listener.open(logger: logger)
     logger.info("stub started", metadata: ["name": "\(local.name)", "address": "\(local.endpoint)"])
     eventInput.yield(.available)
     // Wait until the task is cancelled.
     let cancellation = AsyncStream<Never> { _ in }
     for await _ in cancellation {}
+    try? await socket?.close()
     logger.info("stub stopped")
   }
 
@@ -54,8 +61,9 @@ package actor StubMembership: MembershipDriver {
       await withDiscardingTaskGroup { group in
         for await seeds in seeds {
           group.addTask {
-            for seed in seeds where seed.endpoint == endpoint { report(SeedOutcome(seed: seed, result: .thisNode)) }
-            for await outcome in self.dialer.probe(seeds.filter { $0.endpoint != endpoint }) {
+            let own: Set<HostPort> = Set(await self.listener.ownSeeds(among: seeds).map(\.endpoint) + [endpoint])
+            for seed in seeds where own.contains(seed.endpoint) { report(SeedOutcome(seed: seed, result: .thisNode)) }
+            for await outcome in self.dialer.probe(seeds.filter { !own.contains($0.endpoint) }) {
               report(await self.record(outcome))
             }
           }
