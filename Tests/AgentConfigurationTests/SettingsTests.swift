@@ -132,7 +132,7 @@ struct SettingsTests {
     machine.environment = ["HOME": "/h"]
     #expect(try machine.loadDataDirectory() == "/h/agent")
     #expect(throws: ConfigurationError.self) { try TestMachine.file("data-dri: /srv\n").loadDataDirectory() }
-    #expect(try TestMachine().loadDataDirectory() == "dkron.data")
+    #expect(try TestMachine().loadDataDirectory() == nil)
   }
 
   @Test(
@@ -150,7 +150,7 @@ struct SettingsTests {
   func stateDirectory() throws {
     let machine = TestMachine(environment: ["STATE_DIRECTORY": "/var/lib/x:/var/lib/y"])
     #expect(try machine.load()[Settings.dataDirectory] == "/var/lib/x")
-    #expect(try machine.loadDataDirectory() == "dkron.data")
+    #expect(try machine.loadDataDirectory() == nil)
   }
 
   @Test("The tags can have up to 512 bytes", arguments: [(505, true), (506, false)])

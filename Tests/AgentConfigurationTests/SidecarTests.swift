@@ -25,7 +25,7 @@ struct SidecarTests {
   func dkronFile(isShared: Bool) throws {
     var shared = TestMachine.file(Self.dkron)
     shared.environment = ["DKRON_MEMBERSHIP": "sidecar"]
-    #expect(try shared.loadDataDirectory() == "dkron.data")
+    #expect(try shared.loadDataDirectory() == nil)
     let configuration = try (isShared ? shared : machine("encrypt:")).load()
     #expect(configuration[Settings.encrypt]?.reveal() == Self.key)
     #expect(configuration[Settings.sidecarAddress] == "{{ GetPrivateIP }}:9000")
@@ -47,7 +47,7 @@ struct SidecarTests {
     let configuration = try machine.load()
     #expect(configuration[Settings.encrypt]?.reveal() == Self.key && configuration[Settings.sidecarAddress] == ":9000")
     #expect(configuration[Settings.httpAddress] == ":8947" && configuration[Settings.dataDirectory] == "dkron.data")
-    #expect(try machine.loadDataDirectory() == "dkron.data")
+    #expect(try machine.loadDataDirectory() == nil)
     #expect(configuration.entries.count == 1)
   }
 
@@ -55,7 +55,7 @@ struct SidecarTests {
   func deniedFile(folder: String) throws {
     var machine = machine("data-dir: \(folder)")
     machine.denied = ["theirs.yml"]
-    #expect(try machine.loadDataDirectory() == (folder.isEmpty ? "dkron.data" : folder))
+    #expect(try machine.loadDataDirectory() == (folder.isEmpty ? nil : folder))
   }
 
   @Test("The sidecar's own settings come first")

@@ -34,7 +34,7 @@ struct TestMachine: CustomTestStringConvertible {
     try loader.load(flags: flags, configFile: configFile)
   }
 
-  func loadDataDirectory() throws(ConfigurationError) -> String {
+  func loadDataDirectory() throws(ConfigurationError) -> String? {
     try loader.loadDataDirectory(flags: flags, configFile: configFile)
   }
 

@@ -18,7 +18,8 @@ extension ProgramTests {
     @Test("Without /proc, a command has the same output and exit code as with it", arguments: commands)
     func command(_ arguments: [String]) async throws {
       try await Program.with { program in
-        let expected = try await program.run(arguments)
+        // In a namespace of its own, the command finds no agent of another test.
+        let expected = try await program.run(arguments, under: Program.isolated("--mount", script: ""))
         let result = try await program.run(arguments, under: Self.withoutProc)
         #expect(result == expected)
       }

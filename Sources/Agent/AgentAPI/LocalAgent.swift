@@ -146,8 +146,9 @@ package struct LocalAgent: Sendable {
   /// listens there. Returns nil if there is none.
   private func findAbstractSocket() async -> (path: String, owner: uid_t)? {
     await BlockingExecutor.run { [folder] in
-      let socket = AbstractSocket(folder: folder)
-      return socket.owner.map { ("\0\(socket.name)", $0) }
+      let path: String = AbstractSocket(folder: folder).path
+      guard case .process(_, let owner) = SocketListener(at: path) else { return nil }
+      return (path, owner)
     }
   }
 

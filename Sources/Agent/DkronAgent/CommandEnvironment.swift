@@ -1,6 +1,5 @@
 package import AgentAPI
 package import AgentConfiguration
-internal import Glibc
 package import JoinDiscovery
 package import JoinPrimitives
 internal import JoinProviders
@@ -42,19 +41,8 @@ package struct CommandEnvironment: Sendable {
     }
   }
 
-  /// Returns the data directory of the agent on this machine, even if other settings than `data-dir` are invalid.
-  /// Without this setting, the agent was started in the current directory, or else as the systemd service.
-  package func findDataDirectory(flags: [FlagValue], configFile: String?) async throws(CommandFailure) -> String {
-    try await load { loader throws(ConfigurationError) in
-      let directory = try loader.loadDataDirectory(flags: flags, configFile: configFile)
-      guard directory == Settings.dataDirectory.defaultValue,
-        access(LocalAgent.socketPath(in: directory), F_OK) != 0, access(LocalAgent.serviceDirectory, F_OK) == 0
-      else { return directory }
-      return LocalAgent.serviceDirectory
-    }
-  }
-
-  private func load<Value>(
+  /// Runs `body` with a loader, on a thread that may block.
+  func load<Value>(
     skipsReferences: Bool = false, _ body: (ConfigurationLoader) throws(ConfigurationError) -> Value
   ) async throws(CommandFailure) -> Value {
     // A file of an entry that hangs must not shorten the time for the file with the gossip key.

@@ -55,11 +55,11 @@ package struct ConfigurationLoader: Sendable {
     return configuration
   }
 
-  /// Loads only `data-dir`. Errors in other settings do not matter if it is set, so that commands reach an agent that
-  /// still runs with an older configuration.
+  /// Loads only `data-dir`; nil if it is not set. Errors in other settings do not matter if it is set, so that commands
+  /// reach an agent that still runs with an older configuration.
   package func loadDataDirectory(
     flags: [FlagValue] = [], configFile: String? = nil
-  ) throws(ConfigurationError) -> String {
+  ) throws(ConfigurationError) -> String? {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     let setting = Settings.dataDirectory.untyped
@@ -82,7 +82,7 @@ package struct ConfigurationLoader: Sendable {
         remedy: "solve the problem above, or name the folder with --data-dir")
       throw ConfigurationError(context.problems + [advice], logFormat: configuration[Settings.logFormat])
     }
-    return configuration[Settings.dataDirectory]
+    return node == nil ? nil : configuration[Settings.dataDirectory]
   }
 
   /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.

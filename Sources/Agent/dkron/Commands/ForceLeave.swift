@@ -58,9 +58,10 @@ struct ForceLeave: AsyncParsableCommand {
     let arguments = GoFlagSyntax.normalize(
       arguments.dropFirst().map { $0.hasPrefix("~/") ? home + $0.dropFirst() : $0 })
     guard let command = try? Dkron.parseAsRoot(arguments) as? ForceLeave,
-      let agent = try? await command.local.agent(timeout: .seconds(2)),
-      let members = try? await agent.fetch([Member].self, from: "/v1/members").document
+      let location = try? await command.local.location()
     else { return [] }
+    let agent = LocalAgent(dataDirectory: location.dataDirectory, timeout: .seconds(2))
+    let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []
     let names = members.filter { $0.status == .failed || $0.status == .left }.map(\.name)
     // Names come from the network, and bash would run a command in a name.
     return names.filter { name in

@@ -5,12 +5,16 @@ import DkronAgent
 struct Health: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "health",
-    abstract: "Exit with code 0 if the agent on this machine answers, for health checks of containers.")
+    abstract: "Exit with code 0 if the agent on this machine answers, for health checks of containers.",
+    discussion: "Unlike the other commands, it does not search for an agent in other folders.")
 
   @OptionGroup var local: LocalAgentOptions
 
   func run() async throws {
-    let response = try await local.agent().get("/health")
+    // Another agent of this user must not pass the check for one that has ended.
+    let folder: String = try await CommandEnvironment().findDataDirectory(
+      flags: local.flags, configFile: local.config.path)
+    let response = try await LocalAgent(dataDirectory: folder).get("/health")
     guard response.status == 200 else {
       throw CommandFailure(.unavailable, "the agent answered \(response.status) to /health")
     }

@@ -6,15 +6,25 @@ import FoundationEssentials
 
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
 struct LocalAgentOptions: ParsableArguments {
-  @Option(help: "The data-dir of the agent. Default: the one in the configuration.", completion: .directory)
+  @Option(
+    help: "The data-dir of the agent. Default: the one in the configuration, or that of your only agent.",
+    completion: .directory)
   var dataDir: String?
   @OptionGroup var config: ConfigFileOption
 
-  func agent(timeout: Duration = .seconds(10)) async throws -> LocalAgent {
-    let flags = dataDir.map { [FlagValue(Settings.dataDirectory.key, [$0])] } ?? []
-    return LocalAgent(
-      dataDirectory: try await CommandEnvironment().findDataDirectory(flags: flags, configFile: config.path),
-      timeout: timeout)
+  /// The value of `--data-dir` as a setting.
+  var flags: [FlagValue] { dataDir.map { [FlagValue(Settings.dataDirectory.key, [$0])] } ?? [] }
+
+  /// Finds the agent, and prints nothing.
+  func location() async throws(CommandFailure) -> AgentLocation {
+    try await CommandEnvironment().findAgent(flags: flags, configFile: config.path)
+  }
+
+  /// Finds the agent. If that takes a search, names it on standard error.
+  func agent() async throws(CommandFailure) -> LocalAgent {
+    let location: AgentLocation = try await location()
+    if location.wasSearched { StandardError.write("Using the agent with \(location.flag)\n") }
+    return LocalAgent(dataDirectory: location.dataDirectory)
   }
 }
 

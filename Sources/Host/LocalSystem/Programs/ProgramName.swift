@@ -15,6 +15,9 @@ package enum ProgramName {
 
   /// Takes the name from the path of the program. Call it first, because defaults and help texts keep the name.
   package static func set(from path: String) {
-    hasSidecarName.store(path.split(separator: "/").last == sidecar[...], ordering: .relaxed)
+    hasSidecarName.store(isSidecar(path: path), ordering: .relaxed)
   }
+
+  /// Returns whether a program that is started with this path is `dkron-sidecar`.
+  package static func isSidecar(path: String) -> Bool { path.split(separator: "/").last == sidecar[...] }
 }

@@ -1,0 +1,99 @@
+internal import FoundationEssentials
+internal import Glibc
+internal import JoinPrimitives
+internal import LocalSystem
+
+/// Finds the agents of this user among the processes in `/proc`. It stores nothing, and sends no request.
+///
+/// Agents in other network or mount namespaces count as those of another machine. `dkron` and `dkron-sidecar` each find
+/// only their own.
+package enum AgentSearch {
+  /// An agent that listens for commands.
+  package struct Match: Sendable {
+    package let processID: Int32
+    /// The absolute path of its data folder.
+    package let dataDirectory: String
+  }
+
+  /// The time that a search may take. A folder on a mount that hangs would hold it up for ever.
+  private static let timeLimit: Duration = .seconds(5)
+  private static let fileLimit: Int = 16 << 20
+
+  /// Returns the agents in the order of their folders; none without `/proc`, or if the time is over.
+  ///
+  /// - Parameter defaultFolder: the relative path at which an agent is expected if it could not lock its folder.
+  package static func run(defaultFolder: String) async -> [Match] {
+    let matches: [Match]? = try? await withTimeLimit(timeLimit, clock: ContinuousClock()) {
+      try await DetachedThread.result {
+        names(in: "/proc").compactMap { Int32($0) }.filter(isOwnAgent).compactMap { match($0, defaultFolder) }
+      } ?? []
+    }
+    return (matches ?? []).sorted { $0.dataDirectory < $1.dataDirectory }
+  }
+
+  /// Returns whether a program of any user listens for the commands of a data folder, even if it hangs.
+  package static func hasAgent(in folder: String) async -> Bool {
+    await BlockingExecutor.run {
+      listeners(for: folder).contains { listener in
+        listener == .denied ? isBound(LocalAgent.socketPath(in: folder)) : listener != .nobody
+      }
+    }
+  }
+
+  private static func listeners(for folder: String) -> [SocketListener] {
+    [LocalAgent.socketPath(in: folder), AbstractSocket(folder: folder).path].map(SocketListener.init)
+  }
+
+  /// Returns whether a socket of this network namespace has this path. Every user can read that.
+  private static func isBound(_ path: String) -> Bool { text(of: "/proc/net/unix").contains(" \(path)\n") }
+
+  /// Returns whether a process is this program as an agent, with the user and the namespaces of this process.
+  private static func isOwnAgent(_ id: Int32) -> Bool {
+    var status = stat()
+    guard stat("/proc/\(id)", &status) == 0, status.st_uid == geteuid() else { return false }
+    guard ["net", "mnt"].allSatisfy({ target(of: "/proc/\(id)/ns/\($0)") == target(of: "/proc/self/ns/\($0)") }) else {
+      return false
+    }
+    let arguments: [Substring] = text(of: "/proc/\(id)/cmdline").split(separator: "\0")
+    return arguments.contains("agent") && ProgramName.isSidecar(path: String(arguments[0])) == ProgramName.isSidecar
+  }
+
+  /// Returns the folder of an agent if that very process listens there, as this user.
+  private static func match(_ id: Int32, _ defaultFolder: String) -> Match? {
+    let link: String = "/proc/\(id)/cwd"
+    guard let workingFolder = target(of: link) else { return nil }
+    let parent: String = workingFolder == "/" ? "/" : "\(workingFolder)/"
+    let locked: String? = lockedFolder(of: id)
+    var folder: String = locked ?? parent + defaultFolder
+    // The agent's own path is relative, so it may be short enough for a socket where the absolute one is not.
+    if LocalAgent.socketPath(in: folder).utf8.count > AgentSocket.pathLimit, folder.hasPrefix(parent) {
+      folder = "\(link)/\(folder.dropFirst(parent.count))"
+    }
+    let listeners: [SocketListener] = listeners(for: folder)
+    // A socket with a full queue names no process. Its agent must count, or another one would seem to be the only one.
+    let isHanging: Bool = locked != nil && listeners.first == .busy
+    guard isHanging || listeners.contains(.process(id, owner: geteuid())) else { return nil }
+    return Match(processID: id, dataDirectory: folder)
+  }
+
+  /// Returns the folder whose lock file a process has open.
+  private static func lockedFolder(of id: Int32) -> String? {
+    let suffix: String = "/\(DataFolderLock.fileName)"
+    let files = names(in: "/proc/\(id)/fd").lazy.compactMap { target(of: "/proc/\(id)/fd/\($0)") }
+    return files.first { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
+  }
+
+  // A process can end at any moment, so these functions ignore errors.
+
+  private static func names(in folder: String) -> [String] {
+    (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+  }
+
+  private static func target(of link: String) -> String? {
+    try? FileManager.default.destinationOfSymbolicLink(atPath: link)
+  }
+
+  private static func text(of path: String) -> String {
+    String(decoding: (try? LocalFileSystem().read(path, limit: fileLimit)) ?? [], as: UTF8.self)
+  }
+}
