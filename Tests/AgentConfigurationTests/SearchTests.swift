@@ -35,6 +35,32 @@ struct SearchTests {
     #expect(try TestMachine.file(text).load().warnings == ["dkron.yml contains no settings"])
   }
 
+  @Test(
+    "Without entries, a warning names a file in the working directory that was not read",
+    arguments: ["dkron.json", "dkron.yaml", "dkron.yml"])
+  func unread(_ name: String) throws {
+    let machine = TestMachine(files: [name: #"{"retry-join": ["10.0.0.5"]}"#])
+    #expect(
+      try machine.load().warnings == [
+        "there are no entries, and \(name) in this folder was not read; use --config \(name)"
+      ])
+  }
+
+  static let machinesWithoutUnreadFile = [
+    TestMachine(files: ["dkron.json": "{}"], environment: ["DKRON_RETRY_JOIN": "10.0.0.5"]),
+    TestMachine(files: ["dkron.json": "{}", "my.yml": "retry-max: 1"], configFile: "my.yml"),
+    TestMachine(files: ["dkron.yml": "retry-max: 1", "/etc/dkron/dkron.yml": "retry-max: 1"]),
+    TestMachine(
+      files: ["dkron.yml": "server: true"],
+      environment: ["DKRON_MEMBERSHIP": "sidecar", "DKRON_SIDECAR_DKRON_CONFIG": "dkron.yml"]),
+  ]
+
+  @Test(
+    "There is no such warning with entries or --config, or if the file was read", arguments: machinesWithoutUnreadFile)
+  func noUnreadFile(_ machine: TestMachine) throws {
+    #expect(try machine.load().warnings == [])
+  }
+
   @Test("With --config, no other file is used")
   func named() throws {
     let machine = TestMachine(

@@ -66,6 +66,11 @@ struct ConfigFile {
     return nil
   }
 
+  /// Returns the files with the name of the program in the working directory, where `search` does not look.
+  static func inWorkingDirectory(_ files: any FileSystem) -> [ConfigFile] {
+    extensions.compactMap { try? open("\(ProgramName.current).\($0)", files: files) }
+  }
+
   private static func unsupported(_ path: String, at origin: SettingOrigin?) -> ConfigurationProblem {
     ConfigurationProblem(
       at: origin, "cannot read \(UntrustedText.excerpt(path)): only JSON and YAML are supported",

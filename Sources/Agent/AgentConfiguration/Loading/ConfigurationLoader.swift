@@ -50,6 +50,9 @@ package struct ConfigurationLoader: Sendable {
     configuration.isForDkronServer =
       !configuration.isSidecar && (try? given[SchedulerSettings.server]?.boolean()) ?? false
     configuration.warnings = context.warnings + warnings(about: configuration, given: given)
+    if configFile == nil, let warning = warningAboutUnreadFile(for: configuration, loadedFrom: file) {
+      configuration.warnings.append(warning)
+    }
     let exposed = context.exposedFlags + context.exposedOptions
     if !exposed.isEmpty { configuration.warnings.append(AgentConfiguration.warning(aboutExposedSecrets: exposed)) }
     return configuration
@@ -110,6 +113,15 @@ package struct ConfigurationLoader: Sendable {
       context.problems.append(error)
     }
     return nil
+  }
+
+  /// Returns a warning if there are no entries, and the working directory has a file that may be meant to give them.
+  private func warningAboutUnreadFile(for configuration: AgentConfiguration, loadedFrom file: ConfigFile?) -> String? {
+    guard configuration.entries.isEmpty else { return nil }
+    let unread: ConfigFile? = ConfigFile.inWorkingDirectory(context.files).first {
+      file?.isSame(as: $0) != true && $0.path != configuration[Settings.sidecarDkronConfig]
+    }
+    return unread.map { "there are no entries, and \($0.path) in this folder was not read; use --config \($0.path)" }
   }
 
   /// Returns warnings about settings that have no effect in this program, or because of other settings.
