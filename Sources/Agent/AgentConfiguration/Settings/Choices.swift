@@ -8,7 +8,7 @@ package enum MembershipChoice: String, Sendable, CaseIterable {
   case serf
   /// Another program that is built on memberlist, which this agent joins to its cluster.
   case sidecar
-  /// None. Members are only kept in memory, for tests.
+  /// None. Each open TCP port counts as a member, for trying the loop that joins.
   case stub
 
   /// The choice without the setting. It depends on the name of the program.

@@ -44,7 +44,8 @@ package enum Settings {
   /// The entries that the agent looks up to find other members.
   package static let retryJoin = Setting.entries(
     "retry-join",
-    "Where to find other members: an address, a DNS name, or a cloud query such as 'provider=aws tag_key=dkron'."
+    "Where to find other members: an address, a DNS name, or a cloud query such as "
+      + "'provider=aws tag_key=dkron tag_value=server'."
   ).reloadable
 
   /// The entries that the agent looks up only once.
@@ -149,7 +150,8 @@ package enum Settings {
   package static let membership = Setting.choice(
     "membership",
     "Who takes part in gossip: this node (gossip), a Serf agent (serf), a running Dkron, Consul, Nomad or Alertmanager "
-      + "(sidecar), or nobody (stub, for tests).", default: MembershipChoice.default)
+      + "(sidecar), or nobody (stub). The stub is for trying the loop that joins: it accepts connections at "
+      + "--bind-addr, reads nothing, and counts each open TCP port as a member.", default: MembershipChoice.default)
 
   /// The gossip address of a sidecar's program, in the same form as `bindAddress`.
   package static let sidecarAddress: Setting<String?> = Setting.address(
