@@ -7,6 +7,14 @@ import LocalSystem
 /// Finds unknown subcommands and misspelled flags of settings. ArgumentParser's errors are less helpful: they do
 /// not suggest a subcommand, and name only the first flag.
 enum ArgumentSpelling {
+  /// Commands that people know from other programs, and ours for the same purpose.
+  private static let otherCommands: [String: String] = ["status": "join-status"]
+  /// Flags of Serf and Consul, and what to use instead.
+  private static let otherFlags: [String: String] = [
+    "config-file": "did you mean --config?",
+    "config-dir": "this program reads one file, not a folder; name it with --config",
+  ]
+
   /// Returns the error for these arguments; nil if there is none.
   static func failure(in arguments: [String]) -> CommandFailure? {
     var words = arguments.prefix { !$0.hasPrefix("-") }
@@ -15,15 +23,22 @@ enum ArgumentSpelling {
     while !command.configuration.subcommands.isEmpty, let word = words.popFirst(), word != "help" {
       let subcommands = command.configuration.subcommands
       guard let subcommand = subcommands.first(where: { $0._commandName == word }) else {
-        let remedy =
-          nearestSpelling(of: word, among: subcommands.map { $0._commandName }).map { "did you mean '\($0)'?" }
-          ?? "'\(path) --help' lists all"
+        let names: [String] = subcommands.map { $0._commandName }
+        let meant: String? = names.first { $0 == otherCommands[word] } ?? nearestSpelling(of: word, among: names)
+        let remedy: String = meant.map { "did you mean '\($0)'?" } ?? "'\(path) --help' lists all"
         return CommandFailure(.usage, "unknown subcommand '\(UntrustedText.excerpt(word, limit: 60))'; \(remedy)")
       }
       (command, path) = (subcommand, "\(path) \(word)")
     }
-    guard GoFlagSyntax.acceptsSettings(arguments) else { return nil }
-    let problems = GoFlagSyntax.misspellings(in: arguments)
+    var problems: [String] = arguments.prefix { $0 != "--" }.compactMap(pointer)
+    if GoFlagSyntax.acceptsSettings(arguments) { problems += GoFlagSyntax.misspellings(in: arguments) }
     return problems.isEmpty ? nil : CommandFailure(.usage, problems: problems)
+  }
+
+  /// Returns the error for a flag of another program; nil for any other argument.
+  private static func pointer(for argument: String) -> String? {
+    guard argument.hasPrefix("--") else { return nil }
+    let name = String(argument.dropFirst(2).prefix { $0 != "=" && !$0.isWhitespace })
+    return otherFlags[name].map { "unknown flag --\(name); \($0)" }
   }
 }

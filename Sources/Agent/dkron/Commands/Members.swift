@@ -2,26 +2,34 @@ import AgentAPI
 import ArgumentParser
 import DkronAgent
 import JoinMembership
+import LocalSystem
 
 struct Members: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(commandName: "members", abstract: "List the members of the cluster.")
+  static let configuration = CommandConfiguration(
+    commandName: "members", abstract: "List the members of the cluster.",
+    discussion: """
+      A pattern is a regular expression that must match the whole text. A tag that a member does not have counts as \
+      empty. For example: dkron members --status 'failed|left' --tag role=web
+      """.replacing("dkron ", with: "\(ProgramName.current) "))
 
   @OptionGroup var local: LocalAgentOptions
+  @OptionGroup var selection: MemberFilterOptions
   @Flag(help: "Print one JSON array.") var json = false
   @Flag(help: "Then print each change until the agent stops. With --json, print all members again.") var watch = false
 
   func run() async throws {
+    let filter = try MemberFilter(selection)
     let agent = try await local.agent()
-    var response = try await agent.fetch([Member].self, from: "/v1/members")
-    let table = TextTable([["NAME", "ADDRESS", "STATUS", "TAGS"]] + response.document.map(Self.row))
-    StandardOutput.write(json ? response.json + "\n" : table.text)
+    var listing = MemberListing(try await agent.fetch([Member].self, from: "/v1/members"), filter: filter)
+    let table: TextTable = listing.table
+    StandardOutput.write(json ? listing.json + "\n" : table.text)
     if watch { StandardOutput.exitWithReader() }
     var lastError: String?
     while watch {
       try await ContinuousClock().sleep(for: .seconds(1))
-      let former = Set(response.document)
+      let former: MemberListing = listing
       do {
-        response = try await agent.fetch([Member].self, from: "/v1/members")
+        listing = MemberListing(try await agent.fetch([Member].self, from: "/v1/members"), filter: filter)
         lastError = nil
       } catch {
         // The agent runs, but cannot read the members from another program at the moment.
@@ -35,20 +43,12 @@ struct Members: AsyncParsableCommand {
         StandardError.write("The agent has stopped.\n")
         return
       }
-      let changed = response.document.filter { !former.contains($0) }
-      let names = Set(response.document.map(\.name))
-      let removed = former.filter { !names.contains($0.name) }.sorted { $0.name < $1.name }
+      let rows: [[String]] = listing.rows(changedSince: former)
       if json {
-        if !changed.isEmpty || !removed.isEmpty { StandardOutput.write(response.json + "\n") }
+        if !rows.isEmpty { StandardOutput.write(listing.json + "\n") }
       } else {
-        let rows = changed.map(Self.row) + removed.map { [$0.name, "\($0.endpoint)", "removed", ""] }
         for row in rows { StandardOutput.write(table.line(row)) }
       }
     }
-  }
-
-  private static func row(_ member: Member) -> [String] {
-    let tags = member.tags.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-    return [member.name, "\(member.endpoint)", member.status.rawValue, tags.joined(separator: ",")]
   }
 }

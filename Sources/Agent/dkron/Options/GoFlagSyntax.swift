@@ -9,7 +9,7 @@ enum GoFlagSyntax {
   static let unusedFlag = "unused-flag"
 
   /// Options of the subcommands that need a value, except those with the name of a setting.
-  private static let commandOptions: Set<String> = ["config", "timeout", "bytes", "format"]
+  private static let commandOptions: Set<String> = ["config", "timeout", "bytes", "format", "status", "name"]
   /// Options of the subcommands that have no value.
   private static let commandSwitches: Set<String> = [
     "json", "probe", "debug", "print-config", "strict", "skip-references", "prune", "check", "force", "watch", "help",
