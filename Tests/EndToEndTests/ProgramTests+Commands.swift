@@ -7,7 +7,7 @@ extension ProgramTests {
   struct Commands {
     static let names = [
       "agent", "discover", "template", "validate", "providers", "members", "join-status", "health", "join", "keygen",
-      "completion", "force-leave", "version",
+      "completion", "force-leave", "reload", "version",
     ]
 
     @Test("Each command has a help page", arguments: names)
@@ -26,6 +26,14 @@ extension ProgramTests {
       (["memebrs"], 64, "unknown subcommand 'memebrs'; did you mean 'members'?"),
       (["help", "memebrs"], 64, "unknown subcommand 'memebrs'; did you mean 'members'?"),
       (["help", "xyzzy"], 64, "unknown subcommand 'xyzzy'; 'dkron --help' lists all"),
+      (["status"], 64, "unknown subcommand 'status'; did you mean 'join-status'?"),
+      (["agent", "--config-file", "a.json"], 64, "unknown flag --config-file; did you mean --config?"),
+      (["validate", "-config-file=a.json"], 64, "unknown flag --config-file; did you mean --config?"),
+      (
+        ["agent", "-config-dir", "conf.d"], 64, "--config-dir; this program reads one file, not a folder; name it with"
+      ),
+      (["--config-dir=conf.d", "agent"], 64, "--config-dir; this program reads one file, not a folder; name it with"),
+      (["members", "-status", "dead"], 78, "--status: 'dead' matches no status"),
       (["members", "--jsn"], 64, "Unknown option '--jsn'. Did you mean '--json'?"),
       (["agent", "10.0.0.5"], 64, "unexpected argument '10.0.0.5'; use --retry-join 10.0.0.5"),
       (
@@ -104,6 +112,9 @@ extension ProgramTests {
 
           let json = try await program.run("members", "--json", variables: ["DKRON_DATA_DIR": "data"])
           #expect(json.output.hasPrefix("[{") && json.output.contains("\"statusText\":\"alive\""))
+
+          let selected = try await program.ask("members", "-tag", "dc=x", "-status=alive")
+          #expect(selected.output.split(separator: "\n").map { $0.prefix(3) } == ["NAM", "me "])
 
           let status = try await program.ask("join-status")
           #expect(status.status == .code(0))

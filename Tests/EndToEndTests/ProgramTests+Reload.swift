@@ -46,6 +46,70 @@ extension ProgramTests {
       }
     }
 
+    @Test("dkron reload says whether the file is accepted, and what has changed", .needs("curl"))
+    func command() async throws {
+      try await Program.with { program in
+        let path = try program.write("leave-timeout: 5s\n", to: "dkron.yml")
+        try await program.withAgent(["--config", path, "--tag", "a=c"]) { agent in
+          let line = try await agent.waitForLine(containing: "HTTP server started")
+          try await eventually("the socket") { try await program.ask("health").status == .code(0) }
+          #expect(
+            try await program.ask("reload").output == "The agent has accepted \(path).\nNo setting has changed.\n")
+
+          try program.write("log-level: debug\nleave-timeut: 6s\n", to: "dkron.yml")
+          let refused = try await program.ask("reload")
+          #expect(refused.status == .code(78) && refused.output.isEmpty)
+          #expect(refused.errors.contains("\(path):2:1: unknown key 'leave-timeut'; did you mean 'leave-timeout'?"))
+          #expect(refused.errors.hasSuffix("has refused the configuration, and keeps its current settings\n"))
+          let json = try await program.ask("reload", "--json")
+          #expect(json.status == .code(78) && json.output.hasPrefix(#"{"accepted":false,"changed":[],"errors":[""#))
+          let unsent = try await program.run("reload", "--config", path)
+          #expect(unsent.status == .code(78) && unsent.errors.hasSuffix("nothing was reloaded\n"))
+
+          let key = Data(repeating: 7, count: 32).base64EncodedString()
+          try program.write("log-level: debug\nencrypt: \(key)\nleave-timeout: 5s\ntags: {a: b}\n", to: "dkron.yml")
+          let address = try #require(line.firstMatch(of: /127\.0\.0\.1:\d+/)).0
+          let overHTTP = try await runTool("curl", ["-s", "-XPOST", "-w", "%{http_code}", "\(address)/v1/reload"])
+          #expect(overHTTP.hasSuffix("404"))
+          let accepted = try await program.ask("reload")
+          #expect(accepted.status == .code(0))
+          #expect(accepted.errors.hasPrefix("warning: ignored with membership stub: encrypt"))
+          #expect(
+            accepted.output == """
+              The agent has accepted \(path).
+              changed: log-level (info → debug)
+              needs a restart: encrypt (not set → <secret>)
+              overridden: tags (by --tag)
+
+              """)
+          try await agent.stop()
+        }
+      }
+    }
+
+    @Test("dkron reload waits for the reload of an earlier SIGHUP, so that the later file stays in use")
+    func commandAfterSignal() async throws {
+      try await Program.with { program in
+        let path = try program.write("tags: {file: first}\n", to: "dkron.yml")
+        try await program.withAgent(["--config", path]) { agent in
+          try await eventually("the socket") { try await program.ask("health").status == .code(0) }
+          // The agent reads the key after the file, and waits at this pipe for as long as it is open.
+          let pipe = "\(program.folder)/pipe"
+          try await runTool("mkfifo", [pipe])
+          try program.write("tags: {file: second}\nencrypt: '@file:\(pipe)'\n", to: "dkron.yml")
+          agent.send(SIGHUP)
+          try await withProcess("sh", ["-c", "exec 3>\(pipe); echo open; exec sleep 600"]) { writer in
+            try await writer.waitForLine(containing: "open")
+            try program.write("tags: {file: third}\n", to: "dkron.yml")
+            #expect(try await program.ask("reload").output.contains("changed: tags"))
+          }
+          try await agent.stop()
+          let results = agent.errors.matches(of: /cannot reload|configuration reloaded/).map(\.0)
+          #expect(results == ["cannot reload", "configuration reloaded"])
+        }
+      }
+    }
+
     @Test("Without --config, a reload also fails if the configuration file is missing")
     func missingFile() async throws {
       try await Program.with { program in

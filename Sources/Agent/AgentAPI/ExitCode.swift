@@ -22,7 +22,7 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
     case .usage: ["unknown flag or subcommand"]
     case .unavailable:
       [
-        "no agent answers",
+        "no agent answers, or you run several and name none",
         "`agent`: the configured `http-addr` cannot be used",
         "`discover`: a lookup failed and nothing was found; with `--format file_sd`, any lookup failed",
         "`discover --probe`: no address answers",
@@ -38,7 +38,7 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
         "too few [descriptors or threads](limits.md#descriptors-and-threads) to start",
         "`agent`: a sidecar [has lost its network](sidecar.md#if-the-network-is-lost)",
       ]
-    case .configuration: ["an invalid option, key or entry"]
+    case .configuration: ["an invalid option, key or entry", "`reload`: the agent has refused the configuration"]
     }
   }
 }

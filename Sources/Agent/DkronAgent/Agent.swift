@@ -31,8 +31,10 @@ package enum Agent {
     let node = NodeService(configuration, environment: environment, feed: feed, watchdog: watchdog, logger: logger)
     let stopTime = configuration[Settings.leaveTimeout] + ExitWatchdog.stopTime
     let systemd = SystemdNotifier(environment.variables)
+    let reload = ReloadService(
+      signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
     let status = StatusListeners(
-      configuration: configuration, source: node, logger: logger, recordStart: node.recordStart)
+      configuration: configuration, source: node, reload: reload.reload, logger: logger, recordStart: node.recordStart)
     let serveHTTP = { @Sendable () async throws in
       do {
         try await status.serveHTTP()
@@ -41,8 +43,6 @@ package enum Agent {
         throw failure
       }
     }
-    let reload = ReloadService(
-      signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
     let expectExit: @Sendable () -> Void = { watchdog.expectExit(within: stopTime) }
     // The services stop one after the other, from last to first. Without a name, each would be described by reflection,
     // which takes milliseconds.

@@ -117,8 +117,9 @@ final class NodeService: Service {
     }
   }
 
-  /// Applies the settings that need no restart. Returns all settings that have changed.
-  func reload(_ new: AgentConfiguration) async -> [SettingChange] {
+  /// Applies the settings that need no restart. Returns all settings that have changed, and the warnings that it has
+  /// logged.
+  func reload(_ new: AgentConfiguration) async -> (changes: [SettingChange], warnings: [String]) {
     // After a key change, the node already uses the new value of `encrypt`.
     let inEffect: Set<String> = await adoptKey(of: new) ? [Settings.encrypt.key] : []
     let (changes, node) = state.withLock { state in
@@ -128,20 +129,24 @@ final class NodeService: Service {
       return (state.configuration.changes(to: new, inEffect: inEffect), state.node)
     }
     await deadServerLookup.reload()
-    if let node { await applyConfiguration(to: node) }
-    return changes
+    guard let node else { return (changes, []) }
+    return (changes, await applyConfiguration(to: node))
   }
 
-  /// Applies the current configuration to the node, which stays in the cluster.
-  private func applyConfiguration(to node: ClusterNode) async {
+  /// Applies the current configuration to the node, which stays in the cluster. Logs and returns warnings.
+  @discardableResult
+  private func applyConfiguration(to node: ClusterNode) async -> [String] {
     let configuration = configuration
+    var warnings: [String] = []
     do {
       try await node.driver.setTags(configuration.tags)
     } catch {
-      logger.warning("cannot change the tags: \(error)")
+      warnings.append("cannot change the tags: \(error)")
     }
+    for warning in warnings { logger.warning("\(warning)") }
     node.addressMonitor?.replaceSeeds(with: KnownSeeds(configuration.entries.map(\.entry)))
     node.reload(configuration.entries.map(\.entry), configuration: ClusterNode.Configuration(configuration))
+    return warnings
   }
 
   /// Waits for an address and creates the node. Throws `CancellationError` on graceful shutdown.

@@ -1,8 +1,10 @@
 internal import AgentAPI
 internal import AgentConfiguration
+internal import LocalSystem
 internal import Logging
 internal import NodeAddress
 internal import ServiceLifecycle
+internal import StatusServer
 internal import Synchronization
 internal import UnixSignals
 
@@ -16,7 +18,8 @@ package struct ReloadSignals: Sendable {
   }
 }
 
-/// Reloads the configuration at each SIGHUP. If the new one is invalid, empty or missing, nothing changes.
+/// Reloads the configuration at each SIGHUP and each `dkron reload`. If the new one is invalid, empty or missing,
+/// nothing changes.
 struct ReloadService: Service {
   let signals: ReloadSignals
   let node: NodeService
@@ -24,16 +27,30 @@ struct ReloadService: Service {
   let threshold: LogThreshold
   let load: @Sendable () async throws(CommandFailure) -> AgentConfiguration
   let logger: Logger
+  /// Reloads must not overlap, or the one that has read the older file could end last.
+  private let turns: Turns = .init()
 
   func run() async throws {
     for await _ in signals.sequence.cancelOnGracefulShutdown() {
-      await cancelWhenGracefulShutdown {
-        if let systemd { await systemd.whileReloading(reload) } else { await reload() }
-      }
+      await cancelWhenGracefulShutdown { _ = try? await reload() }
     }
   }
 
-  private func reload() async {
+  /// Waits for earlier reloads, reloads, and logs the result. Throws `RequestRejection` if the agent is stopping.
+  @Sendable func reload() async throws -> ReloadResponse {
+    let turn: Turns.Turn? = await turns.take()
+    defer { withExtendedLifetime(turn) {} }
+    guard turn != nil, !node.state.withLock(\.isStopping) else {
+      throw RequestRejection.busy("cannot reload: the agent is stopping; it reads its configuration at the next start")
+    }
+    let response: ReloadResponse =
+      if let systemd { await systemd.whileReloading(loadAndApply) } else { await loadAndApply() }
+    try Task.checkCancellation()
+    log(response)
+    return response
+  }
+
+  private func loadAndApply() async -> ReloadResponse {
     do throws(CommandFailure) {
       let new = try await load()
       // A file can be empty or missing for a moment while it is replaced. This must not remove the entries.
@@ -44,30 +61,42 @@ struct ReloadService: Service {
         throw CommandFailure(.configuration, "\(file) does not exist")
       }
       try NodeAddresses.checkLoopback(new)
-      for warning in new.warnings { logger.warning("\(warning)") }
-      threshold.set(new[Settings.logLevel])
-      log(await node.reload(new), from: new)
+      return await apply(new)
     } catch {
-      if Task.isCancelled { return }
-      node.state.withLock { $0.hasReloadFailed = true }
-      let remedy = "the current settings stay in use; correct the problem and send SIGHUP again"
-      logger.warning("cannot reload the configuration: \(error.message) | \(remedy)")
+      if !Task.isCancelled { node.state.withLock { $0.hasReloadFailed = true } }
+      var response = ReloadResponse(isAccepted: false, file: node.configuration.file)
+      response.errors = error.problems
+      return response
     }
   }
 
-  private func log(_ changes: [SettingChange], from new: AgentConfiguration) {
-    let applied = changes.filter { !$0.needsRestart }.map(\.description)
-    let pending = changes.filter(\.needsRestart).map(\.description)
-    let file = new.file ?? "none"
-    let changed = applied.isEmpty ? "none" : applied.joined(separator: ", ")
-    logger.info("configuration reloaded", metadata: ["file": "\(file)", "changed": "\(changed)"])
-    if !pending.isEmpty {
-      logger.warning("restart required", metadata: ["settings": "\(pending.joined(separator: ", "))"])
+  private func apply(_ new: AgentConfiguration) async -> ReloadResponse {
+    for warning in new.warnings { logger.warning("\(warning)") }
+    threshold.set(new[Settings.logLevel])
+    let (changes, warnings) = await node.reload(new)
+    var response = ReloadResponse(isAccepted: true, file: new.file)
+    response.warnings = new.warnings + warnings
+    response.changed = changes.filter { !$0.needsRestart }.map(\.description)
+    response.restartRequired = changes.filter(\.needsRestart).map(\.description)
+    response.overridden = new.overriddenKeys.map { "\($0) (by \(new.origin(of: $0)))" }
+    return response
+  }
+
+  private func log(_ response: ReloadResponse) {
+    guard response.isAccepted else {
+      let remedy = "the current settings stay in use; correct the problem and run '\(ProgramName.current) reload'"
+      logger.warning("cannot reload the configuration: \(response.errors.joined(separator: "\n")) | \(remedy)")
+      return
     }
-    if !new.overriddenKeys.isEmpty {
-      let keys = new.overriddenKeys.map { "\($0) (by \(new.origin(of: $0)))" }
-      logger.warning(
-        "settings without effect", metadata: ["file": "\(file)", "overridden": "\(keys.joined(separator: ", "))"])
+    let file = response.file ?? "none"
+    let changed = response.changed.isEmpty ? "none" : response.changed.joined(separator: ", ")
+    logger.info("configuration reloaded", metadata: ["file": "\(file)", "changed": "\(changed)"])
+    if !response.restartRequired.isEmpty {
+      logger.warning("restart required", metadata: ["settings": "\(response.restartRequired.joined(separator: ", "))"])
+    }
+    if !response.overridden.isEmpty {
+      let keys: String = response.overridden.joined(separator: ", ")
+      logger.warning("settings without effect", metadata: ["file": "\(file)", "overridden": "\(keys)"])
     }
   }
 }

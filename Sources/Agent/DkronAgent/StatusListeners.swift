@@ -34,6 +34,7 @@ struct StatusService: Service {
 struct StatusListeners: Sendable {
   let configuration: AgentConfiguration
   let source: any StatusSource
+  let reload: @Sendable () async throws -> ReloadResponse
   let logger: Logger
   /// Receives each server as soon as it listens, or the agent runs without it.
   let recordStart: @Sendable (AgentPart) -> Void
@@ -46,7 +47,7 @@ struct StatusListeners: Sendable {
       try await StatusServer(
         address: resolve(address), source: source, allowedNetworks: configuration[Settings.httpAllow],
         ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], logger: logger,
-        onListening: onListening
+        reload: reload, onListening: onListening
       ).run()
       return nil
     } catch {

@@ -24,6 +24,9 @@ extension StatusServer {
         return Response(status: .noContent)
       }
     }
+    if let reload {
+      router.post("v1/reload") { _, _ in try await Self.translatingErrors { try Self.json(try await reload()) } }
+    }
     router.post("v1/join") { [source] request, _ in
       let join = try await Self.decode(JoinRequest.self, from: request, example: #"{"entries": ["10.0.0.5"]}"#)
       guard (1...JoinRequest.entryLimit).contains(join.entries.count) else {

@@ -1,4 +1,4 @@
-internal import AgentAPI
+package import AgentAPI
 internal import CloudHTTP
 internal import FoundationEssentials
 internal import Hummingbird
@@ -45,6 +45,7 @@ package struct StatusServer: Sendable {
 
   let source: any StatusSource
   let connections: ConnectionTable
+  let reload: (@Sendable () async throws -> ReloadResponse)?
   private let address: Address
   private let allowedNetworks: [Subnet]
   private let ownNames: @Sendable () async -> Set<String>
@@ -58,11 +59,12 @@ package struct StatusServer: Sendable {
   ///   - allowedNetworks: other machines that may see the members.
   ///   - ownNames: returns the names of this machine in lowercase. Local callers may use them instead of an address.
   ///   - logger: receives a warning if connections cannot be accepted.
+  ///   - reload: reloads the configuration for a command. Throws `RequestRejection`.
   ///   - onListening: receives the port that was bound; nil for a socket.
   package init(
     address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [],
     ownNames: @escaping @Sendable () async -> Set<String> = { [] }, servesMetrics: Bool = false,
-    logger: Logger? = nil,
+    logger: Logger? = nil, reload: (@Sendable () async throws -> ReloadResponse)? = nil,
     onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) {
     self.address = address
@@ -73,6 +75,7 @@ package struct StatusServer: Sendable {
     connections = ConnectionTable(limit: share.limit)
     self.servesMetrics = servesMetrics
     self.logger = logger
+    self.reload = reload
     self.onListening = onListening
   }
 

@@ -200,7 +200,7 @@ struct AgeingAgent: Sendable {
     let loads = state.current.loads
     let list = entries.map { "'\($0)'" }.joined(separator: ", ")
     try replace("dkron.yml", with: "rejoin-interval: 1s\ntags: {load: \(loads)}\nretry-join: [\(list)]\n")
-    agent.process.send(SIGHUP)
+    if entries.isEmpty { try await succeed("reload") } else { agent.process.send(SIGHUP) }
     try await withDeadline(for: "a reload") { try await state.waitUntil { $0.loads > loads } }
   }
 

@@ -34,14 +34,15 @@ final class SystemdNotifier: Sendable {
   }
 
   /// Runs `body`, and reports that the agent reloads its configuration meanwhile.
-  func whileReloading(_ body: () async -> Void) async {
+  func whileReloading<Result>(_ body: () async -> Result) async -> Result {
     // systemd would take READY as the end of the start.
     guard isReady.withLock(\.self) else { return await body() }
     var now = timespec()
     clock_gettime(CLOCK_MONOTONIC, &now)
     await send("RELOADING=1\nMONOTONIC_USEC=\(now.tv_sec * 1_000_000 + now.tv_nsec / 1000)")
-    await body()
+    let result: Result = await body()
     await send("READY=1")
+    return result
   }
 
   /// Sends assignments, each on its own line. Errors are ignored, because the agent also runs without systemd.

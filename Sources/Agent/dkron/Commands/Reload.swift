@@ -1,0 +1,62 @@
+import AgentAPI
+import ArgumentParser
+import DkronAgent
+import JoinDiscovery
+
+struct Reload: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "reload", abstract: "Let the agent read its configuration again, and show what has changed.",
+    discussion: """
+      SIGHUP has the same effect. The agent reads its own file; --config only helps to find the agent. Exit code 0: the \
+      configuration is accepted; 78: it is refused, and nothing has changed; 69: no agent answers.
+      """)
+
+  @OptionGroup var local: LocalAgentOptions
+  @Flag(help: "Print one JSON object.") var json: Bool = false
+
+  func run() async throws {
+    // The agent may have to wait for an earlier reload, and for files that hang.
+    let response: LocalAgent.Response = try await agent().post("/v1/reload", within: .seconds(30))
+    let result: ReloadResponse = try Self.result(in: response)
+    if json {
+      StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
+      if !result.isAccepted { throw CommandFailure(.configuration, "") }
+      return
+    }
+    guard result.isAccepted else {
+      let summary: String = "the agent has refused the configuration, and keeps its current settings"
+      throw CommandFailure(.configuration, problems: result.errors + [summary])
+    }
+    for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 4000))\n") }
+    for line in Self.lines(for: result) { StandardOutput.write("\(UntrustedText.excerpt(line, limit: 4000))\n") }
+  }
+
+  /// Finds the agent. That already fails if a mistake in the file may hide `data-dir`.
+  private func agent() async throws(CommandFailure) -> LocalAgent {
+    do {
+      return try await local.agent()
+    } catch {
+      guard error.code == .configuration else { throw error }
+      throw CommandFailure(.configuration, problems: error.problems + ["nothing was reloaded"])
+    }
+  }
+
+  private static func result(in response: LocalAgent.Response) throws(CommandFailure) -> ReloadResponse {
+    guard response.status != 404 else {
+      throw CommandFailure(
+        .unavailable,
+        "cannot reload: the agent is of an earlier version without this command; send it SIGHUP and read its log, or "
+          + "restart it")
+    }
+    return try response.decode(ReloadResponse.self)
+  }
+
+  private static func lines(for result: ReloadResponse) -> [String] {
+    let headline: String =
+      result.file.map { "The agent has accepted \($0)." } ?? "The agent has reloaded, but has no configuration file."
+    let changes: [String] =
+      result.changed.map { "changed: \($0)" } + result.restartRequired.map { "needs a restart: \($0)" }
+    let overridden: [String] = result.overridden.map { "overridden: \($0)" }
+    return [headline] + (changes.isEmpty ? ["No setting has changed."] : changes) + overridden
+  }
+}
