@@ -1,0 +1,161 @@
+import Foundation
+import JoinTestKit
+import Testing
+
+extension ProgramTests {
+  @Suite("Commands without a data-dir", .needsNetworkNamespaces)
+  struct Search {
+    /// A network and mount namespace, so that a search finds only the agents of one test.
+    private struct Machine {
+      let program: Program
+      /// The wrapper that starts a program there, in the folder of `program`.
+      let entrance: [String]
+
+      static func with(_ body: (Machine) async throws -> Void) async throws {
+        try await Program.with { program in
+          let script = """
+            ip link set lo up
+            for folder in /etc/dkron /var/lib/dkron; do [ ! -d $folder ] || mount -t tmpfs none $folder; done
+            echo ready
+            exec sleep 600
+            """
+          try await withProcess("unshare", ["--net", "--mount", "sh", "-ec", script]) { holder in
+            try await holder.waitForLine(containing: "ready")
+            let entrance = ["nsenter", "--target", "\(holder.id)", "--net", "--mount", "env", "-C", program.folder]
+            try await body(Machine(program: program, entrance: entrance))
+          }
+        }
+      }
+
+      /// Runs an agent with the default data-dir in a folder, for as long as `body` runs.
+      func withAgent(
+        _ name: String, in folder: String? = nil, under wrapper: [String] = [],
+        _ body: (ChildProcess) async throws -> Void
+      ) async throws {
+        try FileManager.default.createDirectory(
+          atPath: "\(program.folder)/\(folder ?? name)", withIntermediateDirectories: true)
+        let arguments = [
+          "agent", "--membership", "stub", "--node-name", name, "--bind-addr", "127.0.0.1", "--http-addr",
+          "127.0.0.1:0",
+        ]
+        let wrapper = entrance + ["env", "-C", folder ?? name] + wrapper
+        try await program.start(arguments, under: wrapper) { agent in
+          try await eventually("\(name) answers", seen: { agent.errors }) {
+            let inside = ["nsenter", "--target", "\(agent.id)", "--net", "--mount", "--wd"]
+            let health = try await program.run(["health", "--data-dir", "./dkron.data"], under: inside)
+            return health.output.contains("\"node\":\"\(name)\"")
+          }
+          try await body(agent)
+        }
+      }
+
+      func run(_ arguments: String..., in folder: String = ".", variables: [String: String] = [:]) async throws
+        -> ProcessResult
+      {
+        try await program.run(arguments, under: entrance + ["env", "-C", folder], variables: variables)
+      }
+    }
+
+    @Test("They find the only agent from any folder, also beside a stale socket, and name it on standard error")
+    func onlyAgent() async throws {
+      try await Machine.with { machine in
+        try await machine.withAgent("crashed") { agent in
+          agent.send(SIGKILL)
+          try await agent.waitForExit()
+        }
+        try await machine.withAgent("one") { agent in
+          for folder in [".", "crashed"] {
+            let result = try await machine.run("members", "--json", in: folder)
+            #expect(result.output.hasPrefix("[{") && result.output.contains(#""Name":"one""#))
+            #expect(result.errors == "Using the agent with --data-dir \(machine.program.folder)/one/dkron.data\n")
+          }
+          #expect(try await machine.run("members", in: "one").errors == "")
+          #expect(try await machine.run("leave").status == .code(0))
+          try await agent.expectExit(.code(0))
+        }
+        #expect(try await machine.run("members").errors.contains("no agent answers"))
+      }
+    }
+
+    @Test("health never searches, and no command does if a flag, a variable or the file names a folder")
+    func noSearch() async throws {
+      try await Machine.with { machine in
+        let file = try machine.program.write("data-dir: dkron.data\n", to: "named.yml")
+        try await machine.withAgent("one") { _ in
+          let results = [
+            try await machine.run("health"), try await machine.run("members", "--data-dir", "dkron.data"),
+            try await machine.run("members", variables: ["DKRON_DATA_DIR": "dkron.data"]),
+            try await machine.run("members", "--config", file),
+          ]
+          for result in results { #expect(result.status == .code(69) && result.errors.contains("no agent answers")) }
+        }
+      }
+    }
+
+    @Test("They list several agents, also one that hangs, and act on none")
+    func severalAgents() async throws {
+      try await Machine.with { machine in
+        try await machine.withAgent("one") { one in
+          try await machine.withAgent("two", in: "it's two") { two in
+            two.send(SIGSTOP)
+            defer { two.send(SIGCONT) }
+            let result = try await machine.run("leave")
+            #expect(result.status == .code(69))
+            #expect(
+              result.errors == """
+                dkron: cannot choose an agent: this user runs 2; add one of these options:
+                  --data-dir '\(machine.program.folder)/it'\\''s two/dkron.data'    # process \(two.id)
+                  --data-dir \(machine.program.folder)/one/dkron.data    # process \(one.id)
+
+                """)
+            #expect(try await machine.run("members", in: "one").output.contains("alive"))
+          }
+        }
+      }
+    }
+
+    static let strangers: [[String]] = [
+      Program.isolated("--net", script: "ip link set lo up"), Program.isolated("--mount", script: ""),
+      ["bash", "-c", #"exec -a dkron-sidecar "$@" --data-dir dkron.data"#, "bash"],
+    ]
+
+    @Test("They do not find an agent in another namespace, or one of dkron-sidecar", arguments: strangers)
+    func stranger(wrapper: [String]) async throws {
+      try await Machine.with { machine in
+        try await machine.withAgent("stranger", under: wrapper) { _ in
+          try await machine.withAgent("own") { _ in
+            let result = try await machine.run("members")
+            #expect(result.output.contains("\nown "), "\(result)")
+          }
+        }
+      }
+    }
+
+    @Test("They do not find the agent of another user", .needs("setpriv"))
+    func otherUser() async throws {
+      try await Machine.with { machine in
+        // The capability lets that user reach the program and its folder.
+        let wrapper = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
+        try await machine.withAgent("other", under: wrapper) { _ in
+          let result = try await machine.run("members")
+          #expect(result.errors.contains("no agent answers"), "\(result)")
+        }
+      }
+    }
+
+    @Test(
+      "They find an agent whose folder is read-only, or has a path that is too long for a socket",
+      arguments: ["read-only", String(repeating: "long", count: 30)])
+    func unusualFolder(_ folder: String) async throws {
+      try await Machine.with { machine in
+        let script = "mount --bind read-only read-only; mount -o remount,bind,ro read-only"
+        try machine.program.write("", to: "read-only/file")
+        try await runTool("env", machine.entrance + ["sh", "-ec", script])
+        try await machine.withAgent("one", in: folder) { _ in
+          let result = try await machine.run("members")
+          #expect(result.output.contains("\none "), "\(result)")
+        }
+      }
+    }
+  }
+}
