@@ -44,12 +44,12 @@ import Testing
   }
 
   @Test(
-    "If nothing is found, a service that does not end in a protocol causes a warning",
+    "If nothing is found, a service that does not end in a protocol is the cause",
     arguments: [("dkron", 1), ("_dkron._tcp.local", 1), ("_dkron._TCP", 0)])
-  func unusualService(service: String, warningCount: Int) async throws {
+  func unusualService(service: String, causeCount: Int) async throws {
     let lookup = ProviderLookup(dns: ScriptedDNSClient(multicastResponses: []))
     let pages = try await lookup.run("provider=mdns service=\(service)", ScriptedTransport())
-    #expect(pages.flatMap(\.warnings).count == warningCount)
+    #expect(pages.compactMap(\.emptyCause).count == causeCount)
   }
 
   @Test(

@@ -64,6 +64,15 @@ struct ProviderLookup {
     return pages
   }
 
+  /// Looks up an entry as the agent does, and returns its report.
+  func report(_ entry: String, _ transport: any HTTPTransport = ScriptedTransport()) async throws -> EntryReport {
+    // With a clock that does not wait, the time limit of the lookup would be over at once.
+    let context = DiscoveryContext.test(
+      clock: ManualClock(), dns: dns, transport: transport, files: files, commands: commands, environment: environment,
+      wallClock: wallClock)
+    return await DiscoverySession(registry: Self.registry, context: context).lookUp(try JoinEntry.parse(entry)) { _ in }
+  }
+
   /// Looks up an entry and returns the error; nil if it succeeds.
   func failure(_ entry: String, _ transport: any HTTPTransport = ScriptedTransport()) async -> DiscoveryError? {
     await result(entry, transport).error

@@ -103,14 +103,13 @@ import Testing
     #expect(cluster.requests.count == 1)
   }
 
-  @Test("A warning is shown if the token sees no machines, or if the certificate is not checked")
+  @Test("The report says if the token sees no machines, or if the certificate is not checked")
   func warnings() async throws {
     let transport = ScriptedTransport(.text(200, #"{"data":[]}"#))
-    let pages = try await ProviderLookup().run("\(Self.entry) tag_name=dkron insecure=true", transport)
+    let report = try await ProviderLookup().report("\(Self.entry) tag_name=dkron insecure=true", transport)
     #expect(transport.requests.first?.tls.isInsecure == true)
-    let warnings = pages.flatMap(\.warnings)
-    #expect(warnings.first?.contains("certificate") == true)
-    #expect(warnings.last?.contains("VM.Audit") == true)
+    #expect(report.warnings.first?.contains("certificate") == true)
+    #expect(report.summary.contains("VM.Audit"))
   }
 
   @Test(

@@ -14,7 +14,8 @@ enum Consul: DiscoveryProvider {
     ] + tls.specs,
     rules: [TLSSettings.rule],
     example: "provider=consul service=dkron tag=server",
-    rowNoun: "instance")
+    rowNoun: "instance"
+  ).whenEmpty { _ in .instances("check the name of the service, its tags (not its meta) and the data center") }
 
   static let service = ProviderOption.text("service", "The name of the service.").required
   static let tags = ProviderOption<[String]>.list("tag", "The tags that the instances must have. Default: any.")
@@ -57,7 +58,7 @@ enum Consul: DiscoveryProvider {
       var others: LossyArray<Instance> = response.content
       let failing: [Instance] = others.removeElements { !$0.isPassing }
       func result(for instance: Instance) -> RowResult {
-        guard instance.service.hasTags(tags) else { return .skipped("without the tag") }
+        guard instance.service.hasTags(tags) else { return .skipped(SkipReason.withoutTag) }
         guard instance.isPassing || !requiresPassing else { return .skipped("not passing its health checks") }
         return instance.service.result(
           name: instance.node.name, nodeAddress: instance.node.address, isReady: instance.isPassing)
@@ -66,7 +67,7 @@ enum Consul: DiscoveryProvider {
       page.rowCount += failing.count
       page.warnings += agent.endpoint.warnings(forSending: token)
       if response.header("X-Consul-Results-Filtered-By-ACLs") == "true" {
-        page.warnings.append("the token may not read all instances; give it service:read and node:read")
+        page.warnOfMissingMachines("the token may not read all instances; give it service:read and node:read")
         page.isPartial = true
       }
       try await report(page)

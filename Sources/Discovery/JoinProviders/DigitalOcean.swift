@@ -12,7 +12,8 @@ enum DigitalOcean: DiscoveryProvider {
       + tls.specs,
     rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=digitalocean region=ams3 tag_name=dkron api_token=@env:DIGITALOCEAN_TOKEN",
-    rowNoun: "droplet")
+    rowNoun: "droplet"
+  ).whenEmpty { .machines(withPlainTags: $0, "check the spelling of the tag, and the team of the token") }
 
   static let region = ProviderOption.text("region", "The slug of the region, for example ams3. Default: all.")
   static let tagName = ProviderOption.text("tag_name", "The tag of the droplets.")
@@ -42,7 +43,7 @@ enum DigitalOcean: DiscoveryProvider {
       let origin = "\(region.map { "region \($0)" } ?? "all regions"), token from \(options.origin(of: apiToken))"
       let seedPage = SeedPage(page.content.droplets, origin: origin) { droplet in
         guard tag.map(droplet.hasTag) ?? true, filter.accepts(anyCaseOfTags: droplet.tags) else {
-          return .skipped("without the tag")
+          return .skipped(SkipReason.withoutTag)
         }
         if let region, droplet.region?.slug != region { return .skipped("in another region") }
         guard droplet.status == "active" else { return .skipped("not running") }

@@ -11,7 +11,8 @@ enum HetznerCloud: DiscoveryProvider {
     options: [labelSelector.spec, location.spec, network.spec, apiToken.spec, addressType.spec, endpoint.spec]
       + MachineFilter.options + tls.specs,
     rules: [.onlyWith("network", "addr_type", value: "private_v4"), TLSSettings.rule],
-    example: "provider=hcloud tag.role=dkron api_token=@env:HCLOUD_TOKEN", rowNoun: "server")
+    example: "provider=hcloud tag.role=dkron api_token=@env:HCLOUD_TOKEN", rowNoun: "server"
+  ).whenEmpty { _ in .machines("check the spelling and case of the labels, and the project of the token") }
 
   static let labelSelector = ProviderOption.text(
     "label_selector", #"The labels of the servers, in quotes: label_selector="env=test,role in (a,b)". Default: any."#)
@@ -53,7 +54,7 @@ enum HetznerCloud: DiscoveryProvider {
       classify: classify
     ) { page throws(DiscoveryError) in
       let seedPage = SeedPage(page.content.servers, origin: "token from \(options.origin(of: apiToken))") { server in
-        guard filter.accepts(tags: server.labels) else { return .skipped("without the label") }
+        guard filter.accepts(tags: server.labels) else { return .skipped(SkipReason.withoutLabel) }
         let serverLocation = (server.location ?? server.datacenter?.location)?.name
         guard serverLocation == location ?? serverLocation else { return .skipped("in another location") }
         guard server.status == "running" else { return .skipped("not running") }

@@ -12,7 +12,10 @@ enum Linode: DiscoveryProvider {
       + MachineFilter.options + tls.specs,
     rules: [TLSSettings.rule],
     example: "provider=linode region=us-east tag_name=dkron api_token=@env:LINODE_TOKEN",
-    rowNoun: "Linode")
+    rowNoun: "Linode"
+  ).whenEmpty {
+    .machines(withPlainTags: $0, "check the spelling and case of the tag, and the region; a Linode's label is no tag")
+  }
 
   static let region = ProviderOption.text("region", "The ID of the region, for example us-east. Default: all.")
   static let tagName = ProviderOption.text("tag_name", "The tag of the Linodes. Default: any.")
@@ -56,7 +59,7 @@ enum Linode: DiscoveryProvider {
       linodes throws(DiscoveryError) in
       let page = SeedPage(linodes, origin: "token from \(options.origin(of: apiToken))") { linode in
         guard tag.map(linode.tags.contains) ?? true, filter.accepts(tags: linode.tags) else {
-          return .skipped("without the tag")
+          return .skipped(SkipReason.withoutTag)
         }
         guard linode.region == region ?? linode.region else { return .skipped("in another region") }
         guard linode.status == "running" else { return .skipped("not running") }

@@ -11,7 +11,11 @@ enum Nomad: DiscoveryProvider {
     options: [service.spec, tags.spec, namespace.spec, region.spec, url.spec, token.spec] + tls.specs,
     rules: [TLSSettings.rule],
     example: "provider=nomad service=dkron tag=server",
-    rowNoun: "instance")
+    rowNoun: "instance"
+  ).whenEmpty { _ in
+    .instances(
+      "check the name of the service, its tags and the namespace; the job must register it with provider = \"nomad\"")
+  }
 
   static let service = ProviderOption.text("service", "The name of the service.").required
   static let tags = ProviderOption<[String]>.list("tag", "The tags that the instances must have. Default: any.")
@@ -49,7 +53,7 @@ enum Nomad: DiscoveryProvider {
       authorizedBy: token.map { .token($0, in: "X-Nomad-Token") }, classify: classify
     ) { response throws(DiscoveryError) in
       var page = SeedPage(response.content, origin: "agent \(agent)") { instance in
-        instance.hasTags(tags) ? instance.result(name: instance.allocationID) : .skipped("without the tag")
+        instance.hasTags(tags) ? instance.result(name: instance.allocationID) : .skipped(SkipReason.withoutTag)
       }
       page.warnings += endpoint.warnings(forSending: token)
       try await report(page)

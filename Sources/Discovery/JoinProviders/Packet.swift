@@ -16,7 +16,8 @@ enum Packet: DiscoveryProvider {
     rules: [TLSSettings.rule],
     example: "provider=packet project=4a2c1e3d-0000-4000-8000-1f2e3d4c5b6a auth_token=@env:PACKET_AUTH_TOKEN "
       + "url=https://metal.example.com/v1/",
-    rowNoun: "device")
+    rowNoun: "device"
+  ).whenEmpty { .machines(withPlainTags: $0, "check the spelling and case of the tag, and the project") }
 
   static let project = ProviderOption.text("project", "The UUID of the project.")
     .required.environment("PACKET_PROJECT", "METAL_PROJECT_ID")
@@ -67,7 +68,7 @@ enum Packet: DiscoveryProvider {
         let origin = "project \(project), token from \(options.origin(of: authToken))"
         let seedPage = SeedPage(page.content.devices, origin: origin) { device in
           guard tags.map(device.hasAny) ?? true, filter.accepts(tags: device.tags) else {
-            return .skipped("without the tag")
+            return .skipped(SkipReason.withoutTag)
           }
           if let facilities, !facilities.contains(device.facility?.code ?? "") {
             return .skipped("in another facility")

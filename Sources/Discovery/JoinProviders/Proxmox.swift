@@ -10,7 +10,11 @@ enum Proxmox: DiscoveryProvider {
     name: "proxmox", title: "Proxmox VE", summary: "Finds running virtual machines and containers by tag.",
     options: [url.spec, tagName.spec, apiToken.spec, addressType.spec] + MachineFilter.options + tls.specs,
     rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
-    example: "provider=proxmox url=https://pve.example:8006 tag_name=dkron api_token=@env:PROXMOX_VE_API_TOKEN")
+    example: "provider=proxmox url=https://pve.example:8006 tag_name=dkron api_token=@env:PROXMOX_VE_API_TOKEN"
+  ).whenEmpty {
+    .machines(
+      withPlainTags: $0, form: "NAME-VALUE", "check the spelling of the tag, and which machines the token may see")
+  }
 
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", "The URL of a node, for example https://pve:8006.")
     .apiPath("api2/json").required.environment("PROXMOX_VE_ENDPOINT")
@@ -29,16 +33,13 @@ enum Proxmox: DiscoveryProvider {
     let api = try API(options, in: context)
 
     var others = try await api.get(LossyArray<Machine>.self, at: "cluster/resources", query: [("type", "vm")])
-    var warnings: [String] = []
-    if others.countIncludingInvalid == 0 {
-      warnings.append("the token sees no machines; give it the privilege VM.Audit")
-    }
+    let seesNothing: Bool = others.countIncludingInvalid == 0
     let machines = others.removeElements { $0.hasTags(tag, filter) && $0.status == "running" }
     var page = SeedPage(others, origin: "token from \(options.origin(of: apiToken))") { machine in
-      guard machine.hasTags(tag, filter) else { return .skipped("without the tag") }
+      guard machine.hasTags(tag, filter) else { return .skipped(SkipReason.withoutTag) }
       return .skipped(machine.status == "unknown" ? "on an unreachable node" : "not running")
     }
-    page.warnings = warnings
+    if seesNothing { page.emptyCause = "the token sees no machines; give it the privilege VM.Audit" }
     page.rowCount += machines.count
     let (results, failures) = try await machines.concurrentMap { machine throws(DiscoveryError) in
       // The API returns the addresses of only one machine per request.

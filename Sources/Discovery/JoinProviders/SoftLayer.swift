@@ -12,7 +12,10 @@ enum SoftLayer: DiscoveryProvider {
       + MachineFilter.options + tls.specs,
     rules: [.requiredUnless("tag_value", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=softlayer datacenter=dal10 tag_value=dkron username=ops api_key=@file:/run/secrets/softlayer",
-    rowNoun: "virtual server")
+    rowNoun: "virtual server"
+  ).whenEmpty {
+    .machines(withPlainTags: $0, "check the spelling of the tag, the data center, and which servers the user may see")
+  }
 
   static let datacenter = ProviderOption.text(
     "datacenter", "The name of the data center, for example dal10. Default: all.")
@@ -73,7 +76,7 @@ enum SoftLayer: DiscoveryProvider {
         "\(datacenter.map { "data center \($0)" } ?? "all data centers"), key from \(options.origin(of: apiKey))"
       let seedPage = SeedPage(servers, origin: origin) { server in
         guard tag.map(server.hasTag) ?? true, filter.accepts(anyCaseOfTags: server.tags) else {
-          return .skipped("without the tag")
+          return .skipped(SkipReason.withoutTag)
         }
         if let datacenter, server.datacenter?.name?.lowercased() != datacenter.lowercased() {
           return .skipped("in another data center")

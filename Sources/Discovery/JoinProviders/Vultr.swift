@@ -12,7 +12,11 @@ enum Vultr: DiscoveryProvider {
       + tls.specs,
     rules: [TLSSettings.rule],
     example: "provider=vultr region=ams tag_name=dkron api_key=@env:VULTR_API_KEY",
-    rowNoun: "instance")
+    rowNoun: "instance"
+  ).whenEmpty {
+    .machines(
+      withPlainTags: $0, "check the spelling and case of the tag, and the region; an instance's label is no tag")
+  }
 
   static let region = ProviderOption.text("region", "The ID of the region, for example ams. Default: all.")
   static let tagName = ProviderOption.text("tag_name", "The tag of the instances. Default: any.")
@@ -102,7 +106,7 @@ extension Vultr {
 
     private func skipReason(for instance: Instance) -> String? {
       guard tag.map(instance.tags.contains) ?? true, filter.accepts(tags: instance.tags) else {
-        return "without the tag"
+        return SkipReason.withoutTag
       }
       guard instance.region == region ?? instance.region else { return "in another region" }
       return instance.status == "active" && instance.powerStatus == "running" ? nil : "not running"

@@ -10,6 +10,8 @@ struct EntryReportTests {
     arguments: [
       (EntryReport(entry: "e", found: 1), "1 found"),
       (EntryReport(entry: "e", found: 0), "nothing found"),
+      (EntryReport(entry: "e", found: 0, origin: "region r", explanation: "why"), "nothing found: region r; why"),
+      (EntryReport(entry: "e", found: 1, explanation: "why"), "1 found"),
       (EntryReport(entry: "e", found: 1, rowCount: 1), "1 found (1 machine read)"),
       (
         EntryReport(
@@ -36,5 +38,10 @@ struct EntryReportTests {
     ])
   func summaries(report: EntryReport, summary: String) {
     #expect(report.summary == summary)
+  }
+
+  @Test("A warning that explains an empty result is not repeated", arguments: [(0, ["other"]), (1, ["why", "other"])])
+  func explainedWarning(found: Int, warnings: [String]) {
+    #expect(EntryReport(entry: "e", found: found, warnings: ["why", "other"], explanation: "why").warnings == warnings)
   }
 }

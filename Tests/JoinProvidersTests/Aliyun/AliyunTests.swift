@@ -68,12 +68,11 @@ struct AliyunTests {
     #expect(Set(transport.requests.map { $0.header("x-acs-signature-nonce") }).count == 4)
   }
 
-  @Test("If no instances are found, a warning names the permission that may be missing")
+  @Test("If no instances are found, the result names the permission that may be missing")
   func emptyList() async throws {
-    let pages = try await ProviderLookup().run(Self.entryWithKey, ScriptedTransport(.text(200, FakeAliyun.page([]))))
-    #expect(pages.addresses == [])
-    let warnings = pages.flatMap(\.warnings)
-    #expect(warnings.first?.contains("ecs:DescribeInstances") == true)
+    let transport = ScriptedTransport(.text(200, FakeAliyun.page([])))
+    let report = try await ProviderLookup().report(Self.entryWithKey, transport)
+    #expect(report.found == 0 && report.summary.contains("ecs:DescribeInstances"))
   }
 
   @Test("The option endpoint replaces the endpoint of the region")

@@ -181,35 +181,25 @@ struct AzureTests {
   }
 
   @Test(
-    "If nothing has the tag, a warning says what was searched, and suggests other options",
-    arguments: [
-      ("", "no network interface has the tag", "add tag_on=vm to the entry"),
-      ("tag_on=vm", "no virtual machine has the tag", "use resource_group= and vm_scale_set="),
-      ("tag_on=both", "no virtual machine or network interface has the tag", "use resource_group= and vm_scale_set="),
-    ])
-  func noMatch(options: String, message: String, suggestion: String) async throws {
+    "If the identity sees nothing, the result names its role and not the tags",
+    arguments: ["", "tag_on=vm", "tag_on=both"])
+  func noMatch(options: String) async throws {
     let empty = #"{"value":[]}"#
     let cloud = FakeAzure(lists: [
       FakeAzure.interfacesPath: empty, FakeAzure.machinesPath: empty, FakeAzure.machineStatesPath: empty,
     ])
-    let pages = try await ProviderLookup().run("\(FakeAzure.entryWithSecret) \(options)", cloud.transport)
-    let warnings = pages.flatMap(\.warnings)
-    #expect(warnings.count == 1)
-    #expect(warnings.first?.hasPrefix(message) == true, "\(warnings)")
-    #expect(warnings.first?.contains(suggestion) == true, "\(warnings)")
+    let report = try await ProviderLookup().report("\(FakeAzure.entryWithSecret) \(options)", cloud.transport)
+    #expect(report.summary.contains("Azure hides what an identity may not read"), "\(report.summary)")
+    #expect(!report.summary.contains("tag") && report.warnings == [])
   }
 
-  @Test("If only network interfaces have the tag that machines must have, a warning says so")
+  @Test("If only network interfaces have the tag that machines must have, the result says so")
   func tagOnInterface() async throws {
     let cloud = FakeAzure(lists: [
       FakeAzure.interfacesPath: FakeAzure.page(["10.0.0.1"]), FakeAzure.machinesPath: #"{"value":[]}"#,
     ])
-    let pages = try await ProviderLookup().run("\(FakeAzure.entryWithSecret) tag_on=vm", cloud.transport)
-    #expect(
-      pages.flatMap(\.warnings) == [
-        "no virtual machine has the tag dkron=server, but a network interface does; tag the machines, or remove "
-          + "tag_on=vm from the entry"
-      ])
+    let report = try await ProviderLookup().report("\(FakeAzure.entryWithSecret) tag_on=vm", cloud.transport)
+    #expect(report.summary.contains("a network interface has the tag, but no virtual machine"), "\(report.summary)")
   }
 
   // MARK: - Scale sets
@@ -241,14 +231,14 @@ struct AzureTests {
     #expect(publicPages.addresses == ["203.0.113.7"])
   }
 
-  @Test("A missing scale set is an error, and an empty one causes a warning")
+  @Test("A missing scale set is an error, and the result for an empty one says so")
   func missingScaleSet() async throws {
     var cloud = FakeAzure()
     let error = try #require(await ProviderLookup().failure(Self.scaleSetEntry, cloud.transport))
     #expect(error.code == .configuration && error.remedy.contains("vm_scale_set="))
     cloud.lists["\(Self.scaleSetPath)/networkInterfaces?api-version=2018-10-01"] = #"{"value":[]}"#
-    let pages = try await ProviderLookup().run(Self.scaleSetEntry, cloud.transport)
-    #expect(pages.flatMap(\.warnings) == ["the scale set dk has no network interfaces"])
+    let report = try await ProviderLookup().report(Self.scaleSetEntry, cloud.transport)
+    #expect(report.summary.contains("the scale set has no network interfaces"), "\(report.summary)")
   }
 
   @Test("The running machines of a flexible scale set are found in the ordinary lists", arguments: [false, true])

@@ -6,7 +6,8 @@ enum MulticastDNS: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "mdns", title: "Multicast DNS", summary: "Finds the instances of a service in the local networks.",
     options: [service.spec, domain.spec, v4.spec, v6.spec], example: "provider=mdns service=_dkron._tcp",
-    defaultTimeout: .seconds(5), rowNoun: "service instance")
+    defaultTimeout: .seconds(5), rowNoun: "service instance"
+  ).whenEmpty { _ in .members("check the name of the service; multicast crosses no router, and most clouds drop it") }
 
   static let service = name("service", "The service, for example _dkron._tcp.").required
   static let domain = name("domain", "The domain of the service.", default: "local")
@@ -47,9 +48,9 @@ enum MulticastDNS: DiscoveryProvider {
     if let reportError { throw reportError }
     var page: SeedPage = results.remainder
     if results.isEmpty, !["_tcp", "_udp"].contains(serviceType.labels.last) {
-      page.warnings.append(
+      page.emptyCause =
         "no machine announces \(UntrustedText.excerpt("\(service)")); most services end in a protocol, as in "
-          + "service=_dkron._tcp")
+        + "service=_dkron._tcp"
     }
     try await report(page)
   }

@@ -29,6 +29,7 @@ extension DiscoverySession {
     let files = InterruptibleFileSystem(files, timeout: nil)
     let commands = ObservedCommandRunner(context.commands)
     let isResolvingHosts = Mutex(false)
+    let emptyResult = Mutex<EmptyResult?>(nil)
     // This reads a file if one of the values is a reference to it.
     let (timeout, maximum) = await BlockingExecutor.run {
       let validator = validator(InterruptibleFileSystem(self.files))
@@ -44,11 +45,14 @@ extension DiscoverySession {
         files.firstPendingPath.map { ("the file \($0)", FileError.timeoutRemedy) }
           ?? commands.runningProgram.map { ("the program \($0)", "run it by hand: it may be waiting for a login") }
           ?? (isResolvingHosts.withLock { $0 } ? ("the name servers", "check that they can be reached") : nil)
-      }
+      },
+      emptyResult: { emptyResult.withLock { $0 } }
     ) { timeLimit, report throws(DiscoveryError) in
       // Providers may read files at any point, so the whole lookup runs on threads that may block.
       try await withTaskExecutorPreference(BlockingExecutor.shared) { () async throws(DiscoveryError) in
         let query = try validator(files).resolve(query)
+        let meaning: EmptyResult = query.emptyResult
+        emptyResult.withLock { $0 = meaning }
         var context = context
         context.files = files
         context.commands = commands
@@ -99,6 +103,7 @@ extension DiscoverySession {
     try await query.provider.discover(query.options, in: context) { page throws(DiscoveryError) in
       var page = applyOptions(to: page)
       page.warnings = page.warnings.map(context.secrets.mask)
+      page.emptyCause = page.emptyCause.map(context.secrets.mask)
       let hosts = page.hosts.map { HostPort(host: $0.host, port: port ?? $0.port) }
       page.hosts = []
       try await report(page)

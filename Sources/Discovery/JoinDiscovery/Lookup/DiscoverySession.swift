@@ -80,12 +80,15 @@ public struct DiscoverySession: Sendable {
     }
     let results = collector.results
     error = (results.error ?? error).map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
+    let meaning: EmptyResult? = lookup.emptyResult()
     let entryReport = EntryReport(
       entry: redactedEntry, found: results.found, rowCount: lookup.rowNoun == nil ? nil : results.rowCount,
       // Without a `rowCount`, the noun is never shown.
       rowNoun: lookup.rowNoun ?? "address",
       skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
-      elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true)
+      elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
+      explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped.keys),
+      listsMachines: meaning?.listsMachines == true)
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
   }

@@ -21,12 +21,17 @@ public struct EntryReport: Sendable, Equatable {
   public let elapsed: Duration
   /// Whether a list was not read to its end, because this node has joined.
   package let hasSkippedPages: Bool
+  /// Why the result may be empty, and what to check; nil if something was found, or the lookup failed.
+  private let explanation: String?
+  /// Whether the entry is a query for a cloud's machines. Such a source lists a machine whether or not a node runs or
+  /// is ready on it, so an empty result is a mistake.
+  package let listsMachines: Bool
 
-  /// Creates a report.
+  /// Creates a report. Only an empty result uses `explanation`, which replaces a warning with the same text.
   package init(
     entry: String, found: Int, rowCount: Int? = nil, rowNoun: String = "machine", skipped: [String: Int] = [:],
     origin: String? = nil, warnings: [String] = [], error: DiscoveryError? = nil, elapsed: Duration = .zero,
-    hasSkippedPages: Bool = false
+    hasSkippedPages: Bool = false, explanation: String? = nil, listsMachines: Bool = false
   ) {
     self.entry = entry
     self.found = found
@@ -37,10 +42,13 @@ public struct EntryReport: Sendable, Equatable {
         left.count == right.count ? left.reason < right.reason : left.count > right.count
       }
     self.origin = origin
-    self.warnings = warnings
+    let explanation: String? = found == 0 && error == nil ? explanation : nil
+    self.explanation = explanation
+    self.warnings = warnings.filter { $0 != explanation }
     self.error = error
     self.elapsed = elapsed
     self.hasSkippedPages = hasSkippedPages
+    self.listsMachines = listsMachines
   }
 
   /// Compares all properties.
@@ -49,7 +57,8 @@ public struct EntryReport: Sendable, Equatable {
       && left.rowNoun == right.rowNoun
       && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
       && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
-      && left.hasSkippedPages == right.hasSkippedPages
+      && left.hasSkippedPages == right.hasSkippedPages && left.explanation == right.explanation
+      && left.listsMachines == right.listsMachines
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
@@ -69,7 +78,7 @@ public struct EntryReport: Sendable, Equatable {
     let counts =
       rowCount == 0
       ? "no \(rowNoun) matched" : [rowSummary, skippedSummary].compactMap(\.self).joined(separator: ", ")
-    let details = [counts.isEmpty ? nil : counts, origin].compactMap(\.self)
+    let details = [counts.isEmpty ? nil : counts, origin, explanation].compactMap(\.self)
     return details.isEmpty ? "nothing found" : "nothing found: \(details.joined(separator: "; "))"
   }
 

@@ -13,6 +13,8 @@ final class ResultCollector: Sendable {
     var skipped: [String: Int] = [:]
     var origin: String?
     var warnings: [String] = []
+    /// The first cause of an empty result that the provider has named.
+    var emptyCause: String?
     /// Why the lookup was stopped. It replaces the error that the provider then reports.
     var error: DiscoveryError?
     /// The hashes of all addresses with their ports. They need less memory than the addresses, of which there may be
@@ -63,6 +65,7 @@ final class ResultCollector: Sendable {
         results.skipped[isCountedSeparately ? reason : "skipped for other reasons", default: 0] += count
       }
       if let origin = page.origin { results.origin = origin }
+      results.emptyCause = results.emptyCause ?? page.emptyCause
       for warning in page.warnings
       where !results.warnings.contains(warning) && results.warnings.count < Self.reasonLimit {
         results.warnings.append(warning)

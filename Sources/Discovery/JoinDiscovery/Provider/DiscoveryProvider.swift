@@ -57,6 +57,9 @@ public struct SeedPage: Sendable, Equatable {
   package var isPartial: Bool = false
   /// Why they may be missing, with the remedy; nil if only a warning or the skipped rows say so.
   package var partialCause: String?
+  /// Why the lookup finds nothing, with the remedy. If no page has a seed, the summary says so, and no warning with the
+  /// same text is shown.
+  package var emptyCause: String?
 
   /// Creates a page from the values of its properties.
   public init(seeds: [Seed] = [], rowCount: Int = 0, origin: String? = nil, warnings: [String] = []) {
@@ -71,6 +74,19 @@ public struct SeedPage: Sendable, Equatable {
     var page = SeedPage(warnings: warns ? [cause] : [])
     (page.isPartial, page.partialCause) = (true, cause)
     return page
+  }
+
+  /// Returns a page without seeds which says why the lookup finds nothing.
+  package static func empty(because cause: String) -> SeedPage {
+    var page = SeedPage()
+    page.emptyCause = cause
+    return page
+  }
+
+  /// Adds a warning that machines are left out, which is also the cause if the lookup finds nothing.
+  package mutating func warnOfMissingMachines(_ warning: String) {
+    warnings.append(warning)
+    emptyCause = warning
   }
 
   /// Counts rows that were skipped for a reason, such as `not running`.

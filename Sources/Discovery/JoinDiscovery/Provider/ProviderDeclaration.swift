@@ -20,6 +20,10 @@ public struct ProviderDeclaration: Sendable {
   public let rowNoun: String
   /// The keys of the options that the lookup applies, and not the provider.
   let commonKeys: Set<String>
+  /// Returns what it means if a query with these options finds nothing.
+  var emptyResult: @Sendable (ResolvedOptions) -> EmptyResult = { _ in .unexplained }
+  /// Whether the provider has the option `tag.NAME` of `MachineFilter`.
+  var hasMachineTags: Bool { options.contains(where: \.isForMachineTags) }
 
   /// Creates a declaration.
   ///

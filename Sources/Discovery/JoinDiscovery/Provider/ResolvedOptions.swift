@@ -91,6 +91,13 @@ public struct ResolvedOptions: Sendable {
     declaration.options.filter { $0.isSecret && values[$0.key]?.origin == .entry }.map(\.key)
   }
 
+  /// The options that name a tag or label, sorted by their keys.
+  package var tags: [(key: String, value: String)] {
+    let pair: [(key: String, value: String)] = tagPair.map { [("tag_value", $0.value)] } ?? []
+    let given: [String: OptionValue] = values.filter { $0.key.isTagKey && !$0.value.text.isEmpty }
+    return (given.map { (key: $0.value.keyInEntry ?? $0.key, value: $0.value.text) } + pair).sorted { $0.key < $1.key }
+  }
+
   /// The values of all secret options.
   var secrets: [Secret] {
     declaration.options.filter(\.isSecret).compactMap { values[$0.key] }.map { Secret($0.text) }

@@ -24,7 +24,8 @@ enum AWS: DiscoveryProvider {
       .onlyWith("filter.", "service", value: "ec2"),
       .refused("filter.instance-state-name", because: "only running instances are joined"), TLSSettings.rule,
     ],
-    example: "provider=aws tag_key=dkron tag_value=server region=eu-west-1")
+    example: "provider=aws tag_key=dkron tag_value=server region=eu-west-1"
+  ).whenEmpty(emptyResult)
 
   static let tagKey = ProviderOption.text("tag_key", "The key of a tag that the instances or tasks must have.")
   static let tagValue = ProviderOption.text("tag_value", "The exact value of that tag. It may be empty: \"\".")
@@ -81,6 +82,25 @@ enum AWS: DiscoveryProvider {
       placeholder: "URL", expecting: "an http or https URL without a user name or query"),
     parse: AWSEndpoint.init(custom:))
   static let tls: TLSSettings = TLSSettings(additionalRoots: "AWS_CA_BUNDLE")
+
+  /// ECS lists a task only while its containers run. EC2 lists an instance, with the tag of its Auto Scaling group,
+  /// also while a lifecycle hook or a health check waits for it.
+  private static func emptyResult(_ options: ResolvedOptions) -> EmptyResult {
+    if options[service] == .ecs {
+      return .instances(
+        "check the spelling and case of the tag, the cluster and the region; tasks get the tags of their service only "
+          + "with propagateTags")
+    }
+    let advice: String =
+      if options[autoScalingGroup]?.looksLikePattern == true {
+        "asg is no pattern, so * and ? match only themselves: write filter.tag:\(AutoScalingGroup.tagKey)=PATTERN instead"
+      } else if options.tags.isEmpty {
+        "check the spelling and case of asg and filter.NAME, the region and the account"
+      } else {
+        "check the spelling and case of the tag on the instances, the region and the account"
+      }
+    return .machines(advice, insteadOfPatterns: "for a pattern, write filter.tag:NAME=PATTERN instead")
+  }
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

@@ -169,7 +169,7 @@ final class DescribeInstancesReader: XMLEventConsumer {
 
   /// The result for the current instance.
   private var result: RowResult {
-    guard instance.matchingTagCount == tags.count else { return .skipped("without the tags") }
+    guard instance.matchingTagCount == tags.count else { return .skipped(SkipReason.withoutTags) }
     guard instance.isRunning else { return .skipped("not running") }
     // The interfaces are in any order. The primary one is device 0 on card 0.
     let interfaces = instance.interfaces.sorted { ($0.cardIndex, $0.deviceIndex) < ($1.cardIndex, $1.deviceIndex) }

@@ -69,7 +69,7 @@ struct ECSSearch: Sendable {
 
   private func seeds(in descriptions: TaskDescriptions) -> SeedPage {
     var page = SeedPage(descriptions.tasks, origin: origin) { task in
-      guard filter.tags.allSatisfy(task.hasTag) else { return .skipped("without the tags") }
+      guard filter.tags.allSatisfy(task.hasTag) else { return .skipped(SkipReason.withoutTags) }
       guard task.isRunning else { return .skipped("not running") }
       let (ipv4, ipv6) = (task.ipv4Addresses, task.ipv6Addresses)
       // In the network modes bridge and host, tasks share the addresses of their instance, which ECS does not return.

@@ -19,7 +19,12 @@ enum Aliyun: DiscoveryProvider {
     ],
     example: "provider=aliyun region=cn-hangzhou tag_key=dkron tag_value=server access_key_id=LTAI0123456789 "
       + "access_key_secret=@env:ALIYUN_SECRET",
-    rowNoun: "instance")
+    rowNoun: "instance"
+  ).whenEmpty { _ in
+    .machines(
+      "check the spelling and case of the tag, and the region; the list is also empty without the permission "
+        + "ecs:DescribeInstances")
+  }
 
   static let region = ProviderOption.region("The region, for example cn-hangzhou.", example: "cn-hangzhou")
     .required.environment("ALIBABA_CLOUD_REGION_ID")
@@ -53,7 +58,7 @@ enum Aliyun: DiscoveryProvider {
     try await PaginationGuard.forEachPage(provider: declaration.name) { token throws(DiscoveryError) in
       let page = try await client.instances(withTags: filter.tags, after: token)
       var seedPage = SeedPage(page.instances, origin: client.origin) { instance in
-        guard filter.accepts(tags: instance.tagValues) else { return .skipped("without the tag") }
+        guard filter.accepts(tags: instance.tagValues) else { return .skipped(SkipReason.withoutTag) }
         guard instance.status == "Running" else { return .skipped("not running") }
         return filter.result(
           name: instance.name, hostName: instance.hostName, privateAddresses: instance.privateAddresses,
@@ -66,11 +71,6 @@ enum Aliyun: DiscoveryProvider {
     }
     if instanceCount == 1000 {
       let warning: String = "the service lists at most 1000 instances with a tag; use a tag that fewer instances have"
-      try await report(SeedPage(warnings: [warning]))
-    } else if instanceCount == 0 {
-      let warning =
-        "the list of instances is empty: either no running instance has the tag, or the access key lacks the "
-        + "permission ecs:DescribeInstances"
       try await report(SeedPage(warnings: [warning]))
     }
   }

@@ -21,7 +21,8 @@ enum Azure: DiscoveryProvider {
       TLSSettings.rule,
     ],
     example: "provider=azure tag_name=dkron tag_value=server subscription_id=00000000-0000-0000-0000-000000000000",
-    rowNoun: "interface")
+    rowNoun: "interface"
+  ).whenEmpty { _ in .machines("check the spelling and case of the tag, and subscription_id") }
 
   static let tagName = ProviderOption.text("tag_name", "The name of the tag. Letter case does not matter.").alias(
     "tag_key")

@@ -24,6 +24,8 @@ struct AzureSearch {
   private var stoppedMachines: Set<String> = []
   private var publicAddresses: [String: IPAddress] = [:]
 
+  /// Whether the identity sees any interface.
+  private var hasInterface = false
   /// Whether any interface matches the entry, even if it has no usable address.
   private var hasMatch = false
   /// Whether any interface has the required tags, even if `tag_on=vm` ignores them.
@@ -66,7 +68,7 @@ struct AzureSearch {
       }
     }
     if let failure { throw failure }
-    if !hasMatch { try await report(SeedPage(warnings: [noMatchWarning])) }
+    if !hasMatch { try await report(.empty(because: noMatchCause)) }
   }
 
   private mutating func readLists(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError)
@@ -91,12 +93,13 @@ struct AzureSearch {
 
   /// Returns the seed of the interface's machine, or the reason to skip the interface.
   private mutating func result(for interface: AzureInterface) -> RowResult {
+    hasInterface = true
     let machine = interface.virtualMachine?.id?.lowercased()
     if case .tags(_, let resource) = target {
       let isTagged = hasTags(interface.tags)
       hasTaggedInterface = hasTaggedInterface || isTagged
       let isOnTaggedMachine = machine.map(selectedMachines.contains) ?? false
-      guard isOnTaggedMachine || (resource != .vm && isTagged) else { return .skipped("without the tag") }
+      guard isOnTaggedMachine || (resource != .vm && isTagged) else { return .skipped(SkipReason.withoutTag) }
     } else if case .flexibleScaleSet = target, machine.map(selectedMachines.contains) != true {
       return .skipped("outside of the scale set")
     }
@@ -122,26 +125,19 @@ struct AzureSearch {
     }
   }
 
-  /// The warning if no interface matches, with the usual cause.
-  private var noMatchWarning: String {
-    switch target {
-    case .tags(let tags, .nic):
-      "no network interface has \(Self.list(tags)); interfaces do not inherit the tags of their machine: tag the "
-        + "interfaces, or add tag_on=vm to the entry"
-    case .tags(let tags, .vm) where hasTaggedInterface:
-      "no virtual machine has \(Self.list(tags)), but a network interface does; tag the machines, or remove tag_on=vm "
-        + "from the entry"
-    case .tags(let tags, let resource):
-      "no virtual machine\(resource == .vm ? "" : " or network interface") has \(Self.list(tags)); for a scale set "
-        + "with uniform orchestration, use resource_group= and vm_scale_set="
-    case .scaleSet(_, let name), .flexibleScaleSet(_, let name, _): "the scale set \(name) has no network interfaces"
+  /// The usual causes if no interface matches.
+  private var noMatchCause: String {
+    let role: String = "Azure hides what an identity may not read, so check its role Reader on the resource group"
+    let scaleSets: String = "a uniform scale set needs resource_group= and vm_scale_set="
+    return switch target {
+    case .tags where !hasInterface: "\(role), and subscription_id; \(scaleSets)"
+    case .tags(_, .nic):
+      "interfaces do not inherit the tags of their machine: tag the interfaces, or add tag_on=vm; \(role)"
+    case .tags(_, .vm) where hasTaggedInterface:
+      "a network interface has the tag, but no virtual machine: tag the machines, or write tag_on=nic; \(role)"
+    case .tags: "check the spelling and case of the tag; \(role); \(scaleSets)"
+    case .scaleSet, .flexibleScaleSet: "the scale set has no network interfaces; \(role)"
     }
-  }
-
-  /// Returns tags as a part of a sentence, for example `the tags role=server and env=prod,test`.
-  private static func list(_ tags: [(key: String, values: [String])]) -> String {
-    let texts = tags.map { "\($0.key)=\($0.values.joined(separator: ","))" }
-    return "the \(texts.count == 1 ? "tag" : "tags") \(texts.joined(separator: " and "))"
   }
 
   // MARK: - Other lists

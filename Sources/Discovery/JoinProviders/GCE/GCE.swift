@@ -16,7 +16,8 @@ enum GCE: DiscoveryProvider {
       .requiredUnless("tag_value", anyOf: ["label_key", "tag."]), .together(["label_key", "label_value"]),
       .distinct(valueOf: "label_key", fromKeysWithPrefix: "tag."), TLSSettings.rule,
     ],
-    example: "provider=gce project_name=example-project tag_value=dkron-server", rowNoun: "instance")
+    example: "provider=gce project_name=example-project tag_value=dkron-server", rowNoun: "instance"
+  ).whenEmpty(emptyResult)
 
   // The formats of these options also ensure that a value cannot add quotes or operators to the filter of the request.
   static let tagValue = ProviderOption(
@@ -60,6 +61,14 @@ enum GCE: DiscoveryProvider {
     default: "https://compute.\(GoogleCredentials.defaultUniverseDomain)/"
   ).apiPath("compute/v1")
   static let tls: TLSSettings = TLSSettings(additionalRoots: "CLOUDSDK_CORE_CUSTOM_CA_CERTS_FILE")
+
+  private static func emptyResult(_ options: ResolvedOptions) -> EmptyResult {
+    let kind: String =
+      options[tagValue] == nil
+      ? "the entry means a label; for a network tag, write tag_value=TAG instead"
+      : "tag_value means a network tag; for a label, write tag.NAME=VALUE instead"
+    return .machines("\(kind); check the spelling and the project")
+  }
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

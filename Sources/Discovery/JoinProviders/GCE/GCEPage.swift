@@ -68,6 +68,7 @@ struct GCEPage: Decodable, Sendable {
       page.warnings.append("the list of instances is incomplete\(warning.details)")
     }
     if !page.warnings.isEmpty { page.isPartial = true }
+    page.emptyCause = page.warnings.first
     return page
   }
 
@@ -101,8 +102,8 @@ struct GCEInstance: Decodable, Sendable {
 
   /// Returns the seed of the instance, or the reason to skip it. `domain` is that of its zone in the internal DNS.
   func result(for selection: GCESelection, domain: String) -> RowResult {
-    if let tag = selection.tag, tags?.items?.contains(tag) != true { return .skipped("without the tag") }
-    guard selection.filter.accepts(tags: labels) else { return .skipped("without the label") }
+    if let tag = selection.tag, tags?.items?.contains(tag) != true { return .skipped(SkipReason.withoutTag) }
+    guard selection.filter.accepts(tags: labels) else { return .skipped(SkipReason.withoutLabel) }
     guard status == "RUNNING" else { return .skipped("not running") }
     let interfaces = networkInterfaces ?? []
     let privateAddresses: [IPAddress] = IPAddress.all(in: interfaces.map(\.networkIP) + interfaces.map(\.ipv6Address))

@@ -49,7 +49,7 @@ struct GCESearch {
       zoneNames.formUnion(page.zoneNames)
       let isLastPage = page.nextPageToken?.isEmpty ?? true
       if isLastPage, let pattern = selection.zonePattern, !zoneNames.isEmpty, !zoneNames.contains(where: includesZone) {
-        seedPage.warnings.append(
+        seedPage.warnOfMissingMachines(
           "zone_pattern=\(pattern.text) matches none of the project's \(zoneNames.count) zones; it must match the "
             + "whole name of a zone")
       }

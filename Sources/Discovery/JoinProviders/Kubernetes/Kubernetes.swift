@@ -13,7 +13,13 @@ enum Kubernetes: DiscoveryProvider {
     rules: [
       .incompatible("service", with: ["label_selector", "field_selector", "tag.", "host_network"]), TLSSettings.rule,
     ],
-    example: #"provider=k8s namespace=jobs label_selector="app=dkron,component=server""#, rowNoun: "pod")
+    example: #"provider=k8s namespace=jobs label_selector="app=dkron,component=server""#, rowNoun: "pod"
+  ).whenEmpty { options in
+    .instances(
+      options[service] == nil
+        ? "check the spelling and case of the pods' labels (not their annotations), and the namespace"
+        : "check the name of the service, its selector and the namespace")
+  }
 
   static let kubeconfig = ProviderOption.file(
     "kubeconfig",

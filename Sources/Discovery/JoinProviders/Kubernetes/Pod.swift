@@ -1,3 +1,4 @@
+import JoinDiscovery
 import JoinPrimitives
 
 /// The fields of a pod that a lookup needs.
@@ -50,7 +51,7 @@ struct Pod: KubernetesObject {
   func results(for selection: PodSelection) -> [RowResult] { [result(for: selection)] }
 
   private func result(for selection: PodSelection) -> RowResult {
-    guard selection.filter.accepts(tags: metadata?.labels) else { return .skipped("without the label") }
+    guard selection.filter.accepts(tags: metadata?.labels) else { return .skipped(SkipReason.withoutLabel) }
     switch status?.phase {
     case "Running", "Pending": break
     case "Succeeded", "Failed": return .skipped("finished")

@@ -5,7 +5,8 @@ enum ExecList: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "exec", title: "Program", summary: "Finds the hosts that a program prints.",
     options: [command.spec, HostList.path.spec],
-    example: #"provider=exec command="/usr/local/bin/list-nodes --role server""#, rowNoun: "host")
+    example: #"provider=exec command="/usr/local/bin/list-nodes --role server""#, rowNoun: "host"
+  ).whenEmpty { _ in .members("check that the program prints the hosts of the members") }
 
   static let command = ProviderOption<[String]>(
     OptionSpec(

@@ -5,7 +5,8 @@ import JoinDiscovery
 enum FileList: DiscoveryProvider {
   static let declaration = ProviderDeclaration(
     name: "file", title: "File", summary: "Finds the hosts in a file, which each lookup reads again.",
-    options: [file.spec, HostList.path.spec], example: "provider=file file=/etc/dkron/hosts.txt", rowNoun: "host")
+    options: [file.spec, HostList.path.spec], example: "provider=file file=/etc/dkron/hosts.txt", rowNoun: "host"
+  ).whenEmpty { _ in .members("write the hosts of the members into the file") }
 
   static let file = ProviderOption.file(
     "file", "The file with the hosts. It is YAML if its name ends in .yaml or .yml."

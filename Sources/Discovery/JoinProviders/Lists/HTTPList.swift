@@ -8,7 +8,8 @@ enum HTTPList: DiscoveryProvider {
     name: "http", title: "Web server", summary: "Finds the hosts in a list that a web server returns.",
     options: [url.spec, HostList.path.spec, token.spec, user.spec, password.spec] + tls.specs,
     rules: [.together(["user", "password"]), .incompatible("token", with: ["user"]), TLSSettings.rule],
-    example: "provider=http url=https://inventory.example/members.json", rowNoun: "host")
+    example: "provider=http url=https://inventory.example/members.json", rowNoun: "host"
+  ).whenEmpty { _ in .members("check that the response lists the hosts of the members") }
 
   static let url = ProviderOption<URLParts>(
     OptionSpec(

@@ -18,7 +18,12 @@ enum OCI: DiscoveryProvider {
       .together(["tenancy", "user", "fingerprint", "key_file"]), TLSSettings.rule,
     ],
     example: "provider=oci compartment_id=ocid1.compartment.oc1..example tag_key=dkron tag_value=server",
-    rowNoun: "instance")
+    rowNoun: "instance"
+  ).whenEmpty { _ in
+    .machines(
+      "check the spelling and case of the tag, the region and the compartment, whose subcompartments are not searched; "
+        + "write the key of a defined tag as NAMESPACE.KEY")
+  }
 
   static let region = ProviderOption.region(
     "The region, for example us-ashburn-1. Default: that of the profile or of this instance, or OCI_REGION.",
@@ -69,7 +74,7 @@ enum OCI: DiscoveryProvider {
       let matching = instances.elements.filter { filter.accepts(tags: $0.tags) && $0.isRunning }
       let interfaces = try await network.interfaces(of: matching.map(\.id), for: filter.addressType)
       var seedPage = SeedPage(instances, origin: client.origin) { instance in
-        guard filter.accepts(tags: instance.tags) else { return .skipped("without the tag") }
+        guard filter.accepts(tags: instance.tags) else { return .skipped(SkipReason.withoutTag) }
         guard instance.isRunning else { return .skipped("not running") }
         let interfaces = interfaces[instance.id] ?? []
         // DNS does not know the display name, so an empty host name prevents its use.

@@ -19,7 +19,12 @@ enum OpenStack: DiscoveryProvider {
     ],
     example: "provider=os tag_key=dkron tag_value=server auth_url=https://keystone.example:5000/v3 username=dkron "
       + "password=@env:OS_PASSWORD project_name=jobs",
-    rowNoun: "server")
+    rowNoun: "server"
+  ).whenEmpty { _ in
+    .machines(
+      "the servers need the tag as metadata (a property), not as a tag of Nova; check its spelling and case, "
+        + "the project and the region")
+  }
 
   static let tagKey = ProviderOption.text("tag_key", "The metadata key that the servers must have.")
   static let tagValue = ProviderOption.text("tag_value", "The exact value of that key. It may be empty: \"\".")
@@ -107,7 +112,7 @@ enum OpenStack: DiscoveryProvider {
       let place = endpoint.region.map { "region \($0)" } ?? endpoint.url
       // The request cannot select servers by metadata: Nova allows that only to administrators.
       let seeds = SeedPage(page.servers, origin: "\(place), credentials from \(settings.origin)") { server in
-        guard filter.accepts(tags: server.metadata) else { return .skipped("without the tag") }
+        guard filter.accepts(tags: server.metadata) else { return .skipped(SkipReason.withoutTag) }
         guard server.status == "ACTIVE" else { return .skipped("not running") }
         return server.result(for: filter, network: network)
       }

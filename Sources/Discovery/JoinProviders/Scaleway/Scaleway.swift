@@ -14,7 +14,8 @@ enum Scaleway: DiscoveryProvider {
     rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=scaleway organization=4a2c1e3d-0000-4000-8000-1f2e3d4c5b6a tag_name=dkron-server "
       + "token=@env:SCW_SECRET_KEY region=fr-par",
-    rowNoun: "Instance")
+    rowNoun: "Instance"
+  ).whenEmpty { .machines(withPlainTags: $0, "check the spelling and case of the tag, the region and the project") }
 
   static let region = ProviderOption(
     OptionSpec(
@@ -62,7 +63,7 @@ enum Scaleway: DiscoveryProvider {
     guard unknownZoneCount < region.zones.count else {
       throw error(
         .configuration, "the service has no zone of region=\(region.text)",
-        remedy: "use a region such as fr-par, a zone such as fr-par-1, or all, and check url=")
+        remedy: "use a region such as fr-par or a zone such as fr-par-1, and check url=")
     }
   }
 
@@ -88,7 +89,7 @@ enum Scaleway: DiscoveryProvider {
 
     let origin = "region \(try options.require(region).text), token from \(options.origin(of: token))"
     return SeedPage(servers, origin: origin) { server in
-      guard hasTags(server) else { return .skipped("without the tag") }
+      guard hasTags(server) else { return .skipped(SkipReason.withoutTag) }
       guard server.state == "running" else { return .skipped("not running") }
       // DNS may not know the name of the Instance, so an empty host name prevents its use.
       return filter.result(

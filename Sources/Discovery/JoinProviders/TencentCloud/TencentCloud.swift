@@ -17,7 +17,8 @@ enum TencentCloud: DiscoveryProvider {
       TLSSettings.rule,
     ],
     example: "provider=tencentcloud region=ap-guangzhou tag_key=dkron tag_value=server",
-    rowNoun: "instance")
+    rowNoun: "instance"
+  ).whenEmpty { _ in .machines("check the spelling and case of the tag, and the region") }
 
   static let region = ProviderOption.region("The region, for example ap-guangzhou.", example: "ap-guangzhou")
     .required.environment("TENCENTCLOUD_REGION")
@@ -43,7 +44,7 @@ enum TencentCloud: DiscoveryProvider {
     try await PaginationGuard.forEachPage(provider: declaration.name) { _ throws(DiscoveryError) in
       let page = try await client.instances(withTags: filter.tags, offset: counter.count)
       var seedPage = SeedPage(page.instances ?? LossyArray([]), origin: client.origin) { instance in
-        guard filter.accepts(tags: instance.tagValues) else { return .skipped("without the tag") }
+        guard filter.accepts(tags: instance.tagValues) else { return .skipped(SkipReason.withoutTag) }
         guard instance.state == "RUNNING" else { return .skipped("not running") }
         let ipv6Addresses = IPAddress.all(in: instance.ipv6Addresses)
         return filter.result(

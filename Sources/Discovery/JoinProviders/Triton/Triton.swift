@@ -18,7 +18,10 @@ enum Triton: DiscoveryProvider {
       TLSSettings.rule,
     ],
     example: "provider=triton account=example url=https://cloudapi.us-central-1.triton.zone "
-      + "key_id=SHA256:ExiA/kCzfLSDlsIfB5h+g7Q3ym9F34KwQdv3jZWdxNI tag_key=dkron-role tag_value=server")
+      + "key_id=SHA256:ExiA/kCzfLSDlsIfB5h+g7Q3ym9F34KwQdv3jZWdxNI tag_key=dkron-role tag_value=server"
+  ).whenEmpty { _ in
+    .machines("the machines need a tag, not metadata; check its spelling and case, and the data center in url")
+  }
 
   static let account = loginName("account", "The login name of the account.")
     .required.environment("TRITON_ACCOUNT", "SDC_ACCOUNT")
@@ -107,7 +110,7 @@ enum Triton: DiscoveryProvider {
     of machines: LossyArray<TritonMachine>, _ filter: MachineFilter, origin: String
   ) -> SeedPage {
     var page = SeedPage(machines, origin: origin) { machine in
-      guard filter.accepts(tags: machine.tags?.mapValues(\.text)) else { return .skipped("without the tag") }
+      guard filter.accepts(tags: machine.tags?.mapValues(\.text)) else { return .skipped(SkipReason.withoutTag) }
       guard machine.state == "running" else { return .skipped("not running") }
       let addresses = IPAddress.all(in: [machine.primaryIp] + (machine.ips ?? []))
       if filter.usesDefaultAddress, !addresses.isEmpty, !addresses.contains(where: \.isPrivate) {
@@ -117,7 +120,7 @@ enum Triton: DiscoveryProvider {
     }
     page.warnings += filter.warnings(forPublicAddressesIn: page, keeping: "primary")
     if page.skipped[onlyPublicReason] != nil {
-      page.warnings.append("machines without a private address are skipped; to use them, add addr_type=primary")
+      page.warnOfMissingMachines("machines without a private address are skipped; to use them, add addr_type=primary")
     }
     if filter.tags.isEmpty {
       page.warnings.append("without tag_key or tag.NAME, every running machine of the account counts as a peer")

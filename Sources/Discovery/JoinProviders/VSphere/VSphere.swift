@@ -12,7 +12,10 @@ enum VSphere: DiscoveryProvider {
     rules: [TLSSettings.rule],
     example: "provider=vsphere category_name=dkron-role tag_name=dkron-server host=vcenter.example "
       + "user=dkron@vsphere.local password=@env:VSPHERE_PASSWORD",
-    defaultTimeout: .seconds(600))
+    defaultTimeout: .seconds(600)
+  ).whenEmpty { _ in
+    .machines("assign the tag to the virtual machines themselves, and give the user the role Read-only on them")
+  }
 
   static let tagName = ProviderOption.text("tag_name", "The name of the tag.").required
   static let categoryName = ProviderOption.text("category_name", "The name of the tag's category.").required
@@ -65,7 +68,7 @@ enum VSphere: DiscoveryProvider {
       for machine in machines {
         // Only machines with the tag were requested. Any other machine in the response is skipped.
         let isExpected = unreadIDs.remove(machine.id) != nil
-        page.add(isExpected ? machine.result(for: filter) : .skipped("without the tag"))
+        page.add(isExpected ? machine.result(for: filter) : .skipped(SkipReason.withoutTag))
       }
       page.markPartial(
         ifSkipped: "not readable by this user", "not readable because of an error",
@@ -74,10 +77,11 @@ enum VSphere: DiscoveryProvider {
       try await report(page)
     }
     if !unreadIDs.isEmpty {
-      let message =
+      var page = SeedPage()
+      page.warnOfMissingMachines(
         "\(unreadIDs.count) of \(machineIDs.count) machines with the tag are not visible to user \(center.user); "
-        + "give this user the role Read-only on them"
-      try await report(SeedPage(warnings: [message]))
+          + "give this user the role Read-only on them")
+      try await report(page)
     }
   }
 }
