@@ -123,6 +123,18 @@ import Testing
     #expect(error.remedy.contains("publishNotReadyAddresses") == isInPod)
   }
 
+  @Test(
+    "The remedy for a name that Swarm or Consul may publish names the health check",
+    arguments: [
+      ("jobs", "Docker Swarm"), ("tasks.jobs", "Docker Swarm"), ("jobs.service.consul.", "Consul"),
+      ("jobs.example", nil),
+    ])
+  func healthCheck(name: String, publisher: String?) {
+    let remedy = DiscoveryError(NameResolutionError(name: name, reason: .notFound), in: "dns", environment: [:]).remedy
+    #expect(remedy.contains("health check") == (publisher != nil))
+    #expect(publisher.map { remedy.contains($0) } != false)
+  }
+
   @Test("SRV records are ordered by priority, and their weight decides how often each is the first of its group")
   func order() throws {
     let lines = ["SRV 5 0 1 last", "SRV 1 0 2 a", "SRV 1 20 3 b", "SRV 1 60 4 c", "SRV 1 20 5 d"]

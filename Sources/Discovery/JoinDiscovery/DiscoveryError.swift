@@ -95,15 +95,22 @@ extension DiscoveryError {
     isMissingName = error.reason == .notFound
   }
 
-  /// Pods that are ready only after their join wait forever for a service that lists only ready ones.
+  /// Containers that are healthy only after their join wait forever for a name that lists only healthy ones.
   private static func remedy(forMissing name: String, in environment: Environment) -> String {
     let usual: String = "check the spelling, or wait until the name is published"
     let readiness: String = "a headless Kubernetes service lists only ready pods"
-    if name.lowercased().split(separator: ".").dropFirst(2).contains("svc") {
-      return "\(readiness): set its publishNotReadyAddresses, \(usual)"
+    let healthCheck: String = "so their health check must not wait for the join"
+    let labels: [Substring] = name.lowercased().split(separator: ".")
+    if labels.dropFirst(2).contains("svc") { return "\(readiness): set its publishNotReadyAddresses, \(usual)" }
+    if labels.last == "consul", labels.count > 1 {
+      return "\(usual); Consul's DNS lists only healthy instances, \(healthCheck)"
     }
     // In a pod, the search domains complete a short name.
-    guard environment["KUBERNETES_SERVICE_HOST"] != nil else { return usual }
-    return "\(usual); without publishNotReadyAddresses, \(readiness)"
+    if environment["KUBERNETES_SERVICE_HOST"] != nil {
+      return "\(usual); without publishNotReadyAddresses, \(readiness)"
+    }
+    // The names of a service in Swarm are SERVICE and tasks.SERVICE.
+    guard labels.count == 1 || labels.first == "tasks" else { return usual }
+    return "\(usual); in Docker Swarm, DNS lists only healthy containers, \(healthCheck)"
   }
 }
