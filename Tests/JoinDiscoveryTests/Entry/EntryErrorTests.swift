@@ -62,11 +62,10 @@ struct EntryErrorTests {
     Mistake(
       #"provider=dummy ta"g=x"#, "a key contains a quote or backslash and is not quoted",
       excerpt: "provider=dummy …=…", column: 16),
+    Mistake("provider=dummy region=", "region has no value", column: 23),
     Mistake(
-      "provider=dummy region=", "region has no value", column: 23, corrected: #"provider=dummy region="""#),
-    Mistake(
-      "provider=dummy region= tag_key=x", "region has no value", column: 23,
-      corrected: #"provider=dummy region="" tag_key=x"#),
+      "provider=dummy tag_value= tag_key=x", "tag_value has no value", column: 26,
+      corrected: #"provider=dummy tag_value="" tag_key=x"#),
     // The provider has no option `a`, so `a=b` is taken for the value of `region`.
     Mistake(
       "provider=dummy region= a=b", "the value of region contains '=' and is not quoted", column: 25,

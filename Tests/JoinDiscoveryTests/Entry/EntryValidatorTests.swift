@@ -86,7 +86,7 @@ struct EntryValidatorTests {
       "addr_type and address_type are the same option", remedy: "keep one of the two", column: 58),
     Mistake(
       "\(validEntry) tag.x=1 label.x=2", .malformed, "tag.x and label.x are the same option",
-      remedy: "keep one of the two", column: 46),
+      remedy: "use one tag that only this cluster has", column: 46),
   ]
 
   private static let values = [
@@ -125,10 +125,10 @@ struct EntryValidatorTests {
     Mistake("provider=basic", .missingKey, "token is missing", remedy: "add token=@file:/path to the entry"),
     Mistake(
       "\(validEntry) access_key_id=k", .brokenRule, "access_key_id is given without secret_access_key",
-      remedy: "give all of access_key_id and secret_access_key, or none of them"),
+      remedy: "give secret_access_key as well"),
     Mistake(
       "\(validEntry) endpoint=http://x", .brokenRule, "endpoint is given without region",
-      remedy: "give region as well, or leave endpoint out"),
+      remedy: "give region as well"),
   ]
 
   @Test(

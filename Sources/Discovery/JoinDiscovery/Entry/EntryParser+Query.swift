@@ -68,8 +68,9 @@ extension EntryParser {
           "type the character itself, or use \\u and four hexadecimal digits"
         )
       case .missingValue where isProvider: ("\(key) has no value", "name a provider, for example provider=aws")
+      case .missingValue where !mayBeEmpty(error.key, mask: mask): ("\(key) has no value", "give it a value")
       case .missingValue: ("\(key) has no value", "give it a value, or write \"\" for an empty one")
-      case .duplicateKey: ("\(key) is given twice", "keep one of the two")
+      case .duplicateKey: ("\(key) is given twice", RepeatedKey.remedy(for: error.key ?? "", of: mask.declaration))
       case .textAfterQuote:
         (
           "there is text after the closing quote of \(place)",
@@ -83,11 +84,18 @@ extension EntryParser {
     return self.error(message, at: error.position, corrected: correction(of: scanned, mask: mask), remedy: remedy)
   }
 
+  /// Returns whether an empty value may be advised. For most options it means the default, such as any tag.
+  private func mayBeEmpty(_ key: String?, mask: EntryMask) -> Bool {
+    guard let key, let option = mask.declaration?.option(for: key) else { return true }
+    return option.allowsEmpty || option.isSecret || option.isCredentialID
+  }
+
   /// Returns the redacted query with corrected quotes and escapes, or nil if an error can only be corrected by hand.
   private func correction(of scanned: ScannedQuery, mask: EntryMask) -> String? {
     let isCorrectable = scanned.errors.allSatisfy { error in
       switch error.kind {
-      case .unquotedEquals, .missingValue: error.key != mask.likelyProviderKey
+      case .unquotedEquals: error.key != mask.likelyProviderKey
+      case .missingValue: error.key != mask.likelyProviderKey && mayBeEmpty(error.key, mask: mask)
       case .unquotedBackslash, .unknownEscape: true
       case .misplacedQuote: error.key != nil
       default: false

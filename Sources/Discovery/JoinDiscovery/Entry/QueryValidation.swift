@@ -84,7 +84,7 @@ struct QueryValidation {
       let other = pairs.first { declaration.canonicalKey(for: $0.key) == key }?.key ?? key
       report(
         .malformed, "\(other) and \(pair.key) are the same option", at: positions[index].key,
-        remedy: "keep one of the two")
+        remedy: RepeatedKey.remedy(for: key, of: declaration))
       return
     }
     if pair.value.isEmpty {

@@ -47,7 +47,8 @@ public enum OptionRule: Sendable, Equatable {
     }
   }
 
-  /// Returns a message and a remedy if the options break the rule, and otherwise nil.
+  /// Returns a message and a remedy if the options break the rule, and otherwise nil. No remedy drops an option that
+  /// could narrow the search, since the entry would then find the machines of other clusters.
   ///
   /// - Parameters:
   ///   - isGiven: Returns whether an option is given.
@@ -60,36 +61,36 @@ public enum OptionRule: Sendable, Equatable {
       if given.isEmpty || missing.isEmpty { return nil }
       return (
         "\(given.list("and")) \(given.count == 1 ? "is" : "are") given without \(missing.list("and"))",
-        "give all of \(keys.list("and")), or none of them"
+        "give \(missing.list("and")) as well"
       )
     case .incompatible(let key, let others):
       let given = others.filter(isGiven)
       if !isGiven(key) || given.isEmpty { return nil }
       return (
         "\(key.shownKey) cannot be used with \(given.list("and"))",
-        "remove \(key.shownKey), or remove \(given.list("and"))"
+        "use either \(key.shownKey) or \(given.list("and")), whichever finds only this cluster"
       )
     case .requiredUnless(let key, let others):
       if isGiven(key) || others.contains(where: isGiven) { return nil }
       return ("\(key.shownKey) is missing", "give \(([key] + others).list("or"))")
     case .option(let key, let other):
       if !isGiven(key) || isGiven(other) { return nil }
-      return (
-        "\(key.shownKey) is given without \(other.shownKey)",
-        "give \(other.shownKey) as well, or leave \(key.shownKey) out"
-      )
+      return ("\(key.shownKey) is given without \(other.shownKey)", "give \(other.shownKey) as well")
     case .onlyWith(let key, let other, let required):
       guard isGiven(key), let value = value(other), value != required else { return nil }
       return (
         "\(key.shownKey) cannot be used with \(other)=\(UntrustedText.excerpt(value, limit: 40))",
-        "write \(other)=\(required), or leave \(key.shownKey) out"
+        "write \(other)=\(required)"
       )
     case .refused(let key, let reason):
       return isGiven(key) ? ("\(key) cannot be used: \(reason)", "leave it out") : nil
     case .distinct(let key, let prefix):
       guard let name = value(key), !name.isEmpty, isGiven(prefix + name) else { return nil }
       let shownName = UntrustedText.excerpt(name, limit: 80)
-      return ("'\(shownName)' is given twice, by \(key) and by \(prefix)\(shownName)", "keep one of the two")
+      return (
+        "'\(shownName)' is given twice, by \(key) and by \(prefix)\(shownName)",
+        "write it once, as \(prefix)\(shownName)=VALUE"
+      )
     }
   }
 }

@@ -45,7 +45,7 @@ struct ObjectSearch<Object: KubernetesObject> {
       namespace = own
       narrowing =
         "listing \(Object.resourceName) in all namespaces is forbidden, so only namespace \(own) is searched, as "
-        + "kubectl would; add namespace=\(own), or a ClusterRole to search all"
+        + "kubectl would; add namespace=\(own); only members in several namespaces need a ClusterRole"
       do {
         try await readList(report: report)
       } catch {

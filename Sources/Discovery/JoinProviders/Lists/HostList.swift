@@ -166,7 +166,7 @@ extension HostList {
     if inventory.hasGroup(group) { return .hosts(inventory.hosts(in: group)) }
     throw error(
       "\(source) has no group '\(UntrustedText.excerpt(group ?? ""))'",
-      remedy: "correct path=, or remove it for all hosts")
+      remedy: "correct path=")
   }
 
   /// Reads JSON without comments. `yamlBytes` is the same list if it may be YAML, of which JSON is a part.

@@ -1,0 +1,19 @@
+/// The remedies for an option that an entry has twice.
+enum RepeatedKey {
+  /// Returns the remedy for a key. If both values narrow the search, it keeps both: one alone could also find the
+  /// machines of other clusters.
+  static func remedy(for key: String, of declaration: ProviderDeclaration?) -> String {
+    if key == "provider" { return "write each query as an entry of its own" }
+    if key.hasSuffix("_selector") { return "write it once, in quotes, with commas between the conditions" }
+    let option: OptionSpec? = declaration?.option(for: key)
+    if let option, option.isList, option.isPrefix {
+      return "write it once; of several values with commas between them, a machine needs only one"
+    }
+    let ownTag: String = "use one tag that only this cluster has"
+    if key.isTagKey, declaration?.hasMachineTags == true {
+      return "to require several tags, write each as tag.NAME=VALUE, or \(ownTag)"
+    }
+    if option?.isList == true { return "write it once, with commas between its values" }
+    return key.isTagKey ? ownTag : "keep one of the two"
+  }
+}
