@@ -126,6 +126,18 @@ struct ExistingConfigurationTests {
     #expect(try machine.load().warnings == [])
   }
 
+  @Test("An address that has become a part of a tag causes a warning in a variable, a flag and a file")
+  func hostInValue() throws {
+    let entry = "provider=aws tag_key=a tag_value=b tag.c=d,10.0.0.5"
+    let machines = [
+      TestMachine(environment: ["DKRON_RETRY_JOIN": entry]), TestMachine(flags: [FlagValue("retry-join", [entry])]),
+      TestMachine.file("retry-join: \(entry)\n"), TestMachine.file("retry-join: ['\(entry)']\n"),
+    ]
+    for machine in machines {
+      #expect(try machine.load().warnings.map { $0.contains("'10.0.0.5' after the comma") } == [true])
+    }
+  }
+
   @Test("If a tag is given twice, the last value counts, and DKRON_TAG overrides DKRON_TAGS")
   func repeatedTag() throws {
     #expect(try TestMachine(flags: [FlagValue("tags", ["a=1", "a=2"])]).load()[Settings.tags] == ["a": "2"])

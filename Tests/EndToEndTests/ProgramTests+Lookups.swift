@@ -126,6 +126,18 @@ extension ProgramTests {
       }
     }
 
+    @Test("validate warns of an address that has become a part of a tag, and fails with --strict")
+    func hostInValue() async throws {
+      let entry = "provider=aws tag.dkron=server,10.1.0.5"
+      try await Program.with { program in
+        let lenient = try await program.run("validate", entry)
+        #expect(lenient.status == .code(0) && lenient.errors.contains("warning: '10.1.0.5' after the comma"))
+        #expect(try await program.run("validate", "--strict", entry).status == .code(78))
+        #expect(
+          try await program.run("validate", "--strict", variables: ["DKRON_RETRY_JOIN": entry]).status == .code(78))
+      }
+    }
+
     /// The arguments after `discover --format`, and the exit code, output and a part of the errors; nil for no errors.
     static let formats: [([String], code: Int32, output: String, errors: String?)] = [
       (

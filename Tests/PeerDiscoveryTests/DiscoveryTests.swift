@@ -58,6 +58,19 @@ struct DiscoveryTests {
     }
   }
 
+  @Test("An address that has become a part of a tag causes a warning")
+  func hostInValue() async throws {
+    try await withFakeHTTPServer { _ in
+      Self.page()
+    } _: { server in
+      let query = "provider=example endpoint=\(server.url()) tag.role=web,10.0.0.5"
+      let warning = "'10.0.0.5' after the comma is a part of tag.role"
+      #expect(await discovery.lookUp([query]).flatMap(\.warnings).map { $0.hasPrefix(warning) } == [true])
+      try await discovery.validate([query])
+      #expect(log.texts(.warning).map { $0.hasPrefix(warning) } == [true])
+    }
+  }
+
   @Test("Without entries, the error says so", arguments: [[], [""], [" , "]])
   func noEntries(entries: [String]) async throws {
     let error = await #expect(throws: NoSeedsError.self) { try await discovery.seeds(of: entries) }

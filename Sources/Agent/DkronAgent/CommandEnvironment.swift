@@ -61,7 +61,7 @@ package struct CommandEnvironment: Sendable {
   ///
   /// - Parameters:
   ///   - skipsReferences: accepts `@file:` and `@env:` references that cannot be read.
-  ///   - warn: receives a warning if the entries contain secrets.
+  ///   - warn: receives each warning about the entries, for example that they contain secrets.
   package func parseEntries(
     _ arguments: [String], skipsReferences: Bool = false, warn: (String) -> Void = { _ in }
   ) async throws(CommandFailure) -> [JoinEntry] {
@@ -74,7 +74,15 @@ package struct CommandEnvironment: Sendable {
     if !exposed.isEmpty {
       warn(AgentConfiguration.warning(aboutExposedSecrets: exposed))
     }
+    warnings(aboutEntries: arguments).forEach(warn)
     return entries
+  }
+
+  /// Returns what may be a mistake in valid entries.
+  package func warnings(aboutEntries arguments: [String]) -> [String] {
+    let validator: EntryValidator = makeValidator(NoFiles())
+    return arguments.flatMap(QuotedText.strings).flatMap { validator.read($0, checking: .syntax) }
+      .flatMap(\.warnings).map(\.summary)
   }
 
   /// Returns the time to wait for a file that an entry refers to. It is the shortest `timeout=` of all entries, or the

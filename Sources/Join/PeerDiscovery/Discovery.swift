@@ -117,7 +117,7 @@ public struct Discovery: Sendable {
       let all: [CheckedEntry] = entries.flatMap { makeValidator().read($0, checking: .syntax) }
       for (index, checked) in all.filter({ !$0.isEmpty }).enumerated() {
         if let entry = checked.entry {
-          group.addTask { (index, await lookUp(entry, timeout: timeout)) }
+          group.addTask { (index, await lookUp(entry, timeout: timeout, warnings: checked.warnings)) }
         } else if let mistake = checked.mistake {
           group.addTask { (index, LookupResult(mistake, number: index + 1)) }
         }
@@ -137,14 +137,18 @@ public struct Discovery: Sendable {
     _ = try await validEntries(entries)
   }
 
-  /// Returns the parsed entries, or throws the first mistake.
+  /// Returns the parsed entries, or throws the first mistake. Logs warnings.
   func validEntries(_ texts: [String]) async throws(EntryError) -> [JoinEntry] {
     let validator: EntryValidator = makeValidator()
     return try await BlockingExecutor.run { () throws(EntryError) in
       var entries: [JoinEntry] = []
       for checked in texts.lazy.flatMap({ validator.read($0, checking: .references) }) where !checked.isEmpty {
         if let mistake = checked.mistake { throw mistake }
-        if let entry = checked.entry { entries.append(entry) }
+        guard let entry = checked.entry else { continue }
+        entries.append(entry)
+        for warning in checked.warnings {
+          logger.warning("\(warning.summary)", metadata: ["entry": "\(entry.redacted(using: session.registry))"])
+        }
       }
       return entries
     }
@@ -156,10 +160,10 @@ public struct Discovery: Sendable {
       files: InterruptibleFileSystem(DetachedFileSystem.local), checkTemplate: LocalTemplates.mistake)
   }
 
-  private func lookUp(_ entry: JoinEntry, timeout: Duration?) async -> LookupResult {
+  private func lookUp(_ entry: JoinEntry, timeout: Duration?, warnings: [EntryError]) async -> LookupResult {
     let seeds = Mutex<[Seed]>([])
     let report = await session.lookUp(entry, timeout: timeout) { page in seeds.withLock { $0 += page.seeds } }
-    return LookupResult(report, seeds: seeds.withLock { $0 })
+    return LookupResult(report, seeds: seeds.withLock { $0 }, entryWarnings: warnings)
   }
 }
 

@@ -14,11 +14,11 @@ public struct LookupResult: Sendable, CustomStringConvertible {
   /// The result in words, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
   public let summary: String
 
-  init(_ report: EntryReport, seeds: [Seed]) {
+  init(_ report: EntryReport, seeds: [Seed], entryWarnings: [EntryError] = []) {
     entry = report.entry
     self.seeds = seeds
     error = report.error
-    warnings = report.warnings
+    warnings = entryWarnings.map(\.summary) + report.warnings
     summary = report.summary
   }
 

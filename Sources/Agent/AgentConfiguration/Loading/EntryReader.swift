@@ -78,8 +78,7 @@ struct EntryReader {
         (field.key, .list(try items.map { (item) throws(ValueError) in try item.string() }))
       case .null:
         throw ValueError(
-          "'\(field.shownKey)' has no value", remedy: "write a value, or \"\" for an empty string",
-          at: field.keyOrigin)
+          "'\(field.shownKey)' has no value", remedy: "write a value", at: field.keyOrigin)
       }
     }
   }
@@ -90,7 +89,7 @@ struct EntryReader {
       for error in checked.problems { report(node, error) }
       return
     }
-    context.warnings += checked.problems.map { error in
+    context.warnings += (checked.problems + checked.warnings).map { error in
       "\(ConfigurationProblem(at: node.origin, key: key, error.message, remedy: error.remedy))"
     }
     entries.append(ConfiguredEntry(entry, at: node.origin))

@@ -24,11 +24,7 @@ struct Validate: AsyncParsableCommand {
       do {
         let loaded = try await environment.load(
           flags: [], configFile: config.path, skipsReferences: skipReferences)
-        if strict {
-          failures += loaded.warnings
-        } else {
-          for warning in loaded.warnings { StandardError.write("warning: \(warning)\n") }
-        }
+        failures += report(loaded.warnings)
         try NodeAddresses.checkLoopback(loaded)
         let isJoin = loaded[Settings.retryJoin].isEmpty && !loaded[Settings.joinOnce].isEmpty
         let count = loaded.entries.count
@@ -40,6 +36,7 @@ struct Validate: AsyncParsableCommand {
       }
     }
     failures += entries.compactMap(Self.fileNameError)
+    failures += report(environment.warnings(aboutEntries: entries))
     do {
       for entry in try await environment.parseEntries(entries, skipsReferences: skipReferences) {
         lines.append("valid: \(entry.redacted(using: environment.registry))")
@@ -49,6 +46,13 @@ struct Validate: AsyncParsableCommand {
     }
     guard failures.isEmpty else { throw CommandFailure(.configuration, problems: failures) }
     StandardOutput.write(lines.map { "\($0)\n" }.joined())
+  }
+
+  /// Prints warnings, or with `--strict` returns them as failures.
+  private func report(_ warnings: [String]) -> [String] {
+    if strict { return warnings }
+    for warning in warnings { StandardError.write("warning: \(warning)\n") }
+    return []
   }
 
   /// Returns an error if the entry looks like a configuration file. Its name would be a valid host name.

@@ -6,6 +6,8 @@ package struct CheckedEntry: Sendable {
   package let problems: [EntryError]
   /// Whether the text was empty, for example after the last comma of a list. A caller may ignore the problem then.
   package var isEmpty: Bool = false
+  /// What may be a mistake, although the entry is valid.
+  package var warnings: [EntryError] = []
 
   /// The first problem that makes the entry unusable. Each lookup reads referenced files again, so a file server that
   /// is too slow now may answer then.
@@ -30,7 +32,9 @@ extension EntryValidator {
     do throws(EntryError) {
       return try EntryList.parse(text, using: registry, splitsTrailingHosts: splitsTrailingHosts).map { part in
         do throws(EntryError) {
-          return check(try JoinEntry.parse(part, using: registry), depth)
+          var checked: CheckedEntry = check(try JoinEntry.parse(part, using: registry), depth)
+          checked.warnings = HostInValue.warnings(in: part, using: registry)
+          return checked
         } catch {
           return CheckedEntry(entry: nil, problems: [error], isEmpty: part.allSatisfy(\.isWhitespace))
         }
