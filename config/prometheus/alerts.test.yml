@@ -450,6 +450,20 @@ tests:
                 or look there for the log line "name conflict", which contains the name and both addresses.
                 Set another node-name on one of the nodes, and restart its agent.
 
+  - name: a node whose entries find nothing raises an alert, and the first node of a cluster does not
+    interval: 1m
+    input_series:
+      - { series: 'up{job="dkron", instance="empty"}', values: "1x30" }
+      - { series: 'dkron_retry_join_phase{job="dkron", instance="empty", phase="alone"}', values: "1x30" }
+      - { series: 'dkron_problems{job="dkron", instance="empty", kind="not_joined"}', values: "0 1x29" }
+      - { series: 'dkron_retry_join_phase{job="dkron", instance="first", phase="alone"}', values: "1x30" }
+      - { series: 'dkron_problems{job="dkron", instance="first", kind="not_joined"}', values: "0x30" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - { labels: '{alertname="DkronNotJoined", instance="empty"}', value: 1 }
+
   - name: an alert says that Prometheus has found no agent
     interval: 1m
     input_series:

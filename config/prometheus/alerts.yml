@@ -57,9 +57,13 @@ groups:
       # A node whose other members have all left may stay alone. If its only other member has failed, DkronMemberFailed
       # is enough. A sidecar cannot tell these cases from a program that has restarted and forgotten its members.
       # A program that is still starting cannot be joined: see DkronProgramUnavailable.
+      # A node whose entries find nothing may be in the phase `alone`, so that only its problem shows it.
       - alert: DkronNotJoined
         expr: >-
-          sum by (job, instance) (dkron_retry_join_phase{phase=~"attempting|waiting|exhausted"}) == 1
+          (
+            sum by (job, instance) (dkron_retry_join_phase{phase=~"attempting|waiting|exhausted"}) == 1
+            or sum by (job, instance) (dkron_problems{kind="not_joined"}) == 1
+          )
           unless on (job, instance) (
             dkron_retry_join_isolations_total > 0
             and on (job, instance) max_over_time(dkron_members{status="failed"}[7d]) < 2

@@ -14,6 +14,7 @@ package struct Problem: Sendable, Equatable {
     case programStarting = "program_starting"
     case otherCluster = "other_cluster"
     case nameConflict = "name_conflict"
+    case notJoined = "not_joined"
     case deadVoter = "dead_voter"
     case udpBlocked = "udp_blocked"
     case lookupFailed = "lookup_failed"

@@ -62,6 +62,12 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     if case .ended(let report) = lookup { report.error == nil } else { false }
   }
 
+  /// Whether the entry is a query for a cloud's machines, and has found none.
+  var findsNoMachine: Bool {
+    guard case .ended(let report) = lookup else { return false }
+    return report.listsMachines && report.found == 0
+  }
+
   /// Whether the entry is a DNS name that does not exist or has no address. False if a name server has failed, because
   /// the name may exist then.
   var isMissingName: Bool {

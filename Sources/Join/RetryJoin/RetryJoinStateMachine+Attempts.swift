@@ -84,7 +84,11 @@ extension RetryJoinStateMachine {
   ///
   /// A missing name is still a failure if no entry leads to this node, because all names may be wrong, and if this is
   /// the only attempt, because this node would not notice when the name exists.
+  ///
+  /// A cloud lists its machines whether or not a node runs on them, so it should list at least this one. Any other
+  /// source may be empty until this node is ready.
   private var isAlone: Bool {
+    if entries.allSatisfy(\.findsNoMachine) { return false }
     let counts = seeds.counts(where: { $0 != .savedPeers })
     guard counts.possibleMembers == 0, !held.awaitsCluster else { return false }
     let acceptsMissingNames = counts.thisNode > 0 && !configuration.isOneShot && !seeds.hasOtherCluster

@@ -124,7 +124,8 @@ extension RetryJoinStateMachine {
           entry: entry.label, kind: entry.entry.kind, isRunning: entry.isRunning, found: entry.lastAnswer?.found,
           hasSkippedPages: entry.lastAnswer?.hasSkippedPages ?? false, error: entry.lastErrorText,
           heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index),
-          age: entry.lookedUpAt.map { isLiveMember(entry.entry) ? .zero : $0.duration(to: now) })
+          age: entry.lookedUpAt.map { isLiveMember(entry.entry) ? .zero : $0.duration(to: now) },
+          hasOutage: entry.outage != nil)
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,

@@ -46,6 +46,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let seeds: SeedCounts?
     /// The time since the last lookup; nil before the first, and zero for the address of a live member.
     package let age: Duration?
+    /// Whether the last lookup has failed for another reason than a name that is not published yet.
+    package var hasOutage: Bool = false
   }
 
   /// The result of an attempt or rejoin check, in the words of the log.

@@ -27,8 +27,10 @@ extension NodeService {
       let own: [Problem] = await node.agentDriver?.problems() ?? []
       let status: RetryJoinStatus = node.status
       let servers: [Problem] = leaderships.flatMap { Self.problems(of: $0, during: status) }
+      // While a program cannot be read, each attempt fails for that reason.
+      let unjoined: Problem? = state.withLock { $0.membershipError == nil } ? status.joinProblem : nil
       let found: [Problem] =
-        own.map { Self.explain($0, with: node.addressMonitor) } + servers + [missed].compactMap(\.self)
+        own.map { Self.explain($0, with: node.addressMonitor) } + servers + [missed, unjoined].compactMap(\.self)
         + status.problems
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {

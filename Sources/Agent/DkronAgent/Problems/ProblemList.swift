@@ -10,6 +10,11 @@ struct ProblemList: Sendable {
     case ended(JoinStatus.Problem)
   }
 
+  /// The time without a leader, or without a join, goes on when its cause changes.
+  private static let relatedKinds: [Problem.Kind: Problem.Kind] = [
+    .noServers: .noLeader, .noLeader: .noServers, .notJoined: .lookupFailed, .lookupFailed: .notJoined,
+  ]
+
   /// The times by kind and subject.
   private var firstSeen: [Problem.Kind: [[String]: Duration]] = [:]
   private var reported: [Problem.Kind: JoinStatus.Problem] = [:]
@@ -21,8 +26,7 @@ struct ProblemList: Sendable {
   mutating func update(with problems: [Problem], at now: Duration) -> [Change] {
     let earlier: [Problem.Kind: [[String]: Duration]] = firstSeen
     return Problem.Kind.allCases.compactMap { kind in
-      // The time without a leader goes on when its cause changes.
-      let related: Problem.Kind = [.noServers: .noLeader, .noLeader: .noServers][kind] ?? kind
+      let related: Problem.Kind = Self.relatedKinds[kind] ?? kind
       let found: [(problem: Problem, since: Duration)] = problems.filter { $0.kind == kind }.map {
         ($0, earlier[kind]?[$0.subject] ?? earlier[related]?[$0.subject] ?? now)
       }
@@ -32,7 +36,7 @@ struct ProblemList: Sendable {
           ?? (reported[kind] == nil ? nil : found.first)
       else { return reported.removeValue(forKey: kind).map(Change.ended) }
       let status = JoinStatus.Problem(
-        kind: kind.rawValue, message: UntrustedText.excerpt(problem.message, limit: 1000),
+        kind: kind.rawValue, message: UntrustedText.excerpt(problem.message, limit: 4000),
         seconds: Int((now - since).components.seconds))
       return reported.updateValue(status, forKey: kind) == nil ? .began(status) : nil
     }

@@ -1,0 +1,99 @@
+import JoinDiscovery
+import JoinMembership
+import JoinPrimitives
+import Testing
+
+@testable import RetryJoin
+
+@Suite("Entries that find nothing, and the problem of a node that has not joined")
+struct EmptyResultTests {
+  /// What the lookup of an entry ends with.
+  enum Answer {
+    case noMachine, emptyList, thisNode, refused, missingName, failure
+  }
+
+  private static func loop(_ answers: [Answer], _ configuration: RetryJoinConfiguration = .init()) -> TestLoop {
+    var loop = TestLoop.started(answers.indices.map { "entry\($0)" }, configuration)
+    end(&loop, with: answers)
+    return loop
+  }
+
+  private static func end(_ loop: inout TestLoop, with answers: [Answer]) {
+    for (index, answer) in answers.enumerated() {
+      switch answer {
+      case .noMachine:
+        loop.send(.lookupFinished(index, EntryReport(entry: "", found: 0, rowCount: 0, listsMachines: true)))
+      case .emptyList: loop.answer(index)
+      case .thisNode:
+        loop.findSeeds(index, [.host(1)])
+        loop.send(.lookupFinished(index, EntryReport(entry: "", found: 1, listsMachines: true)))
+      case .refused:
+        loop.answer(index, [.host(UInt8(index + 2))])
+        loop.finish([.host(UInt8(index + 2), port: 8946)], .refused)
+      case .missingName:
+        loop.fail(index, DiscoveryError(NameResolutionError(name: "a", reason: .notFound), in: "dns", environment: [:]))
+      case .failure: loop.fail(index, .missingFile)
+      }
+    }
+  }
+
+  static let results: [([Answer], RetryJoinStatus.Phase, Problem.Kind?)] = [
+    ([.noMachine], .waiting, .notJoined), ([.noMachine, .noMachine], .waiting, .notJoined),
+    ([.emptyList], .alone, .notJoined), ([.noMachine, .emptyList], .alone, .notJoined),
+    ([.thisNode], .alone, nil), ([.noMachine, .thisNode], .alone, nil), ([.missingName, .thisNode], .alone, nil),
+    ([.thisNode, .refused], .waiting, .notJoined), ([.missingName], .waiting, .notJoined),
+    ([.failure], .waiting, .lookupFailed), ([.failure, .refused], .waiting, .notJoined),
+  ]
+
+  @Test("Only a cloud must list a machine, and only a node that finds itself has no problem", arguments: results)
+  func result(_ answers: [Answer], _ phase: RetryJoinStatus.Phase, _ kind: Problem.Kind?) {
+    let status = Self.loop(answers).status
+    #expect(status.phase == phase)
+    #expect(status.joinProblem?.kind == kind)
+    #expect(status.joinProblem?.delay == kind.map { _ in .seconds(60) })
+  }
+
+  @Test(
+    "A query that finds no machine counts for both limits, and an empty list for neither", arguments: [true, false])
+  func limits(isCloud: Bool) {
+    let answers: [Answer] = [isCloud ? .noMachine : .emptyList]
+    var counted = Self.loop(answers, RetryJoinConfiguration(maxAttempts: 2))
+    counted.fire(.wait)
+    Self.end(&counted, with: answers)
+    var timed = Self.loop(answers, RetryJoinConfiguration(deadline: .seconds(1)))
+    timed.fire(.deadline)
+    for loop in [counted, timed] {
+      #expect((loop.exhaustion?.description.contains("no machine matched") == true) == isCloud)
+      #expect(loop.phase == (isCloud ? .exhausted : .alone))
+      #expect(loop.status.joinProblem != nil)
+    }
+  }
+
+  @Test("The problem has the cause of each entry, lasts through the next attempt, and ends with the join")
+  func causes() throws {
+    var loop = Self.loop([.noMachine, .missingName, .refused, .noMachine])
+    let problem = try #require(loop.status.joinProblem)
+    for cause in ["entry0, entry3: nothing found: no machine matched", "entry1: lookup failed", "10.0.0.4:8946"] {
+      #expect(problem.message.contains(cause))
+    }
+    loop.fire(.wait)
+    #expect(loop.phase == .attempting && loop.status.joinProblem == problem)
+    loop.answer(2, [.host(4)])
+    loop.finish([.host(4, port: 8946)], .joined(name: "b"))
+    #expect(loop.status.joinProblem == nil)
+  }
+
+  @Test("The problem of many entries stays short")
+  func manyEntries() throws {
+    let message = try #require(Self.loop(Array(repeating: .refused, count: 200)).status.joinProblem?.message)
+    #expect(message.contains("196 more entries") && message.count < 600)
+  }
+
+  @Test("A seed of another cluster is the only problem")
+  func otherCluster() {
+    var loop = TestLoop.started(["a"])
+    loop.answer(0, [.host(2)])
+    loop.finish([.host(2, port: 8946)], .otherCluster(reason: "it has another key"))
+    #expect(loop.status.joinProblem == nil && loop.status.problems.map(\.kind) == [.otherCluster])
+  }
+}
