@@ -5,8 +5,29 @@ import Testing
 
 @testable import DkronAgent
 
-@Suite("What doctor makes of the votes at one moment")
+@Suite("What doctor makes of the votes at one moment, and of the running agent")
 struct DiagnosisTests {
+  @Test(
+    "What is wrong with the agent is a problem, and stands once",
+    arguments: [
+      // The agent's phase, seeds and problems; the problems of the tests; whether these are a trial; the result.
+      (.joined, 1, [], [], true, []), (.alone, 1, [], [], false, []), (.standalone, 0, [], [], false, []),
+      (.trying, 1, [], [], false, ["not_joined"]), (.alone, 0, [], [], true, ["not_joined"]),
+      (.trying, 1, ["other_cluster"], [], true, ["other_cluster"]),
+      (.trying, 1, ["other_cluster"], ["other_key"], false, ["other_key"]),
+      (.trying, 1, [], ["refused"], true, ["refused", "not_joined"]),
+      (.joined, 1, ["unreachable", "udp_blocked"], ["udp_blocked"], false, ["udp_blocked", "unreachable"]),
+    ] as [(JoinStatus.Phase, Int, [String], [String], Bool, [String])])
+  func agent(phase: JoinStatus.Phase, found: Int, lasting: [String], tested: [String], isTrial: Bool, all: [String]) {
+    let agent = JoinStatus(
+      node: "a", membership: "gossip", phase: phase, attempt: 1, peers: 0,
+      entries: [.init(entry: "a.example", result: "", found: found)],
+      problems: lasting.map { .init(kind: $0, message: "", seconds: 0) })
+    var diagnosis = Diagnosis(problems: tested.map { .init(kind: $0, message: "") })
+    diagnosis.add(agent, isTrial: isTrial)
+    #expect(diagnosis.problems.map(\.kind) == all)
+  }
+
   @Test(
     "A first start and a restart are only warnings, until the running agent has seen them last",
     arguments: [

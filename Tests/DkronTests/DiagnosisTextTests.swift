@@ -7,7 +7,7 @@ import Testing
 struct DiagnosisTextTests {
   @Test("A thousand seeds, entries and clusters fit one screen")
   func manySeeds() {
-    var diagnosis = Diagnosis(membership: "gossip", encrypted: true)
+    var diagnosis = Diagnosis(settings: "those of the running agent 'a'", membership: "gossip", encrypted: true)
     for number in 1...1000 {
       let isUp = !number.isMultiple(of: 10)
       diagnosis.entries.append(
@@ -22,6 +22,7 @@ struct DiagnosisTextTests {
     diagnosis.problems = [.init(kind: "timed_out", message: "timed out: check the address", affected: dead)]
     #expect(
       DiagnosisText(diagnosis).text == """
+        settings: those of the running agent 'a'
         configuration: no file, with a key
         entry n1.example: 1 found
         entry n2.example: 1 found

@@ -18,6 +18,7 @@ struct DoctorResult: Decodable {
     let affected: [String]
   }
 
+  let settings: String
   let seeds: [Seed]
   let clusters: [[String: [String]]]
   let problems: [Problem]
@@ -73,6 +74,19 @@ extension ProgramTests {
               #expect(try FileManager.default.contentsOfDirectory(atPath: program.folder) == ["a.json"])
             }
           }
+        }
+      }
+    }
+
+    @Test("Two clusters with servers are several clusters, and another one for this node")
+    func twoClusters() async throws {
+      try await NetworkNamespaces.with("blue", "green", "me") { network in
+        let tags = ["-tag=role=dkron", "-tag=port=6868", "-tag=server=true", "-tag=expect=1"]
+        let servers = try network.hosts.prefix(2).map { try SerfAgent($0.name, on: $0, options: tags) }
+        try await SerfAgent.run(servers) { _ in
+          let seeds = servers.map { "\($0.seed.endpoint)" }
+          let result = try await Program.with { try await DoctorResult.of(seeds, in: $0, on: network["me"]) }
+          #expect(result.problems.map(\.kind) == ["several_clusters", "other_cluster"])
         }
       }
     }

@@ -25,7 +25,8 @@ extension ProgramTests {
     func programs(of command: String, signal: Int32) async throws {
       try await Program.with { program in
         let script = try program.write("sleep 600 & echo $$ $! >new; mv new ids; wait", to: "list")
-        let arguments = [command, "exec=sh \(script)"]
+        // The agent of another test must not make the lookup.
+        let arguments = [command, "exec=sh \(script)"] + (command == "doctor" ? ["--data-dir", "data"] : [])
         // The command raises the signal again after the kill. Delaying that gives a lookup the time to fail.
         let slowEnd = ["strace", "-Df", "--output=/dev/null", "--trace=tgkill", "--inject=tgkill:delay_enter=1s"]
         try await program.start(arguments, under: ["env", "--default-signal"] + slowEnd) { process in

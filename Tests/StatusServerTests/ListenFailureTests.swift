@@ -18,6 +18,7 @@ struct ListenFailureTests {
     func joinStatus() async -> JoinStatus {
       JoinStatus(node: "a", membership: "stub", phase: .standalone, attempt: 0, peers: 0, entries: [])
     }
+    func diagnose(_ request: DoctorRequest) -> any Encodable & Sendable { "" }
     func replacesDkronServer() -> Bool { false }
     func metrics() async -> [MetricFamily] { [] }
   }

@@ -12,11 +12,16 @@ package struct CommandEnvironment: Sendable {
   package let variables: Environment
   /// The providers for cloud queries.
   package let registry = BuiltinProviders.registry
-  private let files = DetachedFileSystem.local
+  let files: DetachedFileSystem
 
   /// Reads the environment of this process.
   package init() {
-    variables = .process
+    self.init(variables: .process, files: .local)
+  }
+
+  init(variables: Environment, files: DetachedFileSystem) {
+    self.variables = variables
+    self.files = files
   }
 
   private func makeValidator(_ files: any FileSystem) -> EntryValidator {

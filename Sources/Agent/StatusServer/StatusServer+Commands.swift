@@ -41,6 +41,16 @@ extension StatusServer {
       let keys = try await Self.decode(KeyRequest.self, from: request, example: #"{"action": "list"}"#)
       return try await Self.translatingErrors { try Self.json(try await source.changeKeys(keys)) }
     }
+    router.post("v1/doctor") { [source] request, _ in
+      // The tests can take minutes, so they end with the command or the agent.
+      try await request.body.consumeWithCancellationOnInboundClose { body in
+        let doctor = try await Self.decode(
+          DoctorRequest.self, from: Request(head: request.head, body: body), example: "it with the command doctor")
+        return try await cancelWhenGracefulShutdown {
+          try await Self.translatingErrors { try Self.json(try await source.diagnose(doctor)) }
+        }
+      }
+    }
     router.get("v1/monitor") { [source, connections] request, _ in
       guard let stream = ConnectionTable.Stream(in: connections) else {
         throw HTTPError(

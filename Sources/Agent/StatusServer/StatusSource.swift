@@ -15,6 +15,8 @@ package protocol StatusSource: Sendable {
   func logLines(from level: String?) throws -> AsyncStream<String>
   /// Looks up entries and joins the members that they return, once. Throws `RequestRejection`.
   func join(_ request: JoinRequest) async throws -> JoinResponse
+  /// Runs the tests of `dkron doctor`, and returns their results without secrets. Throws `RequestRejection`.
+  func diagnose(_ request: DoctorRequest) async throws -> any Encodable & Sendable
   /// Returns whether this node has joined, and the result of each entry.
   func joinStatus() async -> JoinStatus
   /// Returns whether this node is configured as a Dkron server, and its cluster has real ones.

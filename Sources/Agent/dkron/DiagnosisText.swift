@@ -23,16 +23,17 @@ struct DiagnosisText {
   }
 
   private var head: [String] {
-    guard let membership = diagnosis.membership else { return [] }
+    let settings: String = "settings: \(diagnosis.settings)"
+    guard let membership = diagnosis.membership else { return [settings] }
     let key: String? = diagnosis.encrypted.map { $0 ? "with a key" : "without a key" }
     let facts: [String?] = [
       diagnosis.config ?? "no file", membership == "gossip" ? nil : "membership \(membership)", key,
     ]
     let node: String? = diagnosis.node.map { node in
       node.product.map { "program: \($0) \(Self.name(node.name)) advertises \(node.address)" }
-        ?? "this node: \(Self.name(node.name)) would advertise \(node.address)"
+        ?? "this node: \(Self.name(node.name)) \(node.isRunning ? "advertises" : "would advertise") \(node.address)"
     }
-    return ["configuration: " + facts.compactMap(\.self).joined(separator: ", ")] + [node].compactMap(\.self)
+    return [settings, "configuration: " + facts.compactMap(\.self).joined(separator: ", ")] + [node].compactMap(\.self)
   }
 
   private var entries: [String] {
@@ -56,7 +57,9 @@ struct DiagnosisText {
         group.allSatisfy { $0.cluster == seed.cluster } ? seed.cluster.map(String.init) ?? "" : "several"
       let result: String = seed.result.replacing("_", with: " ").replacing("udp", with: "UDP").replacing(
         "mtu", with: "MTU")
-      return [seed.address + more, seed.name ?? "", seed.product ?? ""] + (showsClusters ? [cluster] : []) + [result]
+      // Both speak the same protocol, and nothing in it tells them apart.
+      let product: String? = seed.product == "Serf" ? "dkron or Serf" : seed.product
+      return [seed.address + more, seed.name ?? "", product ?? ""] + (showsClusters ? [cluster] : []) + [result]
     }
     rows.insert(["SEED", "NAME", "PRODUCT"] + (showsClusters ? ["CLUSTER"] : []) + ["RESULT"], at: 0)
     // The names get the columns that the others leave.

@@ -1,6 +1,6 @@
 public import JoinDiscovery
 public import JoinPrimitives
-import LocalSystem
+package import LocalSystem
 public import Logging
 import NameResolution
 import Synchronization
@@ -41,14 +41,24 @@ public struct Discovery: Sendable {
       builtins: Builtins(environment: variables, logger: logger), logger: logger)
   }
 
-  private init(_ registry: ProviderRegistry, environment: Environment, builtins: Builtins, logger: Logger) {
+  /// Creates an instance with all built-in providers, which reads other variables and files than this process.
+  package init(environment: Environment, files: DetachedFileSystem, logger: Logger) {
+    self.init(
+      Builtins.registry, environment: environment, files: files,
+      builtins: Builtins(environment: environment, logger: logger), logger: logger)
+  }
+
+  private init(
+    _ registry: ProviderRegistry, environment: Environment, files: DetachedFileSystem = .local, builtins: Builtins,
+    logger: Logger
+  ) {
     self.builtins = builtins
     self.logger = logger
     session = DiscoverySession(
       registry: registry,
       context: DiscoveryContext(
         http: builtins.http, resolver: SystemResolver(),
-        dns: DNSStubResolver(files: DetachedFileSystem.local), files: DetachedFileSystem.local,
+        dns: DNSStubResolver(files: DetachedFileSystem.local), files: files,
         commands: LocalCommandRunner(), environment: environment, logger: logger),
       expandTemplate: LocalTemplates.expand)
   }

@@ -130,7 +130,7 @@ struct AgeingAgent: Sendable {
 
   private func runCommands() async throws {
     try renewCredentials()
-    for command in ["members", "join-status", "health"] {
+    for command in ["members", "join-status", "health", "doctor"] {
       let result = try await agent.ask(command)
       try #require(agent.process.status == nil, "\(agent.process.errors.suffix(4000))")
       #expect(!result.output.isEmpty, "\(command): \(result)")

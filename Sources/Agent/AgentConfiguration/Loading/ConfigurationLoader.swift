@@ -47,6 +47,7 @@ package struct ConfigurationLoader: Sendable {
     if !context.problems.isEmpty {
       throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
     }
+    configuration.arguments = (flags, configFile)
     configuration.isForDkronServer =
       !configuration.isSidecar && (try? given[SchedulerSettings.server]?.boolean()) ?? false
     configuration.warnings = context.warnings + warnings(about: configuration, given: given)

@@ -1,5 +1,5 @@
 /// The strings that the command line contains for one setting. `ConfigurationLoader` parses them.
-package struct FlagValue: Sendable, Hashable {
+package struct FlagValue: Sendable, Hashable, Codable {
   /// The key of the setting, for example `tags` for `--tag`, or the name of a flag that has no effect.
   package let key: String
   /// The strings in the order of the command line. A flag that has no effect has none, unless it is

@@ -12,6 +12,8 @@ package struct AgentConfiguration: Sendable {
   package internal(set) var warnings: [String] = []
   /// Whether the setting `server` of Dkron's scheduler is true.
   package internal(set) var isForDkronServer = false
+  /// The flags and the value of `--config` from which it was loaded.
+  package internal(set) var arguments: (flags: [FlagValue], configFile: String?) = ([], nil)
   /// The values by key, except invalid ones.
   private(set) var values: [String: SettingValue]
 

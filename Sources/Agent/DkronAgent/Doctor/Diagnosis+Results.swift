@@ -21,7 +21,10 @@ extension Diagnosis {
         let message: String = "\(error.message); \(error.remedy)"
         shared.add(Problem(kind: "lookup_failed", message: message), as: error.remedy, of: report.entry)
       } else if report.found == 0 {
-        let message: String = "nothing found; correct the entry, unless this is the first node of a cluster"
+        let message: String =
+          report.listsMachines
+          ? "nothing found, not even this machine; correct the entry, or start the machines that it looks for"
+          : "nothing found; correct the entry, unless its source lists a node only once that runs"
         shared.add(Problem(kind: "nothing_found", message: message), as: message, of: report.entry)
       }
     }
@@ -35,8 +38,7 @@ extension Diagnosis {
   ///   - isThisNode: whether a seed that refuses connections is this node, which does not have to run.
   mutating func add(_ examination: Examination, missed: [HostPort] = [], isThisNode: (HostPort) -> Bool) {
     // With many problems, the output shows only the first ones.
-    add(
-      examination.clusters, isExplained: examination.findings.contains { $0.faults.contains(where: \.isSecondCluster) })
+    add(examination.clusters)
     var shared = SharedProblems()
     for finding in examination.findings {
       let isMissed: Bool = missed.contains(finding.seed)
@@ -62,8 +64,28 @@ extension Diagnosis {
     }
   }
 
-  /// - Parameter isExplained: whether a seed already has the problem that there are two clusters.
-  private mutating func add(_ views: [ClusterView], isExplained: Bool) {
+  /// Adds the results of connections to the seeds of a stub.
+  mutating func add(_ outcomes: [SeedOutcome]) {
+    var shared = SharedProblems()
+    for outcome in outcomes {
+      let fault: SeedFault.Kind? =
+        switch outcome.result {
+        case .joined, .notNeeded, .thisNode: nil
+        case .refused: .refused
+        case .timedOut: .timedOut
+        case .otherCluster, .failed: .unreachable
+        }
+      let address: String = "\(outcome.seed.endpoint)"
+      seeds.append(
+        Seed(address: address, result: fault?.rawValue ?? (outcome.result == .thisNode ? "this_node" : "ok")))
+      guard let fault else { continue }
+      let message: String = outcome.result.explanation
+      shared.add(Problem(kind: fault.rawValue, message: message), as: message, of: address)
+    }
+    problems += shared.all
+  }
+
+  private mutating func add(_ views: [ClusterView]) {
     clusters = views.map { view in
       Cluster(members: view.live.keys.sorted(), servers: view.servers.values.joined().map(\.name).sorted())
     }
@@ -75,10 +97,8 @@ extension Diagnosis {
       isSelfElected
       ? JoinObstacle.selfElectionRemedy
       : "correct the entries, or if they should be one cluster, run doctor on a node of each"
-    if !isExplained {
-      problems.append(
-        Problem(kind: "several_clusters", message: "\(views.count) clusters are among the seeds; \(remedy)"))
-    }
+    problems.append(
+      Problem(kind: "several_clusters", message: "\(views.count) clusters are among the seeds; \(remedy)"))
     let names: [String: [JoinMembership.Member]] = Dictionary(grouping: views.flatMap(\.live.values), by: \.name)
     if let (name, twins) = names.filter({ $0.value.count > 1 }).min(by: { $0.key < $1.key }) {
       let conflict: JoinMembership.Problem = .nameConflict(name, at: twins[0].endpoint, and: twins[1].endpoint)

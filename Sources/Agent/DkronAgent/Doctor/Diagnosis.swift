@@ -1,17 +1,19 @@
 package import AgentAPI
 
 /// The result of `dkron doctor`, with the field names of its JSON. Text in it may come from the network.
-package struct Diagnosis: Encodable, Sendable {
+package struct Diagnosis: Codable, Sendable {
   /// This node, or the program of a sidecar.
-  package struct Node: Encodable, Sendable {
+  package struct Node: Codable, Sendable {
     package var name: String
     /// The address that it advertises, or would advertise.
     package var address: String
+    /// Whether it already advertises that address.
+    package var isRunning: Bool = true
     /// The product of a sidecar's program.
     package var product: String?
   }
 
-  package struct Entry: Encodable, Sendable {
+  package struct Entry: Codable, Sendable {
     /// The entry without secrets.
     package var entry: String
     /// What it has found and skipped, in one line.
@@ -23,7 +25,7 @@ package struct Diagnosis: Encodable, Sendable {
     package var isAddress: Bool
   }
 
-  package struct Seed: Encodable, Sendable {
+  package struct Seed: Codable, Sendable {
     package var address: String
     /// The address that the node there advertises.
     package var advertised: String?
@@ -36,21 +38,21 @@ package struct Diagnosis: Encodable, Sendable {
   }
 
   /// A member that was tested at the addresses that it advertises.
-  package struct Member: Encodable, Sendable {
+  package struct Member: Codable, Sendable {
     package var name: String
     package var address: String
     /// `ok`, or the kind of its problem.
     package var result: String
   }
 
-  package struct Cluster: Encodable, Sendable {
+  package struct Cluster: Codable, Sendable {
     /// The names of the live members.
     package var members: [String]
     /// The names of the live servers of Dkron, Consul or Nomad.
     package var servers: [String]
   }
 
-  package struct Problem: Encodable, Sendable {
+  package struct Problem: Codable, Sendable {
     package var kind: String
     /// The cause and the remedy.
     package var message: String
@@ -58,6 +60,10 @@ package struct Diagnosis: Encodable, Sendable {
     package var affected: [String] = []
   }
 
+  /// Whose settings were tested, in words.
+  package var settings: String = ""
+  /// Whether the running agent has made the tests.
+  package var examinesAgent: Bool = false
   /// The configuration file; nil if there is none.
   package var config: String?
   /// The setting `membership`; nil if the configuration is invalid.

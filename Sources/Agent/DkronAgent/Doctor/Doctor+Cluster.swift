@@ -14,11 +14,8 @@ extension Doctor {
   private static let electionTime: Duration = .seconds(8)
 
   mutating func checkCluster(
-    _ examiner: SeedExaminer, _ examination: Examination, from local: LocalNode, connectTimeout: Duration,
-    dataDirectory: String
-  )
-    async throws
-  {
+    _ examiner: SeedExaminer, _ examination: Examination, from local: LocalNode, connectTimeout: Duration
+  ) async throws {
     guard let cluster = examiner.homeCluster(in: examination) else {
       return examination.clusters.isEmpty ? () : diagnosis.skip(["the members and their votes"])
     }
@@ -46,10 +43,8 @@ extension Doctor {
     }
     diagnosis.add(members, isRPCInDoubt: isRPCInDoubt)
     let isMember: Bool = cluster.node.map(cluster.lists) == true
-    let agent: JoinStatus? =
-      isMember ? await Self.askAgent(in: dataDirectory, for: JoinStatus.self, at: "/v1/join") : nil
-    for leadership in votes { diagnosis.add(leadership, of: cluster, agent: agent) }
-    diagnosis.warnings += (agent?.problems ?? []).filter { $0.kind == Problem.Kind.unreachable.rawValue }.map(\.message)
+    let status: JoinStatus? = isMember ? await agent?.status() : nil
+    for leadership in votes { diagnosis.add(leadership, of: cluster, agent: status) }
     diagnosis.skipUntested(in: cluster)
   }
 

@@ -1,6 +1,5 @@
 internal import AgentAPI
 internal import AgentConfiguration
-internal import FoundationEssentials
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinMembership
@@ -26,19 +25,11 @@ extension Doctor {
     }
   }
 
-  /// Returns a document of the running agent; nil if there is none.
-  static func askAgent<Document: Decodable>(in dataDirectory: String, for type: Document.Type, at path: String) async
-    -> Document?
-  {
-    let body: [UInt8]? = try? await LocalAgent(dataDirectory: dataDirectory, timeout: .seconds(3)).get(path).body
-    return body.flatMap { try? JSONDecoder().decode(type, from: Data($0)) }
-  }
-
   /// Returns what an agent that is a member itself knows, or would know after its start.
-  static func ownView(_ configuration: AgentConfiguration, dataDirectory: String) async -> ClusterView? {
+  func ownView(_ configuration: AgentConfiguration) async -> ClusterView? {
     guard configuration[Settings.membership] == .gossip else { return nil }
     let name: String = configuration[Settings.nodeName]
-    let members: [Member]? = await askAgent(in: dataDirectory, for: [Member].self, at: "/v1/members")
+    let members: [Member]? = await agent?.memberList()
     return ClusterView(
       members ?? [Member(name: name, address: .loopbackV4, port: 0, tags: configuration.tags)], of: name)
   }
@@ -72,17 +63,17 @@ extension Doctor {
     }
     guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return local }
     do {
-      let known = seeds.isEmpty ? KnownSeeds(entries) : KnownSeeds(literals: seeds.map(\.address))
-      // The agent itself may already listen, so only the name tells whether an address is taken.
-      let others: [HostPort] = findings.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.seed)
-      let addresses = try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known) {
-        others.contains(HostPort($0, port: $1)) && SourceAddress.isInUse($0, port: $1)
-      }
+      let addresses: NodeAddresses =
+        if let addresses = self.addresses { addresses } else {
+          try await Self.chooseAddresses(
+            configuration, on: interfaces, entries: entries, seeds: seeds, findings: findings)
+        }
       if let warning = addresses.publicAddressWarning(isEncrypted: examiner.isEncrypted) {
         diagnosis.warnings.append(warning)
       }
       local.own = (configuration[Settings.nodeName], addresses)
-      diagnosis.node = Diagnosis.Node(name: configuration[Settings.nodeName], address: "\(addresses.advertised)")
+      diagnosis.node = Diagnosis.Node(
+        name: configuration[Settings.nodeName], address: "\(addresses.advertised)", isRunning: self.addresses != nil)
       if let remote, let error = addresses.loopbackError(for: remote.endpoint, from: "found through the entries") {
         report("address", error)
       }
@@ -97,6 +88,19 @@ extension Doctor {
     return local
   }
 
+  /// Returns the addresses that the agent would choose at a start.
+  private static func chooseAddresses(
+    _ configuration: AgentConfiguration, on interfaces: [NetworkInterface], entries: [JoinEntry], seeds: [Seed],
+    findings: [Examination.Finding]
+  ) async throws(NodeAddressError) -> NodeAddresses {
+    let known = seeds.isEmpty ? KnownSeeds(entries) : KnownSeeds(literals: seeds.map(\.address))
+    // The agent itself may already listen, so only the name tells whether an address is taken.
+    let others: [HostPort] = findings.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.seed)
+    return try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known) {
+      others.contains(HostPort($0, port: $1)) && SourceAddress.isInUse($0, port: $1)
+    }
+  }
+
   private mutating func warnIfForeign(_ address: IPAddress, _ local: LocalNode) {
     if address.isOnMachine(with: local.interfaces) { return }
     diagnosis.warnings.append(
@@ -105,14 +109,12 @@ extension Doctor {
   }
 
   /// Checks where the gossip port is open, or would be. Returns the seeds on this machine at which it is not.
-  mutating func checkPort(of local: LocalNode, _ examiner: SeedExaminer, seeds: [Seed], dataDirectory: String) async
-    -> [HostPort]
-  {
+  mutating func checkPort(of local: LocalNode, _ examiner: SeedExaminer, seeds: [Seed]) async -> [HostPort] {
     let own: NodeAddresses? = diagnosis.membership == MembershipChoice.gossip.rawValue ? local.own?.addresses : nil
     guard let advertised = own?.advertised ?? examiner.programNode?.0.endpoint,
       let port = own?.boundPort ?? advertised.port
     else { return [] }
-    let (open, hasAgent, interfaces) = await BlockingExecutor.run {
+    let (open, hasAgent, interfaces) = await BlockingExecutor.run { [dataDirectory] in
       (
         ListeningSockets.addresses(port: port), access(LocalAgent.socketPath(in: dataDirectory), F_OK) == 0,
         NetworkInterface.all()

@@ -1,5 +1,5 @@
 internal import AgentAPI
-package import AgentConfiguration
+internal import AgentConfiguration
 internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
@@ -14,77 +14,75 @@ internal import SeedDialing
 internal import SidecarMembership
 internal import Synchronization
 
-/// Finds out why a node would not join, or its cluster does not work. It needs no agent, and changes no cluster.
+/// Finds out why a node would not join, or its cluster does not work. It changes no cluster.
+///
+/// It runs inside the agent, which has the secrets, or else in the command.
 package struct Doctor {
   /// The most seeds that are tested.
   private static let seedLimit: Int = 4096
   /// The usual port of the agent that `membership: serf` controls.
   private static let serfPort: UInt16 = 7946
+  /// The number of members that stand in for the seeds of an agent without entries.
+  private static let memberSeedCount: Int = 3
 
-  private let environment: CommandEnvironment = .init()
-  private let progress: (String) -> Void
+  let environment: CommandEnvironment
+  let dataDirectory: String
+  /// Nil if no agent answers.
+  let agent: (any ExaminedAgent)?
+  /// The addresses in use; nil if they are chosen as at a start.
+  var addresses: NodeAddresses?
+  /// The most seeds that are tested at the same time.
+  var dialLimit: Int = SeedDialer.defaultLimit
+  /// Receives a few words about the current step.
+  var progress: (String) -> Void = { _ in }
   var diagnosis: Diagnosis = .init()
 
   /// Runs all checks. Without arguments, it takes the entries from the configuration.
-  ///
-  /// - Parameter progress: receives a few words about the current step.
-  package static func diagnose(
-    _ arguments: [String], flags: [FlagValue], configFile: String?, progress: @escaping (String) -> Void
-  ) async throws -> Diagnosis {
-    var doctor = Doctor(progress: progress)
-    do {
-      try await doctor.run(arguments, flags: flags, configFile: configFile)
-    } catch let failure as CommandFailure {
-      doctor.diagnosis.problems += failure.problems.map { Diagnosis.Problem(kind: "configuration", message: $0) }
-    }
-    return doctor.diagnosis
-  }
-
-  private mutating func run(_ arguments: [String], flags: [FlagValue], configFile: String?) async throws {
-    let configuration: AgentConfiguration = try await environment.load(flags: flags, configFile: configFile)
-    (diagnosis.config, diagnosis.warnings) = (configuration.file, configuration.warnings)
+  mutating func run(_ arguments: [String], with configuration: AgentConfiguration) async throws {
+    diagnosis.config = configuration.file
+    diagnosis.warnings += configuration.warnings
     diagnosis.membership = configuration[Settings.membership].rawValue
     let entries: [JoinEntry] =
       arguments.isEmpty
       ? configuration.entries.map(\.entry)
       : try await environment.parseEntries(arguments) { diagnosis.warnings.append($0) }
-    let dataDirectory: String = try await environment.findDataDirectory(flags: flags, configFile: configFile)
-    var examiner: SeedExaminer = try await makeExaminer(configuration, dataDirectory: dataDirectory)
+    var examiner: SeedExaminer = try await makeExaminer(configuration)
     diagnosis.encrypted = examiner.hasKeys ? examiner.isEncrypted : nil
 
     let usualPort: UInt16 = configuration[Settings.membership] == .serf ? Self.serfPort : NodeAddresses.defaultPort
-    let (lookups, seeds) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
+    let (lookups, found) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
+    let seeds: [Seed] = entries.isEmpty ? await memberSeeds() : found
     await checkNetwork(configuration, examiner, seeds: seeds)
     var examination: Examination?
-    if examiner.hasKeys {
+    let isStub: Bool = configuration[Settings.membership] == .stub
+    if examiner.hasKeys, !isStub {
       let file = PeersFile(in: dataDirectory, environment) { configuration }
       examiner.terms.memory = await BlockingExecutor.run { file.load().memory }
       if lookups.allSatisfy({ $0.report.error == nil }) { examiner.terms.found = Set(seeds.map(\.endpoint)) }
-      examiner.ownView = await Self.ownView(configuration, dataDirectory: dataDirectory)
+      examiner.ownView = await ownView(configuration)
       examiner.ownView?.isOfAgent = true
-      examination = try await examiner.examine(seeds, limit: SeedDialer.defaultLimit, clock: ContinuousClock()) {
+      examination = try await examiner.examine(seeds, limit: dialLimit, clock: ContinuousClock()) {
         [progress] in progress("\($0) of \(seeds.count) seeds checked")
       }
     }
     // The address depends on the seeds, but its problems come first.
     let local: LocalNode = await checkAddress(
       configuration, examiner, entries: entries, seeds: seeds, findings: examination?.findings ?? [])
-    let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds, dataDirectory: dataDirectory)
-    if entries.isEmpty {
+    let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds)
+    if entries.isEmpty, seeds.isEmpty {
+      let remedy: String = diagnosis.examinesAgent ? "" : " add the agent's flags, such as --config,"
       report(
-        "configuration",
-        "there are no entries; set retry-join, add the agent's flags, such as --config, "
-          + "or run '\(ProgramName.current) doctor ENTRY'")
+        "configuration", "there are no entries; set retry-join,\(remedy) or run '\(ProgramName.current) doctor ENTRY'")
     }
     diagnosis.add(lookups)
+    if isStub { await checkPorts(of: seeds, from: local, configuration) }
     guard let examination else { return }
     checkName(of: local, in: examination.clusters)
     // Whoever names only this machine wants to know whether it answers.
     diagnosis.add(examination, missed: missed) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
     progress("checking the members")
     try await checkCluster(
-      examiner, examination, from: local, connectTimeout: configuration[Settings.profile].gossip.connectTimeout,
-      dataDirectory: dataDirectory)
+      examiner, examination, from: local, connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
     if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
       examination.findings.contains(where: { $0.faults.first?.kind == .otherKey })
     {
@@ -96,9 +94,7 @@ package struct Doctor {
     diagnosis.problems.append(Diagnosis.Problem(kind: kind, message: message))
   }
 
-  private mutating func makeExaminer(_ configuration: AgentConfiguration, dataDirectory: String) async throws
-    -> SeedExaminer
-  {
+  private mutating func makeExaminer(_ configuration: AgentConfiguration) async throws -> SeedExaminer {
     let transport = SocketTransport(
       connectTimeout: configuration[Settings.profile].gossip.connectTimeout, outlastsLoss: true,
       clock: ContinuousClock())
@@ -115,13 +111,34 @@ package struct Doctor {
     return examiner
   }
 
+  /// Returns some other live members of the agent, which they may have joined although it has no entries.
+  private func memberSeeds() async -> [Seed] {
+    guard let agent, let name = await agent.status()?.node, let members = await agent.memberList() else { return [] }
+    let others: Set<Seed> = Set(
+      members.filter { $0.isLive && $0.name != name }.prefix(Self.memberSeedCount).map {
+        Seed($0.address, port: $0.port)
+      })
+    return others.sorted { ($0.address, $0.port ?? 0) < ($1.address, $1.port ?? 0) }
+  }
+
+  /// Tests seeds as the stub does, for which an open TCP port is enough.
+  private mutating func checkPorts(of seeds: [Seed], from local: LocalNode, _ configuration: AgentConfiguration) async {
+    let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout, limit: dialLimit)
+    var results: [Seed: SeedOutcome.Result] = [:]
+    for await outcome in dialer.probe(seeds.filter { !local.isAt($0.endpoint) }) {
+      results[outcome.seed] = outcome.result
+    }
+    diagnosis.add(seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .thisNode) })
+  }
+
   /// Looks up all entries at the same time. Returns their reports, and the first seeds by address, each with a port.
   private mutating func lookUp(_ entries: [JoinEntry], port: UInt16) async
     -> (lookups: [(entry: JoinEntry, report: EntryReport)], seeds: [Seed])
   {
     progress("looking up the entries")
     // The reports contain all warnings.
-    let discovery = Discovery(logger: Logger(label: "dkron") { _ in SwiftLogNoOpLogHandler() })
+    let quiet = Logger(label: "dkron") { _ in SwiftLogNoOpLogHandler() }
+    let discovery = Discovery(environment: environment.variables, files: environment.files, logger: quiet)
     let session: DiscoverySession = discovery.session.with { port }
     let found = FoundSeeds()
     let reports = await withTaskGroup(of: (index: Int, report: EntryReport).self) { group in

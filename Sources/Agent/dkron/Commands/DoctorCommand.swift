@@ -9,9 +9,9 @@ struct DoctorCommand: AsyncParsableCommand {
     commandName: "doctor", abstract: "Find out why a node does not join, or its cluster does not work.",
     discussion: """
       This checks the configuration, the entries, and each seed: TCP, the key and label, UDP, the MTU and its cluster. \
-      Then it checks the members, their RPC ports, and Dkron's leader and votes. It needs no agent, and changes no \
-      cluster. Without arguments, it takes the entries from the configuration. It also accepts all options of the \
-      agent, such as --encrypt. Exit code 0: no problem was found; 1: there are problems.
+      Then it checks the members, their RPC ports, and Dkron's leader and votes. It changes no cluster. If an agent \
+      runs, it uses that agent's settings; otherwise, it reads the configuration. To try a correction, give it other \
+      entries, or any option of the agent, such as --encrypt. Exit code 0: no problem was found; 1: there are problems.
       """)
 
   @OptionGroup var config: ConfigFileOption
@@ -21,7 +21,8 @@ struct DoctorCommand: AsyncParsableCommand {
 
   func run() async throws {
     let isTerminal: Bool = StandardError.isTerminal
-    let diagnosis: Diagnosis = try await Doctor.diagnose(entries, flags: flags.values, configFile: config.path) {
+    let request = DoctorRequest(entries: entries, flags: flags.values, configFile: config.path)
+    let diagnosis: Diagnosis = try await Doctor.diagnose(request) {
       if isTerminal { StandardError.write("\(DiscoverOutput.clearLine)\($0) …") }
     }
     if isTerminal { StandardError.write(DiscoverOutput.clearLine) }

@@ -1,0 +1,131 @@
+package import AgentAPI
+internal import AgentConfiguration
+internal import FoundationEssentials
+internal import JoinDiscovery
+internal import JoinMembership
+
+/// A running agent, as far as the tests need it. Each function returns nil if the agent does not tell.
+protocol ExaminedAgent: Sendable {
+  func status() async -> JoinStatus?
+  func memberList() async -> [Member]?
+}
+
+// The side of the command: it lets the agent run the tests, or else runs them itself.
+extension Doctor {
+  /// The time in which the agent must answer a request for its health, or it counts as hanging.
+  private static let answerTime: Duration = .seconds(5)
+  /// The time that the agent may take for all tests.
+  private static let timeLimit: Duration = .seconds(600)
+
+  /// Returns the results for what the user has given.
+  ///
+  /// - Parameter progress: receives a few words about the current step.
+  package static func diagnose(_ request: DoctorRequest, progress: @escaping (String) -> Void) async throws -> Diagnosis
+  {
+    let environment = CommandEnvironment()
+    func testHere(since reason: String, in folder: String, beside agent: LocalAgent? = nil) async throws
+      -> Diagnosis
+    {
+      var diagnosis: Diagnosis = try await test(request, environment, in: folder, beside: agent, progress: progress)
+      diagnosis.settings = "this command's own, since \(reason)"
+      return diagnosis
+    }
+
+    let location: AgentLocation
+    do {
+      location = try await environment.findAgent(flags: request.flags, configFile: request.configFile)
+    } catch {
+      var diagnosis: Diagnosis = try await testHere(
+        since: "it cannot tell which agent you mean", in: Settings.dataDirectory.defaultValue)
+      // Any other error is in the configuration, and already among the problems.
+      if error.code == .unavailable { diagnosis.warnings.insert(error.message, at: 0) }
+      return diagnosis
+    }
+    let folder: String = location.dataDirectory
+    guard await AgentSearch.hasAgent(in: folder) else { return try await testHere(since: "no agent runs", in: folder) }
+
+    let agent = LocalAgent(dataDirectory: folder, timeout: answerTime)
+    progress("the agent runs the tests")
+    let response: LocalAgent.Response
+    switch await send(completing(request, in: environment), to: agent) {
+    case .success(let answer): response = answer
+    case .failure(let failure):
+      // An agent that cannot write to its data-dir takes no commands, but tells its status.
+      let isAnswering: Bool = await agent.status() != nil
+      var diagnosis: Diagnosis = try await testHere(
+        since: isAnswering ? "the agent takes no commands" : "the agent does not answer", in: folder,
+        beside: isAnswering ? agent : nil)
+      diagnosis.warnings.insert(failure.message, at: 0)
+      return diagnosis
+    }
+    if response.status == 200, var diagnosis = try? JSONDecoder().decode(Diagnosis.self, from: Data(response.body)) {
+      if location.wasSearched { diagnosis.settings += " (\(location.flag))" }
+      return diagnosis
+    }
+    let reason: String = [200, 404].contains(response.status) ? "the agent is another release" : response.errorMessage
+    return try await testHere(since: reason, in: folder, beside: agent)
+  }
+
+  /// Runs the tests with the configuration of this process.
+  private static func test(
+    _ request: DoctorRequest, _ environment: CommandEnvironment, in folder: String, beside agent: LocalAgent?,
+    progress: @escaping (String) -> Void
+  ) async throws -> Diagnosis {
+    var doctor = Doctor(environment: environment, dataDirectory: folder, agent: agent, progress: progress)
+    do {
+      let configuration = try await environment.load(flags: request.flags, configFile: request.configFile)
+      try await doctor.run(request.entries, with: configuration)
+    } catch let failure as CommandFailure {
+      for problem in failure.problems { doctor.report("configuration", problem) }
+    }
+    if let status = await agent?.status() { doctor.diagnosis.add(status, isTrial: true) }
+    return doctor.diagnosis
+  }
+
+  /// Adds the folder, and those variables that the agent needs to understand a request. It gets no others.
+  private static func completing(_ request: DoctorRequest, in environment: CommandEnvironment) -> DoctorRequest {
+    let all: [String: String] = environment.variables.variables
+    var request: DoctorRequest = request
+    request.folder = FileManager.default.currentDirectoryPath
+    request.variables = all.filter { $0.key.hasPrefix("DKRON_") }
+    let texts: [String] = request.texts
+    request.variables.merge(all.filter { name, _ in texts.contains { $0.contains("@env:\(name)") } }) { $1 }
+    return request
+  }
+
+  /// Sends a request, and waits for as long as the agent also answers others.
+  private static func send(_ request: DoctorRequest, to agent: LocalAgent) async
+    -> Result<LocalAgent.Response, CommandFailure>
+  {
+    let body: [UInt8] = (try? JSONEncoder().encode(request)).map(Array.init) ?? []
+    return await withTaskGroup(of: Result<LocalAgent.Response, CommandFailure>.self) { group in
+      group.addTask {
+        do throws(CommandFailure) {
+          return .success(try await agent.post("/v1/doctor", body: body, within: timeLimit))
+        } catch {
+          return .failure(error)
+        }
+      }
+      group.addTask {
+        do throws(CommandFailure) {
+          while (try? await ContinuousClock().sleep(for: .seconds(1))) != nil { _ = try await agent.get("/health") }
+          return .failure(CommandFailure(.unavailable, ""))
+        } catch {
+          return .failure(error)
+        }
+      }
+      defer { group.cancelAll() }
+      return await group.next() ?? .failure(CommandFailure(.unavailable, ""))
+    }
+  }
+}
+
+extension LocalAgent: ExaminedAgent {
+  func status() async -> JoinStatus? { await document(at: "/v1/join") }
+  func memberList() async -> [Member]? { await document(at: "/v1/members") }
+
+  private func document<Document: Decodable>(at path: String) async -> Document? {
+    guard let body = try? await get(path).body else { return nil }
+    return try? JSONDecoder().decode(Document.self, from: Data(body))
+  }
+}
