@@ -26,8 +26,7 @@ jobs:
           - format tests
           - linters
           - servers
-          - documentation examples compatibility benchmarks without-clouds
-          - package release
+          - documentation examples compatibility benchmarks
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps: &steps
@@ -64,6 +63,8 @@ jobs:
       fail-fast: false
       matrix:
         stages:
+          - package release
+          - without-clouds
           - dkron
           - long
           - api upgrade

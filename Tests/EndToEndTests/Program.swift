@@ -139,6 +139,6 @@ extension Trait where Self == ConditionTrait {
   }
 }
 
-/// The tests of the built program. `scripts/test --integration` runs them a second time, with the release program.
+/// The tests of the built program. `scripts/test --all` runs them a second time, with the release program.
 @Suite("The program", .realTime, .ownAddresses)
 enum ProgramTests {}
