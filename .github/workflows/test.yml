@@ -48,7 +48,7 @@ jobs:
           read -ra stages <<<"$STAGES"
           sudo cp -r . /srv/dkron
           docker run --rm --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0 \
-            --env CI --env LEAN_BUILD=1 --env REAL_DKRON=/dkron/.build-tools/dkron \
+            --env CI --env REAL_DKRON=/dkron/.build-tools/dkron \
             --volume "$PWD/../micromamba:/usr/local/bin/micromamba" \
             --volume /srv/dkron:/dkron --workdir /dkron swift:6.3-bookworm scripts/test --yes --only "${stages[@]}"
         shell: bash

@@ -32,20 +32,30 @@ die() {
 
 unknown_argument() { die "unknown argument '$1'; see $0 --help"; }
 
-# Options for a build that nobody edits or debugs. One compiler reads each module once, instead of one for each batch
-# of files and another for the interface. SwiftPM needs the index to find tests, but not that of the system's modules.
+# Options for a faster first build. One compiler reads each module once, instead of one for each batch of files and
+# another for the interface. SwiftPM needs the index to find tests, but not that of the system's modules.
 lean_options=(-debug-info-format none)
 for option in -wmo -disable-batch-mode -no-emit-module-separately-wmo -num-threads 2 -index-ignore-system-modules; do
   lean_options+=(-Xswiftc "$option")
 done
 
-# Builds the same as `swift build`, but fails if a target imports a module on which it does not depend.
-# LEAN_BUILD=1 adds the options above. A first build is then faster, but shares no results with `swift build`.
+# The options of each build in .build, where a change of options compiles everything again. With LEAN_BUILD=0, they are
+# those of a plain `swift build`.
+case ${LEAN_BUILD:-1} in
+  0) debug_options=() ;;
+  1) debug_options=("${lean_options[@]}") ;;
+  *) die "cannot use LEAN_BUILD=$LEAN_BUILD: it is neither 0 nor 1; set it to 0 to share the results of 'swift build'" ;;
+esac
+
+# Runs `swift build`, but fails if a target imports a module on which it does not depend.
 # Huge pages save the compiler page faults.
-swift_build() {
+checked_build() {
   GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} \
-    swift build --explicit-target-dependency-import-check error ${LEAN_BUILD:+"${lean_options[@]}"} "$@"
+    swift build --explicit-target-dependency-import-check error "$@"
 }
+
+# Makes a debug build.
+swift_build() { checked_build "${debug_options[@]}" "$@"; }
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
