@@ -54,6 +54,13 @@ jobs:
         shell: bash
         env:
           STAGES: ${{ matrix.stages }}
+      - if: always()
+        uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: ${{ matrix.stages }}
+          path: /srv/dkron/.build-logs/test.log
+          include-hidden-files: true
+          overwrite: true
 
   # The stage `containers` needs cgroup v1, which the runners do not have.
   weekly:
