@@ -5,7 +5,7 @@ import Testing
 @Suite("The scripts that build", .realTime, .needs("bash", "git", "dpkg"))
 struct BuildScriptTests {
   /// Runs commands in an empty folder, with the functions of the scripts and `commit SECONDS`. Returns their lines.
-  private func run(_ commands: String) async throws -> [String] {
+  func run(_ commands: String) async throws -> [String] {
     try await withTemporaryFolder { folder in
       let script = """
         lib=$1/scripts/lib
@@ -130,7 +130,7 @@ struct BuildScriptTests {
   @Test(
     "The summary says why a stage did not run",
     arguments: [
-      ("", "tests", "install has failed"), ("", "servers", "--integration"), ("--integration", "api", "--all"),
+      ("", "tests", "install has failed"), ("", "servers", "--integration"), ("--integration", "package", "--all"),
       ("--integration", "dkron", "REAL_DKRON"), ("--all", "containers", "cgroup v1"), ("--only api", "long", "--only"),
     ])
   func summary(options: String, stage: String, reason: String) async throws {
@@ -141,5 +141,13 @@ struct BuildScriptTests {
   func workflows() async throws {
     let listed = try await run(#"sed -n 's/^          - //p' "$1/.github/workflows/test.yml" | tr ' ' '\n'"#)
     #expect(try await Set(omittedStages("").keys) == Set(listed + ["containers"]))
+  }
+
+  @Test("For each change, the workflow runs the stages of .ci/run")
+  func workflowForChanges() async throws {
+    let listed = try await run(
+      #"sed -n '/^  weekly:/q; s/^          - //p' "$1/.github/workflows/test.yml" | tr ' ' '\n'"#)
+    let selected = try await omittedStages("--integration").filter { $0.value.contains("install has failed") }
+    #expect(Set(selected.keys) == Set(listed))
   }
 }

@@ -1,0 +1,159 @@
+import JoinTestKit
+import Testing
+
+extension BuildScriptTests {
+  /// Runs commands beside a copy of the scripts, which install nothing. Returns their output and their errors.
+  ///
+  /// The program `swift` adds its arguments to the file `calls`, and then runs the script `swift`. In that script,
+  /// `finish TEXT` writes the last event of a test run.
+  private func runScripts(_ commands: String, swift: String = "") async throws -> [String] {
+    try await run(
+      #"""
+      cp -r "$1/scripts" . && echo : >scripts/install
+      mkdir -p bin tmp Sources Examples Benchmarks Fuzz Tests/Releases
+      mkdir -p Tests/EndToEndTests/{Compatibility,Dkron,Examples,Release,Servers,Upgrade,WithoutClouds}
+      touch Package.swift Package.resolved
+      cat >bin/swift <<'END'
+      #!/bin/bash
+      call=$*
+      echo "$call" >>calls
+      finish() {
+        [[ $call =~ --event-stream-output-path\ ([^ ]+) ]] || return 0
+        echo '{"payload":{"kind":"runEnded","messages":[{"text":"'"$1"'"}]}}' >"${BASH_REMATCH[1]}"
+      }
+      \#(swift)
+      END
+      chmod +x bin/swift
+      export PATH=$PWD/bin:$PATH TMPDIR=$PWD/tmp WARNINGS_AS_ERRORS=1
+      exec 2>&1
+      \#(commands)
+      """#)
+  }
+
+  @Test(
+    "All scripts build with the same options, which are the lean ones unless LEAN_BUILD is 0", .needs("jq"),
+    arguments: [("", true), ("1", true), ("0", false)])
+  func sharedBuild(variable: String, isLean: Bool) async throws {
+    let calls = try await runScripts(
+      """
+      export LEAN_BUILD=\(variable)
+      scripts/test --only tests servers examples compatibility benchmarks >/dev/null
+      for script in demo docs generate-docs conformance simulate-joins; do
+        echo "script $script" >>calls
+        STATUS=1 scripts/$script &>/dev/null || true
+      done
+      cat calls
+      """, swift: "finish 'Test run with 1 test passed'; exit ${STATUS:-0}")
+    let builds = calls.filter { $0.hasPrefix("build ") }
+    let options = Set(builds.map { $0.replacing(/\s--(build-tests|product|target |package-path).*/, with: "") })
+    #expect(options.map { $0.contains("-wmo") } == [isLean], "\(options)")
+    #expect(calls.filter { $0.hasPrefix("test ") && !$0.contains("--skip-build") } == [])
+    for (index, call) in calls.enumerated() where call.hasPrefix("script ") {
+      #expect(calls.dropFirst(index + 1).first?.hasPrefix("build ") == true, "\(call)")
+    }
+  }
+
+  @Test("The release build is never lean")
+  func releaseBuild() async throws {
+    let calls = try await runScripts(
+      "echo : >bin/clang && chmod +x bin/clang && LEAN_BUILD=1 scripts/release && cat calls")
+    #expect(calls.map { $0.contains("-c release") && !$0.contains("-wmo") } == [true])
+  }
+
+  @Test("LEAN_BUILD with another value than 0 or 1 is refused")
+  func unknownBuild() async throws {
+    let lines = try await runScripts("LEAN_BUILD=false scripts/test || echo refused")
+    #expect(lines.count == 2 && lines[0].contains("cannot use LEAN_BUILD=false") && lines[1] == "refused")
+  }
+
+  @Test("A run that passes prints its summary, and names the file with the rest of this run", .needs("jq"))
+  func quietRun() async throws {
+    let lines = try await runScripts(
+      """
+      scripts/test >/dev/null
+      scripts/test | tee output
+      echo "kept: $(grep -c chatter "$(sed -n '$s/^The whole output is in //p' output)")"
+      """, swift: "echo chatter; echo chatter >&2; finish 'Test run with 7 tests passed'")
+    #expect(lines.filter { $0 == "chatter" } == [])
+    #expect(lines.contains("tests: Test run with 7 tests passed"))
+    #expect(lines.last == "kept: 6")
+  }
+
+  @Test(
+    "A failure is printed with all its lines, and without the steps that went well", .needs("jq"),
+    arguments: [
+      ("scripts/test", "build", ["a.swift:3:9: error: cannot find 'b' in scope", "3 | let a = b"]),
+      ("scripts/demo", "build", ["a.swift:3:9: error: cannot find 'b' in scope", "3 | let a = b"]),
+      ("scripts/test", "format", ["a.swift:1:1: warning: [LineLength] line is too long"]),
+      (
+        "scripts/test", "test", ["✘ Test a() recorded an issue at a.swift:1:2: Issue recorded", "↳ its log:", "WARN b"]
+      ),
+      ("scripts/test", "test", ["*** Program crashed: Illegal instruction ***", "0 a() at a.swift:1"]),
+    ])
+  func failure(script: String, step: String, message: [String]) async throws {
+    let lines = try await runScripts(
+      "\(script) || echo \"status $?\"",
+      swift: """
+        [ "$1" = \(step) ] || exit 0
+        printf '%s\\n' '[1/2] Compiling fine' 'remark: fine' '◇ Test case passing 1 argument a → "fine' 'fine" started.'
+        printf '%s\\n' "\(message.joined(separator: "\" \""))" '✔ Test fine() passed after 1.0 seconds.'
+        exit 1
+        """)
+    #expect(lines.contains(message), "\(lines)")
+    #expect(lines.filter { $0.contains("fine") } == [])
+    #expect(lines.last == "status 1")
+  }
+
+  @Test("Of a long failure, the beginning, the end and the errors between them are printed")
+  func longFailure() async throws {
+    let lines = try await run(
+      """
+      source "$lib/progress.sh"
+      (seq 1000 && echo 'error: between' && seq 1001 2000) >log
+      print_failures log
+      """)
+    #expect(lines.prefix(200) + lines.suffix(200) == ArraySlice((Array(1...200) + Array(1801...2000)).map { "\($0)" }))
+    #expect(lines.dropFirst(200).dropLast(200) == ["[lines left out: 800]", "error: between", "[lines left out: 800]"])
+  }
+
+  @Test("An interrupted run prints the failures so far", .needs("setsid"))
+  func interruption() async throws {
+    let lines = try await runScripts(
+      "setsid --wait scripts/test --only tests || echo \"status $?\"",
+      swift: """
+        [ "$1" = test ] || exit 0
+        echo '✘ Test a() recorded an issue'
+        until grep -q recorded "$TMPDIR"/*/tests; do sleep 0.05; done
+        kill -TERM 0
+        """)
+    #expect(lines.contains("✘ Test a() recorded an issue") && lines.last == "status 143", "\(lines)")
+  }
+
+  @Test(
+    "While a command runs, its last step is printed",
+    arguments: [
+      (["[7/9] Compiling A", "remark: b"], "[7/9] Compiling A"),
+      (
+        [
+          "◇ Test run started.", "◇ Test a() started.", "◇ Test b(_:) started.", "◇ Test c() started.",
+          "◇ Test case passing 1 argument to b(_:) started.", "✔ Test a() passed after 0.1 seconds.",
+          "✘ Test b(_:) with 2 test cases failed after 0.2 seconds with 1 issue.",
+        ], "2 of 3 tests have ended, 1 failed; c() runs"
+      ),
+    ])
+  func progress(output: [String], expected: String) async throws {
+    let lines = try await run(
+      """
+      source "$lib/progress.sh"
+      progress_interval=0.05
+      work() {
+        printf '%s\\n' '\(output.joined(separator: "' '"))'
+        until grep -qF '\(expected)' shown; do sleep 0.05; done
+        return 3
+      }
+      with_progress log work >shown || echo "status $?"
+      tail -n 1 shown
+      """)
+    #expect(lines.count == 2 && lines[0] == "status 3" && lines[1].hasSuffix("  \(expected)"), "\(lines)")
+  }
+}
