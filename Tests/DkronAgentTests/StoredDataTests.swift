@@ -59,7 +59,11 @@ struct StoredDataTests {
       let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
       #expect(same.seeds == [Seed(.loopbackV4, port: 8947)] && same.objection == nil)
       #expect(same.memory.names.times == (stored.contains("names") ? ["peer": -3600] : [:]))
-      #expect(other == .init(objection: "the file belongs to another configuration or machine"))
+      #expect(other.seeds.isEmpty && other.objection == "the file belongs to another configuration or machine")
+      let nodes = [same.memory.servers, same.memory.strangers, same.memory.strangeWorkers].flatMap(\.all)
+      #expect(nodes.map(\.name) == (stored.contains("strangers") ? ["peer", "stranger", "stranger-worker"] : []))
+      // What a node knows about clusters does not depend on its entries.
+      #expect(other.memory.servers == same.memory.servers && other.memory.strangers == same.memory.strangers)
     }
   }
 

@@ -9,7 +9,9 @@ extension ProgramTests {
       Set(try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n").map(String.init))
     }
 
-    @Test("The program has each command, flag, key, variable, option, route, field, metric and exit code of a release")
+    @Test(
+      "It has each command, flag, key, variable, option, route, field, word, metric and exit code of a release",
+      .needsSerf)
     func surface() async throws {
       let releases = try Release.all()
       try #require(!releases.isEmpty)
@@ -46,9 +48,10 @@ extension ProgramTests {
           let (host, data) = (network["stored"], "\(program.folder)/data")
           try FileManager.default.copyItem(atPath: release.path("data-dir"), toPath: data)
           // A peers file counts for 72 hours, and only on the machine that has written it.
-          let now = #""written":\#(Int(Date().timeIntervalSince1970))"#
-          try program.write(
-            text("\(data)/join/stored.json").replacing(/"written":\d+/, with: now), to: "data/join/stored.json")
+          let stored = try text("\(data)/join/stored.json")
+          let written = try #require(stored.firstMatch(of: /"written":(\d+)/)).1
+          let now = "\(Int(Date().timeIntervalSince1970))"
+          try program.write(stored.replacing(written, with: now), to: "data/join/stored.json")
           try program.write(Release.machineID, to: "machine-id")
           let machine = Program.isolated("--mount", script: "mount -t tmpfs none /etc; cp machine-id /etc")
 

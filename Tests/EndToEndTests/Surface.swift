@@ -4,7 +4,10 @@ import Synchronization
 /// What the program offers to scripts and dashboards, as lines such as `metric: dkron_members: {status=alive}`.
 final class Surface: Sendable {
   /// The JSON fields whose values are words that scripts compare.
-  private static let wordFields: Set = ["phase", "status", "statusText", "membership", "probe", "outcome", "level"]
+  private static let wordFields: Set = [
+    "phase", "status", "statusText", "membership", "probe", "outcome", "level", "kind", "product", "seeds[].result",
+    "members[].result",
+  ]
 
   /// Whether this run writes the snapshot of a new release.
   static let isForSnapshot = ProcessInfo.processInfo.environment["DKRON_RECORD"] == "1"
@@ -24,7 +27,12 @@ final class Surface: Sendable {
 
   /// Adds the path and the type of each field. Adds nothing if the text is not JSON.
   func add(json text: some StringProtocol, to prefix: String, words: Set<String> = wordFields) {
-    add((try? JSONDecoder().decode(Shape.self, from: Data(text.utf8)))?.fields(at: "", words) ?? [], to: prefix)
+    add(Self.fields(of: text, words), to: prefix)
+  }
+
+  /// Adds only the values of the fields that scripts compare.
+  func add(wordsOf json: String, to prefix: String) {
+    add(Self.fields(of: json, Self.wordFields).subtracting(Self.fields(of: json, [])), to: prefix)
   }
 
   /// Adds the type and the label values of each metric in Prometheus's text format.
@@ -47,6 +55,10 @@ final class Surface: Sendable {
       }
       add(json: line, to: "log", words: ["outcome"])
     }
+  }
+
+  private static func fields(of json: some StringProtocol, _ words: Set<String>) -> Set<String> {
+    Set((try? JSONDecoder().decode(Shape.self, from: Data(json.utf8)))?.fields(at: "", words) ?? [])
   }
 }
 

@@ -65,6 +65,23 @@ extension SurfaceSurvey {
     }
   }
 
+  /// Records the votes as an agent shows them that has joined a Dkron server. The agent runs until `body` ends.
+  func recordObserver(of server: SerfAgent, _ body: () async throws -> Void) async throws {
+    let settings = ["--profile", "wan", "--enable-prometheus", "--retry-join", "\(server.seed.endpoint)"]
+    try await withAgent("e", try flags(of: "e", host: 10) + settings) { e in
+      try await server.waitFor("e", "alive")
+      try await eventually("the votes", within: Program.convergence, seen: { e.process.errors }) {
+        try await request(e, "GET /v1/join").text.contains(#""checked":true"#)
+      }
+      // The other fields of this status depend on timing.
+      let status = try JSONSerialization.jsonObject(with: Data(try await request(e, "GET /v1/join").text.utf8))
+      let votes = try JSONSerialization.data(withJSONObject: ["votes": (status as? [String: Any])?["votes"] ?? []])
+      surface.add(json: String(decoding: votes, as: UTF8.self), to: "route: http GET /v1/join (beside Dkron)")
+      surface.add(metrics: try await request(e, "GET /metrics").text)
+      try await body()
+    }
+  }
+
   private func recordNotJoined(_ agent: Agent) async throws {
     // The agent goes on trying, and a response during an attempt may lack results.
     @Sendable func isComplete(_ status: String) -> Bool {

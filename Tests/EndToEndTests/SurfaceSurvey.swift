@@ -23,6 +23,8 @@ struct SurfaceSurvey: Sendable {
     try await recordCommandsWithoutAgent()
     try await recordCluster()
     try await recordMissingSerfAgent()
+    try await recordDoctor()
+    try await recordDkron()
   }
 
   /// Records a flag of `dkron agent` that works although the help does not list it. A flag with a value ends in `=`.
@@ -34,6 +36,8 @@ struct SurfaceSurvey: Sendable {
   }
 
   /// Runs a command, and records its exit code and the fields of its output under a name. Returns the output.
+  ///
+  /// Words such as the kind of a problem are also recorded with their situation, since a script needs them there.
   @discardableResult
   func record(
     _ name: String, when situation: String? = nil, _ arguments: [String], variables: [String: String] = [:]
@@ -41,6 +45,7 @@ struct SurfaceSurvey: Sendable {
     let result = try await program.run(name.split(separator: " ").map(String.init) + arguments, variables: variables)
     record(result.status, of: name, when: situation)
     surface.add(json: result.output, to: "output: \(name)")
+    if let situation { surface.add(wordsOf: result.output, to: "output: \(name) (\(situation))") }
     return result.output
   }
 

@@ -2,7 +2,8 @@ internal import FoundationEssentials
 
 /// A release, as its folder in `Tests/Releases` describes it.
 ///
-/// The node `stored` has written its `data-dir`, after it had joined a member at 127.0.0.1:8947.
+/// The node `stored` has written its `data-dir`, after it had joined a member at 127.0.0.1:8947. Since version
+/// 0.3.0, that member is the Dkron server `peer`, and the node has met the server `stranger` and its `stranger-worker`.
 package struct Release: Sendable, CustomStringConvertible {
   /// The folder with all releases.
   package static let folder: String = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
