@@ -93,6 +93,18 @@ struct RepeatFilterTests {
     #expect(filter.verdict(for: report(4)) == .full)
   }
 
+  @Test("An attempt during a hold repeats the failure that has caused the hold, but no other")
+  func hold() {
+    func held(_ number: Int, because error: DiscoveryError) -> AttemptReport {
+      AttemptReport(number: number, conclusion: .failed, entries: [.init("a", .held(for: .seconds(3), because: error))])
+    }
+    var filter = RepeatFilter()
+    #expect(filter.verdict(for: report(1, error: .denied)) == .full)
+    #expect(filter.verdict(for: held(2, because: .denied)) == .repeated(1))
+    #expect(filter.verdict(for: held(3, because: .unreachable)) == .full)
+    #expect(filter.verdict(for: report(4)) == .repeated(1))
+  }
+
   @Test("Failures that differ only in a request ID are equal, and those with other addresses are not")
   func requestIDs() {
     func error(_ request: String, _ address: String) -> DiscoveryError {

@@ -32,7 +32,7 @@ struct AttemptSentenceTests {
     (report(.failed, [empty, failed, failed]), "Could not join: 2 lookups failed."),
     (
       report(.failed, [.init("a", .held(for: .seconds(3), because: .denied)), .init("b", .running(found: 0))]),
-      "Could not join: 1 lookup was paused after an error; 1 lookup had not ended."
+      "Could not join: 1 lookup failed; 1 lookup had not ended."
     ),
     (
       report(.finishedLate, seeds: [.refused, .timedOut]),

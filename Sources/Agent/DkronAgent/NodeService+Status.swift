@@ -84,20 +84,26 @@ extension NodeService: StatusSource {
   }
 
   func joinStatus() async -> JoinStatus {
-    let (node, membershipError, problems) = state.withLock { ($0.node, $0.membershipError, $0.problems.current) }
+    let (node, membershipError, reported) = state.withLock { ($0.node, $0.membershipError, $0.problems.current) }
     let status = node?.status
-    // The usual hint would call it correct that this node is alone.
-    let isMissed: Bool = status?.phase == .alone && problems.contains { $0.kind == Problem.Kind.notListening.rawValue }
+    // The list of problems lags behind a join by some seconds.
+    let problems: [JoinStatus.Problem] = reported.filter {
+      status?.phase != .joined || $0.kind != Problem.Kind.notJoined.rawValue
+    }
+    // These problems say better than the hint why this node is alone.
+    let kinds: [String] = [Problem.Kind.notListening, .notJoined].map(\.rawValue)
+    let isExplained: Bool = status?.phase == .alone && problems.contains { kinds.contains($0.kind) }
     let addressError: String? = node?.addressMonitor?.fault
     var causes = StatedCauses(
-      problems: problems.map(\.message), errors: [membershipError, addressError].compactMap(\.self))
+      problems: JoinStatus.withoutRepeats(problems).map(\.message),
+      errors: [membershipError, addressError].compactMap(\.self))
     let entries: [JoinStatus.Entry] = status?.entries.map { .init($0, shortResult: causes.describe($0)) } ?? []
     return JoinStatus(
       node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),
       attempt: status?.attempt ?? 0,
       gaveUp: status.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
       peers: status?.liveMembers ?? 0, entries: entries, seeds: status?.seeds ?? "",
-      hint: isMissed ? nil : status?.hint,
+      hint: isExplained ? nil : status?.hint,
       membershipError: membershipError, addressError: addressError,
       attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [], problems: problems, votes: votes)
   }

@@ -72,7 +72,6 @@ package enum AttemptLine {
     case .failed, .finishedLate: break
     }
     var hints = [report.assumedPort?.hint].compactMap(\.self)
-    if report.findsNothing { hints.append("correct the entries, or start the machines that they look for") }
     let seeds: SeedCounts = report.seeds
     // Once a seed rejects this node, its own remedy counts. The others are probably just down.
     if !report.hasOtherCluster {
@@ -83,6 +82,7 @@ package enum AttemptLine {
       }
     }
     if !hints.isEmpty || !seeds.failed.isEmpty { hints.append("'\(ProgramName.current) doctor' tests all seeds") }
+    if report.findsNothing { hints.insert("correct the entries, or start the machines that they look for", at: 0) }
     return hints.isEmpty ? nil : hints.joined(separator: "; ")
   }
 

@@ -23,19 +23,17 @@ enum AttemptSentence {
   private static func failures(_ report: AttemptReport) -> [String] {
     var failedLookups = 0
     var runningLookups = 0
-    var pausedLookups = 0
     for entry in report.entries {
       switch entry.result {
       case .answered(let lookup): failedLookups += lookup.error == nil ? 0 : 1
       case .running: runningLookups += 1
-      case .held: pausedLookups += 1
+      case .held: failedLookups += 1
       }
     }
     let seeds: SeedCounts = report.seeds
     let failedSeeds: Int = seeds.failed.values.reduce(0) { $0 + $1.count }
     return [
       counted(failedLookups, "lookup", "lookups").map { "\($0) failed" },
-      counted(pausedLookups, "lookup was", "lookups were").map { "\($0) paused after an error" },
       counted(runningLookups, "lookup", "lookups").map { "\($0) had not ended" },
       seeds.refused.count > 0 ? "\(seeds.refused.words) refused the connection" : nil,
       seeds.timedOut.count > 0 ? "\(seeds.timedOut.words) did not answer" : nil,

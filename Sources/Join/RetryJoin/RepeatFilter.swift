@@ -55,7 +55,11 @@ extension AttemptReport.Entry {
     guard entry == other.entry else { return false }
     switch (result, other.result) {
     case (.answered(let report), .answered(let other)): return Self.gist(report.summary) == Self.gist(other.summary)
-    case (.held(_, let error), .held(_, let other)): return error == other
+    case (.held(_, let error), .held(_, let other)):
+      return error.map { Self.gist("\($0)") } == other.map { Self.gist("\($0)") }
+    // Attempts during a hold alternate with those that get the same error again.
+    case (.answered(let report), .held(_, let error?)), (.held(_, let error?), .answered(let report)):
+      return report.error.map { Self.gist("\($0)") } == Self.gist("\(error)")
     case (.running(let found), .running(let other)): return found == other
     case (.answered, _), (.held, _), (.running, _): return false
     }

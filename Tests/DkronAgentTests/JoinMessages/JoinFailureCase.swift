@@ -106,6 +106,6 @@ struct JoinFailureCase: Sendable {
     JoinFailureCase(title: "Alone: the entry is this node", entry: "10.0.0.1:8946"),
     JoinFailureCase(title: "Alone: the entry has no port, and is this node", entry: "10.0.0.1", port: 9000),
     oneSeed("Alone: a load balancer leads to this node", .thisNode),
-    cloud("Alone: no machine matches", 200, noMatch),
+    cloud("No machine matches", 200, noMatch),
   ]
 }
