@@ -41,6 +41,17 @@ extension ProgramTests {
       }
     }
 
+    @Test("If the machine loses the bound address, the advertised one stays, also while its name has none")
+    func lostAddress() async throws {
+      try await run(at: "10.77.0.99", ["--bind-addr", ""]) { _, agent in
+        try agent.program.write("", to: "hosts")
+        try await agent.host.run("ip", "address", "flush", "dev", "eth0", "scope", "global")
+        try await agent.host.run("ip", "address", "add", "10.77.0.97/24", "dev", "eth0")
+        let line = try await agent.process.waitForLine(containing: "to=10.77.0.97:8946")
+        #expect(line.contains("advertised=10.77.0.99:8946"))
+      }
+    }
+
     @Test("While its record is wrong, the remedy of the problem names DNS")
     func remedy() async throws {
       try await run(at: "10.77.0.99", []) { _, agent in

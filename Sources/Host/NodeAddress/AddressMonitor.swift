@@ -194,8 +194,11 @@ package final class AddressMonitor: Sendable {
       bind: new.bound == old.bound ? nil : new.boundAddress, advertise: new.advertisedAddress, port: new.advertisedPort)
     state.withLock { $0.addresses = new }
     // If advertise-addr is set, the bound address may change alone.
-    let change = new.advertised == old.advertised ? (old.bound, new.bound) : (old.advertised, new.advertised)
-    logger.info("address changed", metadata: ["from": "\(change.0)", "to": "\(change.1)"])
+    let fields: Logger.Metadata =
+      new.advertised == old.advertised
+      ? ["from": "\(old.bound)", "to": "\(new.bound)", "advertised": "\(new.advertised)"]
+      : ["from": "\(old.advertised)", "to": "\(new.advertised)"]
+    logger.info("address changed", metadata: fields)
   }
 
   /// Stores the problem for `/ready` and `dkron join-status`, and logs it if it is new.
