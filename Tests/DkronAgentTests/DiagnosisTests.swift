@@ -28,6 +28,24 @@ struct DiagnosisTests {
     #expect(diagnosis.problems.map(\.kind) == all)
   }
 
+  @Test("A node that finds only itself, and failed members, are warnings")
+  func warnings() {
+    let agent = JoinStatus(
+      node: "a", membership: "gossip", phase: .alone, attempt: 1, peers: 0,
+      entries: [.init(entry: "localhost", result: "", found: 1)], hint: "check the entries")
+    var diagnosis = Diagnosis()
+    diagnosis.add(agent, isTrial: false)
+    diagnosis.addFailures(
+      among: [Member.Status.alive, .failed, .left].map {
+        Member(name: "\($0)", address: .loopbackV4, port: 1, status: $0)
+      })
+    #expect(diagnosis.problems.isEmpty)
+    #expect(
+      diagnosis.warnings.map { $0.prefix { $0 != ";" } } == [
+        "the entries find only this node", "failed members: failed",
+      ])
+  }
+
   @Test(
     "A first start and a restart are only warnings, until the running agent has seen them last",
     arguments: [

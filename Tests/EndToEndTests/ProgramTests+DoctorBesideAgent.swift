@@ -81,6 +81,11 @@ extension ProgramTests {
             try program.write("{", to: "a.json")
             let broken = try await agent.ask("doctor")
             #expect(broken.status == .code(1) && broken.output.contains("problem: a.json:1:"), "\(broken)")
+            // After a refused reload, the status says so too.
+            #expect(try await agent.ask("reload").status == .code(78))
+            try await eventually("the problem", within: Program.convergence) {
+              try await agent.ask("join-status").output.contains("problem: the agent has refused")
+            }
           }
         }
       }

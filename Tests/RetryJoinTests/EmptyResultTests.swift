@@ -42,15 +42,17 @@ struct EmptyResultTests {
     ([.emptyList], .alone, .notJoined), ([.noMachine, .emptyList], .alone, .notJoined),
     ([.thisNode], .alone, nil), ([.noMachine, .thisNode], .alone, nil), ([.missingName, .thisNode], .alone, nil),
     ([.thisNode, .refused], .waiting, .notJoined), ([.missingName], .waiting, .notJoined),
-    ([.failure], .waiting, .lookupFailed), ([.failure, .refused], .waiting, .notJoined),
+    ([.failure], .waiting, .lookupFailed), ([.failure, .refused], .waiting, .lookupFailed),
   ]
 
   @Test("Only a cloud must list a machine, and only a node that finds itself has no problem", arguments: results)
   func result(_ answers: [Answer], _ phase: RetryJoinStatus.Phase, _ kind: Problem.Kind?) {
-    let status = Self.loop(answers).status
+    var loop = Self.loop(answers)
+    loop.advance(by: .seconds(60))
+    let status = loop.status
     #expect(status.phase == phase)
-    #expect(status.joinProblem?.kind == kind)
-    #expect(status.joinProblem?.delay == kind.map { _ in .seconds(60) })
+    #expect(status.firstProblem?.kind == kind)
+    #expect(status.firstProblem?.delay == kind.map { _ in .seconds(60) })
   }
 
   @Test(
@@ -65,28 +67,51 @@ struct EmptyResultTests {
     for loop in [counted, timed] {
       #expect((loop.exhaustion?.description.contains("no machine matched") == true) == isCloud)
       #expect(loop.phase == (isCloud ? .exhausted : .alone))
-      #expect(loop.status.joinProblem != nil)
+      #expect(loop.status.firstProblem != nil)
     }
   }
 
   @Test("The problem has the cause of each entry, lasts through the next attempt, and ends with the join")
   func causes() throws {
     var loop = Self.loop([.noMachine, .missingName, .refused, .noMachine])
-    let problem = try #require(loop.status.joinProblem)
+    let problem = try #require(loop.status.firstProblem)
     for cause in ["entry0, entry3: nothing found: no machine matched", "entry1: lookup failed", "10.0.0.4:8946"] {
       #expect(problem.message.contains(cause))
     }
     loop.fire(.wait)
-    #expect(loop.phase == .attempting && loop.status.joinProblem == problem)
+    #expect(loop.phase == .attempting && loop.status.firstProblem == problem)
     loop.answer(2, [.host(4)])
     loop.finish([.host(4, port: 8946)], .joined(name: "b"))
-    #expect(loop.status.joinProblem == nil)
+    #expect(loop.status.firstProblem == nil)
   }
 
   @Test("The problem of many entries stays short")
   func manyEntries() throws {
-    let message = try #require(Self.loop(Array(repeating: .refused, count: 200)).status.joinProblem?.message)
+    let message = try #require(Self.loop(Array(repeating: .refused, count: 200)).status.firstProblem?.message)
     #expect(message.contains("196 more entries") && message.count < 600)
+  }
+
+  @Test("A failed lookup is no second problem, and a single one does not change the kind")
+  func failedLookups() {
+    var loop = Self.loop([.failure, .refused])
+    #expect(loop.status.firstProblem?.kind == .notJoined)
+    loop.advance(by: .seconds(60))
+    loop.fire(.wait)
+    Self.end(&loop, with: [.failure, .refused])
+    #expect(loop.status.problems(adding: []).map { $0.message.contains("10.0.0.3") } == [true])
+  }
+
+  @Test("A query that finds no machine warns once if another entry hides that", arguments: [true, false])
+  func hiddenQuery(isJoined: Bool) {
+    var loop = TestLoop.started(["cloud", "a"])
+    for _ in 1...2 {
+      Self.end(&loop, with: [.noMachine])
+      loop.answer(1, [.host(isJoined ? 2 : 1)])
+      if isJoined { loop.finish([.host(2, port: 8946)], .joined(name: "b")) }
+      loop.fire(.wait)
+      loop.beginRejoinCheck()
+    }
+    #expect(loop.warnings == ["lookup warning | cloud: nothing found: no machine matched"])
   }
 
   @Test("A seed of another cluster is the only problem")
@@ -94,6 +119,16 @@ struct EmptyResultTests {
     var loop = TestLoop.started(["a"])
     loop.answer(0, [.host(2)])
     loop.finish([.host(2, port: 8946)], .otherCluster(reason: "it has another key"))
-    #expect(loop.status.joinProblem == nil && loop.status.problems.map(\.kind) == [.otherCluster])
+    #expect(loop.status.problems(adding: []).map(\.kind) == [.otherCluster])
   }
+
+  @Test("So is a name conflict that the driver reports")
+  func nameConflict() {
+    let conflict = Problem(.nameConflict, "")
+    #expect(Self.loop([.refused]).status.problems(adding: [conflict]) == [conflict])
+  }
+}
+
+extension RetryJoinStatus {
+  fileprivate var firstProblem: Problem? { problems(adding: []).first }
 }

@@ -18,6 +18,7 @@ package struct Problem: Sendable, Equatable {
     case deadVoter = "dead_voter"
     case udpBlocked = "udp_blocked"
     case lookupFailed = "lookup_failed"
+    case reloadFailed = "reload_failed"
   }
 
   package let kind: Kind

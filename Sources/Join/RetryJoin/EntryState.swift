@@ -43,6 +43,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var isRetry: Bool = false
   /// Whether a retry has succeeded, and no rejoin check has followed yet.
   var needsCheck: Bool = false
+  /// Whether the log has said that this query finds no machine.
+  var hasWarnedOfNoMachine: Bool = false
   private var warnings: Set<String> = []
 
   init(_ entry: LoopEntry) {

@@ -110,6 +110,7 @@ extension RetryJoinStateMachine {
     history.append(report, at: now)
     counters.count(conclusion)
     send(.report(report))
+    if isJoined || report.conclusion == .alone && report.seeds.thisNode > 0 { warnOfEmptyQueries() }
     seeds.removeFinishedSeeds()
   }
 

@@ -78,9 +78,18 @@ extension RetryJoinStateMachine {
       let wait = entries[index].hold.remaining(at: now) ?? .zero
       send(.warn("lookups paused next_lookup=\(AttemptLine.format(wait)) | \(entries[index].label): \(error)"))
     }
+    if isJoined { warnOfEmptyQueries() }
     // This lookup dropped seeds while none were wanted. The current attempt needs them.
     if case .attempting = phase, entries[index].hasDroppedSeeds { startLookup(index, now) }
     endAttemptIfDone(now)
+  }
+
+  /// Warns once of each query that finds no machine. Without that, other entries would hide its mistake.
+  mutating func warnOfEmptyQueries() {
+    for index in entries.indices where entries[index].findsNoMachine && !entries[index].hasWarnedOfNoMachine {
+      entries[index].hasWarnedOfNoMachine = true
+      send(.warn("lookup warning | \(entries[index].label): \(entries[index].lastAnswer?.summary ?? "")"))
+    }
   }
 
   // MARK: - Saved peers

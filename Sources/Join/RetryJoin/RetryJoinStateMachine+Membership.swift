@@ -125,7 +125,7 @@ extension RetryJoinStateMachine {
           hasSkippedPages: entry.lastAnswer?.hasSkippedPages ?? false, error: entry.lastErrorText,
           heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index),
           age: entry.lookedUpAt.map { isLiveMember(entry.entry) ? .zero : $0.duration(to: now) },
-          hasOutage: entry.outage != nil)
+          hasOutage: entry.outage?.isLasting(at: now) == true)
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,

@@ -15,6 +15,9 @@ struct LookupOutage<Instant: InstantProtocol>: Sendable where Instant.Duration =
   /// Time alone makes no problem: a further lookup must have failed.
   var isProblem: Bool { length >= .seconds(60) }
 
+  /// Returns whether it is the cause of a missing join. That is known before the minute after which this is reported.
+  func isLasting(at now: Instant) -> Bool { firstFailure.duration(to: now) >= .seconds(45) }
+
   /// The time between two retries. It is short for two minutes, so that the end of a short outage is noticed soon.
   var pause: Duration { length < .seconds(120) ? .seconds(15) : min(length / 2, .seconds(300)) }
 }

@@ -46,7 +46,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let seeds: SeedCounts?
     /// The time since the last lookup; nil before the first, and zero for the address of a live member.
     package let age: Duration?
-    /// Whether the last lookup has failed for another reason than a name that is not published yet.
+    /// Whether its lookups have failed for most of a minute, for another reason than a name that is not published yet.
     package var hasOutage: Bool = false
   }
 

@@ -1,10 +1,13 @@
 internal import AgentAPI
 internal import JoinMembership
+internal import JoinPrimitives
+internal import LocalSystem
 
 extension Diagnosis {
-  /// The agent's problems that say why it has not joined. The tests of the same entries say that in more detail.
-  private static let joinKinds: [String] = [JoinMembership.Problem.Kind.notJoined, .otherCluster, .lookupFailed]
-    .map(\.rawValue)
+  /// The agent's problems that the tests of the same settings show in more detail.
+  private static let testedKinds: Set<JoinMembership.Problem.Kind?> = [
+    .notJoined, .otherCluster, .lookupFailed, .reloadFailed,
+  ]
 
   /// Adds what is wrong with the running agent, unless the tests have already shown it.
   ///
@@ -12,12 +15,24 @@ extension Diagnosis {
   mutating func add(_ agent: JoinStatus, isTrial: Bool) {
     let isExplained: Bool = !isTrial && !problems.isEmpty
     let lasting: [Problem] = (agent.problems ?? []).map { Problem(kind: $0.kind, message: $0.message) }
-    var known: [Problem] = lasting.filter { !isExplained || !Self.joinKinds.contains($0.kind) }
+    var known: [Problem] = lasting.filter { !isExplained || !Self.testedKinds.contains(.init(rawValue: $0.kind)) }
     if !isExplained, lasting.isEmpty, let obstacle = Self.obstacle(of: agent) { known.append(obstacle) }
     let found: Set<String> = Set(problems.map(\.kind))
     problems += known.filter { !found.contains($0.kind) }.map {
       Problem(kind: $0.kind, message: "the running agent reports: \($0.message)")
     }
+    if problems.isEmpty, !isTrial, agent.phase == .alone, let hint = agent.hint {
+      warnings.append("the entries find only this node; \(hint)")
+    }
+  }
+
+  /// Adds a warning if the agent lists members as failed. They may have been switched off on purpose.
+  mutating func addFailures(among members: [JoinMembership.Member]) {
+    let names: [String] = members.filter { $0.status == .failed }.map { String($0.name.prefix(32)) }
+    if names.isEmpty { return }
+    warnings.append(
+      "failed members: \(names.sorted().abridged); start them or check their network, or if they are gone for good, "
+        + "run '\(ProgramName.current) force-leave NAME'")
   }
 
   /// Returns what keeps an agent from its cluster, even if that has not lasted long enough to be a problem there.

@@ -49,6 +49,7 @@ extension NodeService: ExaminedAgent {
     let others: [String] = changed + (request.entries.isEmpty ? [] : ["entries"])
     var diagnosis: Diagnosis = doctor.diagnosis
     diagnosis.add(status, isTrial: !others.isEmpty)
+    diagnosis.addFailures(among: await memberList() ?? [])
     diagnosis.settings =
       "those of the running agent '\(status.node)'"
       + (others.isEmpty ? "" : ", with your \(others.joined(separator: ", "))")

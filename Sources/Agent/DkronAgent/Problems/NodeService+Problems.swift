@@ -12,6 +12,13 @@ internal import Synchronization
 extension NodeService {
   private static let problemInterval: Duration = .seconds(5)
 
+  private static var refusedReload: Problem {
+    Problem(
+      .reloadFailed,
+      "the agent has refused its new configuration, and still uses the earlier one; '\(ProgramName.current) reload' "
+        + "shows the errors, which you must correct before the next start")
+  }
+
   /// Keeps the list of problems up to date, and logs its changes, until the task is cancelled.
   func watchProblems(of node: ClusterNode) async {
     let clock = ContinuousClock()
@@ -27,11 +34,12 @@ extension NodeService {
       let own: [Problem] = await node.agentDriver?.problems() ?? []
       let status: RetryJoinStatus = node.status
       let servers: [Problem] = leaderships.flatMap { Self.problems(of: $0, during: status) }
+      let (isProgramMissing, hasReloadFailed) = state.withLock { ($0.membershipError != nil, $0.hasReloadFailed) }
+      let others: [Problem] =
+        own.map { Self.explain($0, with: node.addressMonitor) } + servers
+        + [missed, hasReloadFailed ? Self.refusedReload : nil].compactMap(\.self)
       // While a program cannot be read, each attempt fails for that reason.
-      let unjoined: Problem? = state.withLock { $0.membershipError == nil } ? status.joinProblem : nil
-      let found: [Problem] =
-        own.map { Self.explain($0, with: node.addressMonitor) } + servers + [missed, unjoined].compactMap(\.self)
-        + status.problems
+      let found: [Problem] = isProgramMissing ? others + status.problems : status.problems(adding: others)
       // A node that leaves loses its members, which ends no problem.
       let changes: [ProblemList.Change] = state.withLock {
         $0.leaderships = leaderships
