@@ -27,6 +27,10 @@ struct EntryAdviceTests {
       ("aws service=ecs tag.a=b filter.vpc-id=vpc-1", "write service=ec2"),
       ("k8s service=a tag.b=c", "use either service or tag.NAME, whichever finds only this cluster"),
       ("linode api_token=t tag_name= region=us-east", "give it a value"),
+      (
+        "aws tag.a=b, 10.1.0.5",
+        "write a host as an entry of its own before the query, and a list without spaces after its commas"
+      ),
     ])
   func remedy(query: String, remedy: String) {
     let problems = read("provider=\(query)").flatMap(\.problems)

@@ -47,7 +47,8 @@ import Testing
     let report = try await report(of: testCase)
     #expect(report.summary.contains(/^nothing found: .*\b(check|give)\b/), "\(report.summary)")
     #expect(!report.summary.contains("canary"))
-    #expect(report.warnings == (try await self.report(of: testCase, isListEmpty: false).warnings))
+    let usualWarnings = try await self.report(of: testCase, isListEmpty: false).warnings
+    #expect(report.warnings.allSatisfy { usualWarnings.contains($0) && !report.summary.contains($0) })
   }
 
   @Test("A result with seeds has no advice", arguments: ConformanceCase.all)

@@ -77,6 +77,12 @@ extension EntryParser {
           "put a space after the closing quote, or put the whole \(word) in quotes"
         )
       case .unclosedQuote: ("a quote in \(place) is never closed", "add the closing quote, or remove the opening one")
+      // For example, `tag.role=server, 10.0.0.5`. Quotes alone would make the address a part of the tag.
+      case .missingEquals where scanned.scalars[..<error.position].last(where: { !$0.isSpace }) == ",":
+        (
+          "the entry contains a word without '='",
+          "write a host as an entry of its own before the query, and a list without spaces after its commas"
+        )
       case .missingEquals:
         ("the entry contains a word without '='", "write key=value, and put values with spaces in quotes")
       case .missingKey: ("a key is empty", "write key=value")
