@@ -43,7 +43,9 @@ extension ProgramTests {
         for sample in [#"leaders{group="eu"} 1"#, #"is_leader{group="eu"} 1"#, #"votes{group="eu",state="alive"} 2"#] {
           #expect(metrics.contains("\ndkron_\(sample)\n"))
         }
-        let dead = try await program.ask("doctor")
+        // Beside the agent, doctor would wait with this problem until the agent has it.
+        let doctor = ["doctor", "--data-dir", "without-agent"] + flags
+        let dead = try await program.run(doctor)
         #expect(
           dead.status == .code(1) && dead.output.contains("problem: Dkron in 'eu' has a dead server with a vote (gone)")
         )
@@ -55,7 +57,7 @@ extension ProgramTests {
         }
 
         rpc.state.change { $0.status = 16 }
-        let unknown = try await program.run(["doctor", "--data-dir", "without-agent"] + flags)
+        let unknown = try await program.run(doctor)
         #expect(unknown.status == .code(0) && unknown.output.contains("Not checked: the votes"))
       }
     }
