@@ -35,7 +35,8 @@ struct AdvertisedNameTests {
     from resolved: AddressSettings = AddressSettings(bind: "0.0.0.0", advertise: "192.0.2.1:1"),
     by resolver: ChangingResolver, reports count: Int = 1
   ) async throws -> (reports: [AddressSettings?], pauses: [Duration]) {
-    let name = try #require(AdvertisedName(in: settings, resolver: resolver, clock: clock))
+    let found = AdvertisedName(in: settings, resolver: resolver, clock: clock) { [] }
+    let name = try #require(found)
     let addresses = try NodeAddresses(resolved, interfaces: [], seeds: KnownSeeds(literals: []))
     let reports = AwaitableValue<[AddressSettings?]>([])
     async let _: Void = name.follow {

@@ -95,7 +95,7 @@ struct StubMembershipTests {
     arguments: [
       ("127.0.0.1", "0.0.0.0", true), ("::1", "::", true), ("0.0.0.0", "127.0.1.1", true), ("::", "127.0.0.1", true),
       ("::", "::1", true), ("127.0.0.1", "127.0.0.2", false), ("127.0.0.2", "0.0.0.0", false),
-      ("127.0.0.1", "::", false), ("0.0.0.0", "::1", false), ("0.0.0.0", "192.0.2.7", false),
+      ("127.0.0.1", "::", false), ("0.0.0.0", "::1", false), ("0.0.0.0", "240.0.0.7", false),
     ])
   func ownAddresses(bound: String, seed: String, isOwn: Bool) async throws {
     let seed = Seed(try #require(IPAddress(seed)), port: 8946)

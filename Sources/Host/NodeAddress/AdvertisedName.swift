@@ -18,14 +18,19 @@ struct AdvertisedName: Sendable {
   private let settings: AddressSettings
   private let resolver: any NameResolver
   private let clock: any Clock<Duration>
+  private let interfaces: @Sendable () -> [NetworkInterface]
 
   /// Returns nil unless `advertise-addr` is a host name.
-  init?(in settings: AddressSettings, resolver: any NameResolver, clock: any Clock<Duration>) {
+  init?(
+    in settings: AddressSettings, resolver: any NameResolver, clock: any Clock<Duration>,
+    interfaces: @escaping @Sendable () -> [NetworkInterface] = NetworkInterface.all
+  ) {
     guard let name = AddressSettings.hostName(in: settings.advertise) else { return nil }
     self.name = name
     self.settings = settings
     self.resolver = resolver
     self.clock = clock
+    self.interfaces = interfaces
   }
 
   /// Looks up the name until the task is cancelled. After each lookup, reports the change that is due, or nil.
@@ -43,7 +48,7 @@ struct AdvertisedName: Sendable {
       (try? await clock.sleep(for: Self.shortestPause)) != nil
     else { return nil }
     let found: [IPAddress] = await replacements(for: current.advertisedAddress)
-    let own: [IPAddress] = await BlockingExecutor.run { NetworkInterface.all() }.flatMap(\.assignedAddresses).map(\.ip)
+    let own: [IPAddress] = await BlockingExecutor.run { interfaces() }.flatMap(\.assignedAddresses).map(\.ip)
     let local: IPAddress? = found.first { $0.isOnMachine(with: own) }
     guard let address = local ?? found.first else { return nil }
     var new: AddressSettings = current.settings
