@@ -109,7 +109,8 @@ extension ProgramTests {
       }
       try await Program.withAgent { _, agent in
         let page = try await fetch("/v1/sd?port=9100", from: agent)
-        #expect(page.body.contains(#""__meta_dkron_name":"me""#) && page.body.contains(#"["127.0.0.1:9100"]"#))
+        #expect(page.body.contains(#""__meta_dkron_name":"me""#))
+        #expect(page.body.contains(#"["\#(Program.stubAddress):9100"]"#))
         try await agent.stop()
       }
     }

@@ -73,7 +73,7 @@ package struct TestSocket: Sendable {
 package func exchange(_ bytes: [UInt8], withPort port: UInt16) async throws -> [UInt8] {
   try await withDeadline(for: "the end of a stream") {
     try await connect(toLoopbackPort: port, at: ownAddress).executeThenClose { inbound, outbound in
-      try await outbound.write(ByteBuffer(bytes: bytes))
+      if !bytes.isEmpty { try await outbound.write(ByteBuffer(bytes: bytes)) }
       var response: [UInt8] = []
       for try await buffer in inbound { response += buffer.readableBytesView }
       return response
