@@ -44,7 +44,7 @@ done
 case ${LEAN_BUILD:-1} in
   0) debug_options=() ;;
   1) debug_options=("${lean_options[@]}") ;;
-  *) die "cannot use LEAN_BUILD=$LEAN_BUILD: it is neither 0 nor 1; set it to 0 to share the results of 'swift build'" ;;
+  *) die "cannot use LEAN_BUILD=$LEAN_BUILD: it is neither 0 nor 1; set it to 0 for the options of 'swift build'" ;;
 esac
 
 # Runs `swift build`, but fails if a target imports a module on which it does not depend.

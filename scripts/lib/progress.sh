@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Shows the progress and the failures of a command whose output goes into a file. scripts/test and scripts/demo source
-# this file. Swift Testing begins a line with ◇ for a start, ✔ for a success, ✘ for a failure, and ➜ for a skipped test.
+# this file. Swift Testing begins a line with ◇ for a start, ✔ for a success, ✘ for a failure, and ➜ for a skip.
 
 # The seconds between two lines of progress in a log. On a terminal, one line changes each second.
 progress_interval=30
