@@ -128,7 +128,7 @@ struct ExistingConfigurationTests {
 
   @Test("An address that has become a part of a tag causes a warning in a variable, a flag and a file")
   func hostInValue() throws {
-    let entry = "provider=aws tag_key=a tag.c=d,10.0.0.5"
+    let entry = "provider=aws tag.c=d,10.0.0.5 tag_key=a"
     let machines = [
       TestMachine(environment: ["DKRON_RETRY_JOIN": entry]), TestMachine(flags: [FlagValue("retry-join", [entry])]),
       TestMachine.file("retry-join: \(entry)\n"), TestMachine.file("retry-join: ['\(entry)']\n"),
