@@ -17,18 +17,6 @@ struct JoinStatusTextTests {
     #expect(status.headline == "a: alone, attempt 4, 0 other live members\(end)")
   }
 
-  @Test(
-    "Failing lookups are shown as a problem of their own only if not_joined does not state them",
-    arguments: [
-      (["not_joined", "lookup_failed"], ["not_joined"]),
-      (["no_leader", "lookup_failed"], ["no_leader", "lookup_failed"]),
-    ])
-  func shownProblems(kinds: [String], shown: [String]) {
-    var status = Self.status(problems: [])
-    status.problems = kinds.map { .init(kind: $0, message: "x", seconds: 60) }
-    #expect(status.shownProblems.map(\.kind) == shown)
-  }
-
   @Test("The lines leave out what a problem states")
   func details() {
     let entry = "db: lookup failed: see the problem"

@@ -95,8 +95,7 @@ extension NodeService: StatusSource {
     let isExplained: Bool = status?.phase == .alone && problems.contains { kinds.contains($0.kind) }
     let addressError: String? = node?.addressMonitor?.fault
     var causes = StatedCauses(
-      problems: JoinStatus.withoutRepeats(problems).map(\.message),
-      errors: [membershipError, addressError].compactMap(\.self))
+      problems: problems.map(\.message), errors: [membershipError, addressError].compactMap(\.self))
     let entries: [JoinStatus.Entry] = status?.entries.map { .init($0, shortResult: causes.describe($0)) } ?? []
     return JoinStatus(
       node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),

@@ -1,4 +1,3 @@
-internal import JoinMembership
 internal import JoinPrimitives
 
 // The lines of `dkron join-status`.
@@ -8,20 +7,9 @@ extension JoinStatus {
     let others = peers == 1 ? "1 other live member" : "\(peers) other live members"
     let kind = membership == "gossip" ? "" : ", membership \(membership)"
     let age = membershipError == nil ? "" : " (last known)"
-    let count: Int = shownProblems.count
+    let count: Int = problems?.count ?? 0
     let warning: String = count == 0 ? "" : "; \(count) \(count == 1 ? "problem" : "problems")"
     return "\(node): \(progress), \(others)\(age)\(kind)\(warning)"
-  }
-
-  /// The problems that people are shown.
-  package var shownProblems: [Problem] { Self.withoutRepeats(problems ?? []) }
-
-  /// Leaves out `lookup_failed` beside `not_joined`, which has the cause of each entry.
-  package static func withoutRepeats(_ problems: [Problem]) -> [Problem] {
-    guard problems.contains(where: { $0.kind == JoinMembership.Problem.Kind.notJoined.rawValue }) else {
-      return problems
-    }
-    return problems.filter { $0.kind != JoinMembership.Problem.Kind.lookupFailed.rawValue }
   }
 
   /// The errors, the results and the hint, without what a problem states.
@@ -33,7 +21,7 @@ extension JoinStatus {
     return lines
   }
 
-  private func isNew(_ text: String) -> Bool { !shownProblems.contains { $0.message.contains(text) } }
+  private func isNew(_ text: String) -> Bool { problems?.contains { $0.message.contains(text) } != true }
 
   /// The results of the entries, at most 41 lines. Many entries with the same result share a line.
   package var entryLines: [String] {

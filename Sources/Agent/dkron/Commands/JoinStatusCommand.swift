@@ -24,7 +24,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
       StandardOutput.write("\(UntrustedText.excerpt(status.headline, limit: 4000))\n")
       for line in status.detailLines { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
       for votes in status.votes ?? [] { StandardOutput.write("\(UntrustedText.excerpt(votes.summary, limit: 4000))\n") }
-      for problem in status.shownProblems {
+      for problem in status.problems ?? [] {
         StandardOutput.write("problem: \(UntrustedText.excerpt(problem.message, limit: 4000))\n")
       }
     }
