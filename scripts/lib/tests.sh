@@ -2,7 +2,8 @@
 # Selects and runs built tests. scripts/test sources this file, and defines `logs`, a temporary folder.
 # shellcheck disable=SC2154
 
-swift_test() { swift test --skip-build --disable-xctest "$@"; }
+# Without stdbuf, SwiftPM holds back the last lines, which show the progress.
+swift_test() { stdbuf -oL swift test --skip-build --disable-xctest "$@"; }
 
 # tests_in FOLDER...: prints a pattern for the suites in these folders of Tests/EndToEndTests. A file has the name of its
 # suite: ProgramTests+Ageing.swift contains ProgramTests/Ageing.
