@@ -114,6 +114,31 @@ extension ProgramTests {
       }
     }
 
+    @Test("They say that an agent has lost its folder")
+    func removedFolder() async throws {
+      try await Machine.with { machine in
+        try await machine.withAgent("one") { agent in
+          try FileManager.default.removeItem(atPath: "\(machine.program.folder)/one/dkron.data")
+          let result = try await machine.run("members", in: "one")
+          #expect(result.status == .code(69) && result.errors.contains("removed; stop it with 'kill \(agent.id)'"))
+        }
+      }
+    }
+
+    @Test("doctor finds the only agent, and does not pass beside several")
+    func doctor() async throws {
+      try await Machine.with { machine in
+        try await machine.withAgent("one") { _ in
+          #expect(try await machine.run("doctor").output.hasPrefix("settings: those of the running agent 'one'"))
+          try await machine.withAgent("two") { _ in
+            let result = try await machine.run("doctor")
+            #expect(
+              result.status == .code(1) && result.output.contains("\nproblem: cannot choose an agent"), "\(result)")
+          }
+        }
+      }
+    }
+
     static let strangers: [[String]] = [
       Program.isolated("--net", script: "ip link set lo up"), Program.isolated("--mount", script: ""),
       ["bash", "-c", #"exec -a dkron-sidecar "$@" --data-dir dkron.data"#, "bash"],

@@ -13,6 +13,8 @@ package enum AgentSearch {
     package let processID: Int32
     /// The absolute path of its data folder.
     package let dataDirectory: String
+    /// Whether that folder was removed, and the socket with it.
+    package var hasLostFolder: Bool = false
   }
 
   /// The time that a search may take. A folder on a mount that hangs would hold it up for ever.
@@ -72,13 +74,17 @@ package enum AgentSearch {
     let listeners: [SocketListener] = listeners(for: folder)
     // A socket with a full queue names no process. Its agent must count, or another one would seem to be the only one.
     let isHanging: Bool = locked != nil && listeners.first == .busy
-    guard isHanging || listeners.contains(.process(id, owner: geteuid())) else { return nil }
+    guard isHanging || listeners.contains(.process(id, owner: geteuid())) else {
+      return lockedFolder(of: id, mark: " (deleted)").map {
+        Match(processID: id, dataDirectory: $0, hasLostFolder: true)
+      }
+    }
     return Match(processID: id, dataDirectory: folder)
   }
 
-  /// Returns the folder whose lock file a process has open.
-  private static func lockedFolder(of id: Int32) -> String? {
-    let suffix: String = "/\(DataFolderLock.fileName)"
+  /// Returns the folder whose lock file a process has open. `mark` is what the kernel adds to the path of the file.
+  private static func lockedFolder(of id: Int32, mark: String = "") -> String? {
+    let suffix: String = "/\(DataFolderLock.fileName)\(mark)"
     let files = names(in: "/proc/\(id)/fd").lazy.compactMap { target(of: "/proc/\(id)/fd/\($0)") }
     return files.first { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
   }

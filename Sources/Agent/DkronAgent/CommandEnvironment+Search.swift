@@ -37,7 +37,14 @@ extension CommandEnvironment {
     if path != LocalAgent.serviceDirectory, await AgentSearch.hasAgent(in: LocalAgent.serviceDirectory) {
       return AgentLocation(dataDirectory: LocalAgent.serviceDirectory, wasSearched: true)
     }
-    let matches: [AgentSearch.Match] = await AgentSearch.run(defaultFolder: Settings.dataDirectory.defaultValue)
+    let all: [AgentSearch.Match] = await AgentSearch.run(defaultFolder: Settings.dataDirectory.defaultValue)
+    let matches: [AgentSearch.Match] = all.filter { !$0.hasLostFolder }
+    if matches.isEmpty, let lost = all.first {
+      throw CommandFailure(
+        .unavailable,
+        "cannot reach the agent: it runs, but its data-dir \(UntrustedText.excerpt(lost.dataDirectory, limit: 500)) was "
+          + "removed; stop it with 'kill \(lost.processID)', and start it again")
+    }
     guard matches.count <= 1 else { throw Self.failure(listing: matches) }
     return matches.first.map(AgentLocation.init) ?? expected
   }
