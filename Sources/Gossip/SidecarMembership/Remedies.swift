@@ -32,8 +32,8 @@ extension StreamRequest.Failure {
     case .unreachable: .failed(reason: cause)
     case .silent:
       .failed(
-        reason: "\(cause); use the seed's gossip port, \(Self.usualPorts), turn off \(Self.gossipOverTLS), or check "
-          + "the MTU: the network may lose large packets")
+        reason: "\(cause); restart the node there if it hangs, use its gossip port, \(Self.usualPorts), turn off "
+          + "\(Self.gossipOverTLS), or check the MTU: the network may lose large packets")
     case .notGossip: .failed(reason: "\(cause); use the seed's gossip port, \(Self.usualPorts)")
     case .closed:
       .failed(

@@ -66,7 +66,10 @@ package final class AddressMonitor: Sendable {
 
   /// What to correct if the advertised address is wrong, for the remedy of a problem.
   package var advertisedSource: String {
-    advertisedName.map { "advertise-addr or the address of \($0.name) in DNS" } ?? "advertise-addr"
+    if let advertisedName { return "advertise-addr or the address of \(advertisedName.name) in DNS" }
+    // A node that listens at the wrong interface is not reached at any other address that it advertises.
+    let isBoundToOne: Bool = settings.bind != nil && !addresses.boundAddress.isUnspecified
+    return isBoundToOne ? "bind-addr or advertise-addr" : "advertise-addr"
   }
 
   /// Replaces the known seeds after a reload of the configuration.

@@ -81,13 +81,18 @@ extension NodeService {
 
   /// Acks go to the advertised address. So a wrong one looks like blocked UDP, until this node hears of the suspicions.
   private static func explain(_ problem: Problem, with monitor: AddressMonitor?) -> Problem {
-    guard problem.kind == .udpBlocked, let monitor,
-      !monitor.addresses.advertisedAddress.isOnMachine(with: monitor.addresses.interfaceAddresses)
-    else { return problem }
-    return Problem(
-      .udpBlocked,
-      "\(monitor.advertisedSource) may be wrong, since this machine does not have it; or \(problem.message)",
-      delay: problem.delay)
+    guard problem.kind == .udpBlocked, let monitor else { return problem }
+    let addresses: NodeAddresses = monitor.addresses
+    let cause: String
+    if !addresses.advertisedAddress.isOnMachine(with: addresses.interfaceAddresses) {
+      cause =
+        "\(monitor.advertisedSource) may be wrong, since this machine does not have \(addresses.advertisedAddress)"
+    } else if !addresses.boundAddress.isUnspecified, addresses.boundAddress != addresses.advertisedAddress {
+      cause = "bind-addr may be wrong, since this node does not listen at the address that it advertises"
+    } else {
+      return problem
+    }
+    return Problem(.udpBlocked, "\(cause); or \(problem.message)", delay: problem.delay)
   }
 
   private func log(_ change: ProblemList.Change) {
