@@ -32,7 +32,8 @@ struct EmptyResultTests {
         loop.finish([.host(UInt8(index + 2), port: 8946)], .refused)
       case .missingName:
         loop.fail(index, DiscoveryError(NameResolutionError(name: "a", reason: .notFound), in: "dns", environment: [:]))
-      case .failure: loop.fail(index, .missingFile)
+      case .failure:
+        loop.send(.lookupFinished(index, EntryReport(entry: "", found: 0, error: .missingFile, listsMachines: true)))
       }
     }
   }
@@ -104,14 +105,17 @@ struct EmptyResultTests {
   @Test("A query that finds no machine warns once if another entry hides that", arguments: [true, false])
   func hiddenQuery(isJoined: Bool) {
     var loop = TestLoop.started(["cloud", "a"])
-    for _ in 1...2 {
-      Self.end(&loop, with: [.noMachine])
+    for answer in [.failure, .noMachine, .noMachine] as [Answer] {
+      Self.end(&loop, with: [answer])
       loop.answer(1, [.host(isJoined ? 2 : 1)])
       if isJoined { loop.finish([.host(2, port: 8946)], .joined(name: "b")) }
       loop.fire(.wait)
       loop.beginRejoinCheck()
     }
-    #expect(loop.warnings == ["lookup warning | cloud: nothing found: no machine matched"])
+    #expect(
+      loop.warnings.filter { $0.hasPrefix("lookup warning") } == [
+        "lookup warning | cloud: nothing found: no machine matched"
+      ])
   }
 
   @Test("A seed of another cluster is the only problem")

@@ -67,7 +67,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Whether the entry is a query for a cloud's machines, and has found none.
   var findsNoMachine: Bool {
     guard case .ended(let report) = lookup else { return false }
-    return report.listsMachines && report.found == 0
+    return report.listsMachines && report.found == 0 && report.error == nil
   }
 
   /// Whether the entry is a DNS name that does not exist or has no address. False if a name server has failed, because
