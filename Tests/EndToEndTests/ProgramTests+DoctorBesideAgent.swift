@@ -32,6 +32,16 @@ extension ProgramTests {
                 #expect(text.output.hasPrefix("settings: those of the running agent 'me'\n"))
                 #expect(text.output.contains("me advertises \(agent.host.address):8946"))
                 #expect(try await doctor(agent).seeds.map(\.name) == ["seed"])
+                // Neither the agent's own file nor its own name is mistaken for something else.
+                try await Program.with { elsewhere in
+                  let folder = ["--data-dir", "\(program.folder)/data"]
+                  let flags =
+                    folder + ["--tag", "a=./list", "--bind-addr", "\(agent.host.address):9", "--join-port", "8946"]
+                  #expect(try await DoctorResult.of(flags, in: elsewhere, on: agent.host).problems.map(\.message) == [])
+                  chmod(try elsewhere.write("#!/bin/sh\necho \(seed.host.address)", to: "print"), 0o700)
+                  let typed = try await DoctorResult.of(folder + ["exec=./print"], in: elsewhere, on: agent.host)
+                  #expect(typed.seeds.map(\.name) == ["seed"])
+                }
                 // An agent without entries is tested against the members that have joined it.
                 try await seed.waitFor("me", "alive")
                 let first = try await doctor(seed)
@@ -56,9 +66,10 @@ extension ProgramTests {
               try elsewhere.write(Self.key, to: "key")
               let flags = ["--data-dir", "\(agent.program.folder)/data", "--encrypt", "@file:key"]
               let trial = try await DoctorResult.of(flags, in: elsewhere, on: agent.host)
-              #expect(trial.settings == "those of the running agent 'me', with your encrypt")
+              #expect(trial.settings == "those of the running agent 'me', except for encrypt")
               #expect(trial.seeds.map(\.result) == ["ok"])
               #expect(trial.problems.map { $0.message.hasPrefix("the running agent reports: ") } == [true])
+              #expect(trial.warnings.contains { $0.hasPrefix("the tests pass with your settings") })
             }
             let invalid = try await doctor(agent, "--retry-max", "x")
             #expect(invalid.settings.contains("cannot use yours") && invalid.problems.first?.kind == "configuration")
@@ -81,10 +92,33 @@ extension ProgramTests {
             try program.write("{", to: "a.json")
             let broken = try await agent.ask("doctor")
             #expect(broken.status == .code(1) && broken.output.contains("problem: a.json:1:"), "\(broken)")
+            let flagged = try await doctor(agent, "--retry-max", "1")
+            #expect(flagged.problems.map { $0.message.hasPrefix("a.json:1:") } == [true])
             // After a refused reload, the status says so too.
             #expect(try await agent.ask("reload").status == .code(78))
             try await eventually("the problem", within: Program.convergence) {
               try await agent.ask("join-status").output.contains("problem: the agent has refused")
+            }
+          }
+        }
+      }
+    }
+
+    @Test("It does not read a pipe of the agent again, and names an HTTP port that is taken")
+    func pipe() async throws {
+      try await NetworkNamespaces.with("me") { network in
+        try await GossipAgent.run(on: network["me"], ["--bind-addr", "127.0.0.1:1"]) { _ in
+          try await Program.with { program in
+            let host = network["me"]
+            let piped = ["bash", "-c", "exec \"$@\" < <(echo \(Self.key))", "bash"]
+            let flags = ["--data-dir", "data", "--encrypt", "@file:/dev/stdin", "--retry-join", "\(host.address)"]
+            try await program.start(["agent"] + flags + Self.slow, under: piped, on: host) { agent in
+              try await agent.waitForLine(containing: "alone attempt=")
+              try await agent.waitForLine(containing: "runs without the server")
+              try await eventually("the socket") { try await program.ask("health").status == .code(0) }
+              let text = try await program.ask("doctor")
+              #expect(
+                text.status == .code(0) && text.output.contains("warning: cannot start the HTTP server"), "\(text)")
             }
           }
         }
@@ -161,6 +195,7 @@ extension ProgramTests {
             try await agent.process.waitForLine(containing: "joined attempt=")
             let result = try await doctor(agent)
             #expect(result.seeds.map(\.result) == ["ok", "this_node"] && result.problems.isEmpty)
+            #expect(result.warnings.contains { $0.hasPrefix("membership stub is only for tests") })
             #expect(try await doctor(agent, "\(seed.host.address):1").problems.map(\.kind) == ["refused"])
           }
         }

@@ -5,6 +5,7 @@ internal import JoinPrimitives
 package import Logging
 internal import NodeAddress
 internal import ServiceLifecycle
+internal import Synchronization
 internal import UnixSignals
 
 /// The agent: this node of the cluster, its status servers, and the signals that stop or reload them.
@@ -34,7 +35,8 @@ package enum Agent {
     let reload = ReloadService(
       signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
     let status = StatusListeners(
-      configuration: configuration, source: node, reload: reload.reload, logger: logger, recordStart: node.recordStart)
+      configuration: configuration, source: node, reload: reload.reload, logger: logger, recordStart: node.recordStart,
+      recordHTTPError: { error in node.state.withLock { $0.httpError = error } })
     let serveHTTP = { @Sendable () async throws in
       do {
         try await status.serveHTTP()

@@ -35,6 +35,8 @@ final class NodeService: Service {
     var isStopping = false
     /// Why the membership layer is unavailable, with the remedy.
     var membershipError: String?
+    /// Why the agent runs without its HTTP server, with the remedy.
+    var httpError: String?
     /// Whether the warning about Dkron members was logged.
     var hasWarnedOfDkron = false
     var problems: ProblemList = .init()

@@ -38,6 +38,8 @@ struct StatusListeners: Sendable {
   let logger: Logger
   /// Receives each server as soon as it listens, or the agent runs without it.
   let recordStart: @Sendable (AgentPart) -> Void
+  /// Receives the reason why the agent runs without the HTTP server.
+  let recordHTTPError: @Sendable (String) -> Void
 
   /// Runs a server until it is stopped. Returns the error if it cannot listen.
   private func serve(
@@ -182,6 +184,7 @@ extension StatusListeners {
       throw CommandFailure(.unavailable, message)
     }
     logger.warning("\(message) | the agent runs without the server")
+    recordHTTPError(message)
   }
 
   /// Evaluates a template after five seconds. Returns nil if this fails.

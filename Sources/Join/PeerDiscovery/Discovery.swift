@@ -41,16 +41,16 @@ public struct Discovery: Sendable {
       builtins: Builtins(environment: variables, logger: logger), logger: logger)
   }
 
-  /// Creates an instance with all built-in providers, which reads other variables and files than this process.
-  package init(environment: Environment, files: DetachedFileSystem, logger: Logger) {
+  /// Creates an instance with the built-in providers, and with other variables, files and programs than this process.
+  package init(environment: Environment, files: DetachedFileSystem, commands: any CommandRunner, logger: Logger) {
     self.init(
-      Builtins.registry, environment: environment, files: files,
+      Builtins.registry, environment: environment, files: files, commands: commands,
       builtins: Builtins(environment: environment, logger: logger), logger: logger)
   }
 
   private init(
-    _ registry: ProviderRegistry, environment: Environment, files: DetachedFileSystem = .local, builtins: Builtins,
-    logger: Logger
+    _ registry: ProviderRegistry, environment: Environment, files: DetachedFileSystem = .local,
+    commands: any CommandRunner = LocalCommandRunner(), builtins: Builtins, logger: Logger
   ) {
     self.builtins = builtins
     self.logger = logger
@@ -59,7 +59,7 @@ public struct Discovery: Sendable {
       context: DiscoveryContext(
         http: builtins.http, resolver: SystemResolver(),
         dns: DNSStubResolver(files: DetachedFileSystem.local), files: files,
-        commands: LocalCommandRunner(), environment: environment, logger: logger),
+        commands: commands, environment: environment, logger: logger),
       expandTemplate: LocalTemplates.expand)
   }
 

@@ -17,6 +17,13 @@ extension Diagnosis {
     let lasting: [Problem] = (agent.problems ?? []).map { Problem(kind: $0.kind, message: $0.message) }
     var known: [Problem] = lasting.filter { !isExplained || !Self.testedKinds.contains(.init(rawValue: $0.kind)) }
     if !isExplained, lasting.isEmpty, let obstacle = Self.obstacle(of: agent) { known.append(obstacle) }
+    if problems.isEmpty, known.contains(where: { Self.testedKinds.contains(.init(rawValue: $0.kind)) }) {
+      let reload: String = "'\(ProgramName.current) reload'"
+      warnings.append(
+        isTrial
+          ? "the tests pass with your settings; give them to the agent, and run \(reload) or restart it"
+          : "the tests pass now, but the agent has not tried again since; to let it try at once, run \(reload)")
+    }
     let found: Set<String> = Set(problems.map(\.kind))
     problems += known.filter { !found.contains($0.kind) }.map {
       Problem(kind: $0.kind, message: "the running agent reports: \($0.message)")

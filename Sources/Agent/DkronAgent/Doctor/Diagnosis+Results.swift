@@ -24,7 +24,7 @@ extension Diagnosis {
         let message: String =
           report.listsMachines
           ? "nothing found, not even this machine; correct the entry, or start the machines that it looks for"
-          : "nothing found; correct the entry, unless its source lists a node only once that runs"
+          : "nothing found; correct the entry, or wait until its source lists the nodes"
         shared.add(Problem(kind: "nothing_found", message: message), as: message, of: report.entry)
       }
     }

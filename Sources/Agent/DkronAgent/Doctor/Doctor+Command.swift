@@ -36,9 +36,11 @@ extension Doctor {
       location = try await environment.findAgent(flags: request.flags, configFile: request.configFile)
     } catch {
       var diagnosis: Diagnosis = try await testHere(
-        since: "it cannot tell which agent you mean", in: Settings.dataDirectory.defaultValue)
+        since: "it cannot find the agent that you mean", in: Settings.dataDirectory.defaultValue)
       // Any other error is in the configuration, and already among the problems.
-      if error.code == .unavailable { diagnosis.warnings.insert(error.message, at: 0) }
+      if error.code == .unavailable {
+        diagnosis.problems.insert(Diagnosis.Problem(kind: "configuration", message: error.message), at: 0)
+      }
       return diagnosis
     }
     let folder: String = location.dataDirectory

@@ -140,7 +140,9 @@ extension Doctor {
   /// Reports another member that has the name of this node.
   mutating func checkName(of local: LocalNode, in clusters: [ClusterView]) {
     guard let name = local.own?.name,
-      let other = clusters.compactMap({ $0.live[name] }).first(where: { !local.isAt($0.endpoint) })
+      let other = clusters.compactMap({ $0.live[name] }).first(where: {
+        !local.isAt($0.endpoint) && $0.endpoint != agentEndpoint
+      })
     else { return }
     report(
       "name_conflict",

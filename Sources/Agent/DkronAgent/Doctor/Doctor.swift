@@ -29,6 +29,10 @@ package struct Doctor {
   let dataDirectory: String
   /// Nil if no agent answers.
   let agent: (any ExaminedAgent)?
+  /// Runs the programs of entries.
+  var commands: any CommandRunner = LocalCommandRunner()
+  /// The address at which members know the running agent, whatever the tested settings say.
+  var agentEndpoint: HostPort?
   /// The addresses in use; nil if they are chosen as at a start.
   var addresses: NodeAddresses?
   /// The most seeds that are tested at the same time.
@@ -128,6 +132,8 @@ package struct Doctor {
     for await outcome in dialer.probe(seeds.filter { !local.isAt($0.endpoint) }) {
       results[outcome.seed] = outcome.result
     }
+    diagnosis.warnings.append(
+      "membership stub is only for tests: it counts each open TCP port as a member, and forms no cluster")
     diagnosis.add(seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .thisNode) })
   }
 
@@ -138,7 +144,8 @@ package struct Doctor {
     progress("looking up the entries")
     // The reports contain all warnings.
     let quiet = Logger(label: "dkron") { _ in SwiftLogNoOpLogHandler() }
-    let discovery = Discovery(environment: environment.variables, files: environment.files, logger: quiet)
+    let discovery = Discovery(
+      environment: environment.variables, files: environment.files, commands: commands, logger: quiet)
     let session: DiscoverySession = discovery.session.with { port }
     let found = FoundSeeds()
     let reports = await withTaskGroup(of: (index: Int, report: EntryReport).self) { group in

@@ -6,9 +6,11 @@ internal import Synchronization
 
 /// The settings that the user has given `dkron doctor`, as the agent sees them. Only one value may be in use at a time.
 struct GivenSettings {
-  private static let commandFiles: CommandFiles = .init()
+  private static let paths: TypedPaths = .init()
+  /// Runs a program that the user has named in the folder of the command.
+  static var commands: any CommandRunner { paths }
   /// All commands share this, so that a file that hangs does not cost a further thread each time.
-  private static let files: DetachedFileSystem = .init(commandFiles)
+  private static let files: DetachedFileSystem = .init(paths)
 
   /// The agent's variables and files, with those of the command.
   let environment: CommandEnvironment
@@ -27,10 +29,10 @@ struct GivenSettings {
     flags = request.flags.filter { $0.key != dataDirectory.key }
     configFile = request.configFile
     isEmpty = flags.isEmpty && configFile == nil && variables.isEmpty
-    var paths: DoctorRequest = request
-    paths.flags = flags
-    paths.variables = variables
-    Self.commandFiles.request.withLock { $0 = paths }
+    var typed: DoctorRequest = request
+    typed.flags = flags.filter { $0.key != Settings.tags.key }
+    typed.variables = variables
+    Self.paths.request.withLock { $0 = typed }
     environment = CommandEnvironment(
       variables: Environment(own.variables.merging(variables) { $1 }, hostName: own.hostName), files: Self.files)
   }
@@ -45,6 +47,11 @@ struct GivenSettings {
     }
   }
 
+  /// Returns whether a text has a path that leads to another file in each process, and can usually be read only once.
+  static func namesPipe(_ text: String) -> Bool {
+    ["/dev/stdin", "/dev/fd/", "/proc/self/"].contains { text.contains($0) }
+  }
+
   /// Returns the answer to settings that are invalid, or name a file that only the command can read. The command then
   /// runs the tests itself.
   static func rejection(for failure: CommandFailure) -> RequestRejection {
@@ -52,20 +59,36 @@ struct GivenSettings {
   }
 }
 
-/// The files of this machine, where a path that the user has typed means what it does for the command.
-private final class CommandFiles: FileSystem {
-  /// The paths that lead to another file in each process.
-  private static let privatePaths: [String] = ["/dev/stdin", "/dev/fd/", "/proc/self/"]
-
+/// The files and programs of this machine, where a path that the user has typed means what it does for the command.
+private final class TypedPaths: FileSystem, CommandRunner {
   let request: Mutex<DoctorRequest?> = Mutex(nil)
 
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-    guard let request = request.withLock(\.self), request.texts.contains(where: { $0.contains(path) }) else {
-      return try LocalFileSystem().read(path, limit: limit)
+    guard let typed = resolve(path) else { return try LocalFileSystem().read(path, limit: limit) }
+    if GivenSettings.namesPipe(path) { throw FileError(path: path, reason: .other("it belongs to the command")) }
+    return try LocalFileSystem().read(typed, limit: limit)
+  }
+
+  func run(_ command: Command) async throws(CommandError) -> [UInt8] {
+    var command: Command = command
+    // A name without a slash is searched in PATH.
+    if command.program.contains("/") { command.program = resolve(command.program) ?? command.program }
+    return try await LocalCommandRunner().run(command)
+  }
+
+  /// Returns the absolute path; nil unless the user has typed this one as a whole value.
+  private func resolve(_ path: String) -> String? {
+    guard let request = request.withLock(\.self), request.texts.contains(where: { Self.text($0, names: path) }) else {
+      return nil
     }
-    if Self.privatePaths.contains(where: path.hasPrefix) {
-      throw FileError(path: path, reason: .other("it belongs to the command"))
+    return path.hasPrefix("/") ? path : "\(request.folder)/\(path)"
+  }
+
+  private static func text(_ text: String, names path: String) -> Bool {
+    text.ranges(of: path).contains { range in
+      let before: Character = text[..<range.lowerBound].last ?? "="
+      let after: Character = text[range.upperBound...].first ?? " "
+      return "=:\"'".contains(before) && " ,\"'".contains(after)
     }
-    return try LocalFileSystem().read(path.hasPrefix("/") ? path : "\(request.folder)/\(path)", limit: limit)
   }
 }

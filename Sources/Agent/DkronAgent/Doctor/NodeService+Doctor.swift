@@ -2,6 +2,7 @@ internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership
+internal import JoinPrimitives
 internal import LocalSystem
 internal import NodeAddress
 internal import PeerDiscovery
@@ -26,18 +27,15 @@ extension NodeService: ExaminedAgent {
     let given = GivenSettings(request, agent: environment)
     var doctor = Doctor(
       environment: given.environment, dataDirectory: running[Settings.dataDirectory], agent: self,
-      dialLimit: max(SeedDialer.defaultLimit / 2, 1))
-    let tested: AgentConfiguration
-    if given.isEmpty {
-      tested = running
-      await doctor.checkFile(of: running, in: environment)
-    } else {
-      tested = try await given.applied(to: running)
-    }
+      commands: GivenSettings.commands, dialLimit: max(SeedDialer.defaultLimit / 2, 1))
+    let tested: AgentConfiguration = try await doctor.choose(between: running, and: given, in: environment)
     let changed: [String] = running.differences(to: tested)
+    let addresses: NodeAddresses? = runningNode?.addressMonitor?.addresses
+    doctor.agentEndpoint = addresses?.advertised
     if !changed.contains(Settings.bindAddress.key), !changed.contains(Settings.advertiseAddress.key) {
-      doctor.addresses = runningNode?.addressMonitor?.addresses
+      doctor.addresses = addresses
     }
+    if let error = state.withLock({ $0.httpError }) { doctor.diagnosis.warnings.append(error) }
     doctor.diagnosis.examinesAgent = true
     do {
       try await doctor.run(request.entries, with: tested)
@@ -52,26 +50,51 @@ extension NodeService: ExaminedAgent {
     diagnosis.addFailures(among: await memberList() ?? [])
     diagnosis.settings =
       "those of the running agent '\(status.node)'"
-      + (others.isEmpty ? "" : ", with your \(others.joined(separator: ", "))")
+      + (others.isEmpty ? "" : ", except for \(others.joined(separator: ", "))")
     return diagnosis
   }
 }
 
 extension Doctor {
-  /// Reports changes in the files of a running agent that it does not use yet.
-  fileprivate mutating func checkFile(of running: AgentConfiguration, in environment: CommandEnvironment) async {
+  /// Returns the configuration to test. Throws if it is the user's settings that the agent cannot use.
+  fileprivate mutating func choose(
+    between running: AgentConfiguration, and given: GivenSettings, in own: CommandEnvironment
+  ) async throws(RequestRejection) -> AgentConfiguration {
+    let (flags, configFile) = running.arguments
+    let sources: [String] =
+      flags.flatMap(\.texts) + [configFile].compactMap(\.self)
+      + Settings.all.compactMap { own.variables[$0.variable] }
+    if sources.contains(where: GivenSettings.namesPipe) {
+      if given.isEmpty { return running }
+      throw .invalid("the agent has read its settings from a pipe, and cannot add yours")
+    }
+    var mistakes: [String] = []
     do {
-      let stored = try await environment.load(flags: running.arguments.flags, configFile: running.arguments.configFile)
-      let changed: [String] = running.differences(to: stored)
-      if changed.isEmpty { return }
-      let isReloadable: Bool = changed.allSatisfy { Settings.named($0)?.isReloadable == true }
-      diagnosis.warnings.append(
-        "the agent does not use the new value of \(changed.joined(separator: ", ")) yet; "
-          + (isReloadable ? "run '\(ProgramName.current) reload'" : "restart it"))
+      warnOfChanges(from: running, to: try await own.load(flags: flags, configFile: configFile))
     } catch {
-      for problem in error.problems { report("configuration", problem) }
+      mistakes = error.problems
+    }
+    do {
+      if !given.isEmpty { return try await given.applied(to: running) }
+    } catch {
+      if mistakes.isEmpty { throw error }
+      diagnosis.warnings.append("your settings were not tested, since the agent's own have a mistake")
+    }
+    for mistake in mistakes { report("configuration", mistake) }
+    if !mistakes.isEmpty {
       diagnosis.warnings.append("the agent still uses its earlier settings, and would not start with the present ones")
     }
+    return running
+  }
+
+  /// Warns of changes in the files of a running agent that it does not use yet.
+  private mutating func warnOfChanges(from running: AgentConfiguration, to stored: AgentConfiguration) {
+    let changed: [String] = running.differences(to: stored)
+    if changed.isEmpty { return }
+    let isReloadable: Bool = changed.allSatisfy { Settings.named($0)?.isReloadable == true }
+    diagnosis.warnings.append(
+      "the agent does not use the new value of \(changed.joined(separator: ", ")) yet; "
+        + (isReloadable ? "run '\(ProgramName.current) reload'" : "restart it"))
   }
 }
 
