@@ -17,6 +17,19 @@ struct JoinStatusTextTests {
     #expect(status.headline == "a: alone, attempt 4, 0 other live members\(end)")
   }
 
+  @Test(
+    "The headline of a joined node counts the entries that lead to no member",
+    arguments: [
+      (0, nil, true), (1, ["timed_out": 1], true), (2, ["refused": 1, "joined": 1], false), (1, nil, false),
+      (1, ["this_node": 1], false),
+    ] as [(Int, [String: Int]?, Bool)])
+  func fruitlessEntries(found: Int, seeds: [String: Int]?, isCounted: Bool) {
+    let status = JoinStatus(
+      node: "a", membership: "gossip", phase: .joined, attempt: 1, peers: 1,
+      entries: [.init(entry: "db", result: "", found: found, seeds: seeds)])
+    #expect(status.headline.hasSuffix("; 1 entry leads to no member") == isCounted)
+  }
+
   @Test("The lines leave out what a problem states")
   func details() {
     let entry = "db: lookup failed: see the problem"

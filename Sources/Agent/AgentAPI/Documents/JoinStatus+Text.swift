@@ -8,8 +8,19 @@ extension JoinStatus {
     let kind = membership == "gossip" ? "" : ", membership \(membership)"
     let age = membershipError == nil ? "" : " (last known)"
     let count: Int = problems?.count ?? 0
-    let warning: String = count == 0 ? "" : "; \(count) \(count == 1 ? "problem" : "problems")"
+    let warning: String = count == 0 ? fruitlessEntries : "; \(count) \(count == 1 ? "problem" : "problems")"
     return "\(node): \(progress), \(others)\(age)\(kind)\(warning)"
+  }
+
+  /// The end of the headline if this node has joined although some entries lead to no member.
+  private var fruitlessEntries: String {
+    let count: Int = entries.count { entry in
+      let results: Set<String> = Set((entry.seeds ?? [:]).keys)
+      let allFail: Bool = !results.isEmpty && results.isSubset(of: ["failed", "refused", "timed_out"])
+      return entry.error != nil || entry.found == 0 || allFail
+    }
+    guard phase == .joined, count > 0 else { return "" }
+    return "; \(count) \(count == 1 ? "entry leads" : "entries lead") to no member"
   }
 
   /// The errors, the results and the hint, without what a problem states.
