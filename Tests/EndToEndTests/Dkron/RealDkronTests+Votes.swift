@@ -11,8 +11,9 @@ extension RealDkronTests {
       }
       try await DkronNode.run(servers(expect: value)) {
         let problems = try await all[0].problems(onceStatusSays: value == 0 ? "2 other live" : "\nproblem: ")
-        #expect(
-          problems.map { $0.message.contains("bootstrap-expect") && !$0.message.contains("dkron join") } == [true])
+        // Servers that have elected themselves are several clusters, and each of their seeds is another cluster.
+        #expect(value == 0 ? problems.count == 1 : problems.contains { $0.kind == "several_clusters" })
+        #expect(problems.allSatisfy { $0.message.contains("bootstrap-expect") && !$0.message.contains("dkron join") })
       }
       for server in all[1...2] where value == 1 {
         for folder in ["dkron", "data"] {
