@@ -135,7 +135,7 @@ extension ProgramTests {
             #expect(result.settings == "this command's own, since \(reason)")
             #expect(result.seeds.map(\.result) == ["refused"])
           }
-          try await expectOwnSettings(since: "no agent runs")
+          try await expectOwnSettings(since: "no agent runs with the data-dir data")
           try await GossipAgent.run(of: program, on: network["me"]) { agent in
             agent.process.send(SIGSTOP)
             try await expectOwnSettings(since: "the agent does not answer")

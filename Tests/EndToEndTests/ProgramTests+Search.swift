@@ -125,12 +125,17 @@ extension ProgramTests {
       }
     }
 
-    @Test("doctor finds the only agent, and does not pass beside several")
+    @Test("doctor finds the only agent unless it is given the name of a node, and lists several")
     func doctor() async throws {
       try await Machine.with { machine in
         try await machine.withAgent("one") { _ in
           #expect(try await machine.run("doctor").output.hasPrefix("settings: those of the running agent 'one'"))
+          let named = try await machine.run("doctor", "--node-name", "new")
+          #expect(named.output.hasPrefix("settings: this command's own"), "\(named)")
           try await machine.withAgent("two") { _ in
+            // It can still test its own entries.
+            let own = try await machine.run("doctor", "--membership", "stub", "--bind-addr", "127.0.0.1", "127.0.0.1")
+            #expect(own.status == .code(0) && own.output.contains("warning: no running agent was examined"), "\(own)")
             let result = try await machine.run("doctor")
             #expect(
               result.status == .code(1) && result.output.contains("\nproblem: cannot choose an agent"), "\(result)")

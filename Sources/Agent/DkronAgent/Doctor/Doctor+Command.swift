@@ -33,18 +33,23 @@ extension Doctor {
 
     let location: AgentLocation
     do {
-      location = try await environment.findAgent(flags: request.flags, configFile: request.configFile)
+      location = try await findAgent(for: request, in: environment)
     } catch {
       var diagnosis: Diagnosis = try await testHere(
         since: "it cannot find the agent that you mean", in: Settings.dataDirectory.defaultValue)
       // Any other error is in the configuration, and already among the problems.
-      if error.code == .unavailable {
+      guard error.code == .unavailable else { return diagnosis }
+      if diagnosis.entries.isEmpty {
         diagnosis.problems.insert(Diagnosis.Problem(kind: "configuration", message: error.message), at: 0)
+      } else {
+        diagnosis.warnings.insert("no running agent was examined: \(error.message)", at: 0)
       }
       return diagnosis
     }
     let folder: String = location.dataDirectory
-    guard await AgentSearch.hasAgent(in: folder) else { return try await testHere(since: "no agent runs", in: folder) }
+    guard await AgentSearch.hasAgent(in: folder) else {
+      return try await testHere(since: "no agent runs with the data-dir \(folder)", in: folder)
+    }
 
     let agent = LocalAgent(dataDirectory: folder, timeout: answerTime)
     progress("the agent runs the tests")
@@ -66,6 +71,18 @@ extension Doctor {
     }
     let reason: String = [200, 404].contains(response.status) ? "the agent is another release" : response.errorMessage
     return try await testHere(since: reason, in: folder, beside: agent)
+  }
+
+  /// Finds the agent as other commands do. But `--node-name` describes a node of its own, for example one that is yet
+  /// to start, so an agent in another folder is not taken for it.
+  private static func findAgent(for request: DoctorRequest, in environment: CommandEnvironment)
+    async throws(CommandFailure) -> AgentLocation
+  {
+    guard request.flags.contains(where: { $0.key == Settings.nodeName.key }) else {
+      return try await environment.findAgent(flags: request.flags, configFile: request.configFile)
+    }
+    let folder: String = try await environment.findDataDirectory(flags: request.flags, configFile: request.configFile)
+    return AgentLocation(dataDirectory: folder, wasSearched: false)
   }
 
   /// Runs the tests with the configuration of this process.
