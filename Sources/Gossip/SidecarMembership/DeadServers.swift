@@ -1,32 +1,32 @@
-internal import JoinMembership
-internal import JoinPrimitives
+package import JoinMembership
+package import JoinPrimitives
 
 /// Decides which dead Dkron server may lose its vote.
-struct DeadServers: Sendable {
+package struct DeadServers: Sendable {
   /// Why the dead servers keep their votes.
-  struct Objection: Error, Equatable {
+  package struct Objection: Error, Equatable {
     let reason: String
   }
 
-  struct Server: Sendable, Hashable {
-    let name: String
+  package struct Server: Sendable, Hashable {
+    package let name: String
     let address: IPAddress
     /// Its gossip port; nil if only the leader's list has it.
     let port: UInt16?
     let hasLeft: Bool
 
-    var endpoint: HostPort { HostPort(address, port: port) }
+    package var endpoint: HostPort { HostPort(address, port: port) }
   }
 
   /// What the program and the servers of its region say at one moment.
-  struct Evidence: Sendable {
+  package struct Evidence: Sendable {
     let leadership: Leadership
     /// The failed servers, and those that have a vote but are not alive, sorted by name.
     let dead: [Server]
     /// The number of failed members whose role is unknown.
     let unknownCount: Int
 
-    init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
+    package init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
       let known: [KnownNode] = leadership.servers.failed + leadership.servers.left
       let voters: [Voter] = leadership.leaders.count == 1 ? leadership.deadVoters : []
       // The leader's list is better than a saved role.
@@ -64,6 +64,8 @@ struct DeadServers: Sendable {
   init(delay: Duration) {
     self.delay = delay
   }
+
+  var leadership: Leadership? { evidence?.leadership }
 
   /// Stores what is known at a time; nil while the program cannot be read.
   mutating func update(_ evidence: Evidence?, at now: Duration) {

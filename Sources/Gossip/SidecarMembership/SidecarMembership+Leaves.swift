@@ -6,11 +6,6 @@ internal import Logging
 
 // Marking failed members as left, on request and unasked.
 extension SidecarMembership {
-  /// The first wait between two lookups for dead servers, and the pause after a removal.
-  private static let shortestLookupWait: Duration = .seconds(5)
-  /// Each lookup without a removal doubles the wait, up to this time.
-  private static let longestLookupWait: Duration = .seconds(60)
-
   /// The most servers that are asked whether they know a dead one.
   private static let laterServerLimit: Int = 16
   private static let serverTags: Set<String> = ["role", "server", "region", "dc", "version", "port"]
@@ -108,43 +103,45 @@ extension SidecarMembership {
     after delay: Duration, ask: @Sendable (ServerGroup) async -> VoteAnswers,
     findAll: @Sendable () async throws -> Set<HostPort>
   ) async {
-    var servers = DeadServers(delay: delay)
-    var lookup: (due: Duration, wait: Duration) = (.zero, Self.shortestLookupWait)
-    var lastWarning: String?
+    var removal = DeadServerRemoval(delay: delay)
     var hasWarnedOfProduct: Bool = false
     while (try? await clock.sleep(for: .seconds(1))) != nil {
       if let program = machine.program, program.product != .dkron, !exchange(&hasWarnedOfProduct, with: true) {
         logger.warning("sidecar-remove-dead-servers has no effect | the program is no Dkron; remove the setting")
       }
-      servers.update(machine.program?.product == .dkron ? evidence() : nil, at: stopwatch.elapsed)
-      let names: String = servers.overdue(at: stopwatch.elapsed).map(\.name).joined(separator: ",")
-      if names.isEmpty { (lookup.wait, lastWarning) = (Self.shortestLookupWait, nil) }
-      guard !names.isEmpty, stopwatch.elapsed >= lookup.due else { continue }
-      do {
-        try servers.checkLeader()
-        defer { lookup = (stopwatch.elapsed + lookup.wait, min(lookup.wait * 2, Self.longestLookupWait)) }
-        let found: Set<HostPort> = try await findAll()
-        guard try servers.choose(at: stopwatch.elapsed, found: found) != nil, let group = evidence()?.leadership.servers
-        else { continue }
-        // The lookup may have taken long.
-        let answers: VoteAnswers = await ask(group)
-        _ = try await readProgram()
-        let latest: DeadServers.Evidence? = evidence(answers)
-        servers.update(latest, at: stopwatch.elapsed)
-        guard let server = try servers.choose(at: stopwatch.elapsed, found: found) else { continue }
-        try await forceLeave(server.name, prune: false)
-        servers.noteRemoval(of: server)
-        lookup.wait = Self.shortestLookupWait
-        let note: String = latest?.leadership.isChecked == true ? "" : "; the votes were not checked"
-        logger.warning(
-          "dead server removed | Dkron's leader removes its vote within a minute\(note)",
-          metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
-      } catch {
-        let reason: String = (error as? DeadServers.Objection)?.reason ?? "\(error)"
-        guard !Task.isCancelled, exchange(&lastWarning, with: names + reason) != names + reason else { continue }
-        logger.warning("dead server kept | \(reason)", metadata: ["name": "\(names)"])
+      var event: DeadServerRemoval.Event? = .tick(machine.program?.product == .dkron ? evidence() : nil)
+      while !Task.isCancelled, let action = event.flatMap({ removal.step($0, now: stopwatch.elapsed) }) {
+        do {
+          event = try await perform(action, ask: ask, findAll: findAll)
+        } catch {
+          event = .failed(reason: "\(error)")
+        }
       }
     }
+  }
+
+  private func perform(
+    _ action: DeadServerRemoval.Action, ask: @Sendable (ServerGroup) async -> VoteAnswers,
+    findAll: @Sendable () async throws -> Set<HostPort>
+  ) async throws -> DeadServerRemoval.Event? {
+    switch action {
+    case .lookUp: return .found(try await findAll())
+    case .ask(let group):
+      let answers: VoteAnswers = await ask(group)
+      _ = try await readProgram()
+      return .asked(evidence(answers))
+    case .remove(let server):
+      try await forceLeave(server.name, prune: false)
+      return .removed(server)
+    case .reportRemoval(let server, let hasCheckedVotes):
+      let note: String = hasCheckedVotes ? "" : "; the votes were not checked"
+      logger.warning(
+        "dead server removed | Dkron's leader removes its vote within a minute\(note)",
+        metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
+    case .reportKept(let names, let objection):
+      logger.warning("dead server kept | \(objection.reason)", metadata: ["name": "\(names.joined(separator: ","))"])
+    }
+    return nil
   }
 
   /// Returns the present members with these answers, or with the last ones; nil outside of a Dkron cluster.

@@ -62,13 +62,7 @@ package actor SidecarMembership {
   }
 
   /// The members of the last read, with those of which only the names are known; nil if it has failed.
-  package var view: ClusterView? {
-    guard let program = machine.program, machine.failure == nil else { return nil }
-    let serf: (times: [String: UInt64], left: Set<String>) = program.state.serfMembers ?? ([:], [])
-    var view = ClusterView(machine.members, otherNames: serf.times.keys, of: program.record.name)
-    view.leavers.formUnion(serf.left)
-    return view
-  }
+  package var view: ClusterView? { machine.view }
 
   /// Stores what tells dead servers from other members.
   package func note(_ leadership: Leadership?, saved: ClusterMemory) { votes = (leadership, saved) }

@@ -81,6 +81,15 @@ package struct SidecarStateMachine: Sendable {
   package var members: [Member] { table.all }
   package var localMember: Member? { program.flatMap { table[$0.record.name] } }
 
+  /// The members of the last read, with those of which only the names are known; nil if it has failed.
+  package var view: ClusterView? {
+    guard let program, failure == nil else { return nil }
+    let serf: (times: [String: UInt64], left: Set<String>) = program.state.serfMembers ?? ([:], [])
+    var view = ClusterView(members, otherNames: serf.times.keys, of: program.record.name)
+    view.leavers.formUnion(serf.left)
+    return view
+  }
+
   /// Returns what is wrong with the program and its connections. Nothing else is known while it cannot be read.
   func problem(at now: Duration) -> Problem? {
     guard let failure else { return program.flatMap { reachability.problem(of: $0, at: now) } }

@@ -1,0 +1,98 @@
+package import JoinMembership
+package import JoinPrimitives
+
+/// The removal of dead servers, as a value: `step` takes an event and the time, and returns the next action.
+///
+/// A tick begins a round, which ends when there is no action, or one that only logs.
+package struct DeadServerRemoval: Sendable {
+  package enum Event: Sendable {
+    /// A second has passed. There is no evidence while the program cannot be read.
+    case tick(DeadServers.Evidence?)
+    /// All addresses that the entries find.
+    case found(Set<HostPort>)
+    /// The present members, with the answers of the servers.
+    case asked(DeadServers.Evidence?)
+    case removed(DeadServers.Server)
+    /// The last action has failed.
+    case failed(reason: String)
+  }
+
+  package enum Action: Sendable, Equatable {
+    case lookUp
+    /// Ask the servers for their voters, and read the program again, since the lookup may have taken long.
+    case ask(ServerGroup)
+    case remove(DeadServers.Server)
+    case reportRemoval(DeadServers.Server, hasCheckedVotes: Bool)
+    case reportKept([String], DeadServers.Objection)
+  }
+
+  /// The first wait between two lookups, and the pause after a removal.
+  private static let shortestWait: Duration = .seconds(5)
+  /// Each lookup without a removal doubles the wait, up to this time.
+  private static let longestWait: Duration = .seconds(60)
+
+  private var servers: DeadServers
+  private var nextLookup: Duration = .zero
+  private var wait: Duration = shortestWait
+  /// What the lookup of this round has found.
+  private var found: Set<HostPort> = []
+  private var lastReport: Action?
+
+  /// - Parameter delay: how long a server must have been dead.
+  package init(delay: Duration) {
+    servers = DeadServers(delay: delay)
+  }
+
+  package mutating func step(_ event: Event, now: Duration) -> Action? {
+    do {
+      return try action(after: event, now)
+    } catch {
+      if case .tick = event { return report(error, now) }
+      endRound(now)
+      return report(error, now)
+    }
+  }
+
+  private mutating func action(after event: Event, _ now: Duration) throws(DeadServers.Objection) -> Action? {
+    switch event {
+    case .tick(let evidence):
+      servers.update(evidence, at: now)
+      guard !servers.overdue(at: now).isEmpty else {
+        wait = Self.shortestWait
+        lastReport = nil
+        return nil
+      }
+      guard now >= nextLookup else { return nil }
+      try servers.checkLeader()
+      return .lookUp
+    case .found(let addresses):
+      found = addresses
+      if try servers.choose(at: now, found: found) != nil, let group = servers.leadership?.servers {
+        return .ask(group)
+      }
+    case .asked(let evidence):
+      servers.update(evidence, at: now)
+      if let server = try servers.choose(at: now, found: found) { return .remove(server) }
+    case .removed(let server):
+      servers.noteRemoval(of: server)
+      wait = Self.shortestWait
+      endRound(now)
+      return .reportRemoval(server, hasCheckedVotes: servers.leadership?.isChecked == true)
+    case .failed(let reason): throw DeadServers.Objection(reason: reason)
+    }
+    endRound(now)
+    return nil
+  }
+
+  private mutating func endRound(_ now: Duration) {
+    found = []
+    nextLookup = now + wait
+    wait = min(wait * 2, Self.longestWait)
+  }
+
+  /// Returns nil if it would repeat the last report.
+  private mutating func report(_ objection: DeadServers.Objection, _ now: Duration) -> Action? {
+    let report: Action = .reportKept(servers.overdue(at: now).map(\.name), objection)
+    return exchange(&lastReport, with: report) == report ? nil : report
+  }
+}
