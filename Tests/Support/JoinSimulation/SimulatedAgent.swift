@@ -10,8 +10,6 @@ final class Dial {
   let seed: Seed
   let terms: JoinTerms
   let start: GossipInstant
-  /// Whether the program had met nobody when its sidecar last read it. Another node can join it a moment later.
-  var sawFreshProgram: Bool = false
   /// Nil once it has ended, or was cancelled.
   var completion: ((ExchangeResult) -> Void)?
 
@@ -134,7 +132,9 @@ final class SimulatedAgent {
         send(.probeOutcome(SeedOutcome(seed: seed, result: other == nil ? failure : .joined(name: nil))), after: time)
       }
     case .save(let memory, _): host.saved = (memory, entry)
-    case .warn(let text): if text.hasPrefix("clusters merged") { world.referee.checkMergeWarning(of: host) }
+    case .warn(let text):
+      world.tell("\(host.label) warns: \(text.prefix(140))")
+      if text.hasPrefix("clusters merged") { world.referee.checkMergeWarning(of: host) }
     case .report, .reportAwaited, .giveUp: break
     }
   }
@@ -147,6 +147,9 @@ final class SimulatedAgent {
     }
     let seeds: [Seed] = world.seeds(for: host)
     host.past.found = Set(seeds.map(\.endpoint))
+    if host.past.firstFind == nil, seeds.contains(where: { world.connect(from: host, to: $0.endpoint).host != nil }) {
+      host.past.firstFind = world.now
+    }
     host.past.wanted.formUnion(host.past.found)
     send(.page(0, seeds), after: wait)
     send(.lookupFinished(0, EntryReport(entry: entry, found: seeds.count)), after: wait)

@@ -45,7 +45,9 @@ final class SimulatedMember: SimulatedDriver {
     case .membersChanged: agent.report(node.members, isAccepted: node.isAccepted)
     case .joinDecided(let id, let verdict):
       joins[id.number]?.verdict = verdict
-      joins[id.number].map { agent.world.referee.check(verdict.answer, of: $0.dial, by: agent.host) }
+      if verdict.answer == .join, let join = joins[id.number] {
+        agent.world.referee.checkJoin(join.dial, by: agent.host)
+      }
     case .joinFinished(let id, let result):
       tick()
       joins.removeValue(forKey: id.number).map { $0.dial.finish(ExchangeResult(result, $0.verdict)) }
@@ -72,12 +74,15 @@ final class SimulatedSidecar: SimulatedDriver {
 
   private unowned let agent: SimulatedAgent
   private var machine: SidecarStateMachine
+  private var removal: DeadServerRemoval = .init(delay: .seconds(10))
+  private let saved: ClusterMemory
   private var hasEmitted: Bool = false
   /// The first one has the turn.
   private var turns: [Run] = []
 
   init(of agent: SimulatedAgent) {
     self.agent = agent
+    saved = agent.savedMemory
     machine = SidecarStateMachine(isPassive: false, seed: agent.world.jitter.next())
   }
 
@@ -86,6 +91,27 @@ final class SimulatedSidecar: SimulatedDriver {
   func tick() {
     handle(.tick)
     handle(.tickEnded)
+    if world.removesDeadServers { removeDeadServers() }
+  }
+
+  /// The simulated servers do not tell their voters, so gossip decides.
+  private func removeDeadServers() {
+    let evidence: DeadServers.Evidence? = machine.view.flatMap { view in
+      ServerGroup.all(in: view, memory: saved).first.map { .init(Leadership($0), view: view, memory: saved) }
+    }
+    var event: DeadServerRemoval.Event = .tick(evidence)
+    while let action = removal.step(event, now: world.now.offset) {
+      switch action {
+      case .lookUp where world.entries[agent.host.home].fails: event = .failed(reason: "no answer")
+      case .lookUp: event = .found(Set(world.seeds(for: agent.host).map(\.endpoint)))
+      case .ask: event = .asked(evidence)
+      case .remove(let server):
+        world.referee.checkRemoval(of: server.name, at: server.endpoint, by: agent.host)
+        world.gossip.step(agent.host.machine, .forceLeave(name: server.name, prune: false))
+        event = .removed(server)
+      case .reportRemoval, .reportKept: return
+      }
+    }
   }
 
   func handle(_ effect: GossipEffect) {}
@@ -157,22 +183,18 @@ final class SimulatedSidecar: SimulatedDriver {
     case .takeTurn:
       turns.append(run)
       if turns.count > 1 { return }
-    case .readProgram:
-      reply = readProgram().map { .program($0) }
-      run.dial.sawFreshProgram = world.node(of: agent.host).members.count == 1
+    case .readProgram: reply = readProgram().map { .program($0) }
     case .readSeed: reply = send(.pushPull(.empty), to: seed).map { .seed($0) }
     case .ping(let nodes):
       let results = nodes.map { world.connect(from: agent.host, to: $0.endpoint) }
       reply = .answers(Dictionary(zip(nodes, results).map { ($0, $1.host?.name == $0.name) }) { $1 })
       time = results.map(\.time).max() ?? time
     case .joinSeed(let state):
-      if !exchange(&run.hasSent, with: true) { world.referee.check(.join, of: run.dial, by: agent.host) }
+      if !exchange(&run.hasSent, with: true) { world.referee.checkJoin(run.dial, by: agent.host) }
       reply = send(.pushPull(state.message.asJoin), to: seed).map { .seed($0) }
     case .joinProgram(let state): send(.pushPull(state.message.asJoin), to: program)
     case .tellProgram(let message): send(message, to: program)
-    case .finish(let result):
-      if !run.hasSent, let answer = result.verdict?.answer { world.referee.check(answer, of: run.dial, by: agent.host) }
-      return end(run, result)
+    case .finish(let result): return end(run, result)
     }
     agent.after(time) { [unowned self] _ in advance(run, with: reply) }
   }

@@ -1,49 +1,7 @@
 import GossipCore
 import JoinMembership
 import JoinPrimitives
-import SidecarMembership
 import SimulationKit
-
-/// A machine with its disk. It outlasts its program and its agent.
-final class Host {
-  enum Role {
-    case server
-    /// A worker or client, a server without a vote or of another region, or any program without servers.
-    case worker
-    /// An agent that is a member itself.
-    case member
-    /// A node of another product.
-    case foreign
-  }
-
-  let name: String
-  let role: Role
-  /// The last byte of its address.
-  var number: Int
-  var tags: [String: String]
-  /// The cluster that the operator wants it in: 0 for blue, and 1 for green.
-  var home: Int
-  var hasAgent: Bool = true
-  var agent: SimulatedAgent?
-  /// The index of the program's latest run in the gossip simulation.
-  var machine: Int = 0
-  var lastState: RemoteState?
-  /// The content of its peers file.
-  var saved: (memory: ClusterMemory, entry: String)?
-  /// Only hosts of the same zone reach each other.
-  var zone: Int = 0
-  /// How much longer a connect to it takes.
-  var lag: Duration = .zero
-  var isDestroyed: Bool = false
-  var past: Referee.Past = .init()
-
-  init(_ name: String, _ role: Role, number: Int, tags: [String: String], home: Int) {
-    (self.name, self.role, self.number, self.tags, self.home) = (name, role, number, tags, home)
-  }
-
-  var address: PeerAddress { PeerAddress(IPAddress(bytes: [10, 0, 0, UInt8(number)]) ?? .loopbackV4, port: 8946) }
-  var label: String { "\(name)@\(number)" }
-}
 
 /// Hosts with programs and agents, on the clock of a gossip simulation.
 final class World {
@@ -59,6 +17,16 @@ final class World {
     var fails: Bool = false
   }
 
+  /// Who joins the programs.
+  enum Joiner: Equatable {
+    case agents
+    /// Their own `retry-join`. Each draw has other delays and other chances of gossip.
+    case programs(draw: UInt64)
+  }
+
+  let joiner: Joiner
+  /// Whether the sidecars have `sidecar-remove-dead-servers`.
+  var removesDeadServers: Bool = false
   var gossip: GossipSimulation
   /// Chooses the story. It is apart from `jitter`, so that a change of the code leaves the faults of a seed alone.
   var random: SeededGenerator
@@ -71,10 +39,12 @@ final class World {
   /// The host of each machine.
   private var owners: [Host] = []
 
-  init(seed: UInt64) {
+  init(seed: UInt64, joiner: Joiner) {
+    self.joiner = joiner
     random = SeededGenerator(seed: seed)
-    jitter = SeededGenerator(seed: random.next())
-    gossip = GossipSimulation(seed: random.next())
+    let draw: UInt64 = if case .programs(let draw) = joiner { draw } else { 0 }
+    jitter = SeededGenerator(seed: random.next() &+ draw)
+    gossip = GossipSimulation(seed: jitter.next())
     gossip.network.delay = .microseconds(200)...(.milliseconds(2))
     gossip.notices = []
   }
@@ -86,6 +56,7 @@ final class World {
   func node(of host: Host) -> GossipNode { gossip.machines[host.machine].node }
   func host(at endpoint: HostPort) -> Host? { hosts.last { !$0.isDestroyed && $0.address.endpoint == endpoint } }
   func chance(_ share: Double) -> Bool { random.fraction() < share }
+  func pick<Choice>(_ all: [Choice]) -> Choice { all[Int.random(in: all.indices, using: &random)] }
   func seconds(upTo limit: Double) -> Duration { jitter.duration(from: .zero, to: .seconds(limit)) }
 
   /// Adds a line to the story.
@@ -96,7 +67,7 @@ final class World {
   /// Advances the clock, unless the referee has ended the run.
   func run(for duration: Duration) {
     let end: GossipInstant = now.advanced(by: duration)
-    while referee.ending == nil, now < end {
+    while referee.violation == nil, now < end {
       gossip.run(for: now.duration(to: min(events.nextInstant ?? end, end)))
       for (machine, effect) in exchange(&gossip.notices, with: []) ?? [] where owners[machine].machine == machine {
         if case .membersChanged = effect { referee.membersChanged(at: owners[machine]) }
@@ -118,7 +89,7 @@ final class World {
     return hosts.filter { other in
       guard !other.isDestroyed, entry.findsStopped || isRunning(other) else { return false }
       if other.role == .foreign { return entry.findsForeign }
-      return entry.homes.contains(other.home) && (other.role == .server || entry.findsWorkers)
+      return entry.homes.contains(other.home) && ([.server, .stray].contains(other.role) || entry.findsWorkers)
     }.map { Seed($0.address.address, port: 8946) }
   }
 
@@ -127,16 +98,34 @@ final class World {
   /// Starts the program of a host, and its agent unless that runs.
   func start(_ host: Host) {
     let first: [String: String] = host.tags.filter { !["port", "rpc_addr"].contains($0.key) }
-    let machine: Int = gossip.start(host.name, at: host.number, tags: first) { $0.imitatesSerf = host.role != .member }
-    (host.machine, host.past.lastChange) = (machine, now)
+    let isProgram: Bool = host.role != .member || joiner != .agents
+    let machine: Int = gossip.start(host.name, at: host.number, tags: first) { $0.imitatesSerf = isProgram }
+    host.machine = machine
+    host.past.lastChange = now
+    host.past.servers = []
+    host.past.firstFind = nil
+    if host.isServer, host.expect == 1, host.past.election == nil { referee.elect(host) }
     owners.append(host)
-    if !hosts.contains(where: { $0 === host }) { hosts.append(host) }
+    if !hosts.contains(host) { hosts.append(host) }
     applyZones()
-    after(seconds(upTo: 2)) { [unowned self] in
+    if joiner != .agents, host.hasEntry, !host.hasPackageFile {
+      after(seconds(upTo: 0.5)) { [unowned self] in makeOwnJoin(of: host, machine: machine) }
+    } else {
+      finishStart(of: host)
+    }
+    if host.agent == nil { startAgent(on: host) }
+  }
+
+  func startAgent(on host: Host) {
+    if joiner == .agents, host.hasEntry { host.agent = SimulatedAgent(on: host, in: self) }
+  }
+
+  /// Lets the program add its last tags a moment later.
+  func finishStart(of host: Host) {
+    after(seconds(upTo: 2)) { [unowned self, machine = host.machine] in
       gossip.step(machine, .setTags(host.tags))
       referee.membersChanged(at: host)
     }
-    if host.agent == nil, host.hasAgent { host.agent = SimulatedAgent(on: host, in: self) }
   }
 
   func stop(_ host: Host, withAgent: Bool) {

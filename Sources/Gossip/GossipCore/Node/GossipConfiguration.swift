@@ -16,8 +16,8 @@ package struct GossipConfiguration: Sendable, Hashable {
   package var packetOverhead = 0
   /// Whether to compress messages if that makes them shorter. Simulations turn it off to run faster.
   package var compresses = true
-  /// Whether the node stands in for a program on Serf in a simulation. It then keeps its tags beside Dkron, and refuses
-  /// a new address for a failed member.
+  /// Whether the node stands in for a program on Serf in a simulation. It then keeps its tags beside Dkron, refuses a
+  /// new address for a failed member, and reconnects to any node at its old one.
   package var imitatesSerf: Bool = false
   /// Whether to measure round trips and exchange network coordinates.
   package var usesCoordinates = false

@@ -73,6 +73,7 @@ extension GossipNode {
     let failed: [Member] = roster.failed
     guard !failed.isEmpty, random.fraction() * Double(roster.liveCount) < Double(failed.count) else { return }
     let member = failed[random.index(below: failed.count)]
-    open(.reconnect(name: member.name), to: PeerAddress(member.address, port: member.port))
+    let address = PeerAddress(member.address, port: member.port)
+    open(configuration.imitatesSerf ? .pushPull(isJoin: true) : .reconnect(name: member.name), to: address)
   }
 }
