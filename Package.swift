@@ -277,6 +277,7 @@ let package = Package(
       ],
       fixtures: true
     ),
+    tests("JoinMembership", ["JoinMembership", "JoinPrimitives"]),
     tests("JoinSimulation", ["JoinSimulation"]),
     tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
     tests(

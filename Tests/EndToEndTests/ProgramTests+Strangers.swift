@@ -114,7 +114,7 @@ extension ProgramTests {
             }
             try await agent.waitFor("old", "failed")
             try await stranger.run { process in
-              try await agent.process.waitForLine(containing: "knows none of the members", within: Program.convergence)
+              try await agent.process.waitForLine(containing: "no longer in this cluster", within: Program.convergence)
               try await process.waitForLine(containing: "ping for unexpected node old", within: Program.convergence)
               #expect(try await stranger.members().count == 1)
             }

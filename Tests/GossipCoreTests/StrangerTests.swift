@@ -68,14 +68,13 @@ struct StrangerTests {
     _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
     let announcement = try read(cluster(11...13), at: 11, terms)
     #expect((announcement != nil) == isJoined && reason.hasPrefix("two clusters: ") != isJoined)
-    if let announcement { test.step(.stream(announcement, .message(.pushPull(try cluster(11...13))))) }
-    #expect(test.logEvents.count { if case .clustersMerged = $0 { true } else { false } } == (isJoined ? 1 : 0))
   }
 
   @Test("Other servers are joined only after all own ones have failed", arguments: 1...3)
   mutating func failedServers(count: Int) throws {
     _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
     for name in ["n2", "n3", "n4"].prefix(count) {
+      silent.insert(name)
       test.receive(.dead(Accusation(incarnation: 1, node: name, from: "x")))
     }
     #expect((try read(cluster(11...13), at: 11) != nil) == (count == 3))
@@ -101,15 +100,6 @@ struct StrangerTests {
     #expect(try read(cluster(11...11, tags: ["role": "dkron"]), at: 11) != nil)
   }
 
-  @Test("Two groups that have met since the decision merge without a warning", arguments: [true, false])
-  mutating func warning(haveMet: Bool) throws {
-    test.addMembers(2, 3)
-    let announcement = try #require(try read(cluster(11...13, tags: [:]), at: 11))
-    if haveMet { test.addMembers(12) }
-    test.step(.stream(announcement, .message(.pushPull(try cluster(11...13, tags: [:])))))
-    #expect(test.logEvents.contains { if case .clustersMerged = $0 { true } else { false } } != haveMet)
-  }
-
   @Test("Two joins at the same time do not unite two clusters")
   mutating func bridge() throws {
     #expect(try read(cluster(2...4), at: 2) != nil)
@@ -119,7 +109,9 @@ struct StrangerTests {
 
   @Test("A saved address gets nothing if its node knows none of the saved names", arguments: ["gone", "n12"])
   mutating func savedAddress(name: String) throws {
-    let announcement = try read(cluster(11...12, tags: [:]), at: 11, JoinTerms(source: .memory, savedNames: [name]))
+    var terms = JoinTerms(source: .memory, savedNames: [name])
+    terms.lacksLookup = true
+    let announcement = try read(cluster(11...12, tags: [:]), at: 11, terms)
     #expect((announcement == nil) == (name == "gone"))
   }
 

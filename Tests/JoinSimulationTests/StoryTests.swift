@@ -3,8 +3,32 @@ import Testing
 
 @Suite("Random stories of one or two clusters", .serialized)
 struct StoryTests {
-  @Test("The referee finds stories in which only the own join is right", arguments: [70, 236, 612] as [UInt64])
-  func worse(seed: UInt64) {
-    #expect("\(Comparison(seed: seed).result)".contains("only the own join is right"))
+  /// One seed for each plot.
+  private static let plots: [UInt64] = Array(stride(from: 4, to: 180, by: 10))
+
+  /// The own join ends right in each of these.
+  private static let operations: [UInt64] = [
+    70,  // A worker has first run with the file of Dkron's package.
+    241,  // The same for a server, whose sidecar keeps running.
+    612,  // The only server is replaced with an overlap.
+    236,  // The server that bootstraps starts last.
+    169,  // A merge is undone.
+  ]
+
+  @Test("Each story ends right, and violates nothing that must always hold", arguments: plots + operations)
+  func story(seed: UInt64) {
+    let comparison = Comparison(seed: seed)
+    #expect(comparison.result == .right, "\(comparison.lines.joined(separator: "\n"))")
+  }
+
+  @Test("The referee notices a story in which only the own join is right")
+  func worse() {
+    #expect(Comparison(seed: 446).result == .exception(.equalClusters))
+  }
+
+  @Test("A seed gives the same story each time")
+  func repeatable() {
+    let lines = Comparison(seed: 612).lines
+    #expect(lines == Comparison(seed: 612).lines && lines != Comparison(seed: 4).lines)
   }
 }

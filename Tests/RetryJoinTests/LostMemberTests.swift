@@ -109,7 +109,7 @@ struct LostMemberTests {
     var loop = probing([seed])
     #expect(loop.fire(.probe) == [.probe([seed])])
     if isMember { loop.send(members(2, 3)) }
-    loop.send(.probeOutcome(SeedOutcome(seed: seed, result: .joined(name: nil))))
+    loop.send(.probeOutcome(seed, isUp: true))
     loop.fire(.gather)
     loop.finish([seed], .joined(name: "c"))
     #expect(loop.lookups(in: loop.actions).isEmpty && loop.dials == (isMember ? [] : [[seed]]))
@@ -123,7 +123,7 @@ struct LostMemberTests {
     for _ in 0..<200 {
       guard case .probe(let seeds)? = loop.fire(.probe).first else { break }
       #expect(seeds.count == 4)
-      for seed in seeds { loop.send(.probeOutcome(SeedOutcome(seed: seed, result: .timedOut))) }
+      for seed in seeds { loop.send(.probeOutcome(seed, isUp: false)) }
     }
     #expect((.seconds(59) ... .seconds(61)).contains(start.duration(to: loop.now)) && loop.remaining(.probe) == nil)
     #expect(settled().remaining(.probe) == nil)

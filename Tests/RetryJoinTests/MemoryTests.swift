@@ -50,22 +50,47 @@ struct MemoryTests {
     loop.list([.worker(2), .worker(3)])
     #expect(loop.remaining(.save) == .seconds(10))
     refuse([.server(11)])
-    #expect(loop.fire(.save) == [.save(loop.machine.memory, at: 1)] && loop.machine.memory.strangers.all.count == 1)
+    #expect(
+      loop.fire(.save) == [.save(loop.machine.memory.clusters, at: 1)]
+        && loop.machine.memory.clusters.strangers.all.count == 1)
   }
 
-  @Test("If an operator chooses one of two clusters, the other is a stranger")
-  mutating func choice() {
-    let seeds = [2, 11].map { Seed.host($0, port: 8946) }
+  @Test("A stop saves what has changed, and a failed save is repeated", arguments: [true, false])
+  mutating func stop(hasFailed: Bool) {
+    loop.list([.worker(2)])
+    loop.fire(.save)
+    var unchanged = loop
+    #expect(unchanged.send(.stopRequested) == [])
+    if hasFailed { loop.send(.saveFailed) } else { loop.list([.worker(3)]) }
+    #expect(loop.remaining(.save) == .seconds(10))
+    #expect(loop.send(.stopRequested) == [.save(loop.machine.memory.clusters, at: 0)])
+  }
+
+  @Test("Saved peers are dialed by their names, and not because the program is down", arguments: [true, false])
+  mutating func programDown(isDown: Bool) {
+    loop.list([.worker(2)])
+    loop.list([])
+    loop.fire(.isolation)
+    if isDown { loop.send(.membersUnknown) }
+    loop.answer(0, [.host(7)])
+    loop.finish([.host(7, port: 8946)], .failed(reason: "no answer"))
+    #expect(loop.fire(.gather).isEmpty == isDown)
+    #expect(loop.terms(.host(2, port: 8946)).name == (isDown ? nil : "n2"))
+  }
+
+  @Test("The first attempt lasts until a seed answers, and only a start of the program brings another")
+  mutating func firstAttempt() {
+    loop.list([])
     loop.fire(.wait)
-    loop.answer(0, seeds)
-    var verdict = JoinVerdict(.wait(.unreadSeeds))
-    for (seed, host) in zip(seeds, [2, 11] as [UInt8]) {
-      verdict.nodes = [KnownNode(.server(host))]
-      loop.send(.seedOutcome(SeedOutcome(seed: seed, result: .failed(reason: "wait")), verdict))
-    }
-    verdict.answer = .join
-    loop.send(.manualOutcome(SeedOutcome(seed: seeds[1], result: .joined(name: nil)), verdict))
-    #expect(loop.machine.memory.strangers.all.map(\.name) == ["n2"])
+    loop.answer(0, [.host(7)])
+    loop.finish([.host(7, port: 8946)], .refused)
+    #expect(loop.machine.terms.run.isFirstAttempt)
+    loop.fire(.wait)
+    loop.answer(0, [.host(1)])
+    loop.send(.reloaded(["b"]))
+    #expect(!loop.machine.terms.run.isFirstAttempt)
+    loop.send(.census(Census(local: .server(1), programStarts: 2)))
+    #expect(loop.machine.terms.run.isFirstAttempt)
   }
 
   @Test("Whatever has not been seen for three days is forgotten")
@@ -74,20 +99,23 @@ struct MemoryTests {
     refuse([.server(11)])
     loop.list([.server(2)])
     for _ in 0...432 { loop.fire(.save) }
-    #expect(loop.machine.memory.servers.all.count == 3 && loop.machine.memory.strangers.all.count == 1)
+    #expect(
+      loop.machine.memory.clusters.servers.all.count == 3 && loop.machine.memory.clusters.strangers.all.count == 1)
     loop.fire(.save)
-    #expect(loop.machine.memory.names.all == ["n1", "n2"] && loop.machine.memory.servers.all.count == 2)
-    #expect(loop.machine.memory.strangers.all.isEmpty)
+    #expect(
+      loop.machine.memory.clusters.names.all == ["n1", "n2"] && loop.machine.memory.clusters.servers.all.count == 2)
+    #expect(loop.machine.memory.clusters.strangers.all.isEmpty)
   }
 
-  @Test("A merge ends the memory of strangers, with a warning unless this node was asked", arguments: [true, false])
-  mutating func merge(isManual: Bool) {
+  @Test("A merge ends the memory of strangers, with one warning")
+  mutating func merge() {
     let (blue, green): ([Member], [Member]) = ([.server(2), .server(3)], [.server(11), .server(12), .server(13)])
     loop.list(blue)
     refuse(green + [.server(21)])
-    if isManual { loop.send(.manualJoin) }
     for count in [1, 3, 3] { loop.list(blue + green.prefix(count)) }
-    #expect(loop.warnings.count { $0.hasPrefix("clusters merged | ") } == (isManual ? 0 : 1))
-    #expect(loop.machine.memory.strangers.all.map(\.name) == ["n21"] && loop.machine.memory.servers.all.count == 6)
+    #expect(loop.warnings.count { $0.hasPrefix("clusters merged | ") } == 1)
+    #expect(
+      loop.machine.memory.clusters.strangers.all.map(\.name) == ["n21"]
+        && loop.machine.memory.clusters.servers.all.count == 6)
   }
 }

@@ -78,8 +78,8 @@ struct PeersFileTests {
         #expect(PeersFileStore(file: file(), logger: log.logger).recall() == ClusterMemory())
         #expect(log.text.contains("saved peers ignored file=\(file().path) | the file is invalid"))
       }
-      try String(repeating: " ", count: 3 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
-      #expect(file().load().objection == "\(file().path) is larger than 2097152 bytes")
+      try String(repeating: " ", count: 4 << 20).write(toFile: file().path, atomically: false, encoding: .utf8)
+      #expect(file().load().objection == "\(file().path) is larger than 3145728 bytes")
     }
   }
 
@@ -164,11 +164,13 @@ struct PeersFileTests {
           wallClock: clock)
       }
       var memory = ClusterMemory()
-      _ = memory.observe(Census(local: .server(1), others: LiveMembers(among: [.server(2), .server(3)])), at: 0)
-      memory.learn(from: .refusal(of: [.server(11), .worker(12)]), at: 0)
+      var run = ProgramRun()
+      _ = memory.observe(
+        Census(local: .server(1), others: LiveMembers(among: [.server(2), .server(3)])), during: &run, at: 0)
+      memory.learn(from: .refusal(of: [.server(11), .worker(12)]), during: &run, at: 0)
       try file(entry: "a").store(memory, at: 0)
       #expect(try file(entry: "a").load().memory == memory && memory.servers.all.count == 3)
-      memory.peers = []
+      memory.forgetPeers()
       #expect(try file(entry: "b").load().memory == memory)
       #expect(try file(entry: "a", label: "x").load().memory == ClusterMemory())
       clock.advance(by: .seconds(72 * 3600 + 1))
@@ -185,11 +187,14 @@ struct PeersFileTests {
         return Member(name: "\(number)\(padding)", address: .loopbackV4, port: UInt16(number), tags: tags)
       }
       var memory = ClusterMemory()
+      var run = ProgramRun()
       for number in 1...300 {
         let others = [member(number)] + (number < 300 ? [] : (3000..<3200).map { member($0, isServer: false) })
-        _ = memory.observe(Census(local: member(999), others: LiveMembers(among: others)), at: Int64(number - 300))
+        _ = memory.observe(
+          Census(local: member(999), others: LiveMembers(among: others)), during: &run, at: Int64(number - 300))
         memory.learn(
-          from: .refusal(of: [member(1000 + number), member(2000 + number, isServer: false)]), at: Int64(number - 300))
+          from: .refusal(of: [member(1000 + number), member(2000 + number, isServer: false)]), during: &run,
+          at: Int64(number - 300))
       }
       #expect([memory.servers, memory.strangers, memory.strangeWorkers].map(\.all.count) == [64, 64, 64])
       #expect(memory.peers.count == 128 && memory.names.all.count == 256 && memory.strangers.all.last?.port == 1237)

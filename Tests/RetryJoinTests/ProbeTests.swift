@@ -27,7 +27,7 @@ struct ProbeTests {
   @discardableResult
   private func probe(_ loop: inout TestLoop, _ result: SeedOutcome.Result?) -> [Seed] {
     guard case .probe(let seeds)? = loop.fire(.probe).first else { return [] }
-    if let result { for seed in seeds { loop.send(.probeOutcome(SeedOutcome(seed: seed, result: result))) } }
+    if let result { for seed in seeds { loop.send(.probeOutcome(seed, isUp: result == .joined(name: nil))) } }
     loop.fire(.gather)
     return seeds
   }
@@ -105,7 +105,7 @@ struct ProbeTests {
     probe(&loop, nil)
     if isReload { loop.send(.reloaded(["b"])) } else { loop.fire(.wait) }
     loop.fail(0)
-    loop.send(.probeOutcome(SeedOutcome(seed: Self.seed, result: .joined(name: nil))))
+    loop.send(.probeOutcome(Self.seed, isUp: true))
     loop.fire(.gather)
     #expect(loop.phase == .waiting && loop.dials.isEmpty && loop.remaining(.probe) == nil)
   }

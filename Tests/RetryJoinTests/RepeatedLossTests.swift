@@ -21,7 +21,7 @@ struct RepeatedLossTests {
 
   private mutating func endProbes(isUp: Bool) {
     for case .probe(let seeds) in loop.actions {
-      loop.send(.probeOutcome(SeedOutcome(seed: seeds[0], result: isUp ? .joined(name: nil) : .timedOut)))
+      loop.send(.probeOutcome(seeds[0], isUp: isUp))
     }
     loop.clearActions()
   }

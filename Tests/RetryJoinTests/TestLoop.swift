@@ -1,8 +1,8 @@
 import JoinDiscovery
-import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 
+@testable import JoinMembership
 @testable import RetryJoin
 
 /// A state machine with its own time, and all actions that it has returned.
@@ -86,8 +86,10 @@ struct TestLoop {
   }
 
   /// Ends the dial of a seed that has to wait.
-  mutating func hold(_ seed: Seed, _ obstacle: JoinObstacle, rank: SeedRank? = nil) {
-    var verdict = JoinVerdict(.wait(obstacle), name: "seed", rank: rank)
+  mutating func hold(_ seed: Seed, _ obstacle: JoinObstacle, side: SeedSide? = nil) {
+    var verdict = JoinVerdict(.join, name: "seed")
+    verdict.wait(for: obstacle)
+    verdict.side = side
     if obstacle == .unreadSeeds { verdict.pause = .seconds(10) }
     send(.seedOutcome(SeedOutcome(seed: seed, result: obstacle.result()), verdict))
   }
@@ -171,9 +173,20 @@ extension Member {
   }
 }
 
+extension SeedSide {
+  /// Returns an unknown side with a number of servers, of three that it expects.
+  static func of(servers count: Int) -> SeedSide? {
+    RaftGroup(of: .server(1)).map {
+      SeedSide(
+        group: $0, servers: [], size: count, isCluster: count >= 3, isToldByServer: true, listsThisNode: false,
+        isStranger: false, isFamiliar: false)
+    }
+  }
+}
+
 extension ExchangeResult {
   static func refusal(of strangers: [Member]) -> ExchangeResult {
-    var verdict = JoinVerdict(.refuse(.twoClusters(.dkron, own: [], seed: [])))
+    var verdict = JoinVerdict(.refuse(.twoClusters(.dkron, own: [], seed: [], .merge)))
     verdict.strangers = strangers.map(KnownNode.init)
     return ExchangeResult(.otherCluster(reason: "two clusters"), verdict)
   }

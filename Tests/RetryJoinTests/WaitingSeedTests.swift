@@ -1,7 +1,7 @@
-import JoinMembership
 import JoinPrimitives
 import Testing
 
+@testable import JoinMembership
 @testable import RetryJoin
 
 @Suite("The loop owns the seeds that wait")
@@ -9,10 +9,10 @@ struct WaitingSeedTests {
   private let seeds = (2...5).map { Seed.host($0, port: 8946) }
   private var loop = TestLoop.started(["a", "b"], RetryJoinConfiguration(rejoinInterval: .zero))
 
-  private mutating func wait(for obstacle: JoinObstacle = .startingDkron, rank: SeedRank? = nil) {
+  private mutating func wait(for obstacle: JoinObstacle = .startingDkron, side: SeedSide? = nil) {
     loop.answer(0)
     loop.answer(1, [seeds[0]])
-    loop.hold(seeds[0], obstacle, rank: rank)
+    loop.hold(seeds[0], obstacle, side: side)
   }
 
   @Test("A seed is dialed every second, without a lookup and with one warning, until it is joined")
@@ -68,13 +68,13 @@ struct WaitingSeedTests {
     #expect(loop.dials.map(\.count) == Array(repeating: 16, count: 180) && !loop.machine.isDialing)
   }
 
-  @Test("A silent server that stays listed for two minutes counts as alive")
+  @Test("The terms say how long a seed has waited")
   mutating func silentServer() {
     let obstacle = JoinObstacle.silentServer(KnownNode(.server(9)))
     wait(for: obstacle)
     for second in 1...121 {
       loop.fire(.redial)
-      #expect(loop.terms(seeds[0]).trustsLists == (second >= 120))
+      #expect(loop.terms(seeds[0]).hasWaited(.seconds(120), for: .silentServer) == (second >= 120))
       loop.hold(seeds[0], obstacle)
     }
   }
@@ -85,13 +85,19 @@ struct WaitingSeedTests {
     #expect(loop.status.problems.map(\.kind) == (bothAnswer ? [.nameConflict] : []))
   }
 
-  @Test("A cluster that has its servers keeps other seeds waiting, unless it is down", arguments: [nil, 2])
-  mutating func awaited(servers: Int?) {
-    wait(rank: SeedRank(.unknown, servers: servers))
-    #expect(loop.terms(seeds[1]).awaited?.seed == (servers == nil ? seeds[0].endpoint : nil))
-    loop.fire(.redial)
-    loop.finish([seeds[0]], .refused)
-    #expect(loop.terms(seeds[1]).awaited == nil)
+  @Test("The other seeds know of a waiting one, until it is down or no longer found", arguments: [true, false])
+  mutating func survey(isDown: Bool) {
+    wait(side: .of(servers: 3))
+    #expect(Array(loop.terms(seeds[1]).survey.sides.keys) == [seeds[0].endpoint])
+    if isDown {
+      loop.fire(.redial)
+      loop.finish([seeds[0]], .refused)
+    } else {
+      loop.fire(.wait)
+      for entry in 0...1 { loop.answer(entry) }
+    }
+    let survey = loop.terms(seeds[1]).survey
+    #expect(survey.sides.isEmpty && survey.down == (isDown ? [seeds[0].endpoint] : []))
   }
 
   @Test("Postponed seeds wait for lookups, at most 10 s, and take turns until one is joined", arguments: [true, false])
@@ -100,7 +106,7 @@ struct WaitingSeedTests {
     loop.clearActions()
     for (seed, servers) in zip(seeds, [1, 1, 1, 2]).reversed() {
       #expect(loop.terms(seed).mayPostpone)
-      loop.hold(seed, .unreadSeeds, rank: SeedRank(.unknown, servers: servers))
+      loop.hold(seed, .unreadSeeds, side: .of(servers: servers))
     }
     #expect(loop.actions == [] && loop.remaining(.patience) == .seconds(10))
     if endsInTime { loop.answer(1) } else { loop.fire(.patience) }

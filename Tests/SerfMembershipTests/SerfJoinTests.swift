@@ -17,7 +17,7 @@ struct SerfJoinTests {
     SeedDialer(clock: clock) { failures[$0.port ?? 0] }
   }
 
-  private let log = LogCapture()
+  private let context = JoinContext(terms: { _ in JoinTerms() })
 
   private func member(_ port: UInt16, _ status: Member.Status = .alive) -> Member {
     Member(name: "n\(port)", address: .loopbackV4, port: port, status: status)
@@ -29,7 +29,7 @@ struct SerfJoinTests {
     try await FakeSerfAgent.serve(script) { agent in
       let seedJoin = SerfSeedJoin(
         configuration: SerfMembershipConfiguration(agent: agent.address, jitterSeed: 7), dialer: dialer(failures),
-        clock: clock, logger: log.logger)
+        clock: clock, context: context)
       let outcomes = AwaitableValue<[UInt16: SeedOutcome.Result]>([:])
       try await withDeadline(for: "the join") {
         await seedJoin.run(.list(seeds)) { outcome in
@@ -56,12 +56,13 @@ struct SerfJoinTests {
     #expect(joins == ["127.0.0.1:2"])
   }
 
-  @Test("A join that brings three nodes to three others warns", arguments: [2, 3])
+  @Test("A join that brings three nodes to three others names them as strangers", arguments: [2, 3])
   func merger(count: UInt16) async throws {
     let script = FakeSerfAgent.Script(
       members: [local, member(8), member(9)], joins: ["127.0.0.1:1": (1, (1...count).map { member($0) })])
     _ = try await join(script, seeds(1))
-    #expect(log.text.contains("clusters merged") == (count == 3))
+    let verdict = context.takeVerdict(of: SeedOutcome(seed: seeds(1)[0], result: .joined(name: nil)))
+    #expect(verdict?.strangers.count == (count == 3 ? 3 : 0))
   }
 
   @Test("The agent is not asked to join its own address")
@@ -167,7 +168,7 @@ struct SerfJoinTests {
     let closedPort = HostPort(.loopbackV4, port: try FreePort.find())
     let seedJoin = SerfSeedJoin(
       configuration: SerfMembershipConfiguration(agent: closedPort, jitterSeed: 7),
-      dialer: dialer(), clock: clock, logger: log.logger)
+      dialer: dialer(), clock: clock, context: context)
     let outcomes = AwaitableValue<[SeedOutcome]>([])
     await seedJoin.run(.list(seeds(1, 2))) { outcome in outcomes.change { $0.append(outcome) } }
     #expect(outcomes.current.map(\.seed.port) == [1, 2])

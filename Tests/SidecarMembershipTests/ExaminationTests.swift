@@ -26,6 +26,7 @@ struct ExaminationTests {
       ? try await SeedExaminer(beside: Self.configuration(), transport: transport)
       : await SeedExaminer(for: Self.configuration(), file: nil, transport: transport)
     examiner.terms = terms
+    examiner.terms.run = examiner.runOfNewAgent
     let seeds = hosts.map { Seed(PeerAddress.host($0).address, port: 8946) }
     let result = try await examiner.examine(seeds, limit: 7, clock: network.clock) { _ in }
     #expect(network.hosts.current.values.allSatisfy { $0.received.isEmpty && $0.intents.isEmpty })
@@ -97,7 +98,7 @@ struct ExaminationTests {
     "Beside a program, it names what the sidecar would refuse",
     arguments: [
       (members(2...2, Tags.worker), nil), (members(2...2, Tags.nomad()), "a node of Nomad, not of Dkron"),
-      (members(2...2, Tags.dkron(expect: 1)), "bootstrap-expect 1 elects itself"),
+      (members(2...2, Tags.dkron(expect: 1)), nil), (members(2...4, Tags.dkron()), "bootstrap-expect 1 elects itself"),
       (members(2...2, Tags.worker) + [NodeState("n1", at: 3)], "name conflict"),
     ] as [([NodeState], String?)])
   func sidecar(other: [NodeState], fault: String?) async throws {

@@ -97,7 +97,7 @@ struct WaitingTests {
   @Test("A server that only this machine cannot reach delays the join only for some time")
   func unreachableServer() async throws {
     var terms = JoinTerms()
-    terms.trustsLists = true
+    terms.wait = (.silentServer, .seconds(120))
     #expect(await replacement(Self.servers[0], listedAt: 2).join(2, on: terms) == [.joined(name: "seed")])
   }
 

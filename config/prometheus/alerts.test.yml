@@ -210,6 +210,9 @@ tests:
       # The first node listens in another network.
       - { series: 'dkron_problems{job="dkron-first", instance="a", kind="not_listening"}', values: "0x5 1x30" }
 
+      # A data-dir is read-only.
+      - { series: 'dkron_problems{job="dkron-disk", instance="a", kind="peers_file"}', values: "0x5 1x30" }
+
       # Agents report a problem with both metrics.
       - { series: 'dkron_problems{job="dkron-udp-both", instance="a", kind="udp_blocked"}', values: "0x5 1x30" }
       - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp-both", instance="a"}', values: "0x5 2x30" }
@@ -230,6 +233,7 @@ tests:
           - { labels: '{alertname="DkronNotJoined", job="dkron-outside"}', value: 1 }
           - { labels: '{alertname="DkronClusterSplit", job="dkron-parts"}', value: 1 }
           - { labels: '{alertname="DkronNodeUnreachable", job="dkron-closed"}', value: 1 }
+          - { labels: '{alertname="DkronPeersFileUnusable", job="dkron-disk"}', value: 1 }
           - { labels: '{alertname="DkronNodeNotListening", job="dkron-first"}', value: 1 }
           - { labels: '{alertname="DkronOtherClusterFound", job="dkron-other"}', value: 1 }
           - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp"}', value: 1 }

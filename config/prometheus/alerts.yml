@@ -263,6 +263,17 @@ groups:
             Run `dkron join-status` on {{ $labels.instance }}. It names both addresses.
             Change bind-addr or retry-join, so that other nodes can join through this one.
 
+      - alert: DkronPeersFileUnusable
+        expr: dkron_problems{kind="peers_file"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot read or write its saved peers"
+          description: >-
+            Run `dkron join-status` on {{ $labels.instance }}. It names the file and the cause.
+            Give the agent a data-dir that it can write, or it forgets its cluster at each restart.
+
       - alert: DkronOtherClusterFound
         expr: >-
           count by (job) (

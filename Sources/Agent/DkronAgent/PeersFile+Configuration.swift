@@ -7,7 +7,10 @@ internal import RetryJoin
 extension PeersFile {
   /// Creates the file of the agent with this data folder. A reload changes its fingerprint.
   init(in folder: String, _ environment: CommandEnvironment, current: @escaping @Sendable () -> AgentConfiguration) {
-    self.init(dataDirectory: folder, nodeName: current()[Settings.nodeName], files: DetachedFileSystem.local) {
+    self.init(
+      dataDirectory: folder, nodeName: current()[Settings.nodeName], ownsFolder: current().isSidecar,
+      files: DetachedFileSystem.local
+    ) {
       let configuration: AgentConfiguration = current()
       let machine: [UInt8] = (try? LocalFileSystem().read("/etc/machine-id", limit: 256)) ?? []
       let ring: KeyRing? = try? KeyRingFile(folder: folder).load()

@@ -25,9 +25,7 @@ struct GossipLog: Sendable {
 
   mutating func note(_ event: GossipLogEvent, at now: GossipInstant) {
     let (level, message, fields) = Self.line(for: event)
-    // This message names members, so it cannot be a key.
-    let key: String = if case .clustersMerged = event { "clusters merged" } else { message }
-    if throttles[key, default: LogThrottle()].note(event, at: now.offset) == nil { return }
+    if throttles[message, default: LogThrottle()].note(event, at: now.offset) == nil { return }
     logger.log(level: level, "\(message)", metadata: fields)
   }
 
@@ -77,7 +75,6 @@ struct GossipLog: Sendable {
         """, ["seed": "\(seed)"]
       )
     case .mergeRejected(let reason): return (.warning, "push/pull rejected", ["cause": "\(reason)"])
-    case .clustersMerged(let warning): return (.warning, warning, [:])
     case .commandRejected(let reason): return (.warning, "command rejected", ["cause": "\(reason)"])
     case .memberLimitReached: return (.warning, "too many members | new ones are ignored", [:])
     case .tagOmitted(let name):

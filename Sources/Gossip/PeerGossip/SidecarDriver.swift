@@ -99,6 +99,7 @@ public final class SidecarDriver: MembershipDriver {
   public var capabilities: DriverCapabilities {
     var capabilities = DriverCapabilities(probe: sidecar.dialer.isUp, reportsRecovery: true)
     capabilities.checksSeeds = true
+    capabilities.programStarts = { [sidecar] in await sidecar.programStarts }
     return capabilities
   }
 

@@ -63,14 +63,14 @@ package struct Introduction: Sendable {
     self.terms = terms
   }
 
-  /// The warning to log at the end. A join that ends with an error may still have united the two sides.
-  package var warning: String? {
-    rounds > 0 && (remote.lists(program.record) || isListedByProgram) ? verdict.warning : nil
-  }
-
   package mutating func step(_ reply: Reply) -> Request {
     switch reply {
-    case .program(let state): program = state
+    case .program(let state):
+      // The terms are those of its earlier run.
+      if case .programRead = stage, state.hasRestarted(since: program) {
+        return .finish(ExchangeResult(.failed(reason: "the program has restarted; wait for the next attempt")))
+      }
+      program = state
     case .seed(let state): remote = state
     case .answers(let new): answers.merge(new) { $1 }
     case .done: break
@@ -161,7 +161,7 @@ package struct Introduction: Sendable {
   }
 
   private mutating func wait(for obstacle: JoinObstacle) -> Request {
-    verdict.answer = .wait(obstacle)
+    verdict.wait(for: obstacle)
     return finish(with: obstacle)
   }
 

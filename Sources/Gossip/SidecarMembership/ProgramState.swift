@@ -84,11 +84,13 @@ package struct ProgramState: Sendable {
   /// The Lamport time of its latest intent to join or leave; 0 if it has none.
   var intentTime: UInt64 { state.serfMembers?.times[record.name] ?? 0 }
 
-  /// Returns whether the program has restarted since an earlier moment. It then has another name or a lower
-  /// incarnation, has forgotten its last intent, or has forgotten most members without listing them as failed first.
+  /// Returns whether the program has restarted since an earlier moment. It then has another name, a lower
+  /// incarnation or other tags with the same one, has forgotten its last intent, or has forgotten most members without
+  /// listing them as failed first.
   func hasRestarted(since earlier: ProgramState) -> Bool {
     let others: [NodeState] = earlier.otherMembers
     return record.name != earlier.record.name || record.incarnation < earlier.record.incarnation
+      || record.incarnation == earlier.record.incarnation && record.meta != earlier.record.meta
       || intentTime < earlier.intentTime || others.count { state.nodes[$0.name] == nil } * 2 > others.count
   }
 

@@ -52,6 +52,8 @@ package actor SidecarMembership {
   /// Whether a member has listed the program at its present address.
   package var isAccepted: Bool { machine.isAccepted }
 
+  package var programStarts: Int { machine.programStarts }
+
   /// Returns what is wrong with the program and its connections.
   package func problems() -> [Problem] { [machine.problem(at: stopwatch.elapsed)].compactMap(\.self) }
 
@@ -134,9 +136,9 @@ package actor SidecarMembership {
   {
     let (remote, client) = try await program.read(seed: seed)
     let name: String? = try await client.identify(seed, in: remote, guess: program.record.name)
-    var introduction = Introduction(of: program, to: remote, named: name, on: terms)
+    var introduction = Introduction(of: program, to: remote, named: name, on: machine.current(terms))
     var (reply, turn): (Introduction.Reply, Turns.Turn?) = (.done, nil)
-    defer { withExtendedLifetime(turn) { if let warning = introduction.warning { logger.warning("\(warning)") } } }
+    defer { withExtendedLifetime(turn) {} }
     while true {
       switch introduction.step(exchange(&reply, with: .done)) {
       case .takeTurn: turn = await introductions.take()

@@ -36,8 +36,8 @@ package struct SidecarStateMachine: Sendable {
     case warn(String)
   }
 
-  /// A request to a random member, which is repeated until it succeeds.
-  private struct Errand: Sendable {
+  /// An introduction to a random member, which is repeated until it succeeds.
+  private struct OwedJoin: Sendable {
     var due: Duration
     var tries: Int = 0
   }
@@ -55,6 +55,8 @@ package struct SidecarStateMachine: Sendable {
   package private(set) var failure: MembershipError?
   /// Whether a member has listed the program at its present address.
   package private(set) var isAccepted: Bool = false
+  /// How many starts of the program the sidecar has seen. One that has met nobody yet counts as just started.
+  package private(set) var programStarts: Int = 0
   private(set) var table: ProgramMembers = .init()
   private var isStarting: Bool = false
   private var nextRead: Duration = .zero
@@ -64,7 +66,7 @@ package struct SidecarStateMachine: Sendable {
   private var openIntroductions: Int = 0
   /// Members can reach a restarted program before the sidecar does. The retry loop then has no seed to dial, but the
   /// program may lack their state, and they may list it as leaving. Nil once it has joined.
-  private var owedJoin: Errand?
+  private var owedJoin: OwedJoin?
   /// When a member is asked whether it lists the program; nil while that runs.
   private var nextMemberRead: Duration? = .zero
   private var memberReads: Int = 0
@@ -94,6 +96,13 @@ package struct SidecarStateMachine: Sendable {
   func problem(at now: Duration) -> Problem? {
     guard let failure else { return program.flatMap { reachability.problem(of: $0, at: now) } }
     return isStarting ? Problem(.programStarting, failure.description, delay: .seconds(60)) : nil
+  }
+
+  /// Returns the terms for the present run of the program, of whose start the retry loop may not have heard yet.
+  package func current(_ terms: JoinTerms) -> JoinTerms {
+    var terms: JoinTerms = terms
+    if terms.run.number < programStarts { terms.run = ProgramRun(number: programStarts) }
+    return terms
   }
 
   package mutating func handle(_ event: Event, now: Duration) -> [Action] {
@@ -133,10 +142,11 @@ package struct SidecarStateMachine: Sendable {
   private mutating func record(_ state: ProgramState, _ now: Duration) -> [Action] {
     let hasRestarted: Bool = program.map(state.hasRestarted) ?? false
     let isNew: Bool = program == nil || failure != nil || hasRestarted
+    if hasRestarted || failure != nil && isStarting || isNew && state.view.isFresh { programStarts += 1 }
     if isNew {
-      (owedJoin, reachability) = (Errand(due: now + Self.waitAfterStart), Reachability())
+      (owedJoin, reachability) = (OwedJoin(due: now + Self.waitAfterStart), Reachability())
     } else {
-      if state.intentTime != program?.intentTime { owedJoin = Errand(due: now + Self.waitAfterIntent) }
+      if state.intentTime != program?.intentTime { owedJoin = OwedJoin(due: now + Self.waitAfterIntent) }
       if program.map(state.hasRefuted) == true { reachability.noteRefutation(at: now) }
     }
     let isSameNode: Bool = program?.record.name == state.record.name && program?.record.address == state.record.address
@@ -156,7 +166,8 @@ package struct SidecarStateMachine: Sendable {
   }
 
   private mutating func contactMembers(of program: ProgramState, _ now: Duration) -> [Action] {
-    let members: [NodeState] = program.otherMembers
+    // The former owner of its address may still be listed, but only the program itself would answer there.
+    let members: [NodeState] = program.otherMembers.filter { !$0.address.hasSameEndpoint(as: program.record.address) }
     var actions: [Action] = []
     let targets: [NodeState] = isPingingMembers ? [] : reachability.targets(among: members, at: now, using: &random)
     if !targets.isEmpty {
@@ -170,7 +181,7 @@ package struct SidecarStateMachine: Sendable {
     }
     guard let join = owedJoin, join.due <= now, !isPassive, openIntroductions == 0 else { return actions }
     // The wait doubles, up to about a minute. One failure is normal if that member has just failed.
-    owedJoin = Errand(due: now + .seconds(1 << min(join.tries, 6)), tries: join.tries + 1)
+    owedJoin = OwedJoin(due: now + .seconds(1 << min(join.tries, 6)), tries: join.tries + 1)
     if join.tries == 3 {
       actions.append(
         .warn(

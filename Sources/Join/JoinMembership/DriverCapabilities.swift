@@ -39,6 +39,9 @@ public struct DriverCapabilities: Sendable {
   /// Whether the driver asks `JoinDecision`, and so notices a stranger at the address of a former member.
   package var checksSeeds: Bool = false
 
+  /// Returns how many starts of its program a sidecar has seen. With nil, the member starts once, with the loop.
+  package var programStarts: (@Sendable () async -> Int)?
+
   /// Creates capabilities from the values of its properties. By default, there are none.
   public init(
     probe: (@Sendable (Seed) async -> Bool)? = nil, reportsRecovery: Bool = false,

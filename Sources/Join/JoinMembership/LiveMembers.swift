@@ -55,10 +55,13 @@ public struct LiveMembers: Sendable {
 package struct Census: Sendable {
   package let local: Member?
   package let others: LiveMembers
+  /// The number of the `ProgramRun`.
+  package let programStarts: Int
   /// The live servers that can vote, including this node.
   let voters: [RaftGroup: [Member]]
 
-  package init(local: Member? = nil, others: LiveMembers = LiveMembers()) {
+  package init(local: Member? = nil, others: LiveMembers = LiveMembers(), programStarts: Int = 1) {
+    self.programStarts = programStarts
     self.local = local
     self.others = others
     voters = (others.servers.values + [local].compactMap(\.self)).reduce(into: [:]) { voters, member in
@@ -66,10 +69,12 @@ package struct Census: Sendable {
     }
   }
 
+  func lists(_ node: KnownNode) -> Bool { others.names[node.endpoint]?.contains(node.name) == true }
+
   /// Whether the servers that this node needs are alive. If it needs none itself, those of all members count.
   package var hasServers: Bool {
     (local.flatMap(RaftGroup.init(serving:)).map { [$0] } ?? Array(others.groupSizes.keys)).allSatisfy {
-      voters[$0]?.formCluster(isAlone: false) == true
+      voters[$0]?.formCluster(hasOtherMember: true) == true
     }
   }
 }

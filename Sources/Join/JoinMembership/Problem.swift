@@ -19,6 +19,7 @@ package struct Problem: Sendable, Equatable {
     case udpBlocked = "udp_blocked"
     case lookupFailed = "lookup_failed"
     case reloadFailed = "reload_failed"
+    case peersFile = "peers_file"
   }
 
   package let kind: Kind

@@ -87,11 +87,14 @@ extension Collection<Member> {
   }
 
   /// Whether these live servers of one group can have elected a leader without any other server.
-  package var formCluster: Bool {
-    contains(where: \.electsItself) || expectedServers.map { count >= $0 } == true
-  }
+  package var formCluster: Bool { formCluster(hasOtherMember: false) }
 
-  /// Also counts servers that expect none, since they need no `expect` after their first election. One that is alone
-  /// may be new, and wait for its cluster.
-  func formCluster(isAlone: Bool) -> Bool { formCluster || !isEmpty && !isAlone && expectedServers == nil }
+  /// Returns whether these live servers of one group, with some lost ones, are all that they expect.
+  ///
+  /// This is the one meaning of "is a cluster". Servers need no `expect` after their first election, so without it, one
+  /// and another member are enough. One that is alone may be new, and wait for its cluster.
+  func formCluster(withLost lost: Int = 0, hasOtherMember: Bool) -> Bool {
+    if contains(where: \.electsItself) { return true }
+    return expectedServers.map { count + lost >= $0 } ?? (!isEmpty && hasOtherMember)
+  }
 }

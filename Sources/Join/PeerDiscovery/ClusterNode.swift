@@ -186,6 +186,9 @@ public final class ClusterNode: Service {
 // MARK: - For the agent
 
 extension ClusterNode {
+  /// What the node remembers at this moment.
+  package var terms: JoinTerms { loop.terms }
+
   /// Whether leaving has taken longer than its timeout.
   package var hasLeaveTimedOut: Bool { hasLeftLate.load(ordering: .sequentiallyConsistent) }
 

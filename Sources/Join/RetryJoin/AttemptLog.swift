@@ -63,15 +63,17 @@ struct AttemptLog {
       let shown = seeds.prefix(AttemptLine.longestList).map { "\($0.endpoint)" }.joined(separator: ",")
       logger.debug(
         "seeds found", metadata: ["entry": "\(entry(index))", "count": "\(seeds.count)", "seeds": "\(shown)"])
-    case .seedOutcome(let outcome, _):
-      logger.debug(
-        "seed dialed",
-        metadata: ["seed": "\(outcome.seed.endpoint)", "result": "\(AttemptLine.describe(outcome.result))"])
+    case .seedOutcome(let outcome, let verdict):
+      var fields: Logger.Metadata = [
+        "seed": "\(outcome.seed.endpoint)", "result": "\(AttemptLine.describe(outcome.result))",
+      ]
+      fields["rule"] = verdict?.rule.map { "\($0.rawValue)" }
+      logger.debug("seed dialed", metadata: fields)
     case .members(let live, _): logger.debug("members counted", metadata: ["other_live_members": "\(live)"])
     case .savedPeers(let seeds) where !seeds.isEmpty:
       logger.debug("saved peers loaded", metadata: ["count": "\(seeds.count)"])
     case .savedPeers, .started, .local, .lookupFinished, .membersUnknown, .driverRecovered, .timerFired, .reloaded,
-      .manualJoin, .stopRequested, .probeOutcome, .pageRequested, .remembered, .census, .manualOutcome:
+      .manualJoin, .stopRequested, .probeOutcome, .pageRequested, .remembered, .census, .manualOutcome, .saveFailed:
       break
     }
   }

@@ -33,16 +33,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var expectsPage: Bool = false
   /// Whether a lookup has skipped pages, and no rejoin check was due since.
   var hasUnreadPages: Bool = false
-  /// The first seeds that the lookup has found, and the remembered servers among the others.
-  var found: Set<HostPort> = []
-  /// Nil unless the last lookup has failed.
-  var outage: LookupOutage<Instant>?
-  /// Whether a lookup has succeeded, also before a reload.
-  var hasEverAnswered: Bool = false
-  /// Whether the running lookup only tests if the outage has ended.
-  var isRetry: Bool = false
-  /// Whether a retry has succeeded, and no rejoin check has followed yet.
-  var needsCheck: Bool = false
+  var retry: LookupRetry<Instant> = .init()
   /// Whether the log has said that this query finds no machine.
   var hasWarnedOfNoMachine: Bool = false
   private var warnings: Set<String> = []
@@ -52,6 +43,11 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   }
 
   var label: String { entry.label }
+
+  /// Whether the running lookup only tests if an outage has ended.
+  var isRetry: Bool { retry.state == .running }
+  /// Whether a retry has succeeded, and no rejoin check has followed yet.
+  var needsCheck: Bool { retry.state == .succeeded }
 
   var isRunning: Bool {
     if case .running = lookup { true } else { false }

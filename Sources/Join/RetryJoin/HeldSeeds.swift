@@ -5,7 +5,10 @@ import JoinPrimitives
 struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// A seed that is dialed again until its obstacle has gone.
   struct Wait: Sendable {
-    var verdict: JoinVerdict
+    /// The name of the node that waits; nil if it is unknown.
+    let name: String?
+    /// Nil while the seed is down.
+    var verdict: JoinVerdict?
     /// Since when it has had this obstacle.
     let since: Instant
     /// The time of the next dial; nil while that runs.
@@ -21,7 +24,7 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     /// Nil for a seed of another cluster.
     var wait: Wait?
     /// The origins whose running lookups have not found it again.
-    var doubts: Set<SeedOrigin> = []
+    var unconfirmed: Set<SeedOrigin> = []
   }
 
   /// The most seeds of each kind. Further ones wait for the next lookup.
@@ -40,16 +43,23 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   /// Whether a seed of an entry answers, and is about to be joined.
   var awaitsEntry: Bool {
-    waiting.contains { $0.origins != [.savedPeers] && $0.wait?.verdict.obstacle != .unknownNode }
+    waiting.filter { $0.origins != [.savedPeers] }.compactMap(\.wait?.verdict).contains { $0.rule != .onlyStranger }
   }
 
   /// Whether a cluster would accept this node, once a name is free or a failure is noticed.
   var awaitsCluster: Bool {
     waiting.contains { record in
-      switch record.wait?.verdict.obstacle {
+      switch record.wait?.verdict?.obstacle {
       case .duplicateName(_, _, bothAnswer: false), .formerOwner, .silentServer: true
       default: false
       }
+    }
+  }
+
+  /// Returns whether a seed is about to finish its start. One that takes longer than 10 s may never do so.
+  func awaitsStart(at now: Instant) -> Bool {
+    waiting.compactMap(\.wait).contains {
+      $0.verdict?.rule == .unfinishedStart && $0.since.duration(to: now) < .seconds(10)
     }
   }
 
@@ -69,18 +79,18 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     var former: Record? = records.removeValue(forKey: endpoint)
     var record = Record(
       seed: outcome.seed, origins: Set(origins).union(former?.origins ?? []), reason: reason,
-      dialedAt: origins.isEmpty ? former?.dialedAt ?? now : now, doubts: former?.doubts ?? [])
+      dialedAt: origins.isEmpty ? former?.dialedAt ?? now : now, unconfirmed: former?.unconfirmed ?? [])
     switch (verdict, verdict?.answer, outcome.result) {
     case (let verdict?, .wait, _):
-      let since: Instant? = former?.wait?.verdict.answer == verdict.answer ? former?.wait?.since : nil
-      record.wait = Wait(verdict: verdict, since: since ?? now, due: now.advanced(by: verdict.pause))
+      let since: Instant? = former?.wait?.verdict?.answer == verdict.answer ? former?.wait?.since : nil
+      record.wait = Wait(
+        name: verdict.name, verdict: verdict, since: since ?? now, due: now.advanced(by: verdict.pause))
     case (_, _, .otherCluster): record.origins.subtract([.savedPeers, .command])
     case (_, .refuse, _), (_, _, .joined), (_, _, .thisNode): return false
     default:
       // It may restart, and meanwhile keeps no other seed waiting.
       former?.wait?.due = now.advanced(by: Self.pauseAfterFailure)
-      let name: String? = former?.wait?.verdict.name
-      if outcome.result != .notNeeded { former?.wait?.verdict = JoinVerdict(.wait(.unknownNode), name: name) }
+      if outcome.result != .notNeeded { former?.wait?.verdict = nil }
       if former?.wait != nil || outcome.result == .notNeeded { records[endpoint] = former }
       return false
     }
@@ -103,17 +113,17 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   }
 
   mutating func beginLookup(of entry: Int) {
-    for seed in records.keys { records[seed]?.doubts.insert(.entry(entry)) }
+    for seed in records.keys { records[seed]?.unconfirmed.insert(.entry(entry)) }
   }
 
   mutating func receive(_ page: [Seed], from entry: Int, joinPort: UInt16?) {
     if records.isEmpty { return }
-    for seed in page { records[HostPort(seed.address, port: seed.port ?? joinPort)]?.doubts.remove(.entry(entry)) }
+    for seed in page { records[HostPort(seed.address, port: seed.port ?? joinPort)]?.unconfirmed.remove(.entry(entry)) }
   }
 
   /// Removes the seeds that a successful lookup no longer finds.
   mutating func completeLookup(of entry: Int) {
-    for (seed, record) in records where record.doubts.contains(.entry(entry)) {
+    for (seed, record) in records where record.unconfirmed.contains(.entry(entry)) {
       records[seed]?.origins.remove(.entry(entry))
     }
     records = records.filter { !$0.value.origins.isEmpty }
@@ -122,7 +132,7 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// Keeps only the waiting seeds whose origin still exists after a reload, which has cancelled all dials.
   mutating func reload(at now: Instant, newOrigin: (SeedOrigin) -> SeedOrigin?) {
     for (seed, var record) in records {
-      (record.origins, record.doubts) = (Set(record.origins.compactMap(newOrigin)), [])
+      (record.origins, record.unconfirmed) = (Set(record.origins.compactMap(newOrigin)), [])
       record.wait?.due = now
       records[seed] = record.wait == nil || record.origins.isEmpty ? nil : record
     }
@@ -136,7 +146,7 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// Returns the problems. Another cluster counts if it has been dialed within `lifetime`.
   func problems(at now: Instant, lifetime: Duration) -> [Problem] {
     records.compactMap { seed, record in
-      if case .duplicateName(let own, let other, bothAnswer: true) = record.wait?.verdict.obstacle {
+      if case .duplicateName(let own, let other, bothAnswer: true) = record.wait?.verdict?.obstacle {
         return .nameConflict(own.name, at: own.endpoint, and: other.endpoint)
       }
       guard record.wait == nil, record.dialedAt.duration(to: now) < lifetime else { return nil }

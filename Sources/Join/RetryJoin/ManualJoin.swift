@@ -75,7 +75,11 @@ private actor RunningJoin {
           if !Task.isCancelled { await self.finishLookup(of: index, with: report) }
         }
       }
-      let context = JoinContext(terms: { _ in JoinTerms(source: .command, memory: loop?.memory ?? ClusterMemory()) })
+      let context = JoinContext(terms: { _ in
+        var terms: JoinTerms = loop?.terms ?? JoinTerms()
+        terms.source = .command
+        return terms
+      })
       for await outcome in driver.join(seeds, in: context) {
         if let verdict = context.takeVerdict(of: outcome) { loop?.adopt(outcome, verdict) }
         handle(outcome)

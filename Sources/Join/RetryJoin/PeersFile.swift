@@ -15,7 +15,7 @@ public struct PeersFile: Sendable {
     let current: String
     /// The digest without the entries.
     let scope: String
-    /// The digests that a file of version 2 or 3 can have. Earlier releases have included the key.
+    /// The digests that a file of version 2 or later can have. Earlier releases have included the key.
     let accepted: [String]
     /// The digests that earlier releases have written into a file of version 1.
     let earlier: [String]
@@ -48,6 +48,10 @@ public struct PeersFile: Sendable {
     package var memory: ClusterMemory = .init()
     /// Why the addresses in the file cannot be used.
     var objection: String?
+    /// Whether the file exists, but cannot be read.
+    var isUnreadable: Bool = false
+    /// The file that was read instead, because the host had another name.
+    var formerPath: String?
 
     var seeds: [Seed] { memory.peers.compactMap(Seed.init(saved:)).sorted { $0.isOrdered(before: $1) } }
   }
@@ -73,16 +77,19 @@ public struct PeersFile: Sendable {
     let scope: String?
     let servers: [Node]?
     let strangers: [Node]?
+    /// The name at each address of `peers`, since version 4.
+    let peerNames: [String: String]?
   }
 
   /// Version 1 has another fingerprint, which is made of the entries as logs show them.
-  private static let version = 3
+  private static let version = 4
   /// Enough for the most and the longest names, even if JSON escapes all their bytes.
-  private static let sizeLimit = 2 << 20
+  private static let sizeLimit = 3 << 20
 
   /// The path of the file.
   public let path: String
   private let folder: String
+  private let ownsFolder: Bool
   private let files: any FileSystem
   private let fingerprint: @Sendable () -> Fingerprint
   private let wallClock: any WallClock
@@ -92,14 +99,16 @@ public struct PeersFile: Sendable {
   /// - Parameters:
   ///   - dataDirectory: the data folder of the agent.
   ///   - nodeName: the name of the node. Nodes that share a folder have different files.
+  ///   - ownsFolder: whether the name means nothing, as for a sidecar. The latest file in the folder then counts.
   ///   - files: reads the file.
   ///   - fingerprint: returns the fingerprint of the current configuration.
   package init(
-    dataDirectory: String, nodeName: String, files: any FileSystem, fingerprint: @escaping @Sendable () -> Fingerprint,
-    wallClock: any WallClock = SystemWallClock()
+    dataDirectory: String, nodeName: String, ownsFolder: Bool = false, files: any FileSystem,
+    fingerprint: @escaping @Sendable () -> Fingerprint, wallClock: any WallClock = SystemWallClock()
   ) {
     folder = "\(dataDirectory)/join"
     path = "\(folder)/\(Self.fileName(of: nodeName)).json"
+    self.ownsFolder = ownsFolder
     self.files = files
     self.fingerprint = fingerprint
     self.wallClock = wallClock
@@ -110,18 +119,40 @@ public struct PeersFile: Sendable {
 
   /// Blocks the thread until the file is read, the task is cancelled, or five seconds have passed.
   package func load() -> Content {
+    if let content = load(path) { return content }
+    guard ownsFolder, let former = latestFile, var content = load(former), !content.isUnreadable else {
+      return Content()
+    }
+    content.formerPath = former
+    return content
+  }
+
+  private var latestFile: String? {
+    let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+    return names.filter { $0.hasSuffix(".json") }.map { name in
+      let attributes = try? FileManager.default.attributesOfItem(atPath: "\(folder)/\(name)")
+      return (time: attributes?[.modificationDate] as? Date ?? .distantPast, path: "\(folder)/\(name)")
+    }.max { $0.time < $1.time }?.path
+  }
+
+  /// Returns nil if there is no such file.
+  private func load(_ path: String) -> Content? {
     let document: Document
     do {
       let bytes = try InterruptibleFileSystem(files).read(path, limit: Self.sizeLimit)
       document = try JSONDecoder().decode(Document.self, from: Data(bytes))
     } catch let error as FileError {
-      return error.reason == .notFound ? Content() : Content(objection: "\(error)")
+      return error.reason == .notFound ? nil : Content(objection: "\(error)", isUnreadable: true)
     } catch {
-      return Content(objection: "the file is invalid")
+      return Content(objection: "the file is invalid", isUnreadable: true)
     }
     guard (1...Self.version).contains(document.version) else {
-      return Content(objection: "another version of dkron has written the file")
+      return Content(objection: "another version of dkron has written the file", isUnreadable: true)
     }
+    return content(of: document)
+  }
+
+  private func content(of document: Document) -> Content {
     let (fingerprint, now): (Fingerprint, Int64) = (fingerprint(), now)
     let hasSameEntries: Bool = (document.version == 1 ? fingerprint.earlier : fingerprint.accepted)
       .contains(document.fingerprint)
@@ -134,7 +165,9 @@ public struct PeersFile: Sendable {
       content.objection = "the time in the file is in the future"
     } else if let time = age(document.peersSeen ?? document.written) {
       let peers: [HostPort] = document.peers.prefix(ClusterMemory.peerLimit).compactMap { try? HostPort(parsing: $0) }
-      (content.memory.peers, content.memory.peersTime) = (Set(peers), time)
+      content.memory.peers = Set(peers)
+      content.memory.peersTime = time
+      for peer in peers { content.memory.peerNames[peer] = document.peerNames?["\(peer)"] }
     } else {
       content.objection = "the file is older than \(ClusterMemory.lifetime / 3600) hours"
     }
@@ -166,7 +199,8 @@ public struct PeersFile: Sendable {
       names: memory.names.times.mapValues { $0 - time + now },
       peersSeen: memory.peers.isEmpty || memory.peersTime == time ? nil : memory.peersTime - time + now,
       scope: fingerprint.scope, servers: nodes(memory.servers),
-      strangers: nodes(memory.strangers) + nodes(memory.strangeWorkers))
+      strangers: nodes(memory.strangers) + nodes(memory.strangeWorkers),
+      peerNames: memory.peerNames.reduce(into: [:]) { $0["\($1.key)"] = $1.value })
     guard let bytes = try? JSONEncoder().encode(document) else { return }
     try PrivateFile.makeFolder(folder)
     try PrivateFile.write(Array(bytes), to: path)

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import JoinMembership
 import Logging
 import Synchronization
@@ -6,7 +7,20 @@ import Synchronization
 final class PeersFileStore: Sendable {
   private typealias Save = (memory: ClusterMemory, time: Int64)
 
+  private struct State {
+    /// Why the file could not be read at the start, and the second at which that was.
+    var readFailure: (reason: String, time: Int64)?
+    var writeFailure: String?
+    var isReadable: Bool = true
+    /// The file of an earlier host name, which is removed after the first write.
+    var formerPath: String?
+  }
+
+  /// The least seconds for which an unreadable file is a problem. It is often replaced at once, and its content lost.
+  private static let noticeTime: Int64 = 60
+
   let file: PeersFile
+  private let state: Mutex<State> = Mutex(State())
   private let logger: Logger
   /// The last message about reading the file. Its repeats are logged at debug level until the file is written.
   private let lastMessage = Mutex("")
@@ -18,11 +32,36 @@ final class PeersFileStore: Sendable {
     self.logger = logger
   }
 
+  var problem: Problem? {
+    let state: State = state.withLock { $0 }
+    if let failure = state.writeFailure { return Problem(.peersFile, failure, delay: .zero) }
+    guard let failure = state.readFailure, !state.isReadable || file.now - failure.time < Self.noticeTime else {
+      return nil
+    }
+    return Problem(
+      .peersFile,
+      "cannot read \(file.path): \(failure.reason); this node has started without its saved peers and its memory of "
+        + "other clusters; correct its owner, or delete it, unless the agent has already replaced it",
+      delay: .zero)
+  }
+
   /// Reads the memory at the start, and logs if all of it is lost.
   func recall() -> ClusterMemory {
     let content: PeersFile.Content = file.load()
     if let reason = content.objection, content.memory == ClusterMemory(), !Task.isCancelled { logIgnored(reason) }
+    state.withLock { state in
+      state.formerPath = content.formerPath
+      state.isReadable = !content.isUnreadable
+      if content.isUnreadable { state.readFailure = (content.objection ?? "", file.now) }
+    }
     return content.memory
+  }
+
+  /// Reads an unreadable file again and again, until it is repaired, removed or replaced. It blocks the thread.
+  func awaitRepair(on clock: some Clock<Duration>) async {
+    while !state.withLock({ $0.isReadable }), (try? await clock.sleep(for: .seconds(10))) != nil {
+      if !file.load().isUnreadable { state.withLock { $0.isReadable = true } }
+    }
   }
 
   /// Reads the file, and logs whether its addresses are used.
@@ -50,18 +89,30 @@ final class PeersFileStore: Sendable {
   /// Lets `run` write the memory, whose clock shows `time`.
   func save(_ memory: ClusterMemory, at time: Int64) { saves.continuation.yield((memory, time)) }
 
-  /// Writes the file until the task is cancelled. It blocks the thread.
-  func run() async {
-    var hasWarned: Bool = false
+  /// Lets `run` end after the last write.
+  func finish() { saves.continuation.finish() }
+
+  /// Writes the file until `finish` is called. It blocks the thread.
+  func run(onFailure: () async -> Void) async {
     for await (memory, time) in saves.stream {
       do {
         try file.store(memory, at: time)
-        hasWarned = false
-        lastMessage.withLock { $0 = "" }
+        noteWrite()
       } catch {
-        if !hasWarned { logger.warning("cannot write \(file.path): \(error); make data-dir writable") }
-        hasWarned = true
+        let failure: String = "cannot write \(file.path): \(error); make data-dir writable"
+        if state.withLock({ exchange(&$0.writeFailure, with: failure) }) == nil { logger.warning("\(failure)") }
+        await onFailure()
       }
     }
+  }
+
+  private func noteWrite() {
+    lastMessage.withLock { $0 = "" }
+    let former: String? = state.withLock { state in
+      state.writeFailure = nil
+      state.isReadable = true
+      return state.formerPath.take()
+    }
+    if let former { try? FileManager.default.removeItem(atPath: former) }
   }
 }

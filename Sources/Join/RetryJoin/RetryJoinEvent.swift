@@ -23,8 +23,10 @@ package enum RetryJoinEvent: Sendable {
   case seedOutcome(SeedOutcome, JoinVerdict? = nil)
   /// A seed of a manual join has a result.
   case manualOutcome(SeedOutcome, JoinVerdict)
-  /// A probed seed has a result. It counts as joined if it accepts connections.
-  case probeOutcome(SeedOutcome)
+  /// A probed seed accepts connections, or does not.
+  case probeOutcome(Seed, isUp: Bool)
+  /// The peers file could not be written.
+  case saveFailed
   /// The members, for the memory. `members` follows.
   case census(Census)
   /// The number of other live members, and their addresses.

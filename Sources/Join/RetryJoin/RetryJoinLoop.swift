@@ -40,17 +40,24 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
 
   /// The current state of the loop.
   nonisolated var status: RetryJoinStatus {
-    machine.withLock { $0.status(at: clock.now) }
+    var status: RetryJoinStatus = machine.withLock { $0.status(at: clock.now) }
+    if let problem = peersFile?.problem { status.problems.append(problem) }
+    return status
   }
 
-  nonisolated var memory: ClusterMemory { machine.withLock { $0.memory } }
+  nonisolated var terms: JoinTerms { machine.withLock { $0.terms } }
 
   /// Serves until the service's requests end or the task is cancelled. Returns an error if the loop gives up for good.
   func run() async -> RetryJoinExhausted? {
     if let peersFile { handle(.remembered(await BlockingExecutor.run { peersFile.recall() })) }
     await withDiscardingTaskGroup { group in
       group.addTask { await self.followMembers() }
-      group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile] in await peersFile?.run() }
+      group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile] in
+        await peersFile?.run { await self.report(.saveFailed) }
+      }
+      group.addTask(executorPreference: BlockingExecutor.shared) { [peersFile, clock] in
+        await peersFile?.awaitRepair(on: clock)
+      }
       handle(.started)
       for await request in service.requests where failure == nil {
         switch request {
@@ -63,6 +70,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
         }
       }
       if failure == nil { handle(.stopRequested) }
+      peersFile?.finish()
       cancelTasks()
       group.cancelAll()
     }
@@ -99,7 +107,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
       start { [peersFile] in
         let content: PeersFile.Content? = await BlockingExecutor.run { peersFile?.read() }
         // The file may have been too slow at the start.
-        if let content, self.memory == ClusterMemory() { await self.report(.remembered(content.memory)) }
+        if let content, self.terms.memory == ClusterMemory() { await self.report(.remembered(content.memory)) }
         await self.report(.savedPeers(content?.seeds ?? []))
       }
     case .dial(let seeds): dial(seeds)
@@ -203,7 +211,7 @@ extension RetryJoinLoop {
     start { [clock] in
       await seeds.concurrently(limit: Share.dials.limit) { seed in
         let isUp = (try? await withTimeLimit(Self.probeTimeout, clock: clock) { await probe(seed) }) == true
-        await self.report(.probeOutcome(SeedOutcome(seed: seed, result: isUp ? .joined(name: nil) : .timedOut)))
+        await self.report(.probeOutcome(seed, isUp: isUp))
       } receive: { _, _ in
       }
     }
@@ -235,17 +243,20 @@ extension RetryJoinLoop {
       group.addTask { [service] in
         var filter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
         for await event in service.driver.events {
-          change.yield()
           service.observe(event)
+          // First, so that an earlier attempt does not count as that of a program that has just started.
           if filter.isRecovery(event) { await self.report(.driverRecovered) }
+          change.yield()
         }
       }
       for await _ in changes {
+        // Read first, so that the members of one run never count for the next.
+        let starts: Int = await service.capabilities.programStarts?() ?? 1
         guard let live = await liveMembers() else {
           report(.membersUnknown)
           continue
         }
-        report(.census(Census(local: await service.driver.localMember, others: live)))
+        report(.census(Census(local: await service.driver.localMember, others: live, programStarts: starts)))
         report(.members(live: live.count, at: live.endpoints))
       }
     }

@@ -20,7 +20,7 @@ public final class RetryJoinService: Service {
   /// A function in a struct. A `Mutex` would store a bare function with one more wrapper after each access.
   private struct StatusReader {
     let read: @Sendable () -> RetryJoinStatus
-    var memory: @Sendable () -> ClusterMemory = { ClusterMemory() }
+    var terms: @Sendable () -> JoinTerms = { JoinTerms() }
   }
 
   let sources: [any LoopSource]
@@ -95,7 +95,7 @@ public final class RetryJoinService: Service {
   }
 
   /// What the node remembers at this moment.
-  package var memory: ClusterMemory { currentStatus.withLock { $0 }?.memory() ?? ClusterMemory() }
+  package var terms: JoinTerms { currentStatus.withLock { $0 }?.terms() ?? JoinTerms() }
 
   /// Takes over the outcome of a manual join, and dials its seed again if that waits.
   @Sendable package func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict) {
@@ -109,7 +109,7 @@ public final class RetryJoinService: Service {
 
   private func run(on clock: some Clock<Duration>) async throws {
     let loop = RetryJoinLoop(self, clock: clock)
-    currentStatus.withLock { $0 = StatusReader(read: { loop.status }, memory: { loop.memory }) }
+    currentStatus.withLock { $0 = StatusReader(read: { loop.status }, terms: { loop.terms }) }
     let failure = await withGracefulShutdownHandler {
       await loop.run()
     } onGracefulShutdown: {

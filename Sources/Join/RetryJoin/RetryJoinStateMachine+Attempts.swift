@@ -6,7 +6,7 @@ extension RetryJoinStateMachine {
   /// Looks up every entry that is neither held nor still running.
   mutating func beginAttempt(_ now: Instant) {
     downSeeds? = DownSeeds()
-    refreshMemory(now)
+    memory.refresh(at: now)
     if let wait = remainingHold(at: now) { return waitForHold(wait, now) }
     attempt = Attempt(number: attempt.number + 1, startedAt: now)
     phase = .attempting(isLastChance: false)
@@ -31,6 +31,22 @@ extension RetryJoinStateMachine {
     readSavedPeers()
   }
 
+  /// False if dials of this attempt may have failed only because the program of a sidecar was not up.
+  private var hasTestedSeeds: Bool { knowsMembers && !attempt.isOutdated }
+
+  /// Returns whether the program's first attempt ends now. Like its own join, that lasts until a seed has answered.
+  func endsFirstAttempt(_ now: Instant) -> Bool {
+    guard memory.run.isFirstAttempt else { return false }
+    if entries.isEmpty { return true }
+    guard hasTestedSeeds, !expectsSeeds, !seeds.hasUnfinishedSeeds, entries.contains(where: \.hasSuccessfulLookup)
+    else {
+      return false
+    }
+    if liveMembers > 0 { return !held.awaitsStart(at: now) }
+    let findsItself: Bool = entries.indices.contains { seeds.result(of: .entry($0))?.thisNode ?? 0 > 0 }
+    return held.waiting.isEmpty && (findsItself || lastReport?.hasOtherCluster == true)
+  }
+
   /// Ends or reports what the current phase waits for, if all lookups and dials are done. The last chance does not wait
   /// for lookups.
   mutating func endAttemptIfDone(_ now: Instant) {
@@ -39,7 +55,7 @@ extension RetryJoinStateMachine {
     switch phase {
     case .attempting(let isLastChance):
       // The entries may not know the members, or only their former addresses.
-      if !isRunning, checksSeeds, !memory.peers.isEmpty, !held.awaitsEntry {
+      if !isRunning, checksSeeds, hasTestedSeeds, !memory.clusters.peers.isEmpty, !held.awaitsEntry {
         readSavedPeers()
       }
       if attempt.savedPeers != .requested, isLastChance || !isRunning { endAttempt(now) }

@@ -6,7 +6,7 @@ import JoinPrimitives
 extension RetryJoinStateMachine {
   mutating func startLookup(_ index: Int, _ now: Instant) {
     seeds.forgetPeer(of: .entry(index))
-    (entries[index].isRetry, entries[index].needsCheck) = (false, false)
+    entries[index].retry.state = .idle
     if entries[index].isRunning { return }
     (entries[index].hasDroppedSeeds, entries[index].expectsPage) = (false, false)
     if entries[index].hold.remaining(at: now) != nil {
@@ -14,7 +14,6 @@ extension RetryJoinStateMachine {
       return readSavedPeers()
     }
     entries[index].lookup = .running(found: 0)
-    entries[index].found = []
     held.beginLookup(of: index)
     send(.startLookup(index))
   }
@@ -23,11 +22,6 @@ extension RetryJoinStateMachine {
     guard entries.indices.contains(index), case .running(let found) = entries[index].lookup else { return }
     entries[index].lookup = .running(found: found + page.count)
     held.receive(page, from: index, joinPort: seeds.local?.joinPort)
-    entries[index].found.formUnion(page.prefix(max(SeedQueue.sampleLimit - found, 0)).map(\.endpoint))
-    for server in memory.servers.times.keys
-    where page.contains(where: { $0.address == server.address && $0.port ?? server.port == server.port }) {
-      entries[index].found.insert(server.endpoint)
-    }
     // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
     if !page.isEmpty, exchange(&entries[index].expectsPage, with: false) { seeds.forgetPeer(of: .entry(index)) }
     guard isWanted(.entry(index)), !entries[index].isRetry else {
@@ -43,7 +37,7 @@ extension RetryJoinStateMachine {
   /// Whether the running lookups need further pages. A node can do without them only if later rejoin checks read them,
   /// and if its servers are complete. A server must meet all others before an election.
   var pageDemand: PageDemand {
-    guard configuration.rejoinInterval > .zero, !configuration.isOneShot, census.local?.isServer != true else {
+    guard configuration.rejoinInterval > .zero, !configuration.isOneShot, memory.census.local?.isServer != true else {
       return .read
     }
     // A later page may be the one that fails.
@@ -51,7 +45,7 @@ extension RetryJoinStateMachine {
     switch phase {
     case .attempting, .waiting: return seeds.hasUnfinishedSeeds ? .undecided : .read
     case .joined(let joined) where !joined.isPassive && !joined.check.isActive && knowsMembers:
-      return liveMembers == 0 ? .undecided : census.hasServers ? .skip : .read
+      return liveMembers == 0 ? .undecided : memory.census.hasServers ? .skip : .read
     case .joined, .idle, .exhausted, .stopped: return .read
     }
   }
@@ -73,6 +67,7 @@ extension RetryJoinStateMachine {
     } else {
       readSavedPeers()
     }
+    if !entries.contains(where: \.isRunning), !entries[index].isRetry { seeds.pruneSurvey(afterFailure: lacksLookup) }
     updateOutage(of: index, with: report, now)
     if entries[index].hold.record(report.error, at: now), let error = report.error {
       let wait = entries[index].hold.remaining(at: now) ?? .zero
@@ -104,7 +99,7 @@ extension RetryJoinStateMachine {
   mutating func dialSavedPeers(_ peers: [Seed], _ now: Instant) {
     attempt.savedPeers = .read
     if isWanted(.savedPeers) {
-      let remembered: [Seed] = checksSeeds ? memory.peers.compactMap(Seed.init(saved:)) : []
+      let remembered: [Seed] = checksSeeds ? memory.clusters.peers.compactMap(Seed.init(saved:)) : []
       for seed in peers + remembered.sorted(by: { $0.isOrdered(before: $1) }) { seeds.add(seed, from: .savedPeers) }
       gatherSeeds(now)
     }
@@ -140,9 +135,13 @@ extension RetryJoinStateMachine {
   }
 
   mutating func handle(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, _ now: Instant) {
+    if source(of: outcome.seed) == .entry {
+      seeds.survey.record(ExchangeResult(outcome.result, verdict), of: outcome.seed.endpoint, memory: memory.clusters)
+    }
     if let verdict, verdict.obstacle == .unreadSeeds, seeds.postpone(outcome.seed, verdict) {
       postponedAt = postponedAt ?? now
-      return timers[.gather] == nil ? dialSeeds() : ()
+      if timers[.gather] == nil { dialSeeds() }
+      return
     }
     if isJoined, seeds.requeueIfNeeded(outcome) { return gatherSeeds(now) }
     let lackedPeer: (SeedOrigin) -> Bool = seeds.lacksPeer

@@ -16,7 +16,7 @@ extension RetryJoinStateMachine {
     phase = .joined(
       Joined(
         since: now, isPassive: isPassive, formerMembers: liveMembers,
-        schedule: RejoinSchedule(interval: configuration.rejoinInterval)))
+        schedule: RejoinSchedule(interval: configuration.rejoinInterval, hasNewEntries: attempt.isOutdated)))
     limits = .lifted
     backoff.reset()
     recentResults = [:]
@@ -69,7 +69,7 @@ extension RetryJoinStateMachine {
     guard case .joined(let joined) = phase, liveMembers == 0 else { return }
     if timers[.joinReport] != nil { reportJoin(now) }
     counters.isolations += 1
-    recordLoss(now)
+    losses.record(at: now)
     if entries.isEmpty {
       phase = .idle
     } else if joined.isPassive || configuration.isOneShot {
@@ -89,6 +89,7 @@ extension RetryJoinStateMachine {
     case .waiting: beginAttempt(now)
     case .attempting: attempt.isOutdated = true
     case .joined(var joined):
+      attempt.isOutdated = true
       joined.schedule = RejoinSchedule(interval: configuration.rejoinInterval, hasNewEntries: true)
       phase = .joined(joined)
       recentResults = [:]
@@ -125,12 +126,12 @@ extension RetryJoinStateMachine {
           hasSkippedPages: entry.lastAnswer?.hasSkippedPages ?? false, error: entry.lastErrorText,
           heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index),
           age: entry.lookedUpAt.map { isLiveMember(entry.entry) ? .zero : $0.duration(to: now) },
-          hasOutage: entry.outage?.isLasting(at: now) == true)
+          hasOutage: entry.retry.explainsMissingJoin(at: now))
       },
       nextAttempt: nextAttempt, liveMembers: liveMembers, seedCounts: lastReport?.seeds ?? SeedCounts(),
       hint: lastReport.flatMap(AttemptLine.hint), attempts: history.attempts(at: now), counters: counters,
       problems: held.problems(at: now, lifetime: resultLifetime)
-        + [lookupProblem, lossProblem(at: now)].compactMap(\.self), awaitsCluster: held.awaitsCluster)
+        + [lookupProblem, losses.problem(at: now)].compactMap(\.self), awaitsCluster: held.awaitsCluster)
   }
 
   /// How long the result of a seed counts unless it is confirmed. In a large cluster, other nodes make the next checks.

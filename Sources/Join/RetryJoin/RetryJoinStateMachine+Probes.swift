@@ -34,15 +34,24 @@ extension RetryJoinStateMachine {
     scheduleProbe(now)
   }
 
-  mutating func handleProbe(_ outcome: SeedOutcome, _ now: Instant) {
-    handleMemberProbe(outcome)
-    guard let origins = downSeeds?.finish(outcome), isProbing(now) else { return }
+  /// Probes one live member after repeated losses, unless the last probe was a moment ago.
+  mutating func probeMember(_ now: Instant) {
+    guard downSeeds != nil, timers[.memberProbe] == nil, let seed = memberEndpoints.first.flatMap(Seed.init(saved:)),
+      losses.beginProbe(of: seed.endpoint, at: now)
+    else { return }
+    timers[.memberProbe] = now.advanced(by: RepeatedLosses<Instant>.probeInterval)
+    send(.probe([seed]))
+  }
+
+  mutating func handleProbe(of seed: Seed, isUp: Bool, _ now: Instant) {
+    losses.endProbe(of: seed.endpoint, isUp: isUp)
+    guard let origins = downSeeds?.finish(seed, isUp: isUp), isProbing(now) else { return }
     if case .joined(var joined) = phase {
-      if memberEndpoints.contains(outcome.seed.endpoint) { return }
+      if memberEndpoints.contains(seed.endpoint) { return }
       if case .probing(let end) = joined.check { joined.check = .dialing(probeEnd: end) }
       phase = .joined(joined)
     }
-    seeds.addAgain(outcome.seed, from: origins)
+    seeds.addAgain(seed, from: origins)
     gatherSeeds(now)
   }
 }
@@ -98,9 +107,9 @@ struct DownSeeds: Sendable {
   }
 
   /// Records the result of a probe. If the seed is up, returns its origins.
-  mutating func finish(_ outcome: SeedOutcome) -> [SeedOrigin]? {
-    guard let record = probing.removeValue(forKey: outcome.seed.endpoint) else { return nil }
-    if case .joined = outcome.result { return record.origins }
+  mutating func finish(_ seed: Seed, isUp: Bool) -> [SeedOrigin]? {
+    guard let record = probing.removeValue(forKey: seed.endpoint) else { return nil }
+    if isUp { return record.origins }
     waiting.append(record)
     return nil
   }

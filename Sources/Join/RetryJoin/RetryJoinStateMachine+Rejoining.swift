@@ -36,16 +36,17 @@ extension RetryJoinStateMachine {
     scheduleRejoinCheck(now)
     guard case .joined(var joined) = phase, !joined.check.isActive else { return }
     // The rest of a list that has brought no peer may have another part of the cluster, and no other node this entry.
-    let hasDoubts: Bool = entries.indices.contains { entries[$0].hasUnreadPages && seeds.lacksPeer(.entry($0)) }
+    let mayMissSeeds: Bool = entries.indices.contains { entries[$0].hasUnreadPages && seeds.lacksPeer(.entry($0)) }
     for index in entries.indices { entries[index].hasUnreadPages = false }
     let isChosen: Bool =
-      joined.schedule.isChosen(among: liveMembers, using: &random) || hasDoubts || entries.contains(where: \.needsCheck)
+      joined.schedule.isChosen(among: liveMembers, using: &random) || mayMissSeeds
+      || entries.contains(where: \.needsCheck)
     joined.check =
       isChosen ? .running(since: now, probeEnd: followsLoss ? now.advanced(by: Self.probeTime) : nil) : .idle
     phase = .joined(joined)
     downSeeds? = DownSeeds(probeLimit: Self.joinedProbeLimit)
     guard isChosen else { return }
-    refreshMemory(now)
+    memory.refresh(at: now)
     recentResults = recentResults.filter { now < $0.value.until }
     attempt = Attempt(number: attempt.number, startedAt: now)
     seeds.beginAttempt()

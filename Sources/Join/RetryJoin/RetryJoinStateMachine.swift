@@ -1,5 +1,5 @@
 import HashTreeCollections
-package import JoinMembership
+import JoinMembership
 import JoinPrimitives
 
 /// Decides when the retry loop looks up entries, dials seeds, waits and gives up.
@@ -107,15 +107,9 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// Since when seeds have been postponed; nil if none is.
   var postponedAt: Instant?
 
-  let createdAt: Instant
   /// Whether the driver notices a stranger at the address of a former member.
   let checksSeeds: Bool
-  package internal(set) var memory: ClusterMemory = .init()
-  private(set) var hasPeersFile: Bool = false
-  var lastSave: Instant?
-  private(set) var lastManualJoin: Instant?
-
-  var census: Census = .init()
+  var memory: LoopMemory<Instant>
   var losses: RepeatedLosses<Instant> = .init()
   var liveMembers = 0
   var memberEndpoints: TreeSet<HostPort> = []
@@ -139,7 +133,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     random = SeededGenerator(seed: seed)
     backoff = Backoff(configuration)
     self.checksSeeds = checksSeeds
-    (createdAt, startedAt) = (now, now)
+    memory = LoopMemory(at: now)
+    startedAt = now
     attempt = Attempt(startedAt: now)
   }
 
@@ -162,7 +157,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   package mutating func handle(_ event: RetryJoinEvent, now: Instant) -> [RetryJoinAction] {
     if case .stopped = phase { return [] }
     switch event {
-    case .remembered(let saved): (memory, hasPeersFile) = (saved, true)
+    case .remembered(let saved): memory.restore(saved)
+    case .saveFailed: memory.retrySave(at: now)
     case .started: start(now)
     case .local(let local): update(local, now)
     case .page(let index, let page): receive(page, from: index, now)
@@ -171,25 +167,26 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .savedPeers(let peers): dialSavedPeers(peers, now)
     case .seedOutcome(let outcome, let verdict): handle(outcome, verdict, now)
     case .manualOutcome(let outcome, let verdict): hold(outcome, verdict, from: [.command], now)
-    case .census(let census): observe(census, now)
-    case .probeOutcome(let outcome): handleProbe(outcome, now)
+    case .census(let census): memory.observe(census, at: now)
+    case .probeOutcome(let seed, let isUp): handleProbe(of: seed, isUp: isUp, now)
     case .members(let live, let endpoints): updateMembers(live, at: endpoints, now)
     case .membersUnknown:
       knowsMembers = false
-      observe(Census(local: census.local), now)
+      memory.observe(Census(local: memory.census.local, programStarts: memory.run.number), at: now)
       timers[.isolation] = nil
     case .driverRecovered: handleRecovery(now)
     case .timerFired(let timer): fire(timer, now)
     case .reloaded(let entries, let configuration): reload(entries, configuration ?? self.configuration, now)
-    case .manualJoin:
-      lastManualJoin = now
-      resume(now)
+    case .manualJoin: resume(now)
     case .stopRequested:
       phase = .stopped
-      return []
+      return memory.hasUnsavedChanges ? [memory.save(at: now)] : []
     }
     releasePostponedSeeds(now)
-    scheduleRetries(now)
+    if let warning = memory.mergeWarning.take() { send(.warn(warning)) }
+    if endsFirstAttempt(now) { memory.run.isFirstAttempt = false }
+    timers[.lookupRetry] = planRetries(now)
+    timers[.save] = memory.nextSave
     timers[.redial] = held.nextDial
     defer { actions = [] }
     return actions
@@ -217,7 +214,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .probe: probeSeeds(now)
     case .patience: break
     case .redial: dialWaitingSeeds(now)
-    case .save: save(now)
+    case .save: send(memory.save(at: now))
     case .lookupRetry: retryLookups(now)
     case .memberProbe: probeMember(now)
     }
@@ -239,10 +236,12 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
       }
     }
     // A removed entry may have brought the members that have gone since.
-    if hasNewEntries { memory.peers = [] }
-    refreshMemory(now)
+    if hasNewEntries { memory.forgetPeers() }
+    memory.refresh(at: now)
     let former: [EntryState<Instant>] = exchange(&entries, with: newEntries.map(EntryState.init))
-    keepOutages(of: former, at: indices, now)
+    for case (let entry, let index?) in zip(former, indices) {
+      entries[index].retry = entry.retry.reloaded(retryingAt: now.advanced(by: randomDelay(for: liveMembers)))
+    }
     for index in entries.indices { entries[index].hold = throttled[entries[index].entry.identity] ?? Hold() }
     throttled = throttled.filter { $0.value.remaining(at: now) != nil }
     seeds = SeedQueue(local: seeds.local)

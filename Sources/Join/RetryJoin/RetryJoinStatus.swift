@@ -88,7 +88,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
   /// The problems that lookups, dials and probes show.
-  package let problems: [Problem]
+  package internal(set) var problems: [Problem]
   /// Whether a seed answers, and is joined once a name is free or a failure is noticed.
   package var awaitsCluster: Bool = false
 

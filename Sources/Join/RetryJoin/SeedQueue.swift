@@ -36,8 +36,6 @@ struct SeedQueue: Sendable {
   static let defaultDialLimit = 4096
   /// The most seeds of one attempt. Further ones are counted, but not dialed.
   static let seedLimit = 200_000
-  /// The most seeds, and the most clusters, that a decision compares.
-  static let sampleLimit: Int = 64
 
   private var records: [HostPort: Record] = [:]
   /// Seeds that wait for `local` or its join port.
@@ -45,9 +43,8 @@ struct SeedQueue: Sendable {
   /// The queued seeds. The last one is dialed first.
   private var queue: [HostPort] = []
   /// The best one comes first.
-  private var postponed: [(seed: Seed, rank: SeedRank, patience: Duration)] = []
-  /// The servers of the clusters among the postponed seeds of this attempt.
-  private(set) var candidates: [[KnownNode]] = []
+  private var postponed: [(seed: Seed, side: SeedSide?, patience: Duration)] = []
+  var survey: SeedSurvey = .init()
   /// The postponed seed that was dialed last.
   private var released: Seed?
   /// The seeds of `addAgain`.
@@ -88,7 +85,7 @@ struct SeedQueue: Sendable {
 
   /// Some of the seeds that have no result yet.
   var openSample: [HostPort] {
-    records.prefix(Self.sampleLimit).filter { if case .finished = $0.value.state { false } else { true } }.map(\.key)
+    records.prefix(SeedSurvey.limit).filter { if case .finished = $0.value.state { false } else { true } }.map(\.key)
   }
 
   /// Whether a seed has rejected this node, for example because of another key.
@@ -227,10 +224,11 @@ struct SeedQueue: Sendable {
     records[seed.endpoint]?.state = .postponed
     records[seed.endpoint]?.mayPostpone = false
     dialCount -= 1
-    let rank: SeedRank = verdict.rank ?? SeedRank(.unknown, servers: 0)
-    let index: Int? = postponed.firstIndex { $0.rank == rank ? seed.isOrdered(before: $0.seed) : $0.rank < rank }
-    postponed.insert((seed, rank, verdict.pause), at: index ?? postponed.endIndex)
-    if candidates.count < Self.sampleLimit, !candidates.contains(verdict.nodes) { candidates.append(verdict.nodes) }
+    let index: Int? = postponed.firstIndex { other in
+      guard let side = verdict.side, let rival = other.side else { return false }
+      return side.isBetter(than: rival) || !rival.isBetter(than: side) && seed.isOrdered(before: other.seed)
+    }
+    postponed.insert((seed, verdict.side, verdict.pause), at: index ?? postponed.endIndex)
     return true
   }
 
@@ -317,6 +315,11 @@ struct SeedQueue: Sendable {
     waiting = waiting.filter { $0.value.contains(where: isWanted) }
   }
 
+  /// Lets the survey forget the seeds that the lookups of this attempt have not found.
+  mutating func pruneSurvey(afterFailure: Bool) {
+    survey.keep(afterFailure: afterFailure) { [records] in records[$0] != nil }
+  }
+
   mutating func removePostponedSeeds() {
     for (seed, _, _) in exchange(&postponed, with: []) { finish(seed.endpoint, .notNeeded) }
   }
@@ -324,7 +327,7 @@ struct SeedQueue: Sendable {
   /// Begins an attempt. Only seeds without a result stay.
   mutating func beginAttempt() {
     removeFinishedSeeds()
-    (repeated, candidates) = ([], [])
+    repeated = []
     lastResults = results
     results = [:]
     for origin in records.values.flatMap(\.origins) { results[origin, default: SeedCounts()].open += 1 }

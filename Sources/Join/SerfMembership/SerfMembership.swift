@@ -55,13 +55,17 @@ package actor SerfMembership: MembershipDriver {
     (try? await session?.memberVersions()) ?? [:]
   }
 
+  package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
+    join(seeds, in: JoinContext())
+  }
+
   /// Joins over a separate connection, because a join may keep a connection busy for a long time. It does not wait
   /// for `run`.
-  package nonisolated func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
+  package nonisolated func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> {
     .reported { report in
       if await self.hasLeft { return await seeds.fail(reason: "this program is stopping", report: report) }
       let join = SerfSeedJoin(
-        configuration: self.configuration, dialer: self.dialer, clock: self.clock, logger: self.logger)
+        configuration: self.configuration, dialer: self.dialer, clock: self.clock, context: context)
       await join.run(seeds, report: report)
     }
   }

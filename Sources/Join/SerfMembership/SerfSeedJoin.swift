@@ -1,6 +1,5 @@
 internal import JoinMembership
 internal import JoinPrimitives
-internal import Logging
 internal import NIOCore
 internal import SeedDialing
 internal import Synchronization
@@ -17,7 +16,7 @@ struct SerfSeedJoin: Sendable {
   let configuration: SerfMembershipConfiguration
   let dialer: SeedDialer
   let clock: any Clock<Duration>
-  let logger: Logger
+  let context: JoinContext
 
   /// Reports one outcome for each seed.
   func run(_ seeds: AsyncStream<[Seed]>, report: @escaping @Sendable (SeedOutcome) -> Void) async {
@@ -31,7 +30,7 @@ struct SerfSeedJoin: Sendable {
       }
       let members = Mutex(list)
       let join = SeedJoin(
-        dialer: dialer, exchangeLimit: 1,
+        dialer: dialer, exchangeLimit: 1, context: context,
         knownResult: { seed in
           if seed.endpoint == local.endpoint { return .thisNode }
           let member = members.withLock { SerfJoinResult.liveMember(at: seed, in: $0, localName: local.name) }
@@ -44,8 +43,9 @@ struct SerfSeedJoin: Sendable {
           members.withLock { $0 = after }
           let own = ClusterView(before)
           let newcomers = ClusterView(after.filter { own.live[$0.name] == nil })
-          if own.isUnrelated(to: newcomers) { logger.warning("\(own.mergeWarning(with: newcomers))") }
-          return ExchangeResult(result)
+          var verdict = JoinVerdict(.join)
+          verdict.strangers = own.strangers(in: newcomers)
+          return ExchangeResult(result, verdict)
         })
       await join.run(seeds, report: report)
     } catch {

@@ -1,19 +1,23 @@
 import GossipCore
 import JoinMembership
 import JoinPrimitives
+import RetryJoin
 import SimulationKit
 
 // What an agent must never do or say, however the own join ends.
 extension Referee {
   /// Checks a join, before anything is sent.
   func checkJoin(_ dial: Dial, by host: Host) {
-    guard let seed = world.host(at: dial.seed.endpoint) else { return }
-    if !listed(by: host).contains(seed) { world.tell("\(host.label) joins \(seed.label), from \(dial.terms.source)") }
+    guard let seed = world.host(at: dial.seed.endpoint), !listed(by: host).contains(seed) else { return }
+    world.tell("\(host.label) joins \(seed.label), from \(dial.terms.source)")
     if dial.terms.source != .command, !host.past.wanted.contains(dial.seed.endpoint) {
       fail("\(host.label) joins \(seed.label) because of a removed entry")
     }
     // No decision can know what happens while it is made.
     if lastChange < dial.start { checkHandedOn(host, seed, dial) }
+    if dial.terms.source == .entry, dial.terms.wait == nil {
+      checkDoctor(on: host, dial.seed, dialedAt: dial.start, joins: true)
+    }
     if dial.terms.source == .entry { noteException(host, joining: seed) }
     host.past.lastChange = world.now
   }
@@ -42,7 +46,36 @@ extension Referee {
     }
   }
 
+  /// Checks that `doctor` predicts what the agent does with a seed, unless something has changed since its lookup.
+  func checkDoctor(on host: Host, _ seed: Seed, dialedAt start: GossipInstant, joins: Bool) {
+    let changes: [GossipInstant] = [lastChange] + world.running.map(\.past.lastChange)
+    guard let agent = host.agent, host.past.found.contains(seed.endpoint), !world.entries[host.home].fails,
+      let lookup = host.past.lastLookup.take(), lookup <= start, changes.allSatisfy({ $0 < lookup })
+    else { return }
+    func view(of side: Host) -> ClusterView {
+      world.node(of: side).localState(isJoin: false, origin: 0).view(of: side.name)
+    }
+    let own: ClusterView = host.role == .member ? world.node(of: host).view : view(of: host)
+    var forecast = JoinForecast(own: own, terms: agent.loop.terms)
+    for found in host.past.found where found != host.address.endpoint {
+      forecast.add(world.connect(from: host, to: found).host.map(view), at: found)
+    }
+    var answers: [KnownNode: Bool] = [:]
+    while true {
+      do {
+        let obstacle: JoinObstacle? = try forecast.obstacles(answers: answers)[seed.endpoint]
+        if (obstacle == nil) == joins { return }
+        return fail(
+          "\(host.label) joins \(seed.endpoint): \(joins), but doctor says \(obstacle?.result().explanation ?? "ok")")
+      } catch {
+        for node in error.nodes { answers[node] = world.connect(from: host, to: node.endpoint).host?.name == node.name }
+      }
+    }
+  }
+
   func checkJoined(_ host: Host) {
+    // A member that gossips to the former owner of its address hears its own news, and takes that for an answer.
+    if host.role == .member, world.hosts.count(where: { $0.number == host.number }) > 1 { return }
     let isListed: Bool = world.gossip.machines.contains {
       $0.address != host.address && $0.node.member(host.name)?.endpoint == host.address.endpoint
     }

@@ -39,6 +39,8 @@ final class SimulatedAgent {
   private var entry: String
   private var schedule: JoinSchedule?
   private var dials: [Dial] = []
+  /// The obstacles that the story need not tell again.
+  private var obstacles: [JoinObstacle] = [.unreadSeeds, .startingDkron]
   private var timer: GossipInstant?
   /// A reload makes the lookups and connects of earlier generations void.
   private var generation: Int = 0
@@ -59,7 +61,7 @@ final class SimulatedAgent {
 
   var savedMemory: ClusterMemory {
     var memory: ClusterMemory = host.saved?.memory ?? ClusterMemory()
-    if host.saved?.entry != entry { memory.peers = [] }
+    if host.saved?.entry != entry { memory.forgetPeers() }
     return memory
   }
 
@@ -83,15 +85,17 @@ final class SimulatedAgent {
   /// Does what `dkron join` does.
   func join(_ seed: Seed) {
     handle(.manualJoin)
+    var terms: JoinTerms = loop.terms
+    terms.source = .command
     driver.begin(
-      Dial(seed, on: JoinTerms(source: .command, memory: loop.memory), at: world.now) { [unowned self] exchange in
+      Dial(seed, on: terms, at: world.now) { [unowned self] exchange in
         exchange.verdict.map { handle(.manualOutcome(SeedOutcome(seed: seed, result: exchange.result), $0)) }
       })
   }
 
-  func report(_ members: [Member], isAccepted: Bool) {
+  func report(_ members: [Member], isAccepted: Bool, programStarts: Int = 1) {
     let live = LiveMembers(among: isAccepted ? members.filter { $0.name != host.name } : [])
-    handle(.census(Census(local: members.first { $0.name == host.name }, others: live)))
+    handle(.census(Census(local: members.first { $0.name == host.name }, others: live, programStarts: programStarts)))
     handle(.members(live: live.count, at: live.endpoints))
   }
 
@@ -128,13 +132,11 @@ final class SimulatedAgent {
       }
     case .probe(let seeds):
       for seed in seeds {
-        let (other, failure, time) = world.connect(from: host, to: seed.endpoint)
-        send(.probeOutcome(SeedOutcome(seed: seed, result: other == nil ? failure : .joined(name: nil))), after: time)
+        let (other, _, time) = world.connect(from: host, to: seed.endpoint)
+        send(.probeOutcome(seed, isUp: other != nil), after: time)
       }
     case .save(let memory, _): host.saved = (memory, entry)
-    case .warn(let text):
-      world.tell("\(host.label) warns: \(text.prefix(140))")
-      if text.hasPrefix("clusters merged") { world.referee.checkMergeWarning(of: host) }
+    case .warn(let text): if text.hasPrefix("clusters merged") { world.referee.checkMergeWarning(of: host) }
     case .report, .reportAwaited, .giveUp: break
     }
   }
@@ -147,6 +149,7 @@ final class SimulatedAgent {
     }
     let seeds: [Seed] = world.seeds(for: host)
     host.past.found = Set(seeds.map(\.endpoint))
+    host.past.lastLookup = world.now
     if host.past.firstFind == nil, seeds.contains(where: { world.connect(from: host, to: $0.endpoint).host != nil }) {
       host.past.firstFind = world.now
     }
@@ -170,14 +173,19 @@ final class SimulatedAgent {
     }
     while let seed = schedule?.nextConnect() {
       let (other, failure, time) = world.connect(from: host, to: seed.endpoint)
-      let connect: Dial = makeDial(seed) { agent, _ in
+      let connect: Dial = makeDial(seed, on: JoinTerms()) { agent, _ in
         _ = agent.schedule?.endConnect(to: seed, isAccepted: other != nil)
         if other == nil { agent.send(.seedOutcome(SeedOutcome(seed: seed, result: failure))) }
       }
       after(time) { _ in connect.finish(ExchangeResult(failure)) }
     }
     while let seed = schedule?.nextExchange() {
-      let dial: Dial = makeDial(seed) { agent, exchange in
+      let start: GossipInstant = world.now
+      let dial: Dial = makeDial(seed, on: loop.terms(for: seed, at: world.now)) { agent, exchange in
+        agent.tell(exchange.verdict, about: seed)
+        if case .refuse = exchange.verdict?.answer, exchange.verdict?.rule != nil {
+          agent.world.referee.checkDoctor(on: agent.host, seed, dialedAt: start, joins: false)
+        }
         let hasJoined: Bool = if case .joined = exchange.result { true } else { false }
         _ = agent.schedule?.endExchange(with: seed, hasJoined: hasJoined)
         agent.send(.seedOutcome(SeedOutcome(seed: seed, result: exchange.result), exchange.verdict))
@@ -186,8 +194,19 @@ final class SimulatedAgent {
     }
   }
 
-  private func makeDial(_ seed: Seed, then end: @escaping (SimulatedAgent, ExchangeResult) -> Void) -> Dial {
-    let dial = Dial(seed, on: loop.terms(for: seed, at: world.now), at: world.now) { [unowned self] exchange in
+  /// Adds an obstacle to the story, unless this agent has had it before.
+  private func tell(_ verdict: JoinVerdict?, about seed: Seed) {
+    guard let obstacle = verdict?.obstacle, !obstacles.contains(obstacle) else { return }
+    obstacles.append(obstacle)
+    let other: String = world.host(at: seed.endpoint)?.label ?? "\(seed.endpoint)"
+    let reason: Substring = obstacle.result().explanation.prefix(40)
+    world.tell("\(host.label) leaves \(other), by \(verdict?.rule?.rawValue ?? "its name"): \(reason)")
+  }
+
+  private func makeDial(_ seed: Seed, on terms: JoinTerms, then end: @escaping (SimulatedAgent, ExchangeResult) -> Void)
+    -> Dial
+  {
+    let dial = Dial(seed, on: terms, at: world.now) { [unowned self] exchange in
       end(self, exchange)
       advanceJoin()
     }

@@ -51,7 +51,6 @@ final class SimulatedMember: SimulatedDriver {
     case .joinFinished(let id, let result):
       tick()
       joins.removeValue(forKey: id.number).map { $0.dial.finish(ExchangeResult(result, $0.verdict)) }
-    case .log(.clustersMerged): agent.world.referee.checkMergeWarning(of: agent.host)
     default: break
     }
   }
@@ -76,6 +75,7 @@ final class SimulatedSidecar: SimulatedDriver {
   private var machine: SidecarStateMachine
   private var removal: DeadServerRemoval = .init(delay: .seconds(10))
   private let saved: ClusterMemory
+  private var ticks: Int = 0
   private var hasEmitted: Bool = false
   /// The first one has the turn.
   private var turns: [Run] = []
@@ -89,6 +89,10 @@ final class SimulatedSidecar: SimulatedDriver {
   private var world: World { agent.world }
 
   func tick() {
+    // Reads that show nothing new would take much of the time.
+    ticks += 1
+    let isQuiet: Bool = agent.host.past.lastChange.duration(to: world.now) > .seconds(2) && world.isRunning(agent.host)
+    if isQuiet, machine.isAccepted, !ticks.isMultiple(of: 4) { return }
     handle(.tick)
     handle(.tickEnded)
     if world.removesDeadServers { removeDeadServers() }
@@ -136,7 +140,7 @@ final class SimulatedSidecar: SimulatedDriver {
   private func emit(_ event: MembershipEvent) {
     if exchange(&hasEmitted, with: true), event == .available { agent.handle(.driverRecovered) }
     guard machine.failure == nil else { return agent.handle(.membersUnknown) }
-    agent.report(machine.members, isAccepted: machine.isAccepted)
+    agent.report(machine.members, isAccepted: machine.isAccepted, programStarts: machine.programStarts)
   }
 
   @discardableResult
@@ -172,7 +176,7 @@ final class SimulatedSidecar: SimulatedDriver {
     }
     handle(.introductionBegan)
     let name: String? = world.host(at: dial.seed.endpoint)?.name
-    advance(Run(dial, Introduction(of: program, to: remote, named: name, on: dial.terms)), with: .done)
+    advance(Run(dial, Introduction(of: program, to: remote, named: name, on: machine.current(dial.terms))), with: .done)
   }
 
   private func advance(_ run: Run, with last: Introduction.Reply?) {
@@ -200,7 +204,6 @@ final class SimulatedSidecar: SimulatedDriver {
   }
 
   private func end(_ run: Run, _ result: ExchangeResult) {
-    if run.introduction.warning != nil { world.referee.checkMergeWarning(of: agent.host) }
     if turns.first === run {
       turns.removeFirst()
       turns.first.map { next in agent.after(.zero) { [unowned self] _ in advance(next, with: .done) } }

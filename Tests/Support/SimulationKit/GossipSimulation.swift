@@ -253,7 +253,7 @@ extension GossipSimulation {
 
   private mutating func perform(_ effect: GossipEffect, of machine: Int) {
     switch effect {
-    case .membersChanged, .joinDecided, .joinFinished, .log(.clustersMerged): notices?.append((machine, effect))
+    case .membersChanged, .joinDecided, .joinFinished: notices?.append((machine, effect))
     default: break
     }
     switch effect {

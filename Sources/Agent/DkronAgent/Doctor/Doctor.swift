@@ -33,6 +33,8 @@ package struct Doctor {
   var commands: any CommandRunner = LocalCommandRunner()
   /// The address at which members know the running agent, whatever the tested settings say.
   var agentEndpoint: HostPort?
+  /// What the running agent remembers; nil if the peers file tells that.
+  var agentTerms: JoinTerms?
   /// The addresses in use; nil if they are chosen as at a start.
   var addresses: NodeAddresses?
   /// The most seeds that are tested at the same time.
@@ -60,11 +62,10 @@ package struct Doctor {
     var examination: Examination?
     let isStub: Bool = configuration[Settings.membership] == .stub
     if examiner.hasKeys, !isStub {
-      let file = PeersFile(in: dataDirectory, environment) { configuration }
-      examiner.terms.memory = await BlockingExecutor.run { file.load().memory }
-      if lookups.allSatisfy({ $0.report.error == nil }) { examiner.terms.found = Set(seeds.map(\.endpoint)) }
       examiner.ownView = await ownView(configuration)
       examiner.ownView?.isOfAgent = true
+      examiner.terms = await terms(configuration, run: examiner.runOfNewAgent)
+      examiner.terms.lacksLookup = lookups.contains { $0.report.error != nil }
       examination = try await examiner.examine(seeds, limit: dialLimit, clock: ContinuousClock()) {
         [progress] in progress("\($0) of \(seeds.count) seeds checked")
       }
@@ -96,6 +97,14 @@ package struct Doctor {
 
   mutating func report(_ kind: String, _ message: String) {
     diagnosis.problems.append(Diagnosis.Problem(kind: kind, message: message))
+  }
+
+  private func terms(_ configuration: AgentConfiguration, run: ProgramRun) async -> JoinTerms {
+    if let agentTerms { return agentTerms }
+    let file = PeersFile(in: dataDirectory, environment) { configuration }
+    var terms = JoinTerms(memory: await BlockingExecutor.run { file.load().memory })
+    terms.run = run
+    return terms
   }
 
   private mutating func makeExaminer(_ configuration: AgentConfiguration) async throws -> SeedExaminer {

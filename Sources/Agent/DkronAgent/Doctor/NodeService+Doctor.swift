@@ -31,6 +31,7 @@ extension NodeService: ExaminedAgent {
     let tested: AgentConfiguration = try await doctor.choose(between: running, and: given, in: environment)
     let changed: [String] = running.differences(to: tested)
     let addresses: NodeAddresses? = runningNode?.addressMonitor?.addresses
+    doctor.agentTerms = runningNode?.terms
     doctor.agentEndpoint = addresses?.advertised
     if !changed.contains(Settings.bindAddress.key), !changed.contains(Settings.advertiseAddress.key) {
       doctor.addresses = addresses

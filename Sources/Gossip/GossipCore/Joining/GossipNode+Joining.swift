@@ -20,8 +20,6 @@ struct JoinProgress: Sendable {
   /// Whether the nodes that the decision has asked about answer.
   var answers: [KnownNode: Bool] = [:]
   var openPings: Int = 0
-  /// The warning of the verdict.
-  var warning: String?
   /// The seed's cluster, from the decision to join it until its state is merged.
   var seedView: ClusterView?
   /// The names of live members that the seed knows. A message from one of them shows that the cluster has accepted this
@@ -171,12 +169,10 @@ extension GossipNode {
     {
       acceptance.addFormer(address(of: record))
     }
-    let warning: String? = mergeWarning(of: join, reply: state)
     joins[id]?.seedView = nil
     if let conflict = merge(state, from: join.seed, isOwnJoin: true) {
       return finishJoin(id, .otherCluster(reason: conflict))
     }
-    if let warning { log(.clustersMerged(warning: warning)) }
     // Another seed may have brought these members after the announcement, and this node has not passed them on.
     if departure.isRunning, hasManyMembers(missingIn: state) { open(.pushPull(isJoin: true), to: join.seed) }
     // Every member passes each intent on, so the seeds of one attempt share one.

@@ -14,17 +14,14 @@ extension GossipNode {
   /// nodes and then reads the seed again.
   mutating func admit(_ state: PushPull, to join: inout JoinProgress) -> Bool {
     guard let (verdict, seed) = decide(state, for: join) else { return false }
-    (join.seedView, join.warning) = (seed, verdict.warning)
+    join.seedView = seed
     return apply(verdict, to: join.id)
   }
 
-  /// Returns false if the join ends because the seed is, or may be, in another cluster, or must ping some nodes first.
+  /// Returns false if the join ends because of the decision, or must ping some nodes first.
   mutating func mayBeOwnCluster(_ state: PushPull, for join: JoinProgress) -> Bool {
     guard let verdict = decide(state, for: join)?.verdict else { return false }
-    switch verdict.obstacle {
-    case .twoClusters, .twoCandidates, .unreadSeeds: return apply(verdict, to: join.id)
-    default: return true
-    }
+    return verdict.answer == .join || apply(verdict, to: join.id)
   }
 
   /// Returns nil if it has begun a roll call.
@@ -35,9 +32,6 @@ extension GossipNode {
     for other in joins.values.sorted(by: { $0.id.number < $1.id.number }) {
       if let announced = other.seedView { own.formUnion(announced) }
     }
-    // The name check deals with a record of this node at another address.
-    var state: PushPull = state
-    state.nodes.removeAll { $0.name == configuration.name && !$0.address.hasSameEndpoint(as: configuration.address) }
     let live: [NodeState] = state.nodes.filter { !$0.state.isDeadOrLeft }
     let senders: [NodeState] = live.filter { live.count == 1 || $0.address.hasSameEndpoint(as: join.seed) }
     let seed: ClusterView = state.view(of: senders.count == 1 ? senders[0].name : nil)
@@ -73,16 +67,6 @@ extension GossipNode {
     joins[id]?.answers[node] = isAnswered
     joins[id]?.openPings -= 1
     if let join = joins[id], join.openPings == 0 { open(.joinRead(id), to: join.seed, for: id) }
-  }
-
-  /// Returns the warning for merging a reply. Groups that start together have often met since the decision.
-  func mergeWarning(of join: JoinProgress, reply: PushPull) -> String? {
-    if join.terms.source == .command { return join.warning }
-    let own: ClusterView = view
-    guard let seed = join.seedView, own.isUnrelated(to: seed, remembering: join.terms.memory),
-      !reply.nodes.contains(where: { $0.name != configuration.name && own.names.contains($0.name) })
-    else { return nil }
-    return own.mergeWarning(with: seed)
   }
 
   /// The state with which a join announces this node. It may have learned of a conflict since it has read the seed.

@@ -71,8 +71,6 @@ package enum GossipLogEvent: Sendable, Hashable {
   case unreachableFrom(seed: PeerAddress)
   /// The state of another member was rejected, because protocol versions are incompatible.
   case mergeRejected(reason: String)
-  /// A join has united two clusters.
-  case clustersMerged(warning: String)
   /// A command cannot be carried out, or a query cannot be answered.
   case commandRejected(reason: String)
   /// There are too many members. Logged once.

@@ -18,6 +18,13 @@ extension SeedExaminer {
     let faults: [SeedFault]
   }
 
+  /// A seed whose state was read, with the others of its cluster for which it stands.
+  private struct Sample {
+    let index: Int
+    let reading: Reading
+    var others: [Int] = []
+  }
+
   /// Pings all seeds, and then reads states until each seed that answers is in one of them.
   ///
   /// - Parameters:
@@ -43,6 +50,7 @@ extension SeedExaminer {
     }
     let answered: [Int: MemberlistClient] = unread
     let indices: [HostPort: Int] = Dictionary(seeds.enumerated().map { ($1.endpoint, $0) }) { first, _ in first }
+    var samples: [Sample] = []
     while !unread.isEmpty, stopwatch.elapsed < Self.timeLimit {
       try await withThrowingTaskGroup(of: (Int, Result<Reading, StreamRequest.Failure>).self) { group in
         for index in unread.keys.sorted().prefix(Self.readLimit) {
@@ -54,41 +62,68 @@ extension SeedExaminer {
         for try await (index, outcome) in group {
           store(outcome, of: index, in: &result)
           guard case .success(let reading) = outcome else { continue }
+          var sample = Sample(index: index, reading: reading)
           // Reading all seeds of a large cluster would repeat the same state.
           for record in reading.state.message.nodes where record.state == .alive {
             guard let other = indices[record.address.endpoint], unread.removeValue(forKey: other) != nil else {
               continue
             }
-            // What holds for the whole cluster holds for this seed too.
-            result.findings[other].faults += reading.faults.filter { ![.left, .starting].contains($0.kind) }
+            sample.others.append(other)
             describe(&result.findings[other], by: record, in: reading.state)
           }
+          if reading.faults.isEmpty { samples.append(sample) }
         }
       }
+    }
+    if let client = samples.first.flatMap({ answered[$0.index] }) {
+      await predictJoins(of: samples, in: &result, client)
     }
     try await checkAdvertisedAddresses(in: &result, with: answered, limit: limit, stopwatch)
     result.excuseGateways()
     result.sortClusters()
-    checkCandidates(in: &result)
     return result
   }
 
-  /// Adds the fault of a new node that cannot choose among the clusters. The agent, too, knows this only afterwards.
-  private func checkCandidates(in result: inout Examination) {
-    guard let own = program?.view ?? ownView, result.clusters.count > 1 else { return }
-    var terms: JoinTerms = terms
-    let views: [(index: Int, view: ClusterView)] = result.findings.enumerated().compactMap { index, finding in
-      guard finding.faults.isEmpty, var view = result.cluster(of: finding).map({ result.clusters[$0] }) else {
-        return nil
+  /// Adds the reasons why the agent would not join some of the seeds.
+  private func predictJoins(of samples: [Sample], in result: inout Examination, _ client: MemberlistClient) async {
+    guard let own = program?.view ?? ownView else { return }
+    var forecast = JoinForecast(own: own, terms: terms)
+    for finding in result.findings where [.refused, .timedOut, .unreachable].contains(finding.faults.first?.kind) {
+      forecast.add(nil, at: finding.seed)
+    }
+    for sample in samples {
+      // The agent would read the servers too, and only they count in its choice.
+      var view: ClusterView = sample.reading.view
+      let nodes: [Member] = ([sample.index] + sample.others).compactMap { result.findings[$0].node }
+      view.node = nodes.first(where: \.isServer) ?? view.node
+      forecast.add(view, at: result.findings[sample.index].seed)
+    }
+    let obstacles: [HostPort: JoinObstacle] = await Self.obstacles(in: forecast, client)
+    for sample in samples {
+      let formerOwner: JoinObstacle? = program?.formerOwner(
+        at: sample.reading.state, named: sample.reading.record?.name)
+      guard let fault = (obstacles[result.findings[sample.index].seed] ?? formerOwner).map(fault) else { continue }
+      // All other faults hold for the whole cluster.
+      for index in [sample.index] + (fault.kind == .starting ? [] : sample.others) {
+        if [.starting, .otherCluster].contains(fault.kind) {
+          result.findings[index].faults.removeAll { $0.kind == .starting }
+        }
+        result.findings[index].faults.append(fault)
       }
-      view.node = finding.node
-      return (index, view)
     }
-    terms.candidates = Array(Set(views.map { $0.view.candidate(for: own) }).prefix(Self.readLimit))
-    for (index, view) in views {
-      let obstacle: JoinObstacle? = try? JoinDecision.verdict(own: own, seed: view, terms: terms, answers: [:]).obstacle
-      if let obstacle, case .twoCandidates = obstacle { result.findings[index].faults.append(fault(obstacle)) }
+  }
+
+  private static func obstacles(in forecast: JoinForecast, _ client: MemberlistClient) async -> [HostPort: JoinObstacle]
+  {
+    var answers: [KnownNode: Bool] = [:]
+    while answers.count < RollCall.answerLimit, !Task.isCancelled {
+      do {
+        return try forecast.obstacles(answers: answers)
+      } catch {
+        answers.merge(await client.call(Array(error.nodes.prefix(RollCall.answerLimit)))) { $1 }
+      }
     }
+    return [:]
   }
 
   /// Pings the live seeds that advertise another address at that one, which members would use.
@@ -127,33 +162,11 @@ extension SeedExaminer {
       guard name.map(state.showsLeave) != true else {
         return .success(Reading(state: state, view: ClusterView([]), record: record, faults: [.left]))
       }
-      let faults: [SeedFault] = [await faultOfJoin(with: state, named: name, client)].compactMap(\.self)
-      return .success(Reading(state: state, view: view, record: record, faults: faults))
+      return .success(Reading(state: state, view: view, record: record, faults: []))
     } catch let failure as StreamRequest.Failure {
       guard tries > 1, [.silent, .timedOut].contains(failure) else { return .failure(failure) }
       return try await read(seed, with: client, tries: tries - 1)
     }
-  }
-
-  /// Returns why the agent would not join the cluster of a seed.
-  private func faultOfJoin(with state: RemoteState, named name: String?, _ client: MemberlistClient) async -> SeedFault?
-  {
-    guard let own = program?.view ?? ownView else { return nil }
-    var message: PushPull = state.message
-    // A node that is a member itself has its own check for its name.
-    if program == nil {
-      message.nodes.removeAll { $0.name == own.node?.name && $0.address.endpoint != own.node?.endpoint }
-    }
-    var answers: [KnownNode: Bool] = [:]
-    while answers.count < RollCall.answerLimit {
-      do {
-        let verdict = try JoinDecision.verdict(own: own, seed: message.view(of: name), terms: terms, answers: answers)
-        return (verdict.obstacle ?? program?.formerOwner(at: state, named: name)).map(fault)
-      } catch {
-        answers.merge(await client.call(error.nodes)) { $1 }
-      }
-    }
-    return nil
   }
 
   private func fault(_ obstacle: JoinObstacle) -> SeedFault {
@@ -180,10 +193,6 @@ extension SeedExaminer {
     let product = Product(of: record, in: state)
     (finding.node, finding.product, finding.isComplete) = (Member(record, in: state), product, true)
     // A Dkron that hangs in its start is a fault even if no join with it is predicted.
-    if DkronTags.markStart(state.tags(of: record.name)),
-      !finding.faults.contains(where: { [.starting, .otherCluster].contains($0.kind) })
-    {
-      finding.faults.append(fault(.startingDkron))
-    }
+    if DkronTags.markStart(state.tags(of: record.name)) { finding.faults.append(fault(.startingDkron)) }
   }
 }

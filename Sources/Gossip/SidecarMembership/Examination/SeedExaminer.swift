@@ -53,6 +53,9 @@ package struct SeedExaminer: Sendable {
     (program, self.error) = (nil, error)
   }
 
+  /// The run that an agent would see if it started now.
+  package var runOfNewAgent: ProgramRun { ProgramRun(number: (program?.view ?? ownView)?.isFresh == false ? 0 : 1) }
+
   /// Whether seeds can be tested.
   package var hasKeys: Bool { !clients.isEmpty }
   package var isEncrypted: Bool { clients.first?.keys.ring != nil }

@@ -68,12 +68,13 @@ package struct SeedFault: Sendable, Hashable {
       case .duplicateName, .formerOwner: .nameConflict
       case .silentServer: .silentServer
       case .newcomer: .unknownServer
-      case .unknownNode, .otherProduct, .otherDatacenter, .twoClusters, .twoCandidates, .unreadSeeds, .betterSeed:
+      case .unknownNode, .otherProduct, .otherDatacenter, .twoClusters, .equalClusters, .unreadSeeds, .betterSeed,
+        .ownClusterMayReturn:
         .otherCluster
       }
     self.init(kind, obstacle.result(program: ProgramName.current, side: side).explanation)
     switch obstacle {
-    case .twoClusters, .twoCandidates: isSecondCluster = true
+    case .twoClusters, .equalClusters: isSecondCluster = true
     default: break
     }
   }

@@ -57,13 +57,10 @@ package struct ClusterMemory: Sendable, Equatable {
   /// The most addresses, which are enough to find the other members.
   package static let peerLimit: Int = 128
 
-  /// How long dead servers can be listed beside those that have replaced them.
-  private static let overlapTime: Int64 = 60
-  /// The time in which new servers find the old ones.
-  private static let searchTime: Int64 = 180
-
   /// The addresses of the last live members.
   package var peers: Set<HostPort> = []
+  /// The name at each of them. The files of releases before 0.4.0 have none.
+  package var peerNames: [HostPort: String] = [:]
   package var peersTime: Int64 = 0
   package var names: RecentSet<String> = .init(limit: 256)
   /// The servers of this cluster, from the time at which they were complete.
@@ -72,79 +69,102 @@ package struct ClusterMemory: Sendable, Equatable {
   package var strangers: RecentSet<KnownNode> = .init(limit: 64)
   /// The seeds in those clusters that are no servers. After a restart, they look like new nodes.
   package var strangeWorkers: RecentSet<KnownNode> = .init(limit: 64)
-  /// When this server had a `JoinVerdict.isFirstMeeting`; nil after the `searchTime`. It is not saved.
-  private(set) var firstMeeting: Int64?
-  /// When servers have appeared beside the known ones, within the last `overlapTime`. It is not saved.
-  private var arrivals: RecentSet<KnownNode> = .init(limit: 64)
 
   package init() {}
 
-  /// Returns whether a node belongs to another cluster. If both clusters have its name, only the address tells.
-  func isStranger(_ node: KnownNode) -> Bool {
+  func hasServer(named name: String, in group: RaftGroup) -> Bool {
+    servers.times.keys.contains { $0.name == name && $0.group == group }
+  }
+
+  /// Returns whether a side belongs to a cluster that has run beside this one.
+  func hasStranger(on side: ClusterView, in group: RaftGroup) -> Bool {
+    let voters: [KnownNode] = side.voters(in: group).map(KnownNode.init)
+    // A single one may have been moved there.
+    if !voters.isEmpty { return voters.count(where: isStranger) * 2 >= voters.count }
+    // Workers that are cut off from their servers still belong to them.
+    let isKnownWorker: Bool = side.node.map { isStranger(KnownNode($0)) } ?? false
+    return strangers.times.keys.contains { server in
+      server.group == group && (isKnownWorker || side.names.contains(server.name) && !names.contains(server.name))
+    }
+  }
+
+  /// If both clusters have the name of a node, only its address tells.
+  private func isStranger(_ node: KnownNode) -> Bool {
     let known: RecentSet<KnownNode> = node.group == nil ? strangeWorkers : strangers
-    if servers.contains(node) { return false }
     return known.contains(node) || !names.contains(node.name) && known.times.keys.contains { $0.name == node.name }
   }
 
-  /// Records the members of this moment. Returns a warning if they include both own servers and another cluster.
-  package mutating func observe(_ census: Census, at now: Int64) -> String? {
+  /// Records the members of this moment. Returns a warning if another cluster has come to be among them.
+  package mutating func observe(_ census: Census, during run: inout ProgramRun, at now: Int64) -> String? {
+    let warning: String? = mergeWarning(census, run)
+    strangers.remove { node, _ in census.lists(node) }
+    strangeWorkers.remove { node, _ in census.lists(node) }
+    run.observe(census, remembering: self, at: now)
+    for (group, voters) in census.voters {
+      let hasKnownPeer: Bool = voters.contains { $0.name != census.local?.name && hasServer(named: $0.name, in: group) }
+      if run.isComplete(group) || hasKnownPeer { addServers(voters.map(KnownNode.init), to: group, at: now) }
+    }
     // The order of a tree is random and stable, so these are from many subnets, and most changes do not affect them.
     let chosen: [(key: HostPort, value: [String])] = Array(census.others.names.prefix(Self.peerLimit))
-    if !chosen.isEmpty { (peers, peersTime) = (Set(chosen.map(\.key)), now) }
-    if let firstMeeting, now - firstMeeting > Self.searchTime { self.firstMeeting = nil }
-    arrivals.remove { $1 < now - Self.overlapTime }
-    var warning: String?
-    for (group, voters) in census.voters {
-      let live: [KnownNode] = voters.map(KnownNode.init)
-      let met: [Member] = voters.filter { strangers.contains(KnownNode($0)) }
-      let known: [KnownNode] = live.filter { node in
-        !strangers.contains(node) && servers.times.keys.contains { $0.name == node.name && $0.group == group }
-      }
-      // A single one may have been moved here.
-      if met.count > 1 || met.formCluster {
-        if known.count > 1 || known.count == servers.times.keys.count(where: { $0.group == group }), !known.isEmpty {
-          warning = ClusterView.mergeWarning(
-            "the servers \(ClusterView.describe(known))", ClusterView.describe(met.map(KnownNode.init)))
-        }
-        strangers.remove { node, _ in live.contains(node) }
-      }
-      let needsExpect: Bool = chosen.isEmpty || firstMeeting != nil || !known.isEmpty
-      if known.allSatisfy(arrivals.contains), voters.formCluster(isAlone: needsExpect) {
-        servers.remove { node, _ in node.group == group }
-        arrivals.remove { node, _ in node.group == group }
-      } else if known.isEmpty {
-        continue
-      } else {
-        // Only servers with `expect` can have elected a leader of their own.
-        let new: [Member] = voters.filter { !known.contains(KnownNode($0)) }
-        if new.expectedServers != nil { arrivals.add(new.map(KnownNode.init), at: now) }
-      }
-      servers.add(live, at: now)
+    if !chosen.isEmpty {
+      peers = Set(chosen.map(\.key))
+      peerNames = chosen.reduce(into: [:]) { $0[$1.key] = $1.value.last(where: Self.isValidName) }
+      peersTime = now
     }
-    // The gossip protocols allow no longer name.
     let seen: [String] = chosen.compactMap(\.value.last) + census.voters.values.joined().map(\.name)
-    names.add(seen.filter { $0.utf8.count <= 512 }, at: now)
-    strangeWorkers.remove { node, _ in census.others.names[node.endpoint]?.contains(node.name) == true }
+    names.add(seen.filter(Self.isValidName), at: now)
     forget(before: now - Self.lifetime)
     return warning
   }
 
   /// Records what an exchange with a seed has shown.
-  package mutating func learn(from exchange: ExchangeResult, at now: Int64) {
+  package mutating func learn(from exchange: ExchangeResult, during run: inout ProgramRun, at now: Int64) {
     guard let verdict = exchange.verdict else { return }
-    if case .joined = exchange.result {
-      if verdict.isFirstMeeting { firstMeeting = now }
-      servers.remove { node, _ in verdict.isFirstMeeting || node.group.map(verdict.movedGroups.contains) == true }
-      servers.add(verdict.nodes, at: now)
-    } else {
-      guard case .refuse = verdict.answer else { return }
+    if verdict.answer == .join {
+      guard case .joined = exchange.result else { return }
+      if let side = verdict.side, side.isCluster, side.isToldByServer, !run.isComplete(side.group) {
+        run.complete(side.group)
+        strangers.remove { node, _ in side.servers.contains(node) }
+        addServers(side.servers, to: side.group, at: now)
+      }
     }
+    servers.remove { node, _ in verdict.strangers.contains(node) }
     strangers.add(verdict.strangers.filter { $0.group != nil }, at: now)
     strangeWorkers.add(verdict.strangers.filter { $0.group == nil }, at: now)
   }
 
+  package mutating func forgetPeers() {
+    peers = []
+    peerNames = [:]
+  }
+
+  /// The gossip protocols allow no longer name.
+  private static func isValidName(_ name: String) -> Bool { name.utf8.count <= 512 }
+
+  /// If none of them is known, they have replaced the others.
+  private mutating func addServers(_ live: [KnownNode], to group: RaftGroup, at now: Int64) {
+    let areNew: Bool = !live.contains { hasServer(named: $0.name, in: group) }
+    servers.remove { node, _ in node.group == group && (areNew || live.contains { $0.name == node.name }) }
+    servers.add(live, at: now)
+  }
+
+  /// The one source of `clusters merged`, whether a join of this node, of another one, or gossip has done it.
+  private func mergeWarning(_ census: Census, _ run: ProgramRun) -> String? {
+    func warning(_ others: [KnownNode]) -> String {
+      "clusters merged | the cluster of \(ClusterView.describe(others)) is now part of this one; if they must stay "
+        + "separate, correct the entries of both"
+    }
+    for (group, voters) in census.voters where run.isComplete(group) {
+      let met: [Member] = voters.filter { strangers.contains(KnownNode($0)) }
+      // A single one may have been moved here.
+      if met.count < voters.count, met.count > 1 || met.formCluster { return warning(met.map(KnownNode.init)) }
+    }
+    let met: [KnownNode] = strangeWorkers.times.keys.filter(census.lists)
+    return census.voters.isEmpty && met.count >= ClusterView.smallestCluster ? warning(met) : nil
+  }
+
   private mutating func forget(before limit: Int64) {
-    if peersTime < limit { peers = [] }
+    if peersTime < limit { forgetPeers() }
     names.remove { $1 < limit }
     for nodes in [\Self.servers, \.strangers, \.strangeWorkers] { self[keyPath: nodes].remove { $1 < limit } }
   }

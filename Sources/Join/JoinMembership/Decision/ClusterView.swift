@@ -10,7 +10,7 @@ package struct ClusterView: Sendable {
   }
 
   /// The fewest nodes without servers that count as a cluster. Fewer have probably just started.
-  private static let smallestCluster: Int = 3
+  static let smallestCluster: Int = 3
   /// The most members that a message names.
   private static let shownMembers: Int = 3
 
@@ -61,31 +61,32 @@ package struct ClusterView: Sendable {
   }
 
   /// Whether the node has met no other one since its start.
-  var isFresh: Bool { names.count <= 1 }
+  package var isFresh: Bool { names.count <= 1 }
 
   /// Returns the live servers of a group that can vote.
   func voters(in group: RaftGroup) -> [Member] { servers[group]?.filter(\.canVote) ?? [] }
 
-  /// Returns whether the live servers of a group can have a leader without any other server.
-  func isComplete(_ group: RaftGroup) -> Bool { voters(in: group).formCluster(isAlone: isFresh) }
+  /// The group whose leader the node needs.
+  var group: RaftGroup? { node.flatMap(RaftGroup.init(serving:)) }
 
-  /// Returns whether they are complete, or may have been so together with members that have gone.
-  func isEstablished(_ group: RaftGroup) -> Bool {
-    let voters: [Member] = voters(in: group)
+  /// Returns whether a member has gone so long ago that its address and role are unknown.
+  func hasOnlyName(_ name: String) -> Bool { names.contains(name) && live[name] == nil && gone[name] == nil }
+
+  /// Returns the live and then the failed servers of a group. `remembered` has those of which only the name is left.
+  func knownServers(in group: RaftGroup, remembering remembered: [KnownNode]) -> [KnownNode] {
+    let lost: [KnownNode] = gone.values.map(KnownNode.init).sorted() + remembered.filter { hasOnlyName($0.name) }
+    return voters(in: group).map(KnownNode.init).sorted()
+      + lost.filter { $0.group == group && !leavers.contains($0.name) }
+  }
+
+  /// Returns whether this side has had all its servers. Members of which only the name is left may have been some.
+  func isCluster(_ group: RaftGroup) -> Bool {
     let lost: Int = names.count - live.count - gone.values.count { RaftGroup(of: $0) != group }
-    return isComplete(group) || voters.expectedServers.map { voters.count + lost >= $0 } == true
+    return voters(in: group).formCluster(withLost: lost, hasOtherMember: !isFresh)
   }
 
   /// Returns whether a group has a single server, which has elected itself.
   package func hasLoneLeader(_ group: RaftGroup) -> Bool { voters(in: group).map(\.electsItself) == [true] }
-
-  /// Returns the servers that this side offers another one, if its node is one of them. A worker may list dead ones.
-  package func candidate(for other: ClusterView) -> [KnownNode] {
-    guard let group = node.flatMap({ KnownNode($0).group }), isEstablished(group),
-      other.node.flatMap(RaftGroup.init(serving:)) ?? group == group
-    else { return [] }
-    return voters(in: group).map(KnownNode.init).sorted()
-  }
 
   /// The node, if it is one of Dkron, Consul or Nomad. For any other node, the first such member stands in.
   var representative: Member? {
@@ -105,29 +106,14 @@ package struct ClusterView: Sendable {
     live[name].map { $0.endpoint != endpoint } ?? false
   }
 
-  /// Returns whether both sides are clusters, and neither has ever known a live member of the other.
-  package func isUnrelated(to other: ClusterView, remembering memory: ClusterMemory = .init()) -> Bool {
-    isCluster && !other.live.keys.contains(where: memory.names.contains) && other.isCluster
-      && names.isDisjoint(with: other.live.keys) && other.names.isDisjoint(with: live.keys)
-  }
-
-  /// Returns the warning for a join that has united this side with another cluster.
-  package func mergeWarning(with other: ClusterView) -> String { Self.mergeWarning(summary, other.summary) }
-
-  static func mergeWarning(_ own: String, _ other: String) -> String {
-    "clusters merged | this cluster had \(own); the other one had \(other); if they must stay separate, correct the "
-      + "entries of both"
-  }
-
-  /// Nodes that lack their servers are only a part of a cluster, however many they are.
-  private var isCluster: Bool {
-    if servers.values.contains(where: \.formCluster) { return true }
-    return live.count >= Self.smallestCluster
-      && (servers.keys.contains(where: isEstablished) || live.values.allSatisfy { RaftGroup(serving: $0) == nil })
-  }
-
-  private var summary: String {
-    "\(live.count) \(live.count == 1 ? "node" : "nodes"): \(Self.describe(live.values.map(KnownNode.init)))"
+  /// Returns some nodes of another side if both are clusters, and neither has ever known a live member of the other.
+  package func strangers(in other: ClusterView) -> [KnownNode] {
+    guard names.isDisjoint(with: other.live.keys), other.names.isDisjoint(with: live.keys) else { return [] }
+    let needsServers: Bool = (Array(live.values) + other.live.values).contains { RaftGroup(serving: $0) != nil }
+    if !needsServers, min(live.count, other.live.count) >= Self.smallestCluster {
+      return Array(other.live.values.map(KnownNode.init).sorted().prefix(Self.smallestCluster))
+    }
+    return servers.keys.filter { isCluster($0) && other.isCluster($0) }.flatMap(other.voters).map(KnownNode.init)
   }
 
   /// Returns the first names with their addresses, and the number of the others.

@@ -14,52 +14,28 @@ package struct JoinTerms: Sendable {
 
   package var source: Source
   package var memory: ClusterMemory
+  package var run: ProgramRun = .init()
   /// The name of the only node that may be joined at this address; nil for any node.
   package var name: String?
-  /// What the entries find: at least the first seeds, this node and its remembered servers. Nil while a lookup runs,
-  /// and if one has failed.
-  package var found: Set<HostPort>?
+  /// Whether a lookup has failed or has not ended, so that some seeds may be missing.
+  package var lacksLookup: Bool = false
   /// Whether the seed may wait until the others were read.
   package var mayPostpone: Bool = false
   /// Some of the seeds of this attempt that have no result yet.
   package var openSeeds: [HostPort] = []
-  /// The servers of the clusters that this attempt has read, but not joined at once.
-  package var candidates: [[KnownNode]] = []
-  /// The best of the other seeds that wait, if its cluster has the servers that this node lacks.
-  package var awaited: (seed: HostPort, rank: SeedRank)?
+  package var survey: SeedSurvey = .init()
   /// Why the seed has waited, if only that wait has caused this dial.
   package var lastObstacle: JoinObstacle?
-  /// Whether a silent server has been listed as alive for so long that only this machine cannot reach it.
-  package var trustsLists: Bool = false
+  /// The rule for which the seed waits, and for how long it has done so.
+  package var wait: (rule: JoinRule, time: Duration)?
 
   package init(source: Source = .entry, memory: ClusterMemory = ClusterMemory(), name: String? = nil) {
     self.source = source
     self.memory = memory
     self.name = name
   }
-}
 
-/// The order of postponed seeds. The highest is joined first.
-package struct SeedRank: Sendable, Comparable {
-  /// By what this node recognizes a server of the seed, or a member if it remembers no server.
-  package enum Familiarity: Sendable, Comparable {
-    case unknown
-    case name
-    case address
-  }
-
-  let familiarity: Familiarity
-  private let servers: Int
-
-  /// - Parameter servers: how many servers for a first election the seed knows; nil if its cluster is past that.
-  package init(_ familiarity: Familiarity, servers: Int? = nil) {
-    self.familiarity = familiarity
-    self.servers = servers ?? .max
-  }
-
-  package var isEstablished: Bool { servers == .max }
-
-  package static func < (left: SeedRank, right: SeedRank) -> Bool {
-    (left.familiarity, left.servers) < (right.familiarity, right.servers)
+  func hasWaited(_ time: Duration, for rule: JoinRule) -> Bool {
+    wait.map { $0.rule == rule && $0.time >= time } ?? false
   }
 }

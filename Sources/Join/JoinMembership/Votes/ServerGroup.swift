@@ -52,10 +52,10 @@ package enum BootstrapFault: Sendable, Equatable {
   case missing
 
   static let remedy: String = "set it to the number of servers on all of them, and restart them"
-  /// What servers with several leaders also need. Their sidecars remember each other as strangers.
+  /// What servers with several leaders also need.
   static let dataRemedy: String =
-    "only one leader and its followers can keep their data: for the others, save it, and start them and their "
-    + "sidecars with an empty data-dir"
+    "only one leader and its followers can keep their data: for the others, save it, and start them with an "
+    + "empty data-dir"
 
   package var cause: String {
     switch self {

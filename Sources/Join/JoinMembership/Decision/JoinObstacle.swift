@@ -1,0 +1,120 @@
+package import JoinPrimitives
+
+/// The reason why a seed is not joined.
+package enum JoinObstacle: Sendable, Equatable {
+  /// What an operator can do about two clusters, other than to correct the entries.
+  package enum Remedy: Sendable {
+    /// No server of this side answers, so a join risks no data.
+    case follow
+    case merge
+    /// `bootstrap-expect` 1 has made one of them a cluster. A merge would keep both leaders.
+    case correctExpect
+  }
+
+  /// The seed is no member of the cluster that had its address.
+  case unknownNode
+  case otherProduct(own: Product, seed: Product)
+  case otherDatacenter(own: String, seed: String)
+  case twoClusters(Product, own: [KnownNode], seed: [KnownNode], Remedy)
+  /// Nothing tells which of these is meant. `isSelfElected` says whether this node is a third cluster.
+  case equalClusters([KnownNode], [KnownNode], isSelfElected: Bool)
+  /// This side has servers, and does not know this node, which must ask by itself.
+  case newcomer(KnownNode?)
+  /// The seed is a remembered stranger, and this own server is down, or else any other seed.
+  case ownClusterMayReturn(KnownNode?, strangers: [KnownNode])
+  /// Other seeds have not been read yet, and may be better.
+  case unreadSeeds
+  /// This better seed is about to be joined.
+  case betterSeed(HostPort)
+  case startingDkron
+  case startingAlertmanager(isSeed: Bool)
+  /// Each side lists a live member with one name. If these two meet, Serf's members vote, and the loser shuts down.
+  case duplicateName(own: KnownNode, seed: KnownNode, bothAnswer: Bool)
+  /// One side has refused the other, because it still has the record of a former member with its name.
+  case formerOwner(String, at: HostPort, newAddress: HostPort)
+  /// One side lists a server as alive that does not answer.
+  case silentServer(KnownNode)
+
+  package static let startingDkronCause: String =
+    "is a Dkron that has not finished its start, since it lacks the tag port"
+  package static let startingDkronRemedy: String =
+    "if this lasts, remove Dkron's own retry-join and restart it: it usually waits for one of those addresses"
+  package static let selfElectionRemedy: String =
+    "a server with bootstrap-expect 1 elects itself; for one cluster, \(BootstrapFault.remedy); "
+    + "\(BootstrapFault.dataRemedy); for separate clusters, correct the entries"
+
+  /// Returns the result for the seed. Its text has the names of this program, and of the node that would have joined.
+  package func result(program: String = "dkron", side: String = "this node") -> SeedOutcome.Result {
+    let reason: String = reason(program: program, side: side)
+    return switch self {
+    case .otherProduct, .otherDatacenter, .twoClusters, .equalClusters: .otherCluster(reason: reason)
+    default: .failed(reason: reason)
+    }
+  }
+
+  private static func joinCommand(_ program: String, _ node: KnownNode?) -> String {
+    "'\(program) join \(node.map { "\($0.endpoint)" } ?? "ADDRESS")'"
+  }
+
+  private static func describe(_ remedy: Remedy, join: String) -> String {
+    switch remedy {
+    case .follow: "start this cluster's servers and correct the entries, or if they are gone for good, run \(join)"
+    case .merge:
+      "correct the entries, or merge them on purpose with \(join), at the risk of their data; to move only a node, let "
+        + "it leave, and restart it with entries that find only the other cluster"
+    case .correctExpect: selfElectionRemedy
+    }
+  }
+
+  private func reason(program: String, side: String) -> String {
+    switch self {
+    case .unknownNode:
+      "a member had this address, but the node there is another one, or no longer in this cluster; if it belongs "
+        + "here, add it to the entries"
+    case .otherProduct(.consulLAN, .consulWAN):
+      "the seed is in Consul's WAN pool, and \(side) in the LAN pool of its datacenter; use the seed's LAN port, "
+        + "usually 8301"
+    case .otherProduct(.consulWAN, .consulLAN):
+      "the seed is in the LAN pool of its datacenter, and \(side) in Consul's WAN pool; use the WAN port of a server, "
+        + "usually 8302"
+    case .otherProduct(let own, let seed):
+      "the seed is a node of \(seed.name ?? ""), not of \(own.name ?? ""); correct the entry or its port"
+    case .otherDatacenter(let own, let seed):
+      "Consul would have refused the join: the seed is in the datacenter '\(seed)'; use seeds in '\(own)'"
+    case .twoClusters(let product, let own, let seed, let remedy):
+      "two clusters: this one has the \(product.name ?? "") servers \(ClusterView.describe(own)), and the other one "
+        + "\(ClusterView.describe(seed)); "
+        + Self.describe(remedy, join: Self.joinCommand(program, seed.min()))
+    case .equalClusters(let one, let other, let isSelfElected):
+      "two clusters: the entries find the servers \(ClusterView.describe(one)), and apart from them "
+        + "\(ClusterView.describe(other)); "
+        + (isSelfElected
+          ? Self.selfElectionRemedy : "correct the entries, or choose one with '\(program) join ADDRESS'")
+    case .newcomer(let node):
+      (node.map { "the \($0.group == nil ? "node" : "server") '\($0.name)' at \($0.endpoint)" } ?? "the seed")
+        + " is unknown, and this cluster has its own servers; if it belongs here, start it with entries that find this "
+        + "cluster, or run \(Self.joinCommand(program, node))"
+    case .ownClusterMayReturn(let server, let strangers):
+      "the seed is known from another cluster, and "
+        + (server.map { "this one's server '\($0.name)' at \($0.endpoint) is down; start it, or" }
+          ?? "is joined after 45 s unless a seed of this one answers; wait, or")
+        + " to move \(side) there now, run \(Self.joinCommand(program, strangers.min()))"
+    case .unreadSeeds: "other seeds are read first; wait"
+    case .betterSeed(let seed):
+      "the cluster of \(seed) already has its servers, and is preferred; wait, or correct the entries if it is not meant"
+    case .startingDkron: "the seed \(Self.startingDkronCause); \(Self.startingDkronRemedy)"
+    case .startingAlertmanager(let isSeed):
+      "\(isSeed ? "the seed" : side) has not loaded its silences, and would drop others; wait, or correct the entry if "
+        + "only one side is an Alertmanager"
+    case .duplicateName(let own, let seed, _):
+      "name conflict: \(side) lists '\(own.name)' at \(own.endpoint), and the seed at \(seed.endpoint); give one of "
+        + "them another name, or wait if one has replaced the other"
+    case .formerOwner(let name, let former, let new):
+      "name conflict: '\(name)' at \(new) is not accepted yet, because a member at \(former) had this name; wait, "
+        + "since such a record is usually removed after 30 s"
+    case .silentServer(let server):
+      "the server '\(server.name)' at \(server.endpoint) is listed as alive, but does not answer; wait until its "
+        + "cluster has noticed that, since other servers would count its vote"
+    }
+  }
+}
