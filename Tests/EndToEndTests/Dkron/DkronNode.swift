@@ -32,6 +32,11 @@ struct DkronNode: Sendable {
       """, to: "dkron.yml")
   }
 
+  /// Writes Dkron's file again, with another `bootstrap-expect`.
+  func with(expect: Int) throws -> DkronNode { try DkronNode(on: host, in: "\(files.folder)/..", expect: expect) }
+
+  func deleteDkronData() throws { try FileManager.default.removeItem(atPath: "\(files.folder)/dkron") }
+
   /// Makes the entry find exactly these servers.
   static func publish(_ servers: [DkronNode]) throws {
     let list = servers.map { "\($0.host.address)\n" }.joined()

@@ -7,19 +7,15 @@ extension RealDkronTests {
   func bootstrapExpect(value: Int) async throws {
     try await withNodes { all, _ in
       func servers(expect: Int) throws -> [DkronNode] {
-        try all[..<3].map { try DkronNode(on: $0.host, in: "\($0.files.folder)/..", expect: expect) }
+        try all[..<3].map { try $0.with(expect: expect) }
       }
       try await DkronNode.run(servers(expect: value)) {
         let problems = try await all[0].problems(onceStatusSays: value == 0 ? "2 other live" : "\nproblem: ")
-        // Servers that have elected themselves are several clusters, and each of their seeds is another cluster.
-        #expect(value == 0 ? problems.count == 1 : problems.contains { $0.kind == "several_clusters" })
+        // Servers that have elected themselves join each other, unless each finds the two others at once.
+        #expect(problems.contains { ["bootstrap_expect", "several_clusters"].contains($0.kind) })
         #expect(problems.allSatisfy { $0.message.contains("bootstrap-expect") && !$0.message.contains("dkron join") })
       }
-      for server in all[1...2] where value == 1 {
-        for folder in ["dkron", "data"] {
-          try FileManager.default.removeItem(atPath: "\(server.files.folder)/\(folder)")
-        }
-      }
+      for server in all[1...2] where value == 1 { try server.deleteDkronData() }
       try await DkronNode.run(servers(expect: 3)) {
         let problems = try await all[0].problems(onceStatusSays: ", 3 votes (s1, s2, s3)")
         #expect(problems.isEmpty)

@@ -164,7 +164,7 @@ struct RealDkronTests {
   @Test("The only server joins its worker again after a restart, although its entry finds only itself")
   func onlyServer() async throws {
     try await withNodes { all, workers in
-      let server = try DkronNode(on: all[0].host, in: "\(all[0].files.folder)/..", expect: 1)
+      let server = try all[0].with(expect: 1)
       try DkronNode.publish([server])
       try await DkronNode.run([workers[0]]) {
         try await DkronNode.runSidecars(on: [server]) {
