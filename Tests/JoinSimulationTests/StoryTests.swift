@@ -12,10 +12,15 @@ struct StoryTests {
     241,  // The same for a server, whose sidecar keeps running.
     612,  // The only server is replaced with an overlap.
     236,  // The server that bootstraps starts last.
-    169,  // A merge is undone.
+    525,  // A merge is undone, and the saved peers are in the other cluster.
+    169,  // After that, an entry finds the other cluster.
   ]
 
-  @Test("Each story ends right, and violates nothing that must always hold", arguments: plots + operations)
+  /// A cluster returns at new addresses, beside a stranger with the same names.
+  private static let namesakes: UInt64 = 9937
+
+  @Test(
+    "Each story ends right, and violates nothing that must always hold", arguments: plots + operations + [namesakes])
   func story(seed: UInt64) {
     let comparison = Comparison(seed: seed)
     #expect(comparison.result == .right, "\(comparison.lines.joined(separator: "\n"))")

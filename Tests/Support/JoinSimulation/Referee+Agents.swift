@@ -64,7 +64,9 @@ extension Referee {
     while true {
       do {
         let obstacle: JoinObstacle? = try forecast.obstacles(answers: answers)[seed.endpoint]
-        if (obstacle == nil) == joins { return }
+        // In the program's first second, the agent may still have results from before it was up.
+        let hasJustStarted: Bool = host.past.firstFind.map { $0.duration(to: world.now) < .seconds(1) } ?? false
+        if (obstacle == nil) == joins || hasJustStarted && lookup != host.past.firstFind { return }
         return fail(
           "\(host.label) joins \(seed.endpoint): \(joins), but doctor says \(obstacle?.result().explanation ?? "ok")")
       } catch {

@@ -9,7 +9,7 @@ final class Referee {
     /// The election whose data a server has.
     var election: Int?
     /// The servers that its program has listed since its start, from the time at which they were complete.
-    var servers: [HostPort] = []
+    var servers: [(name: String, endpoint: HostPort)] = []
     /// What its last lookup has found.
     var found: Set<HostPort> = []
     /// The time of that lookup; nil once `doctor` was asked about it.
@@ -57,7 +57,9 @@ final class Referee {
     host.past.wanted.formUnion(world.node(of: host).members.filter(\.isLive).map(\.endpoint))
     let servers: [Host] = listed(by: host).filter(\.isServer)
     if servers.count >= servers.compactMap(\.expect).max() ?? 2 || !host.past.servers.isEmpty {
-      host.past.servers += servers.map(\.address.endpoint).filter { !host.past.servers.contains($0) }
+      host.past.servers += servers.map { ($0.name, $0.address.endpoint) }.filter { new in
+        !host.past.servers.contains { $0 == new }
+      }
     }
     guard host.isServer, servers.contains(where: { $0.past.election == nil }) else { return }
     // Dkron collects the events of a second before it acts on them.
@@ -145,8 +147,9 @@ final class Referee {
       listed(by: seed).allSatisfy({ $0.home == seed.home })
     else { return }
     let isStarting: Bool = host.past.firstFind.map { $0.duration(to: world.now) < .seconds(15) } ?? true
-    if isStarting || host.past.servers.allSatisfy({ world.connect(from: host, to: $0).host == nil }) {
-      let mayReturn: Bool = !isStarting && host.past.servers.contains { world.host(at: $0) != nil }
+    if isStarting || host.past.servers.allSatisfy({ world.connect(from: host, to: $0.endpoint).host?.name != $0.name })
+    {
+      let mayReturn: Bool = !isStarting && host.past.servers.contains { world.host(at: $0.endpoint)?.name == $0.name }
       wrongJoin = mayReturn ? .oldServersReturn : .abandonedChoice
     } else if !listed(by: seed).contains(where: { $0.isServer && $0.zone == seed.zone }) {
       wrongJoin = .takenWorker

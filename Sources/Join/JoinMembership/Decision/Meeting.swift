@@ -19,7 +19,7 @@ struct Meeting {
   let terms: JoinTerms
   /// Whether the nodes that were pinged have answered.
   let answers: [KnownNode: Bool]
-  /// Whether the others count as silent, instead of being pinged.
+  /// Whether the others are not pinged. Then all but strangers count as silent, which is the best case for the seed.
   var assumesSilence: Bool = false
 
   /// The groups of servers to which the seed may belong, with that of this node first.
@@ -37,7 +37,7 @@ struct Meeting {
     let present: [KnownNode] = [own.node, seed.node].compactMap { $0.map(KnownNode.init) }
     let unasked: Set<KnownNode> = Set(nodes.filter { answers[$0] == nil }).subtracting(present)
     guard unasked.isEmpty || assumesSilence else { throw RollCall(nodes: unasked.sorted()) }
-    return nodes.filter { answers[$0] != false && !unasked.contains($0) }
+    return nodes.filter { unasked.contains($0) ? terms.memory.strangers.contains($0) : answers[$0] != false }
   }
 
   /// Returns whether the seed's side has the name of a node, and that name answers at no other address.
