@@ -36,10 +36,12 @@ extension RealDkronTests {
           try DkronNode.publish([old, new])
           try await DkronNode.run([new]) {
             try await eventually("the worker at the new server") { try await new.members().contains("w1 alive") }
+            // A new leader asks all servers before it starts its scheduler, and hangs if one has just ended.
+            try await DkronNode.addJob(to: [new])
+            try await workers[0].waitForRuns(6)
             programs[0].send(SIGTERM)
             try await programs[0].waitForExit()
             try DkronNode.publish([new])
-            try await DkronNode.addJob(to: [new])
             try await workers[0].waitForRuns(3)
           }
         }
