@@ -68,7 +68,7 @@ struct PeersFileStoreTests {
         store.save(ClusterMemory(), at: 0)
         store.finish()
       }
-      #expect(message.hasSuffix("make data-dir writable") && store.problem == nil)
+      #expect(message.hasSuffix("its folder join writable") && store.problem == nil)
     }
   }
 }

@@ -41,7 +41,7 @@ final class PeersFileStore: Sendable {
     return Problem(
       .peersFile,
       "cannot read \(file.path): \(failure.reason); this node has started without its saved peers and its memory of "
-        + "other clusters; correct its owner, or delete it, unless the agent has already replaced it",
+        + "other clusters; " + (state.isReadable ? "nothing more is needed" : "make the file readable, or delete it"),
       delay: .zero)
   }
 
@@ -99,7 +99,7 @@ final class PeersFileStore: Sendable {
         try file.store(memory, at: time)
         noteWrite()
       } catch {
-        let failure: String = "cannot write \(file.path): \(error); make data-dir writable"
+        let failure: String = "cannot write \(file.path): \(error); make data-dir and its folder join writable"
         if state.withLock({ exchange(&$0.writeFailure, with: failure) }) == nil { logger.warning("\(failure)") }
         await onFailure()
       }
