@@ -100,6 +100,17 @@ struct WaitingSeedTests {
     #expect(survey.sides.isEmpty && survey.down == (isDown ? [seeds[0].endpoint] : []))
   }
 
+  @Test("A waiting seed that was down does not overtake the seeds of an attempt")
+  mutating func wasDown() {
+    loop.answer(0, [seeds[0], seeds[1]])
+    loop.hold(seeds[0], .startingDkron)
+    loop.fire(.redial)
+    loop.finish([seeds[0]], .refused)
+    #expect(loop.fire(.redial) == [])
+    loop.finish([seeds[1]], .refused)
+    #expect(loop.fire(.redial) == [.dial([seeds[0]])])
+  }
+
   @Test("Postponed seeds wait for lookups, at most 10 s, and take turns until one is joined", arguments: [true, false])
   mutating func postponed(endsInTime: Bool) {
     loop.answer(0, seeds)

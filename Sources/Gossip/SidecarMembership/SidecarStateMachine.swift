@@ -100,8 +100,11 @@ package struct SidecarStateMachine: Sendable {
 
   /// Returns the terms for the present run of the program, of whose start the retry loop may not have heard yet.
   package func current(_ terms: JoinTerms) -> JoinTerms {
+    guard terms.run.number < programStarts else { return terms }
     var terms: JoinTerms = terms
-    if terms.run.number < programStarts { terms.run = ProgramRun(number: programStarts) }
+    terms.run = ProgramRun(number: programStarts)
+    // A waiting seed is dialed by itself, and no other one has been read for this run.
+    if terms.source == .entry, !terms.mayPostpone { terms.lacksLookup = true }
     return terms
   }
 

@@ -86,7 +86,8 @@ extension RetryJoinStateMachine {
     let due: [Seed] = held.takeDue(at: now) { [seeds] record in
       // New servers must not meet while a cluster that has its own is still being read.
       let isSecondChoice: Bool = record.wait?.verdict?.side.map { !$0.isCluster || $0.isLastResort } ?? false
-      return isSecondChoice && seeds.hasUnfinishedSeeds || !seeds.origins(ofDialed: record.seed).isEmpty
+      let wasDown: Bool = record.wait?.verdict == nil
+      return (isSecondChoice || wasDown) && seeds.hasUnfinishedSeeds || !seeds.origins(ofDialed: record.seed).isEmpty
     }
     if !due.isEmpty { send(.dial(due)) }
   }

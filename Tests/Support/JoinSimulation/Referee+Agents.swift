@@ -37,7 +37,8 @@ extension Referee {
       {
         fail("\(giver.label) and \(taker.label) are joined, although a name is live at two addresses")
       }
-      for server in given.servers.filter({ taken.servers[$0.key] != nil }).values.joined()
+      // The manual states that at most eight are pinged.
+      for server in given.servers.filter({ taken.servers[$0.key] != nil && $0.value.count <= 8 }).values.joined()
       where !given.suspects.contains(server.name) && taken.live[server.name] == nil
         && world.host(at: server.endpoint).map(world.isRunning) != true
       {
