@@ -27,6 +27,18 @@ struct JoinRuleTests {
     .init("not one that lists a namesake", .start, "join", own: worker, seed: green) {
       $0.rivals = [single + moved(worker, to: 9)]
     },
+    .init("nor a stranger whose namesake has died", .start, "join", own: servers(1), seed: servers(2, 3, 4)) {
+      $0.remember(blue, strangers: green + moved(servers(1), to: 9))
+      $0.rivals = [green + failed(moved(servers(1), to: 9))]
+    },
+    .init("also if that was a worker", .start, "join", own: worker, seed: blue) {
+      $0.remember(blue, strangers: green + moved(worker, to: 9))
+      $0.rivals = [green + failed(moved(worker, to: 9))]
+    },
+    .init("but a stranger that lists this very node", .start, "betterSeed", own: worker, seed: blue) {
+      $0.remember(blue, strangers: green)
+      $0.rivals = [green + failed(worker)]
+    },
     .init("one that is no stranger", .start, "join", own: worker, seed: single) {
       $0.remember(strangers: green)
       $0.rivals = [green]

@@ -16,11 +16,10 @@ struct StoryTests {
     169,  // After that, an entry finds the other cluster.
   ]
 
-  /// A cluster returns at new addresses, beside a stranger with the same names.
-  private static let namesakes: UInt64 = 9937
+  /// A cluster returns at new addresses, beside a stranger with the same names. In the second, those have died.
+  private static let namesakes: [UInt64] = [9937, 9470]
 
-  @Test(
-    "Each story ends right, and violates nothing that must always hold", arguments: plots + operations + [namesakes])
+  @Test("Each story ends right, and violates nothing that must always hold", arguments: plots + operations + namesakes)
   func story(seed: UInt64) {
     let comparison = Comparison(seed: seed)
     #expect(comparison.result == .right, "\(comparison.lines.joined(separator: "\n"))")

@@ -76,6 +76,10 @@ package struct ClusterMemory: Sendable, Equatable {
     servers.times.keys.contains { $0.name == name && $0.group == group }
   }
 
+  func hasStranger(named name: String) -> Bool {
+    [strangers, strangeWorkers].flatMap(\.times.keys).contains { $0.name == name }
+  }
+
   /// Returns whether a side belongs to a cluster that has run beside this one.
   func hasStranger(on side: ClusterView, in group: RaftGroup) -> Bool {
     let voters: [KnownNode] = side.voters(in: group).map(KnownNode.init)

@@ -69,12 +69,13 @@ struct JoinFacts {
     let theirs: [KnownNode] = voters.map(KnownNode.init).sorted()
     let known: Int = isConnected ? theirs.count : try meeting.count(theirs, knownAs: knownServers)
     let isFamiliar: Bool = known > 0 && known * 2 >= theirs.count
+    let isStranger: Bool = !isConnected && !isFamiliar && meeting.terms.memory.hasStranger(on: other, in: group)
+    // A stranger keeps the name of its own member after that has stopped answering.
+    let hasNamesake: Bool = isStranger && local.map { meeting.terms.memory.hasStranger(named: $0.name) } == true
     seed = SeedSide(
       group: group, servers: theirs, size: max(theirs.count, other.isCluster(group) ? voters.expectedServers ?? 0 : 0),
       isCluster: other.isCluster(group), isToldByServer: other.node.map(KnownNode.init)?.group == group,
-      listsThisNode: try meeting.seedLists(local),
-      isStranger: !isConnected && !isFamiliar && meeting.terms.memory.hasStranger(on: other, in: group),
-      isFamiliar: isFamiliar)
+      listsThisNode: try meeting.seedLists(local) && !hasNamesake, isStranger: isStranger, isFamiliar: isFamiliar)
     areBothComplete = own.voters(in: group).formCluster && voters.formCluster
     seedHasKnownServer = known > 0
     seedListsServers = try meeting.seedLists(answeringServers.first)

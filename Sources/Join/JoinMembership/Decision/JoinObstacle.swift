@@ -40,8 +40,8 @@ package enum JoinObstacle: Sendable, Equatable {
   package static let startingDkronRemedy: String =
     "if this lasts, remove Dkron's own retry-join and restart it: it usually waits for one of those addresses"
   package static let selfElectionRemedy: String =
-    "a server with bootstrap-expect 1 elects itself; for one cluster, \(BootstrapFault.remedy); "
-    + "\(BootstrapFault.dataRemedy); for separate clusters, correct the entries"
+    "a server with bootstrap-expect 1 elects itself; for separate clusters, correct the entries; for one cluster, "
+    + "\(BootstrapFault.remedy); \(BootstrapFault.dataRemedy)"
 
   /// Returns the result for the seed. Its text has the names of this program, and of the node that would have joined.
   package func result(program: String = "dkron", side: String = "this node") -> SeedOutcome.Result {

@@ -51,7 +51,7 @@ package enum BootstrapFault: Sendable, Equatable {
   case different([Int])
   case missing
 
-  static let remedy: String = "set it to the number of servers on all of them, and restart them"
+  static let remedy: String = "set bootstrap-expect to the number of servers on all of them, and restart them"
   /// What servers with several leaders also need.
   static let dataRemedy: String =
     "only one leader and its followers can keep their data: for the others, save it, and start them with an "
