@@ -97,6 +97,14 @@ struct JoinTests {
     #expect(outcome(test) == .joined(name: "n2"))
   }
 
+  @Test("Its own gossip to the former owner of its address does not confirm the join")
+  func ownEcho() throws {
+    var test = try announceNode(toClusterOf: [TestNode.record(2), TestNode.record(1, name: "former")])
+    test.receive(.alive(test.node.peers.local.alive), from: 1)
+    #expect(outcome(test) == nil)
+    #expect(!test.node.isAccepted)
+  }
+
   @Test("A ping from an unknown address does not confirm the join")
   func unknownSender() throws {
     var test = try announceNode()

@@ -77,8 +77,6 @@ extension Referee {
   }
 
   func checkJoined(_ host: Host) {
-    // A member that gossips to the former owner of its address hears its own news, and takes that for an answer.
-    if host.role == .member, world.hosts.count(where: { $0.number == host.number }) > 1 { return }
     let isListed: Bool = world.gossip.machines.contains {
       $0.address != host.address && $0.node.member(host.name)?.endpoint == host.address.endpoint
     }

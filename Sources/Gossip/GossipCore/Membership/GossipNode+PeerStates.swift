@@ -60,7 +60,8 @@ extension GossipNode {
     }
     guard alive.incarnation >= local.incarnation else { return }
     if alive.incarnation == local.incarnation, alive.meta == local.meta, alive.versions == local.versions {
-      if let sender { handleContact(from: sender, name: "") }
+      // Gossip for a former member at this node's address comes back to it.
+      if let sender, !sender.hasSameEndpoint(as: local.address) { handleContact(from: sender, name: "") }
       return
     }
     refute(alive.incarnation, by: nil)
