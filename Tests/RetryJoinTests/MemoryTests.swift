@@ -93,6 +93,20 @@ struct MemoryTests {
     #expect(loop.machine.terms.run.isFirstAttempt)
   }
 
+  @Test(
+    "An attempt in which the program comes up is its first, unless a dial came too early", arguments: [true, false])
+  mutating func lateProgram(isDialEarly: Bool) {
+    loop.send(.membersUnknown)
+    loop.fire(.wait)
+    loop.answer(0, [.host(2), .host(3)])
+    loop.send(.driverRecovered)
+    loop.list([])
+    loop.finish([.host(2, port: 8946)], isDialEarly ? .failed(reason: "cannot read the program") : .refused)
+    loop.finish([.host(3, port: 8946)], .joined(name: "n3"))
+    loop.list([.server(3)])
+    #expect(loop.machine.terms.run.isFirstAttempt == isDialEarly)
+  }
+
   @Test("Whatever has not been seen for three days is forgotten")
   mutating func lifetime() {
     loop.list([.server(2), .server(3)])

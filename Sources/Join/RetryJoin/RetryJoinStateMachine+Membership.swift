@@ -12,6 +12,8 @@ extension RetryJoinStateMachine {
   /// Handles that another live member has accepted this node.
   mutating func recordJoin(_ now: Instant) {
     if isJoined { return endAttemptIfDone(now) }
+    // The driver has recovered in time for all dials. A second first attempt would join what appears after the start.
+    if case .attempting = phase, attempt.isOutdated, seeds.counts.failed.isEmpty { attempt.isOutdated = false }
     let isPassive = if case .exhausted = phase { true } else { false }
     phase = .joined(
       Joined(

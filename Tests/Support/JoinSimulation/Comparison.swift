@@ -42,7 +42,7 @@ package struct Comparison: Sendable {
   /// The seconds by which we may be slower.
   private static let margin: Int = 60
   /// How many of the first 10,000 seeds end wrong with both. More would mean that less heals.
-  package static let recordedBothWrong: Int = 919
+  package static let recordedBothWrong: Int = 917
 
   package let result: Result
   /// Whether the first draw of the own join has ended right; nil unless the seed is in the sample for that figure.
