@@ -106,6 +106,12 @@ struct JoinRuleTests {
     .init("servers that were split off", .running, "twoClusters", own: single + worker, seed: otherSingle) {
       $0.remember(single + otherSingle)
     },
+    .init("also after a failure", .running, "twoClusters", own: servers(1, 2) + failed(servers(3)), seed: green) {
+      $0.remember(blue + green)
+    },
+    .init("or a leave", .running, "twoClusters", own: servers(1, 2) + failed(servers(3), as: .left), seed: green) {
+      $0.remember(blue + green)
+    },
     .init("a new server", .running, "newcomer", own: blue, seed: servers(11)),
     .init("a worker carries no server along", .running, "newcomer", own: worker + servers(1), seed: green),
     .init("a server waits for its own", .running, "newcomer", own: servers(1), seed: green) {

@@ -14,6 +14,7 @@ struct StoryTests {
     236,  // The server that bootstraps starts last.
     525,  // A merge is undone, and the saved peers are in the other cluster.
     169,  // After that, an entry finds the other cluster.
+    80799,  // The same while a server is down.
   ]
 
   /// A cluster returns at new addresses, beside a stranger with the same names. In the second, those have died.

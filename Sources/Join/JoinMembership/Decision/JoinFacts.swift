@@ -63,7 +63,8 @@ struct JoinFacts {
     stage = meeting.stage(in: group, isCluster: isCluster, hasLostServers: hasMetServers && answeringServers.isEmpty)
 
     // Servers that a complete cluster has not met since its start may have been split off.
-    let isSettled: Bool = stage == .runs && own.voters(in: group).formCluster
+    let lost: Int = remembered.count { own.names.contains($0.name) && own.live[$0.name] == nil }
+    let isSettled: Bool = stage == .runs && own.voters(in: group).formCluster(withLost: lost, hasOtherMember: false)
     let knownServers: [KnownNode] = servers + remembered.filter { !isSettled || own.names.contains($0.name) }
     let voters: [Member] = other.voters(in: group)
     let theirs: [KnownNode] = voters.map(KnownNode.init).sorted()
