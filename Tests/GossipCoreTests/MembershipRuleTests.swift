@@ -168,6 +168,7 @@ struct MembershipRuleTests {
   func frequentRefutations() {
     for (pause, isLogged) in [(Duration.seconds(149), true), (.seconds(151), false)] {
       var test = TestNode()
+      test.addMembers(2)
       for incarnation in UInt32(1)...3 {
         test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
         test.now = test.now.advanced(by: pause)

@@ -8,6 +8,7 @@ struct ProblemTests {
   @Test("Three suspicions are a problem, which is logged once, and ends after a calm time")
   func suspicions() {
     var test = TestNode()
+    test.addMembers(2)
     for incarnation in UInt32(1)...7 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
       test.advance(by: .seconds(30))
@@ -17,6 +18,17 @@ struct ProblemTests {
     #expect(test.logEvents.count { $0 == .refutedOften(at: TestNode.address) } == 1)
     test.advance(by: .seconds(121))
     #expect(test.node.problems == [])
+  }
+
+  @Test("A suspicion before this node has met a member means an earlier run, and does not count")
+  func earlierRun() {
+    var test = TestNode()
+    test.receive(.suspect(Accusation(incarnation: 1, node: "local", from: "n2")))
+    test.addMembers(2)
+    for incarnation in UInt32(2)...4 {
+      test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
+      #expect(test.node.problems.map(\.kind) == (incarnation < 4 ? [] : [.unreachable]))
+    }
   }
 
   @Test(

@@ -164,8 +164,10 @@ extension GossipNode {
     // If members remember that this node has left, the accuser is this node.
     let reporter = accuser == configuration.name ? nil : accuser
     log(.refuted(by: reporter, incarnation: peers.local.incarnation))
+    // Until this node has met another one, members can only mean an earlier run.
+    let meansThisRun: Bool = reporter != nil && roster.records.count > 1
     // Frequent reports are a sign of a bad connection or a wrong advertised address.
-    if reporter != nil, recentSuspicions.note(at: now.offset) { log(.refutedOften(at: configuration.address)) }
+    if meansThisRun, recentSuspicions.note(at: now.offset) { log(.refutedOften(at: configuration.address)) }
     if case .announcingAlive = departure.phase { return announceOldAddress() }
     broadcast(.alive(peers.local.alive), about: configuration.name)
   }
