@@ -37,6 +37,17 @@ struct ProblemListTests {
     #expect(list.current == [.init(kind: "no_leader", message: "", seconds: 35)])
   }
 
+  @Test(
+    "After a join, a problem of the entries ends with its cause, before the next update",
+    arguments: [Problem.Kind.notJoined, .otherCluster, .lookupFailed])
+  func solved(kind: Problem.Kind) {
+    var list = ProblemList()
+    let problem = Problem(kind, "", delay: .zero)
+    _ = list.update(with: [problem, Problem(.noLeader, "", delay: .zero)], at: .zero)
+    #expect(list.current(afterJoinWith: [problem]).map(\.kind) == ["no_leader", kind.rawValue])
+    #expect(list.current(afterJoinWith: []).map(\.kind) == ["no_leader"])
+  }
+
   @Test("The most severe problem comes first, with its latest message as plain text")
   func content() {
     var list = ProblemList()

@@ -84,12 +84,15 @@ extension NodeService: StatusSource {
   }
 
   func joinStatus() async -> JoinStatus {
-    let (node, membershipError, reported) = state.withLock { ($0.node, $0.membershipError, $0.problems.current) }
+    let (node, membershipError, reported) = state.withLock { ($0.node, $0.membershipError, $0.problems) }
     let status = node?.status
     // The list of problems lags behind a join by some seconds.
-    let problems: [JoinStatus.Problem] = reported.filter {
-      status?.phase != .joined || $0.kind != Problem.Kind.notJoined.rawValue
-    }
+    let problems: [JoinStatus.Problem] =
+      if let status, status.phase == .joined {
+        reported.current(afterJoinWith: status.problems)
+      } else {
+        reported.current
+      }
     // These problems say better than the hint why this node is alone.
     let kinds: [String] = [Problem.Kind.notListening, .notJoined].map(\.rawValue)
     let isExplained: Bool = status?.phase == .alone && problems.contains { kinds.contains($0.kind) }

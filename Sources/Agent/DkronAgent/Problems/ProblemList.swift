@@ -15,12 +15,21 @@ struct ProblemList: Sendable {
     .noServers: .noLeader, .noLeader: .noServers, .notJoined: .lookupFailed, .lookupFailed: .notJoined,
   ]
 
+  /// The problems that the results of the entries show.
+  private static let entryKinds: Set<Problem.Kind> = [.notJoined, .otherCluster, .lookupFailed]
+
   /// The times by kind and subject.
   private var firstSeen: [Problem.Kind: [[String]: Duration]] = [:]
   private var reported: [Problem.Kind: JoinStatus.Problem] = [:]
 
   /// The reported problems, the most severe first.
   var current: [JoinStatus.Problem] { Problem.Kind.allCases.compactMap { reported[$0] } }
+
+  /// Returns the reported problems of a node that has joined, without those that its loop has solved since the update.
+  func current(afterJoinWith loopProblems: [Problem]) -> [JoinStatus.Problem] {
+    let solved: Set<Problem.Kind> = Self.entryKinds.subtracting(loopProblems.map(\.kind))
+    return Problem.Kind.allCases.filter { !solved.contains($0) }.compactMap { reported[$0] }
+  }
 
   /// Stores everything that is wrong at a time.
   mutating func update(with problems: [Problem], at now: Duration) -> [Change] {
