@@ -17,6 +17,8 @@ from harness import Settings, run
 from results import BenchmarkError
 
 PORT = 8946
+# These checks come at random times, and in a large cluster, few members take part.
+WITHOUT_REJOIN_CHECKS = {"DKRON_REJOIN_INTERVAL": "0s"}
 
 
 class Dkron:
@@ -79,6 +81,9 @@ class Agent:
         self.program, self.address, self.process, self.host = program, address, process, host
         # The other live members, each with the time at which the log named it.
         self.members: dict[str, float] = {}
+        # Whether dkron has logged its own join.
+        self.has_joined = False
+        self.failed_joins = 0
         self.last_lines: deque[str] = deque(maxlen=20)
         self._unfinished_line = b""
 
@@ -90,6 +95,10 @@ class Agent:
                 self.members[match[1]] = time.monotonic()
             elif match := self.program.gone.search(line):
                 self.members.pop(match[1], None)
+            elif "INFO  joined " in line:
+                self.has_joined = True
+            elif " join failed" in line.lower():
+                self.failed_joins += 1
 
     def cpu_seconds(self) -> float:
         # The clock that clock_getcpuclockid returns on Linux. Unlike schedstat, it includes threads that have ended.

@@ -1,9 +1,9 @@
-"""Counts the instructions of a running agent with Valgrind, since many virtual machines have no hardware counters."""
+"""Counts the instructions of a program with Valgrind, since many virtual machines have no hardware counters."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
-from agents import Agent, Dkron
+from agents import Agent, Dkron, Sidecar
 from harness import Settings, run
 from results import BenchmarkError
 
@@ -24,3 +24,21 @@ class CountedDkron(Dkron):
         if not (threads := re.findall(r"^events-\d+: (\d+)", status, re.MULTILINE)):
             raise BenchmarkError(f"cannot count instructions: Valgrind's status has no events\n{status[:2000]}")
         return sum(map(int, threads))
+
+
+class CountedSidecar(CountedDkron, Sidecar):
+    pass
+
+
+def run_counted(settings: Settings, arguments: Sequence[str], variables: Mapping[str, str]) -> tuple[str, int]:
+    """Returns the output and the instructions of a command of dkron."""
+    profile = settings.scratch / "command.calls"
+    output = run(
+        *("valgrind", "--quiet", "--tool=callgrind", f"--callgrind-out-file={profile}"),
+        settings.dkron,
+        *arguments,
+        folder=settings.scratch,
+        environment={**settings.environment, **variables},
+        limit=180,
+    )
+    return output, int(profile.read_text().rpartition("\ntotals:")[2])

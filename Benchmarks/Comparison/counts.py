@@ -1,39 +1,52 @@
 """The group `counts`: figures that hardly depend on the machine's load, and so can have tight limits."""
 
+import tempfile
 import time
 from collections.abc import Callable, Sequence
+from functools import partial
 from itertools import pairwise
+from pathlib import Path
 from statistics import median
 
-from agents import Agent, Agents, Dkron, Serf
-from callgrind import CountedDkron
+from agents import WITHOUT_REJOIN_CHECKS, Agent, Agents, Dkron, Serf
+from callgrind import CountedDkron, CountedSidecar, run_counted
+from cloud import CREDENTIALS, local_cloud
 from harness import Settings, say
+from idle import idle_cluster
 from joins import start_seed
-from network import addresses, private_network
+from lookups import EC2_QUERY, bundle_variables, check_machines
+from network import add_routes, addresses, in_own_network, private_network
 from results import Report, Row, Target, number
 from wire import exchange, state
 
-# Each must is about 10 % above the figure of the release program on x86-64. Lower it when the figure falls.
-START = Target(must=66)
+START = Target(must=54, goal=40)
+ROUTES_CPU = Target(must=1.5, goal=1.1, guard="counts/routes", ceiling=2.5)
+ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
+# Each of these is about 10 % above the figure of the release program on x86-64. Lower it when the figure falls.
 GROWTH = Target(must=13)
 IDLE_INSTRUCTIONS = Target(must=365)
 IDLE_WAKE_UPS = Target(must=9)
+BUNDLE = Target(must=100)
+IDLE_SIDECAR = Target(must=10)
 
 RUNS = 4
+ROUTES = 1_000
+ROUTES_CPU_RUNS = 15
+# With more, a read under Valgrind takes too long.
+SIDECAR_MEMBERS = 1_000
+SIDECAR_SECONDS = 60
 NEW_MEMBERS = 100
 SETTLING_SECONDS = 7
 WINDOWS = 13
 # A multiple of the probe interval, so that all windows have the same number of probes. Few have a push/pull.
 WINDOW_SECONDS = 5
-# These checks come at random times, and in a large cluster, few members take part.
-WITHOUT_REJOIN_CHECKS = {"DKRON_REJOIN_INTERVAL": "0s"}
 
 
 def start_joined(agents: Agents, program: Dkron, network: str) -> Agent:
     """Starts a Serf agent and a member in the network with these three bytes. Returns the member when it has joined."""
     seed, _ = start_seed(agents, f"{network}.1")
     agent = agents.start(f"{network}.2", [seed.address], program=program)
-    agents.expect(agent, "joined", 180, lambda: any(" joined attempt=" in line for line in agent.last_lines))
+    agents.expect(agent, "joined", 180, lambda: agent.has_joined)
     return agent
 
 
@@ -47,6 +60,44 @@ def start_instructions(settings: Settings) -> float:
         agent = start_joined(agents, counted, "10.1.0")
         agents.watch(time.monotonic() + SETTLING_SECONDS)
         return counted.instructions(agent) / 1e6
+
+
+def start_cpu(settings: Settings) -> float:
+    """Returns the milliseconds of CPU until a member has joined."""
+    with Agents(settings, Serf(), WITHOUT_REJOIN_CHECKS) as agents:
+        return start_joined(agents, Dkron(settings), "10.1.0").cpu_seconds() * 1000
+
+
+def routes_ratio(settings: Settings, cost: Callable[[Settings], float], runs: int) -> float:
+    """Returns the median cost of a start with many routes, as a multiple of that with few."""
+
+    def start(routes: int) -> float:
+        add_routes(routes)
+        return cost(settings)
+
+    pairs = [[in_own_network(partial(start, routes)).result() for routes in (ROUTES, 0)] for _ in range(runs)]
+    many, few = (median(pair[side] for pair in pairs) for side in (0, 1))
+    say(f"counts: {cost.__name__}: {number(many)} with {ROUTES:,} routes, {number(few)} with few")
+    return many / few
+
+
+def bundle_rows(settings: Settings) -> list[Row]:
+    rows = []
+    with local_cloud(Path(tempfile.mkdtemp(dir=settings.scratch))) as certificates:
+        for work, variables in bundle_variables(certificates).items():
+            output, instructions = run_counted(settings, ["discover", EC2_QUERY.format(10)], CREDENTIALS | variables)
+            check_machines("dkron", output.split(), 10)
+            rows.append(Row(f"{work}, instructions", "million", instructions / 1e6, target=BUNDLE))
+    return rows
+
+
+def sidecar_instructions(settings: Settings) -> float:
+    """Returns the millions of instructions per second of an idle sidecar."""
+    counted = CountedSidecar(settings)
+    with idle_cluster(settings, counted, SIDECAR_MEMBERS) as cluster:
+        before = counted.instructions(cluster.sidecar)
+        cluster.agents.watch(time.monotonic() + SIDECAR_SECONDS)
+        return (counted.instructions(cluster.sidecar) - before) / 1e6 / SIDECAR_SECONDS
 
 
 def growth_instructions(settings: Settings) -> float:
@@ -104,9 +155,27 @@ def measure(settings: Settings) -> Report:
                 logged_row(f"merge {NEW_MEMBERS} new members, instructions", "million", growths, GROWTH, min)
             )
             report.runs.append(f"{len(starts)} starts and merges (minimum)")
+        if settings.includes("counts/routes"):
+            work = f"start with {ROUTES:,} routes against one with few"
+            runs = settings.runs or ROUTES_CPU_RUNS
+            report.rows.append(Row(f"{work}, CPU", "times", routes_ratio(settings, start_cpu, runs), target=ROUTES_CPU))
+            ratio = routes_ratio(settings, start_instructions, 1)
+            report.rows.append(Row(f"{work}, instructions", "times", ratio, target=ROUTES_INSTRUCTIONS))
+            report.runs.append(f"{runs} with routes (instructions: 1)")
+        if settings.includes("counts/bundle"):
+            report.rows += bundle_rows(settings)
+            report.runs.append("1 for each bundle")
+        # The idle sidecar and the idle members wait at the same time.
+        sidecar = (
+            in_own_network(partial(sidecar_instructions, settings)) if settings.includes("counts/sidecar") else None
+        )
         if settings.includes("counts/idle"):
             instructions, wake_ups = idle_windows(settings)
             report.rows.append(logged_row("idle second, instructions", "thousand", instructions, IDLE_INSTRUCTIONS))
             report.rows.append(logged_row("idle second, wake-ups", "", wake_ups, IDLE_WAKE_UPS))
             report.runs.append(f"{WINDOWS} idle windows of {WINDOW_SECONDS} s")
+        if sidecar:
+            work = f"idle second of a sidecar among {SIDECAR_MEMBERS:,} members, instructions"
+            report.rows.append(Row(work, "million", sidecar.result(), target=IDLE_SIDECAR))
+            report.runs.append(f"{SIDECAR_SECONDS} s of the sidecar (mean)")
     return report

@@ -13,7 +13,8 @@ from harness import Settings, say
 from network import addresses, private_network, silenced
 from results import Report, Row, Target
 
-LATE_PAIRS = 10
+# Their delays are 0.9 s apart. Whole seconds would all meet a timer of 1 s at the same point.
+LATE_PAIRS = 11
 SILENT_RUNS = 5
 SILENT_SEEDS = 999
 REFUSING_SEEDS = 100_000
@@ -38,10 +39,10 @@ def host_list(settings: Settings, hosts: list[str]) -> str:
     return f"provider=file file={path}"
 
 
-def start_seed(agents: Agents, address: str) -> tuple[Agent, float]:
+def start_seed(agents: Agents, address: str, program: Program | None = None) -> tuple[Agent, float]:
     """Starts an agent without seeds. Also returns the last time at which it was not known to listen."""
     moment = time.monotonic()
-    seed = agents.start(address)
+    seed = agents.start(address, program=program)
     deadline = moment + 30
     while (now := time.monotonic()) < deadline:
         with socket.socket() as probe:
@@ -133,10 +134,12 @@ def measure(settings: Settings) -> Report:
     with private_network():
         if settings.includes("joins/late"):
             count = settings.runs or LATE_PAIRS
-            own, peer = late_joins(settings, dkron, count), late_joins(settings, serf, count)
-            work = "a seed starts 3 to 12 s late: from then until the join"
-            report.rows.append(Row(f"{work}, median", "s", median(own), median(peer)))
-            report.rows.append(Row(f"{work}, maximum", "s", max(own), max(peer), LATE_JOIN))
+            own = late_joins(settings, dkron, count)
+            for interval, program in [("its default", serf), ("`-retry-interval=1s`", Serf("-retry-interval=1s"))]:
+                peer = late_joins(settings, program, count)
+                work = f"join a seed that starts 3 to 12 s late (Serf with {interval})"
+                report.rows.append(Row(f"{work}, median", "s", median(own), median(peer)))
+                report.rows.append(Row(f"{work}, maximum", "s", max(own), max(peer), LATE_JOIN))
             report.runs.append(f"{count} with a late seed")
 
         if settings.includes("joins/silent"):

@@ -6,25 +6,26 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from statistics import median
 
-from cloud import CREDENTIALS, local_cloud
+from cloud import CREDENTIALS, Certificates, local_cloud
 from fleets import private_address
 from harness import SOURCES, Settings, run, say, uncache
 from plot import Panel, log_log_plot
 from results import BenchmarkError, Report, Row, Target
 
-PEER = "go-discover"
+PEER = "go-discover (2019)"
 EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
 PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
 
-# The runs of dkron and of the peer, by the size of the fleet. The shortest lookups need many: the ratio with a bundle
-# is within a few percent of its limit, and the median of a few runs varies by as much.
-RUNS = {10: (201, 201), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
+# The runs of dkron and of the peer, by the size of the fleet. The shortest lookups vary most, so they need many.
+RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
 
-SMALL_CPU = Target(must=0.8, goal=0.4, is_ratio=True)
-BUNDLE_CPU = Target(must=1.1, goal=0.7, is_ratio=True)
+SMALL_CPU = Target(must=0.8, goal=0.5, is_ratio=True)
+SMALL_MEMORY = Target(must=26, goal=20)
+BUNDLE_CPU = Target(must=1.1, goal=0.7, is_ratio=True, guard="counts/bundle")
 LARGE_CPU = Target(must=0.1, goal=0.05, is_ratio=True)
 LARGE_MEMORY = Target(must=40, goal=25)
 PACKET_CPU = Target(must=0.3, goal=0.1, is_ratio=True)
+EC2_TARGETS = {10: (SMALL_CPU, SMALL_MEMORY), 10_000: (LARGE_CPU, LARGE_MEMORY), 100_000: (LARGE_CPU, LARGE_MEMORY)}
 
 
 @dataclass(frozen=True)
@@ -76,11 +77,18 @@ def cpu_row(work: str, costs: tuple[Cost, Cost], target: Target | None) -> Row:
 
 
 def ec2_rows(size: int, costs: tuple[Cost, Cost]) -> list[Row]:
-    work, is_large = f"{size:,} EC2 instances", size >= 10_000
-    return [
-        cpu_row(work, costs, LARGE_CPU if is_large else SMALL_CPU if size == 10 else None),
-        Row(f"{work}, peak memory", "MB", costs[0].peak_mb, costs[1].peak_mb, LARGE_MEMORY if is_large else None),
-    ]
+    work = f"{size:,} EC2 instances"
+    cpu, memory = EC2_TARGETS.get(size, (None, None))
+    return [cpu_row(work, costs, cpu), Row(f"{work}, peak memory", "MB", costs[0].peak_mb, costs[1].peak_mb, memory)]
+
+
+def bundle_variables(certificates: Certificates) -> dict[str, dict[str, str]]:
+    """Returns the variables of each lookup with a CA bundle, by the name of its work."""
+    work = f"10 instances, {certificates.root_count} roots"
+    # Without AWS_SDK_LOAD_CONFIG, go-discover ignores AWS_CA_BUNDLE.
+    together = {"AWS_CA_BUNDLE": str(certificates.roots_and_ca), "AWS_SDK_LOAD_CONFIG": "1"}
+    apart = {"AWS_CA_BUNDLE": str(certificates.roots), "SSL_CERT_FILE": str(certificates.ca)}
+    return {f"{work} and the CA in `AWS_CA_BUNDLE`": together, f"{work} there, the CA in `SSL_CERT_FILE`": apart}
 
 
 def plot(costs: Mapping[int, tuple[Cost, Cost]]) -> str:
@@ -96,7 +104,7 @@ def measure(settings: Settings) -> Report:
     report = Report(PEER, [*commands, 'dkron discover "$query"', "discover -q addrs $query"])
     for size, counts in RUNS.items():
         own, peer = (settings.runs or count for count in counts)
-        report.runs.append(f"{own} for {size:,} machines" + ("" if own == peer else f" ({PEER}: {peer})"))
+        report.runs.append(f"{own} for {size:,} machines" + ("" if own == peer else f" (go-discover: {peer})"))
 
     uncache(settings.dkron)
     uncache(settings.discover)
@@ -112,13 +120,6 @@ def measure(settings: Settings) -> Report:
                 report.rows.append(cpu_row("10,000 Packet devices", devices, PACKET_CPU))
 
         if settings.includes("lookups/bundle"):
-            roots = f"{certificates.root_count} roots"
-            # Without AWS_SDK_LOAD_CONFIG, go-discover ignores AWS_CA_BUNDLE.
-            together = {"AWS_CA_BUNDLE": str(certificates.roots_and_ca), "AWS_SDK_LOAD_CONFIG": "1"}
-            apart = {"AWS_CA_BUNDLE": str(certificates.roots), "SSL_CERT_FILE": str(certificates.ca)}
-            for work, variables in [
-                (f"10 instances, {roots} and the CA in `AWS_CA_BUNDLE`", together),
-                (f"10 instances, {roots} there, the CA in `SSL_CERT_FILE`", apart),
-            ]:
+            for work, variables in bundle_variables(certificates).items():
                 report.rows.append(cpu_row(work, compare(settings, EC2_QUERY, 10, variables), BUNDLE_CPU))
     return report

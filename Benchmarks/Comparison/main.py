@@ -2,9 +2,12 @@
 
 import argparse
 import sys
+import time
+import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
+import calls
 import clean_clone
 import cluster
 import counts
@@ -13,8 +16,9 @@ import joins
 import lookups
 import page
 import scale
+import sidecar
 from harness import Settings, mounted, run, say
-from results import BenchmarkError, Row, aligned
+from results import BenchmarkError, aligned
 
 GROUPS = {
     "lookups": lookups.measure,
@@ -22,28 +26,41 @@ GROUPS = {
     "counts": counts.measure,
     "joins": joins.measure,
     "healing": healing.measure,
+    "sidecar": sidecar.measure,
+    "calls": calls.measure,
     "scale": scale.measure,
     "tests": clean_clone.measure,
 }
 SYSTEM_CONFIGURATION = "/etc/dkron"
 
 
-def run_groups(settings: Settings, writes_page: bool) -> list[Row]:
-    """Prints the table of each selected group, and returns all rows."""
+def run_group(settings: Settings, group: str, writes_page: bool) -> list[str]:
+    """Prints the tables of a group, and returns a message for each missed must."""
+    start = time.monotonic()
+    report = GROUPS[group](settings)
+    say(f"{group}: took {time.monotonic() - start:.0f} s")
+    for table in report.tables(with_targets=True):
+        print(f"\n{aligned(table)}\n", flush=True)
+    if writes_page:
+        page.write(group, report)
+    return [f"a must is missed: {row.work}" for row in report.rows if row.is_failure]
+
+
+def run_groups(settings: Settings, writes_page: bool) -> list[str]:
+    """Runs each selected group, also after one has failed. Returns the failures."""
     groups = [group for group in GROUPS if any(part.partition("/")[0] == group for part in settings.selection)]
     # A part of a group would remove the other rows from the page.
     written = [group for group in groups if writes_page and group in settings.selection]
     for group in written:
         page.split_page(group)
-    rows = []
+    failures = []
     for group in groups:
-        report = GROUPS[group](settings)
-        for table in report.tables(with_targets=True):
-            print(f"\n{aligned(table)}\n", flush=True)
-        if group in written:
-            page.write(group, report)
-        rows += report.rows
-    return rows
+        try:
+            failures += run_group(settings, group, group in written)
+        except Exception as error:  # noqa: BLE001
+            say(f"error: {error}" if isinstance(error, BenchmarkError) else traceback.format_exc())
+            failures.append(f"the group {group} has failed, see above; repeat it with --only {group}")
+    return failures
 
 
 def main() -> int:
@@ -64,10 +81,10 @@ def main() -> int:
         if Path(SYSTEM_CONFIGURATION).is_dir():
             (settings.scratch / "empty").mkdir()
             stack.enter_context(mounted(settings.scratch / "empty", SYSTEM_CONFIGURATION))
-        missed = [row for row in run_groups(settings, writes_page=not options.print) if row.is_failure]
-    for row in missed:
-        say(f"error: a must is missed: {row.work}")
-    return 1 if missed else 0
+        failures = run_groups(settings, writes_page=not options.print)
+    for failure in failures:
+        say(f"error: {failure}")
+    return 1 if failures else 0
 
 
 if __name__ == "__main__":

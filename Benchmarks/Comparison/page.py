@@ -10,7 +10,7 @@ from harness import REPOSITORY, run, say
 from results import BenchmarkError, Report, markdown
 
 PAGE = REPOSITORY / "docs" / "performance.md"
-PACKAGES = {"go-discover": "golang-github-hashicorp-go-discover-dev", "Serf": "serf"}
+PACKAGES = {"go-discover (2019)": "golang-github-hashicorp-go-discover-dev", "Serf": "serf"}
 
 
 def machine() -> str:

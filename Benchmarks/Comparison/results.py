@@ -29,6 +29,8 @@ class Row:
     dkron: float
     peer: float | None = None
     target: Target | None = None
+    # What follows the figures of dkron and of the peer in parentheses, such as their ranges.
+    notes: tuple[str, str] = ("", "")
 
     @property
     def ratio(self) -> float | None:
@@ -48,7 +50,8 @@ class Row:
         peer = "" if self.peer is None else f"{number(self.peer)} {self.unit}"
         ratio = "" if self.ratio is None else f"{number(self.ratio)}x"
         limits = [self._must_verdict(self.target), self._verdict(self.target.goal)] if self.target else ["", ""]
-        return [self.work, self.figure, peer, ratio, *limits]
+        figures = [f"{figure} ({note})" if note else figure for figure, note in zip([self.figure, peer], self.notes)]
+        return [self.work, *figures, ratio, *limits]
 
     def _is_within(self, limit: float) -> bool:
         figure = self.ratio if self.target and self.target.is_ratio else self.dkron
@@ -77,8 +80,12 @@ class Report:
     plots: dict[str, str] = field(default_factory=dict)
     # Figures without targets, as a table with its own heading.
     grid: list[list[str]] = field(default_factory=list)
+    # Whether the grid has the figures of all rows, which then only add the targets.
+    grid_shows_rows: bool = False
 
     def tables(self, *, with_targets: bool) -> list[list[list[str]]]:
+        if self.grid_shows_rows and not with_targets:
+            return [self.grid]
         return [table for table in (self.grid, self._table(with_targets=with_targets)) if table]
 
     def _table(self, *, with_targets: bool) -> list[list[str]]:
@@ -92,6 +99,10 @@ class Report:
 def number(value: float) -> str:
     """Returns a figure with three significant digits, or more before the point. A count stays whole."""
     return f"{value:,.0f}" if isinstance(value, int) or value >= 99.95 else f"{value:#.3g}"
+
+
+def span(values: Sequence[float]) -> str:
+    return f"{number(min(values))} to {number(max(values))}"
 
 
 def aligned(table: Sequence[Sequence[str]]) -> str:

@@ -22,7 +22,7 @@ PING_RUNS = 5
 # The agent's two event loops may take streams in turns.
 PING_STREAMS = 4
 
-PING_WAIT = Target(must=50, goal=5)
+PING_WAIT = Target(must=50, goal=2)
 
 
 def start_among(agents: Agents, members: list[str]) -> Agent:

@@ -1,0 +1,65 @@
+"""The group `sidecar`: what a sidecar costs its machine, the servers and a cloud."""
+
+from concurrent.futures import wait
+from functools import partial
+
+import load
+from agents import Serf, Sidecar
+from harness import Settings, say
+from idle import idle_cluster, idle_usage
+from network import in_own_network
+from nodes import SERVERS
+from results import Report, Row, Target
+
+SIZES = (1_000, 10_000)
+# A multiple of the time between a sidecar's reads, and between Go's garbage collections in an idle program.
+IDLE_SECONDS = 120
+
+IDLE_CPU = Target(must=1.3, goal=0.5, is_ratio=True, guard="counts/sidecar", ceiling=2)
+JOIN_BYTES = Target(must=2, goal=1, is_ratio=True)
+ASKING_WORKERS = Target(must=8, goal=1)
+WAITING_LOOKUPS = Target(must=1.1, goal=0.5, is_ratio=True)
+
+
+def idle_rows(settings: Settings, size: int) -> list[Row]:
+    with idle_cluster(settings, Sidecar(settings), size) as cluster:
+        own, program, peer = idle_usage(cluster, IDLE_SECONDS)
+    work = f"idle among {size:,} members"
+    target = IDLE_CPU if size == max(SIZES) else None
+    return [
+        Row(f"{work}, CPU", "ms/s", own.cpu_ms_per_second, peer.cpu_ms_per_second, target),
+        Row(f"{work}, CPU added to its program", "ms/s", program.cpu_ms_per_second - peer.cpu_ms_per_second),
+        Row(f"{work}, private memory", "MB", own.private_mb, peer.private_mb),
+    ]
+
+
+def join_rows(settings: Settings) -> list[Row]:
+    own, peer = (load.join_kilobytes(settings, has_sidecar) for has_sidecar in (True, False))
+    return [Row(f"{SERVERS} servers send for a worker's join", "kB", own, peer, JOIN_BYTES)]
+
+
+def removal_rows(settings: Settings) -> list[Row]:
+    work = f"workers that ask for a dead server that stays listed, of {load.WORKERS}"
+    return [Row(work, "", load.asking_workers(settings), target=ASKING_WORKERS)]
+
+
+def waiting_rows(settings: Settings) -> list[Row]:
+    own, peer = load.waiting_lookups(settings)
+    return [Row("lookups of a node without a server, after its first minute", "a minute", own, peer, WAITING_LOOKUPS)]
+
+
+def measure(settings: Settings) -> Report:
+    """Runs all parts at the same time, since they mostly wait."""
+    commands = [["dkron", *Sidecar(settings).agent_command("IP", ["ENTRY"])[1:]], Serf().agent_command("IP", ["SEED"])]
+    report = Report("Serf", [" ".join(command) for command in commands], runs=["1 for each row"])
+    parts = [
+        *(("sidecar/idle", partial(idle_rows, settings, size)) for size in SIZES),
+        ("sidecar/join", partial(join_rows, settings)),
+        ("sidecar/removal", partial(removal_rows, settings)),
+        ("sidecar/waiting", partial(waiting_rows, settings)),
+    ]
+    runs = [in_own_network(work) for name, work in parts if settings.includes(name)]
+    say(f"sidecar: {len(runs)} of {len(parts)} clusters")
+    wait(runs)
+    report.rows = [row for run in runs for row in run.result()]
+    return report
