@@ -1,9 +1,14 @@
-"""Makes the local server appear under the names of the clouds, with a certificate of a private CA."""
+"""Makes the local server appear under the names of the clouds, with a certificate of a private CA.
 
+As a program, it runs a command beside the server, in the caller's namespaces: cloud.py COMMAND...
+"""
+
+import os
 import select
 import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -75,3 +80,8 @@ def local_cloud(folder: Path) -> Iterator[Certificates]:
             yield certificates
         finally:
             server.kill()
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as scratch, local_cloud(Path(scratch)) as trusted, trusted.installed():
+        sys.exit(subprocess.call(sys.argv[1:], env={"PATH": os.environ["PATH"], "HOME": scratch, **CREDENTIALS}))
