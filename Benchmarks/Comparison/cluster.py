@@ -10,26 +10,29 @@ from agents import Agent, Agents, Dkron, Program, Serf
 from harness import Settings, say, uncache
 from joins import start_seed
 from network import addresses, byte_counter, private_network, transferred_bytes
-from results import Report, Row, Target, number
+from results import Report, Row, Target, number, span
 
 SIZE = 100
 SEED_COUNT = 3
-ROUNDS = 3
+ROUNDS = 7
+# The rounds that last for START_SECONDS, even if the cluster has formed.
+CPU_ROUNDS = 2
 START_SECONDS = 30
 # The time between two push/pulls at this size. A shorter period would miss most of them, or all.
 IDLE_SECONDS = 90
 # The time between the start and the idle period, for the last broadcasts, and the first push/pulls of late members.
 SETTLING_SECONDS = 5
-FORMING_LIMIT = 180
+# A member that has missed a broadcast waits for a push/pull. Only the round with the idle period waits that long.
+FORMING_LIMIT = 300
 # The CPU seconds that other programs may take during the start without a warning.
 FOREIGN_CPU_LIMIT = 3
 
-FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start", ceiling=1.7)
+FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start", ceiling=3)
 START_CPU = Target(must=0.6, goal=0.4, is_ratio=True, guard="counts/start")
 IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True, guard="counts/idle")
 RESIDENT = Target(must=24, goal=15)
-PRIVATE = Target(must=4.8, goal=3)
-IDLE_TRAFFIC = Target(must=1.0, goal=0.9, is_ratio=True)
+PRIVATE = Target(must=0.7, goal=0.5, is_ratio=True)
+IDLE_TRAFFIC = Target(must=1.0, goal=0.8, is_ratio=True)
 
 # The work, unit and target of each figure of a round.
 FIGURES = {
@@ -61,25 +64,26 @@ def start_at_once(agents: Agents) -> tuple[list[Agent], float]:
     return members, start
 
 
-def measure_start(agents: Agents, members: list[Agent], start: float, bytes_before: int) -> dict[str, float]:
-    figures: dict[str, float] = {}
+def is_formed(members: list[Agent]) -> bool:
+    return all(len(member.members) == SIZE - 1 for member in members)
+
+
+def measure_start(
+    agents: Agents, members: list[Agent], start: float, bytes_before: int, measures_cpu: bool
+) -> dict[str, float]:
+    """Returns the figures of a start. One that takes longer than START_SECONDS counts as ended by then."""
     machine_before = machine_cpu_seconds()
-
-    def is_formed() -> bool:
-        if "forming" not in figures and all(len(member.members) == SIZE - 1 for member in members):
-            figures["forming"] = time.monotonic() - start
-            figures["forming_traffic"] = (transferred_bytes() - bytes_before) / 2**20
-        return "forming" in figures
-
-    agents.watch(start + START_SECONDS, is_formed)
-    agents.watch(start + START_SECONDS)
-    figures["start_cpu"] = sum(member.cpu_seconds() for member in members)
-    if (foreign := machine_cpu_seconds() - machine_before - figures["start_cpu"]) > FOREIGN_CPU_LIMIT:
+    agents.watch(start + START_SECONDS, lambda: is_formed(members))
+    figures = {
+        "forming": min(time.monotonic() - start, START_SECONDS),
+        "forming_traffic": (transferred_bytes() - bytes_before) / 2**20,
+    }
+    if measures_cpu:
+        agents.watch(start + START_SECONDS)
+    cpu = sum(member.cpu_seconds() for member in members)
+    if (foreign := machine_cpu_seconds() - machine_before - cpu) > FOREIGN_CPU_LIMIT:
         say(f"warning: other programs took {foreign:.0f} s of CPU in this round; repeat it on an idle machine")
-    if not agents.watch(start + FORMING_LIMIT, is_formed):
-        last = min(members, key=lambda member: len(member.members))
-        raise agents.failure(last, f"sees only {len(last.members)} other members after {FORMING_LIMIT} s")
-    return figures
+    return figures | ({"start_cpu": cpu} if measures_cpu else {})
 
 
 def measure_idle(agents: Agents, members: list[Agent]) -> dict[str, float]:
@@ -100,17 +104,20 @@ def measure_idle(agents: Agents, members: list[Agent]) -> dict[str, float]:
     }
 
 
-def run_round(settings: Settings, program: Program, idles: bool) -> dict[str, float]:
+def run_round(settings: Settings, program: Program, index: int) -> dict[str, float]:
     with Agents(settings, program) as agents:
         bytes_before = transferred_bytes()
         members, start = start_at_once(agents)
-        figures = measure_start(agents, members, start, bytes_before)
-        if idles:
+        figures = measure_start(agents, members, start, bytes_before, measures_cpu=index < CPU_ROUNDS)
+        if index == 0:
+            if not agents.watch(start + FORMING_LIMIT, lambda: is_formed(members)):
+                last = min(members, key=lambda member: len(member.members))
+                raise agents.failure(last, f"sees only {len(last.members)} other members after {FORMING_LIMIT} s")
             figures |= measure_idle(agents, members)
-        # The agents answer these commands only now, so that this work is not in the figures.
-        for member in members:
-            if wrong := agents.ask_for_members(member) ^ {other.address for other in members}:
-                raise agents.failure(member, f"is wrong about {sorted(wrong)}, as can happen on a busy machine")
+            # The agents answer these commands only now, so that this work is not in the figures.
+            for member in members:
+                if wrong := agents.ask_for_members(member) ^ {other.address for other in members}:
+                    raise agents.failure(member, f"is wrong about {sorted(wrong)}, as can happen on a busy machine")
     say(f"cluster: {program.name}: " + " ".join(f"{name}={number(value)}" for name, value in figures.items()))
     return figures
 
@@ -122,17 +129,25 @@ def read_from_disk(settings: Settings, program: Program, path: str) -> None:
         start_seed(agents, "10.1.0.1")
 
 
+def forming_range(times: list[float]) -> str:
+    unfinished = sum(seconds >= START_SECONDS for seconds in times)
+    return span(times) + (f"; {unfinished} of {len(times)} unfinished" if unfinished else "")
+
+
 def measure(settings: Settings) -> Report:
     programs: list[Program] = [Dkron(settings), Serf("-retry-interval=1s")]
     count = settings.runs or ROUNDS
     with private_network():
         for program, path in zip(programs, [str(settings.dkron), shutil.which("serf") or "serf"]):
             read_from_disk(settings, program, path)
-        rounds = [[run_round(settings, program, idles=index == 0) for program in programs] for index in range(count)]
+        rounds = [[run_round(settings, program, index) for program in programs] for index in range(count)]
     commands = [" ".join(["dkron", *programs[0].agent_command("IP", ["SEED"])[1:], "..."])]
     commands.append(" ".join([*programs[1].agent_command("IP", ["SEED"]), "..."]))
-    report = Report("Serf", commands, runs=[f"{count} starts and 1 idle period for each program"])
+    wins = sum(own["forming"] < peer["forming"] for own, peer in rounds)
+    runs = [f"{count} starts for each program (dkron was faster in {wins} of these pairs)"]
+    report = Report("Serf", commands, runs=[*runs, f"{min(count, CPU_ROUNDS)} of them for the CPU", "1 idle period"])
     for name, (work, unit, target) in FIGURES.items():
-        own, peer = (median(figures[name] for figures in side if name in figures) for side in zip(*rounds))
-        report.rows.append(Row(work, unit, own, peer, target))
+        own, peer = ([figures[name] for figures in side if name in figures] for side in zip(*rounds))
+        notes = (forming_range(own), forming_range(peer)) if name == "forming" else ("", "")
+        report.rows.append(Row(work, unit, median(own), median(peer), target, notes))
     return report

@@ -2,18 +2,19 @@
 
 import time
 from collections.abc import Callable, Sequence
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Future, wait
+from functools import partial
 from random import Random
 from statistics import median
 
 from agents import Agent, Agents, Dkron, Program, Serf, Sidecar
 from halves import Half, connected_halves, partitioned
 from harness import Settings, say
-from network import addresses, private_network
-from results import Report, Row, Target, number
+from network import addresses, in_own_network
+from nodes import SERVERS, dkron_node
+from results import Report, Row, Target, number, span
 
 WORKERS = 12
-SERVERS = 3
 REPLACEMENT_RUNS = 3
 # The frequent checks that follow a join have ended by then.
 REPLACEMENT_AGE = 185
@@ -30,14 +31,14 @@ SERF_RECONNECT_SECONDS = 30
 
 # The seconds between the starts of two clusters, which would otherwise slow each other.
 START_GAP = 3
+# The time to notice a failure varies by seconds, and the new servers of two clusters must not start together.
+REPLACEMENT_GAP = 10
 FORMING_LIMIT = 60
 FAILURE_LIMIT = 60
 HEALING_LIMIT = 300
 
-NEW_SERVERS = Target(must=5, goal=1)
-LATER_SERVERS = Target(must=5, goal=1)
-PARTITION_OF_MEMBERS = Target(must=0.7, goal=0.1, is_ratio=True)
-PARTITION_WITH_SIDECARS = Target(must=0.7, goal=0.1, is_ratio=True)
+NEW_SERVERS = Target(must=5, goal=0.3)
+PARTITION = Target(must=0.2, goal=0.02, is_ratio=True)
 
 
 def seeing_exactly(members: Sequence[Agent]) -> Callable[[Agent], bool]:
@@ -51,12 +52,6 @@ def confirm(agents: Agents, asked: Sequence[Agent], members: Sequence[Agent]) ->
     names = {member.address for member in members}
     for agent in asked:
         agents.expect_all([agent], "listed all as alive", 30, lambda agent: names <= agents.ask_for_members(agent))
-
-
-def dkron_node(address: str, is_server: bool) -> Serf:
-    """Returns a Serf agent with the tags of a Dkron that has finished its start."""
-    tags = ["role=dkron", "dc=dc1", "region=global", "version=4.1.2", "port=6868", f"rpc_addr={address}:6868"]
-    return Serf(*(f"-tag={tag}" for tag in tags + (["server=true", f"expect={SERVERS}"] if is_server else [])))
 
 
 def replace_servers(settings: Settings, index: int, delay: float) -> float:
@@ -155,34 +150,31 @@ def measure(settings: Settings) -> Report:
     delays = [REPLACEMENT_DELAY] * replacements + list(LATER_DELAYS) if replacements else []
     say(f"healing: {len(delays)} clusters that lose their servers, and {partitions * len(kinds)} with a partition")
 
-    with private_network(), ThreadPoolExecutor(len(delays) + partitions * len(kinds)) as pool:
+    def begin(gap: float, scenario: Callable[..., float], *arguments: object) -> Future[float]:
+        time.sleep(gap)
+        return in_own_network(partial(scenario, settings, *arguments))
 
-        def begin(scenario: Callable[..., float], *arguments: object) -> Future[float]:
-            time.sleep(START_GAP)
-            return pool.submit(scenario, settings, *arguments)
+    # The ages cover one period of the timer with which Serf tries to reach failed members.
+    ages = [PARTITION_AGE + SERF_RECONNECT_SECONDS * (index + 0.5) / partitions for index in range(partitions)]
+    rounds = [[begin(START_GAP, end_partition, *kind, index, age) for kind in kinds] for index, age in enumerate(ages)]
+    # In this order, the partitions have ended before the first new server starts.
+    replaced = [begin(REPLACEMENT_GAP, replace_servers, index, delay) for index, delay in enumerate(delays)]
+    wait(replaced + [run for runs in rounds for run in runs])
 
-        replaced = [begin(replace_servers, index, delay) for index, delay in enumerate(delays)]
-        # The ages cover one period of the timer with which Serf tries to reach failed members.
-        ages = [PARTITION_AGE + SERF_RECONNECT_SECONDS * (index + 0.5) / partitions for index in range(partitions)]
-        rounds = [[begin(end_partition, *kind, index, age) for kind in kinds] for index, age in enumerate(ages)]
-
-        if replacements:
-            work = f"new servers start: until they list all {WORKERS} workers"
-            seconds = median(times_of("new servers", replaced[:replacements]))
-            report.rows.append(Row(work, "s", seconds, target=NEW_SERVERS))
-            work = f"the same, {' or '.join(map(str, LATER_DELAYS))} s after the failure, maximum"
-            seconds = max(times_of("later servers", replaced[replacements:]))
-            report.rows.append(Row(work, "s", seconds, target=LATER_SERVERS))
-            report.runs.append(f"{replacements} with new servers, 1 for each later start")
-        if partitions:
-            members, sidecars, alone = zip(*rounds)
-            peer = median(times := times_of("partition, Serf alone", alone))
-            for name, runs, target in [
-                ("dkron members", members, PARTITION_OF_MEMBERS),
-                ("Serf with sidecars", sidecars, PARTITION_WITH_SIDECARS),
-            ]:
-                work = f"a partition of {PARTITION_SECONDS} s ends: until all see all, {name}"
-                report.rows.append(Row(work, "s", median(times_of(f"partition, {name}", runs)), peer, target))
-            spread = f"{number(min(times))} to {number(max(times))} s"
-            report.runs.append(f"{partitions} partitions for each kind of cluster (Serf: {spread})")
+    if replacements:
+        work = f"new servers start: until they list all {WORKERS} workers, maximum"
+        times = times_of("new servers", replaced[:replacements])
+        report.rows.append(Row(work, "s", max(times), target=NEW_SERVERS, notes=(span(times), "")))
+        work = f"the same, {' or '.join(map(str, LATER_DELAYS))} s after the failure"
+        times = times_of("later servers", replaced[replacements:])
+        report.rows.append(Row(work, "s", max(times), target=NEW_SERVERS, notes=(span(times), "")))
+        report.runs.append(f"{replacements} with new servers, 1 for each later start")
+    if partitions:
+        members, sidecars, alone = zip(*rounds)
+        peer = times_of("partition, Serf alone", alone)
+        for name, runs in [("dkron members", members), ("Serf with sidecars", sidecars)]:
+            work = f"a partition of {PARTITION_SECONDS} s ends: until all see all, {name}"
+            times = times_of(f"partition, {name}", runs)
+            report.rows.append(Row(work, "s", median(times), median(peer), PARTITION, (span(times), span(peer))))
+        report.runs.append(f"{partitions} partitions for each kind of cluster")
     return report
