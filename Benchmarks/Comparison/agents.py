@@ -81,7 +81,7 @@ class Agent:
         self.program, self.address, self.process, self.host = program, address, process, host
         # The other live members, each with the time at which the log named it.
         self.members: dict[str, float] = {}
-        # Whether dkron has logged its own join.
+        # Whether the agent has logged its own join.
         self.has_joined = False
         self.failed_joins = 0
         self.last_lines: deque[str] = deque(maxlen=20)
@@ -95,7 +95,7 @@ class Agent:
                 self.members[match[1]] = time.monotonic()
             elif match := self.program.gone.search(line):
                 self.members.pop(match[1], None)
-            elif "INFO  joined " in line:
+            elif "INFO  joined " in line or " Join completed" in line:
                 self.has_joined = True
             elif " join failed" in line.lower():
                 self.failed_joins += 1

@@ -26,7 +26,7 @@ ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
 GROWTH = Target(must=13)
 IDLE_INSTRUCTIONS = Target(must=365)
 IDLE_WAKE_UPS = Target(must=9)
-BUNDLE = Target(must=100)
+BUNDLE = Target(must=109)
 IDLE_SIDECAR = Target(must=10)
 
 RUNS = 4

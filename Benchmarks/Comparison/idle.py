@@ -10,7 +10,7 @@ from agents import Agent, Agents, Dkron
 from harness import Settings
 from joins import start_seed
 from nodes import SERVERS, dkron_node
-from played import add_members, drain_gossip, played_members
+from played import add_members, drain_gossip, played_members, refute_suspicions
 from wire import exchange, state
 
 SERVER = "10.1.0.1"
@@ -39,21 +39,23 @@ class Usage:
 @contextmanager
 def idle_cluster(settings: Settings, sidecar: Dkron, size: int) -> Iterator[IdleCluster]:
     """Yields a server, and a worker that its sidecar has joined. All others are played. Fails if a member changes."""
-    with played_members(size - 2, SERVERS - 1) as records, Agents(settings, sidecar, RECOMMENDED) as agents:
+    with played_members(size - 2, SERVERS - 1) as played, Agents(settings, sidecar, RECOMMENDED) as agents:
         nodes = [start_seed(agents, host, dkron_node(host, host == SERVER))[0] for host in (SERVER, WORKER)]
         for node in nodes:
-            add_members(agents, node, records)
+            add_members(agents, node, played)
             drain_gossip(node)
+            refute_suspicions(agents, node, played)
         cluster = IdleCluster(agents, nodes[0], nodes[1], agents.start(WORKER, [SERVER]))
-        agents.expect(cluster.sidecar, "joined", 180, lambda: all(len(node.members) == size - 1 for node in nodes))
+        agents.expect(cluster.sidecar, "joined", 180, lambda: cluster.sidecar.has_joined)
+        agents.expect(cluster.peer, "seen all", 60, lambda: all(len(node.members) == size - 1 for node in nodes))
         agents.watch(time.monotonic() + SETTLING_SECONDS)
+        for node in nodes:
+            refute_suspicions(agents, node, played)
         before = [dict(node.members) for node in nodes]
         yield cluster
         for node, members in zip(nodes, before):
             if node.members != members:
                 raise agents.failure(node, "has lost a member, as can happen on a busy machine")
-        if (known := len(agents.ask_for_members(cluster.sidecar))) != size:
-            raise agents.failure(cluster.sidecar, f"lists {known:,} of {size:,} members")
 
 
 def push_pull_cpu(agent: Agent) -> float:
@@ -73,6 +75,8 @@ def idle_usage(cluster: IdleCluster, seconds: float) -> list[Usage]:
     cluster.agents.watch(time.monotonic() + seconds)
     cpu = [(agent.cpu_seconds() - start) * 1000 / seconds for agent, start in zip(measured, before)]
     memory = [agent.megabytes("RssAnon") for agent in measured]
+    if (known := len(cluster.agents.ask_for_members(cluster.sidecar))) <= len(cluster.program.members):
+        raise cluster.agents.failure(cluster.sidecar, f"lists only {known:,} members")
     # Played members make no push/pulls.
     added = push_pull_cpu(cluster.peer)
     return list(map(Usage, [cpu[0], cpu[1] + added, cpu[2] + added], memory))

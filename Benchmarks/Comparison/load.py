@@ -24,23 +24,24 @@ def join_kilobytes(settings: Settings, has_sidecar: bool) -> float:
     """Returns what the servers send on the streams that they accept, while a worker joins through all of them."""
     hosts = addresses("10.1.0.1", SERVERS)
     with (
-        played_members(PLAYED_MEMBERS) as records,
+        played_members(PLAYED_MEMBERS) as played,
         Agents(settings, Sidecar(settings), WITHOUT_REJOIN_CHECKS) as agents,
     ):
         servers = [start_seed(agents, hosts[0], dkron_node(hosts[0], is_server=True))[0]]
         servers += [agents.start(host, hosts[:1], program=dkron_node(host, is_server=True)) for host in hosts[1:]]
         agents.expect_all(servers, "seen the servers", 60, lambda server: len(server.members) == SERVERS - 1)
         for server in servers:
-            add_members(agents, server, records)
+            add_members(agents, server, played)
         address = "10.2.0.1"
         program = dkron_node(address, is_server=False)
         with byte_counter("tcp", "10.1.0.0/24", PORT) as sent_bytes:
             if has_sidecar:
                 worker, _ = start_seed(agents, address, program)
-                agents.start(address, hosts)
+                joiner = agents.start(address, hosts)
             else:
-                worker = agents.start(address, hosts, program=program)
-            agents.expect(worker, "joined", 60, lambda: len(worker.members) == SERVERS + PLAYED_MEMBERS)
+                worker = joiner = agents.start(address, hosts, program=program)
+            agents.expect(joiner, "joined", 60, lambda: joiner.has_joined)
+            agents.expect(worker, "seen all", 60, lambda: len(worker.members) == SERVERS + PLAYED_MEMBERS)
             agents.watch(time.monotonic() + AFTER_JOIN_SECONDS)
             return sent_bytes() / 1024
 

@@ -41,6 +41,8 @@ def run_group(settings: Settings, group: str, writes_page: bool) -> list[str]:
     say(f"{group}: took {time.monotonic() - start:.0f} s")
     for table in report.tables(with_targets=True):
         print(f"\n{aligned(table)}\n", flush=True)
+    if report.errors:
+        raise BenchmarkError("\n".join(report.errors))
     if writes_page:
         page.write(group, report)
     return [f"a must is missed: {row.work}" for row in report.rows if row.is_failure]

@@ -1,7 +1,9 @@
 """Plays thousands of members with Dkron's tags. One socket answers the pings for all, so that none fails."""
 
+import re
 import socket
-from collections.abc import Iterator, Sequence
+import time
+from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from threading import Event
@@ -15,6 +17,9 @@ from wire import ACK, ALIVE, PING, member, messages, packed, ping, push_pull, se
 PLAYED_PORT = 7946
 # Linux's option, which Python does not name.
 IP_PKTINFO = 8
+
+# The tags of each played member, by its address.
+Played = Mapping[str, Mapping[str, str]]
 
 
 def answer_pings(packets: socket.socket, has_ended: Event) -> None:
@@ -30,8 +35,8 @@ def answer_pings(packets: socket.socket, has_ended: Event) -> None:
 
 
 @contextmanager
-def played_members(count: int, servers: int = 0) -> Iterator[list[bytes]]:
-    """Yields the records of the members, of which some are servers."""
+def played_members(count: int, servers: int = 0) -> Iterator[Played]:
+    """Yields the members, of which some are servers."""
     has_ended = Event()
     with socket.socket(type=socket.SOCK_DGRAM) as packets, ThreadPoolExecutor(1) as pool:
         packets.setsockopt(socket.IPPROTO_IP, IP_PKTINFO, 1)
@@ -40,17 +45,27 @@ def played_members(count: int, servers: int = 0) -> Iterator[list[bytes]]:
         answering = pool.submit(answer_pings, packets, has_ended)
         try:
             hosts = enumerate(addresses("10.16.0.1", count))
-            yield [member("Name", host, PLAYED_PORT, dkron_tags(host, index < servers)) for index, host in hosts]
+            yield {host: dkron_tags(host, index < servers) for index, host in hosts}
         finally:
             has_ended.set()
             answering.result()
 
 
-def add_members(agents: Agents, agent: Agent, records: Sequence[bytes]) -> None:
+def add_members(agents: Agents, agent: Agent, played: Played) -> None:
     """Tells a Serf agent of new members, and returns when it has logged them."""
     with socket.create_connection((agent.address, PORT), timeout=60) as stream:
-        stream.sendall(push_pull(records))
-        agents.expect(agent, "logged the played members", 120, lambda: len(agent.members) >= len(records))
+        stream.sendall(push_pull([member("Name", host, PLAYED_PORT, tags) for host, tags in played.items()]))
+        agents.expect(agent, "logged the played members", 120, lambda: len(agent.members) >= len(played))
+
+
+def refute_suspicions(agents: Agents, agent: Agent, played: Played) -> None:
+    """Tells a Serf agent that the members are alive whose acks have come too late for it."""
+    agents.watch(time.monotonic() + 1)
+    suspects = re.findall(r" Suspect (\S+) has failed", "\n".join(agent.last_lines))
+    with socket.socket(type=socket.SOCK_DGRAM) as packets:
+        for host in played.keys() & suspects:
+            record = member("Node", host, PLAYED_PORT, played[host], incarnation=int(time.time()))
+            packets.sendto(ALIVE + record, (agent.address, PORT))
 
 
 def drain_gossip(agent: Agent) -> None:

@@ -82,6 +82,8 @@ class Report:
     grid: list[list[str]] = field(default_factory=list)
     # Whether the grid has the figures of all rows, which then only add the targets.
     grid_shows_rows: bool = False
+    # Why rows are missing. Such a report is only printed.
+    errors: list[str] = field(default_factory=list)
 
     def tables(self, *, with_targets: bool) -> list[list[list[str]]]:
         if self.grid_shows_rows and not with_targets:

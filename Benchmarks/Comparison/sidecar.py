@@ -1,6 +1,6 @@
 """The group `sidecar`: what a sidecar costs its machine, the servers and a cloud."""
 
-from concurrent.futures import wait
+import time
 from functools import partial
 
 import load
@@ -9,11 +9,13 @@ from harness import Settings, say
 from idle import idle_cluster, idle_usage
 from network import in_own_network
 from nodes import SERVERS
-from results import Report, Row, Target
+from results import BenchmarkError, Report, Row, Target
 
 SIZES = (1_000, 10_000)
 # A multiple of the time between a sidecar's reads, and between Go's garbage collections in an idle program.
 IDLE_SECONDS = 120
+# The seconds between the starts of two clusters, which would otherwise slow each other.
+START_GAP = 5
 
 IDLE_CPU = Target(must=1.3, goal=0.5, is_ratio=True, guard="counts/sidecar", ceiling=2)
 JOIN_BYTES = Target(must=2, goal=1, is_ratio=True)
@@ -58,8 +60,15 @@ def measure(settings: Settings) -> Report:
         ("sidecar/removal", partial(removal_rows, settings)),
         ("sidecar/waiting", partial(waiting_rows, settings)),
     ]
-    runs = [in_own_network(work) for name, work in parts if settings.includes(name)]
-    say(f"sidecar: {len(runs)} of {len(parts)} clusters")
-    wait(runs)
-    report.rows = [row for run in runs for row in run.result()]
+    runs = []
+    for name, work in parts:
+        if settings.includes(name):
+            say(f"sidecar: a cluster for {name}")
+            runs.append(in_own_network(work))
+            time.sleep(START_GAP)
+    for run in runs:
+        try:
+            report.rows += run.result()
+        except (BenchmarkError, OSError) as error:
+            report.errors.append(str(error))
     return report

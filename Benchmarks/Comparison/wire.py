@@ -26,11 +26,13 @@ def packed(fields: Mapping[str, int | bytes]) -> bytes:
     return bytes([0x80 + len(fields)]) + b"".join(value(key.encode()) + value(item) for key, item in fields.items())
 
 
-def member(name_key: str, address: str, port: int = PORT, tags: Mapping[str, str] | None = None) -> bytes:
+def member(
+    name_key: str, address: str, port: int = PORT, tags: Mapping[str, str] | None = None, incarnation: int = 1
+) -> bytes:
     """Returns a live member. Its name is its address."""
     identity = {name_key: address.encode(), "Addr": IPv4Address(address).packed}
     meta = {"Meta": b"\xff" + packed({key: value.encode() for key, value in tags.items()})} if tags else {}
-    return packed({**identity, **meta, "Port": port, "Incarnation": 1, "Vsn": VERSIONS})
+    return packed({**identity, **meta, "Port": port, "Incarnation": incarnation, "Vsn": VERSIONS})
 
 
 def push_pull(records: Sequence[bytes]) -> bytes:
