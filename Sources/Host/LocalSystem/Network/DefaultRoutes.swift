@@ -27,17 +27,17 @@ struct DefaultRoutes {
 
   init() {
     // The first fields are the interface, destination, gateway, flags, references, use, metric and mask.
-    let v4 = ProcFile.fields(of: "/proc/net/route", count: 8).compactMap { fields -> Route? in
-      let (destination, mask) = (fields[1], fields[7])
-      guard destination == "00000000", mask == "00000000" else { return nil }
+    // The lines are sorted by the destination.
+    let v4 = ProcFile.leadingRows(of: "/proc/net/route", count: 8) { $0[1] == "00000000" }.compactMap {
+      fields -> Route? in
+      guard fields[7] == "00000000" else { return nil }
       return Route(.v4, interface: fields[0], metric: UInt32(fields[6]), flags: fields[3])
     }
     // The fields are the destination with its prefix length, the source with its prefix length, next hop, metric,
     // references, use, flags and interface.
-    let v6 = ProcFile.fields(of: "/proc/net/ipv6_route", count: 10).compactMap { fields -> Route? in
-      let (destination, prefixLength) = (fields[0], fields[1])
-      guard destination.allSatisfy({ $0 == "0" }), prefixLength == "00" else { return nil }
-      return Route(.v6, interface: fields[9], metric: UInt32(fields[5], radix: 16), flags: fields[8])
+    let anywhere: [UInt8] = Array("00000000000000000000000000000000 00 ".utf8)
+    let v6 = ProcFile.fields(of: "/proc/net/ipv6_route", count: 10) { $0.starts(with: anywhere) }.compactMap { fields in
+      Route(.v6, interface: fields[9], metric: UInt32(fields[5], radix: 16), flags: fields[8])
     }
     routes = (v4 + v6).sorted { $0.metric < $1.metric }
   }

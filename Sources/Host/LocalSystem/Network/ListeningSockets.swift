@@ -8,15 +8,14 @@ package enum ListeningSockets {
   /// Returns the addresses at which programs listen on a port. Blocks the thread.
   package static func addresses(port: UInt16) -> Set<IPAddress> {
     // The kernel lists these sockets first. A busy server has very many others.
-    let marker: [UInt8] = Array(" \(listenState) ".utf8)
     let lines: [[Substring]] = ["/proc/net/tcp", "/proc/net/tcp6"].flatMap {
-      ProcFile.fields(of: $0, count: 4) { $0.contains(marker) }
+      ProcFile.leadingRows(of: $0, count: 4) { $0[3] == listenState }
     }
     // The first fields are a number, the local address, the remote address and the state.
     return Set(
       lines.compactMap { fields in
         let local: [Substring] = fields[1].split(separator: ":")
-        guard fields[3] == listenState, local.count == 2, UInt16(local[1], radix: 16) == port else { return nil }
+        guard local.count == 2, UInt16(local[1], radix: 16) == port else { return nil }
         return address(local[0])
       })
   }

@@ -1,24 +1,53 @@
 internal import Glibc
 
-/// Reads tables that the kernel provides under `/proc`.
+/// Reads tables that the kernel provides under `/proc`. They can have thousands of lines, so only wanted ones become
+/// text.
 enum ProcFile {
-  /// Returns the fields of each line that has at least `count` of them. The file is read in pieces of whole lines, for
-  /// as long as `isWanted` returns true for the last one.
-  static func fields(
-    of path: String, count: Int, while isWanted: (ArraySlice<UInt8>) -> Bool = { _ in true }
-  ) -> [[Substring]] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return [] }
-    defer { close(descriptor) }
-    var content: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 16384)
-    while true {
-      let length = read(descriptor, &chunk, chunk.count)
-      guard length > 0 else { break }
-      content += chunk[..<length]
-      guard isWanted(chunk[..<length]) else { break }
+  /// Returns the fields of each wanted line that has at least `count` of them.
+  static func fields(of path: String, count: Int, where isWanted: (ArraySlice<UInt8>) -> Bool = { _ in true })
+    -> [[Substring]]
+  {
+    var rows: [[Substring]] = []
+    readLines(of: path) { line in
+      if isWanted(line) { rows.append(fields(in: line)) }
+      return true
     }
-    return String(decoding: content, as: UTF8.self).split(separator: "\n")
-      .map { $0.split(whereSeparator: \.isWhitespace) }.filter { $0.count >= count }
+    return rows.filter { $0.count >= count }
+  }
+
+  /// Returns the fields of the lines after a heading, up to the first that is not wanted. The kernel then does not
+  /// write the rest.
+  static func leadingRows(of path: String, count: Int, while isWanted: ([Substring]) -> Bool) -> [[Substring]] {
+    var rows: [[Substring]] = []
+    var isHeading: Bool = true
+    readLines(of: path) { line in
+      if exchange(&isHeading, with: false) { return true }
+      let row: [Substring] = fields(in: line)
+      guard row.count >= count, isWanted(row) else { return false }
+      rows.append(row)
+      return true
+    }
+    return rows
+  }
+
+  private static func fields(in line: ArraySlice<UInt8>) -> [Substring] {
+    line.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }.map { String(decoding: $0, as: UTF8.self)[...] }
+  }
+
+  /// Calls `body` for each line, until it returns false.
+  private static func readLines(of path: String, _ body: (ArraySlice<UInt8>) -> Bool) {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    guard descriptor >= 0 else { return }
+    defer { close(descriptor) }
+    var rest: ArraySlice<UInt8> = []
+    var chunk = [UInt8](repeating: 0, count: 4096)
+    while case let length = read(descriptor, &chunk, chunk.count), length > 0 {
+      rest = (Array(rest) + chunk[..<length])[...]
+      while let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
+        guard body(rest[..<end]) else { return }
+        rest = rest[(end + 1)...]
+      }
+    }
+    if !rest.isEmpty { _ = body(rest) }
   }
 }
