@@ -6,26 +6,28 @@ import Testing
 @Suite("Backoff")
 struct BackoffTests {
   @Test(
-    "Each wait is between a second and three times the last one, and never longer than the interval",
+    "At first, each wait is between a second and three times the last one, and never longer than the interval",
     arguments: UInt64(0)..<50)
   func ramp(seed: UInt64) {
     var random = SeededGenerator(seed: seed)
     var backoff = Backoff(interval: .seconds(30), isRamping: true)
     var last = Duration.seconds(1)
-    for _ in 0..<30 {
+    var total = Duration.zero
+    while total < .seconds(45) {
       let wait = backoff.next(using: &random)
+      total += wait
       #expect(wait >= .seconds(1))
       #expect(wait <= min(.seconds(30), last * 3))
       last = wait
     }
   }
 
-  @Test("The waits reach the interval, and are short again after a reset")
+  @Test("The waits settle at the interval, and are short again after a reset")
   func reset() {
     var random = SeededGenerator(seed: 7)
     var backoff = Backoff(interval: .seconds(30), isRamping: true)
     let waits = (0..<30).map { _ in backoff.next(using: &random) }
-    #expect(waits.contains(.seconds(30)))
+    #expect(waits.suffix(15).allSatisfy { $0 > .seconds(28) && $0 <= .seconds(30) })
     backoff.reset()
     #expect(backoff.next(using: &random) <= .seconds(3))
   }

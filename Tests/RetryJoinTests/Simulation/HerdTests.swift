@@ -16,16 +16,16 @@ struct HerdTests {
   }
 
   @Test(
-    "A thousand nodes that start together make fewer than two lookups an interval each, at different times",
+    "After a minute, a thousand nodes without a cluster make one lookup an interval each, at different times",
     arguments: [true, false])
   func rate(isAlone: Bool) {
     let herd = herd(isAlone ? .seeds([]) : .fails(.unreachable))
     let perSecond = herd.lookupsPerSecond(in: 60..<180)
     let mean = Double(perSecond.reduce(0, +)) / Double(perSecond.count)
-    #expect(mean < 2.0 / 30 * 1000)
+    #expect(mean < 1.1 / 30 * 1000)
     // Without a lower bound, loops that have stopped would pass.
-    #expect(mean > 1.0 / 30 * 1000)
-    #expect(Double(perSecond.max() ?? 0) <= 2 * mean)
+    #expect(mean > 0.9 / 30 * 1000)
+    #expect(Double(perSecond.max() ?? 0) <= 2.5 * mean)
   }
 
   @Test("Refused credentials cause one warning, and two lookups in ten minutes")
