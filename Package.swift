@@ -362,6 +362,8 @@ if tools != nil {
       name: "simulate-clusters", dependencies: ["JoinPrimitives", "JoinSimulation"],
       path: "Benchmarks/SimulateClusters",
       swiftSettings: strict),
+    .executableTarget(
+      name: "count-lookups", dependencies: ["JoinSimulation"], path: "Benchmarks/CountLookups", swiftSettings: strict),
     .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
     .executableTarget(
       name: "fuzz",

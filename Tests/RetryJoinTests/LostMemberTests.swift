@@ -70,7 +70,7 @@ struct LostMemberTests {
   @Test("The hour after a loss costs about 220 lookups in a cluster of any size", arguments: [10, 1000])
   func cost(size: Int) {
     let lookups = (0..<size).reduce(0) { $0 + lookupsAfterLoss(others: size - 1, seed: UInt64($1)).count }
-    #expect((190...250).contains(lookups))
+    #expect((170...270).contains(lookups))
   }
 
   @Test("Twelve nodes take turns, so one of them looks soon after any moment", arguments: [(20, 1), (120, 6)])

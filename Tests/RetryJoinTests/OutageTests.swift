@@ -11,10 +11,14 @@ struct OutageTests {
   private static let missing = DiscoveryError(
     NameResolutionError(name: "a", reason: .notFound), in: "dns", environment: [:])
 
-  /// Returns a node of a cluster so large that it takes part in no check. Only the lookup of "a" has failed.
-  private func joined(_ error: DiscoveryError = .unreachable, interval: Int = 900) -> TestLoop {
+  /// Returns a node of a cluster so large that only its server is a sentinel. Only the lookup of "a" has failed, and no
+  /// check is due.
+  private func joined(_ error: DiscoveryError = .unreachable, interval: Int = 900, isServer: Bool = true) -> TestLoop {
     var loop = TestLoop.started(["a", "b"], RetryJoinConfiguration(rejoinInterval: .seconds(interval)))
+    let tags = ["role": "dkron", "port": "6868", "server": "\(isServer)"]
+    loop.send(.census(Census(local: Member(name: "me", address: .loopbackV4, port: 8946, tags: tags))))
     loop.send(.members(live: 1_000_000_000))
+    loop.machine.timers[.rejoinCheck]? = loop.now.advanced(by: .seconds(86400))
     loop.answer(1)
     loop.fail(0, error)
     loop.clearActions()
@@ -35,7 +39,7 @@ struct OutageTests {
   @Test(
     "Retries become rare and respect holds; without checks, and for a name that never existed, there are none",
     arguments: [
-      (DiscoveryError.unreachable, 900, 18...24), (.denied, 900, 3...3), (.throttled(for: .seconds(3000)), 900, 1...1),
+      (DiscoveryError.unreachable, 900, 34...40), (.denied, 900, 3...3), (.throttled(for: .seconds(3000)), 900, 1...1),
       (.unreachable, 0, 0...0), (missing, 900, 0...0),
     ])
   func hour(error: DiscoveryError, interval: Int, retries: ClosedRange<Int>) {
@@ -44,9 +48,22 @@ struct OutageTests {
     #expect(retries.contains(loop.lookups(in: loop.actions).count) && loop.hasProblem == !retries.contains(0))
   }
 
+  @Test("Other nodes neither retry nor report, but a reload makes them look up once", arguments: [1, 2])
+  func otherNode(reloads: Int) {
+    var loop = joined(isServer: false)
+    loop.run(for: 3600, failingWith: .unreachable)
+    #expect(loop.lookups(in: loop.actions) == [] && !loop.hasProblem)
+    for _ in 1...reloads { loop.send(.reloaded(["a", "b"])) }
+    for seconds in [30, 3600] {
+      loop.run(for: seconds, failingWith: .unreachable)
+      #expect(loop.lookups(in: loop.actions) == [0])
+    }
+  }
+
   @Test("A retry reads all pages, and dials nothing")
   func retry() {
-    var loop = joined()
+    var loop = joined(isServer: false)
+    loop.send(.reloaded(["a", "b"]))
     loop.fire(.lookupRetry)
     #expect(loop.machine.pageDemand == .read && loop.findSeeds(0, [.host(2)]) == [])
   }

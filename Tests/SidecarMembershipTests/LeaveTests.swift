@@ -61,6 +61,8 @@ struct LeaveTests {
   // MARK: - Dead servers
 
   private let lookups = AwaitableValue(0)
+  /// The hosts that a rejoin check has just found.
+  private let checked = AwaitableValue<[UInt8]?>(nil)
   /// What the servers answer just before a removal.
   private let latest = AwaitableValue(VoteAnswers())
 
@@ -69,20 +71,39 @@ struct LeaveTests {
     _ network: FakeNetwork, found: [UInt8]? = [1, 2, 3],
     _ body: (_ pass: (Int) async throws -> Void) async throws -> Void
   ) async throws {
-    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(10)) { [latest] _ in
+    var state = SidecarMembership.RemovalState(removal: DeadServerRemoval(delay: .seconds(10)))
+    try await body { seconds in
+      for _ in 0..<seconds {
+        _ = try? await network.sidecar.readProgram()
+        network.clock.advance(by: .seconds(1))
+        await network.sidecar.advance(&state, using: sources(found: found))
+      }
+    }
+  }
+
+  private func sources(found: [UInt8]?) -> SidecarMembership.RemovalSources {
+    SidecarMembership.RemovalSources { [latest] _ in
       latest.current
+    } takeFound: { [checked] in
+      checked.change { $0.take() }.map { Set($0.map { PeerAddress.host($0).endpoint }) }
     } findAll: { [lookups] in
       lookups.change { $0 += 1 }
       guard let found else { throw MembershipError(.unavailable, "no answer", remedy: "wait") }
       return Set(found.map { PeerAddress.host($0).endpoint })
     }
+  }
+
+  @Test("Only a change wakes the removal, and a dead server keeps it awake")
+  func wakeUp() async throws {
+    let network = network(Self.live + Self.dead)
+    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(3), using: sources(found: [1, 2, 3]))
+    try await tell(network, [:])
     try await network.clock.waitForSleepers(count: 1)
-    try await body { seconds in
-      for _ in 0..<seconds {
-        _ = try? await network.sidecar.readProgram()
-        try await network.readAgain()
-      }
-    }
+    try await network.readAgain()
+    try await tell(network, [:])
+    #expect(await !network.sidecar.hasNewEvidence)
+    for _ in 1...2 { try await network.readAgain() }
+    #expect(network[1]?.leaves.map(\.node) == ["n4"])
   }
 
   @Test("Dead servers are removed one at a time, each after its own lookup, and with a log line")
@@ -177,6 +198,49 @@ struct LeaveTests {
     try await tell(network, answers(of: [1], voters: [1, 2, 3], leader: 1))
     try await removing(network, found: [1]) { pass in try await pass(30) }
     #expect(network[1]?.leaves == [] && network.log.texts(.warning).contains { $0.contains("still reaches") })
+  }
+
+  /// Returns the network of a program that has this many servers or workers before it in the order of names.
+  private func network(isServer: Bool, rank: UInt8) -> FakeNetwork {
+    let me = NodeState(isServer ? "n1\(rank)a" : "n2\(rank)a", at: 1, tags: isServer ? Tags.dkron() : Tags.worker)
+    return network([me] + members(11...13, Tags.dkron()) + members(21...29, Tags.worker) + Self.dead)
+  }
+
+  @Test(
+    "The servers and four workers ask, each in another second",
+    arguments: [(true, 0, 0), (false, 0, 1), (true, 1, 2), (true, 3, 6), (false, 3, 7)] as [(Bool, UInt8, Int)])
+  func slots(isServer: Bool, rank: UInt8, delay: Int) async throws {
+    let network = network(isServer: isServer, rank: rank)
+    try await removing(network, found: [1, 11, 12, 13]) { pass in
+      try await pass(10 + delay)
+      #expect(lookups.current == 0)
+      try await pass(1)
+      #expect(network[1]?.leaves.map(\.node) == ["n4"])
+    }
+  }
+
+  @Test("Any other worker makes no lookup, but removes a server that its rejoin check no longer finds")
+  func withoutSlot() async throws {
+    let network = network(isServer: false, rank: 4)
+    try await removing(network) { pass in
+      for (hosts, names) in [([11, 12, 13], []), ([4, 11, 12, 13], []), ([11, 12, 13], ["n4"])] as [([UInt8], [String])]
+      {
+        checked.change { $0 = hosts }
+        try await pass(30)
+        #expect(network[1]?.leaves.map(\.node) == names && lookups.current == 0)
+      }
+    }
+  }
+
+  @Test("A server that stays listed does not delay the removal of the next")
+  func secondServer() async throws {
+    let network = network(Self.live + Self.dead + members(5...5, Tags.dkron()))
+    try await removing(network, found: [1, 2, 3, 4]) { pass in
+      try await pass(90)
+      network.hosts.change { $0[1]?.nodes["n5"]?.state = .dead }
+      try await pass(11)
+      #expect(network[1]?.leaves.map(\.node) == ["n5"])
+    }
   }
 
   struct Objection: Sendable, CustomTestStringConvertible {

@@ -92,11 +92,34 @@ struct WatchingTests {
     #expect(network.log.text.contains("program restarted"))
   }
 
+  @Test("A program whose socket can be seen is pinged less often", arguments: [(nil, 20), (7, 4)])
+  func pings(socket: Int?, count: Int) async throws {
+    var program = FakeNode(Self.me)
+    program.userState = Array(repeating: 10, count: 2_000_000)
+    var machine = SidecarStateMachine(isPassive: false, seed: 1)
+    _ = machine.handle(.read(try await FakeNetwork([1: program]).sidecar.readProgram()), now: .zero)
+    _ = machine.handle(.checked(isSilent: false, socket: socket), now: .zero)
+    let actions = (1...20).flatMap { machine.handle(.tick, now: .seconds($0)) }
+    let pings = actions.count { if case .checkProgram(_, sendsPing: true) = $0 { true } else { false } }
+    #expect(actions.count == 20 && pings == count)
+  }
+
+  @Test("A member of which only the name is known causes an event when it leaves", arguments: [true, false])
+  func onlyName(leaves: Bool) async throws {
+    var machine = SidecarStateMachine(isPassive: false, seed: 1)
+    var actions: [SidecarStateMachine.Action] = []
+    for left in [[], leaves ? ["old"] : []] {
+      let network = FakeNetwork([1: FakeNode(Self.me).withSerf(also: ["old"], left: left)])
+      actions = machine.handle(.read(try await network.sidecar.readProgram()), now: .zero)
+    }
+    #expect(actions.isEmpty != leaves)
+  }
+
   @Test("A program that answers to its name on a new socket is read at once")
   func newSocket() {
     var machine = SidecarStateMachine(isPassive: false, seed: 1)
     #expect(
-      [7, 7, 8, 8].map { machine.handle(.pinged(isAnswered: true, socket: $0), now: .zero).count } == [0, 0, 1, 0])
+      [7, 7, 8, 8].map { machine.handle(.checked(isSilent: false, socket: $0), now: .zero).count } == [0, 0, 1, 0])
   }
 
   @Test(

@@ -44,9 +44,10 @@ extension NodeService {
   func removeDeadServers(of node: ClusterNode) async {
     let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
     guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
-    await driver.sidecar.removeDeadServers(after: delay, ask: voteClient.ask) {
+    let sources = SidecarMembership.RemovalSources(ask: voteClient.ask, takeFound: node.takeLookupResult) {
       try await node.findAll(self.configuration.entries.map(\.entry), with: self.deadServerLookup)
     }
+    await driver.sidecar.removeDeadServers(after: delay, using: sources)
   }
 }
 

@@ -3,11 +3,13 @@ package import JoinPrimitives
 
 /// The removal of dead servers, as a value: `step` takes an event and the time, and returns the next action.
 ///
-/// A tick begins a round, which ends when there is no action, or one that only logs.
+/// A tick begins a round, which ends when there is no action, or one that only logs. A round needs a lookup: that of a
+/// rejoin check, or on the few nodes with a slot in the `LookupBudget`, one of its own.
 package struct DeadServerRemoval: Sendable {
   package enum Event: Sendable {
-    /// A second has passed. There is no evidence while the program cannot be read.
-    case tick(DeadServers.Evidence?)
+    /// A second has passed. There is no evidence while the program cannot be read. `found` has all addresses of the
+    /// entries if the retry loop has just looked them up.
+    case tick(DeadServers.Evidence?, found: Set<HostPort>?)
     /// All addresses that the entries find.
     case found(Set<HostPort>)
     /// The present members, with the answers of the servers.
@@ -30,8 +32,15 @@ package struct DeadServerRemoval: Sendable {
   private static let shortestWait: Duration = .seconds(5)
   /// Each lookup without a removal doubles the wait, up to this time.
   private static let longestWait: Duration = .seconds(60)
+  /// The same for the nodes that stand in for the first.
+  private static let longestStandbyWait: Duration = .seconds(300)
 
   private var servers: DeadServers
+  private var lastOverdue: Set<DeadServers.Server> = []
+  /// The end of the pause after a removal.
+  private var pauseEnd: Duration = .zero
+  /// Since when only a lookup is missing. That begins at the same time on all nodes.
+  private var readySince: Duration?
   private var nextLookup: Duration = .zero
   private var wait: Duration = shortestWait
   /// What the lookup of this round has found.
@@ -55,16 +64,9 @@ package struct DeadServerRemoval: Sendable {
 
   private mutating func action(after event: Event, _ now: Duration) throws(DeadServers.Objection) -> Action? {
     switch event {
-    case .tick(let evidence):
+    case .tick(let evidence, let addresses):
       servers.update(evidence, at: now)
-      guard !servers.overdue(at: now).isEmpty else {
-        wait = Self.shortestWait
-        lastReport = nil
-        return nil
-      }
-      guard now >= nextLookup else { return nil }
-      try servers.checkLeader()
-      return .lookUp
+      return try beginRound(with: addresses, now)
     case .found(let addresses):
       found = addresses
       if try servers.choose(at: now, found: found) != nil, let group = servers.leadership?.servers {
@@ -75,6 +77,7 @@ package struct DeadServerRemoval: Sendable {
       if let server = try servers.choose(at: now, found: found) { return .remove(server) }
     case .removed(let server):
       servers.noteRemoval(of: server)
+      pauseEnd = now + Self.shortestWait
       wait = Self.shortestWait
       endRound(now)
       return .reportRemoval(server, hasCheckedVotes: servers.leadership?.isChecked == true)
@@ -84,10 +87,29 @@ package struct DeadServerRemoval: Sendable {
     return nil
   }
 
+  private mutating func beginRound(with addresses: Set<HostPort>?, _ now: Duration) throws(DeadServers.Objection)
+    -> Action?
+  {
+    let since: Duration = readySince.take() ?? now
+    let overdue: Set<DeadServers.Server> = Set(servers.overdue(at: now))
+    // A server that stays listed must not delay the removal of the next.
+    if !overdue.isSubset(of: exchange(&lastOverdue, with: overdue)) {
+      wait = Self.shortestWait
+      nextLookup = now + (servers.slot?.delay ?? .zero)
+    }
+    if overdue.isEmpty { lastReport = nil }
+    guard !overdue.isEmpty, now >= pauseEnd else { return nil }
+    try servers.checkLeader()
+    readySince = since
+    if let addresses { return step(.found(addresses), now: now) }
+    guard let slot = servers.slot, now >= max(nextLookup, since + slot.delay) else { return nil }
+    return .lookUp
+  }
+
   private mutating func endRound(_ now: Duration) {
     found = []
     nextLookup = now + wait
-    wait = min(wait * 2, Self.longestWait)
+    wait = min(wait * 2, servers.slot?.isFirst == true ? Self.longestWait : Self.longestStandbyWait)
   }
 
   /// Returns nil if it would repeat the last report.

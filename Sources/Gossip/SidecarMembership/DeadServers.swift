@@ -25,6 +25,7 @@ package struct DeadServers: Sendable {
     let dead: [Server]
     /// The number of failed members whose role is unknown.
     let unknownCount: Int
+    let slot: LookupBudget.RemovalSlot?
 
     package init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
       let known: [KnownNode] = leadership.servers.failed + leadership.servers.left
@@ -44,9 +45,11 @@ package struct DeadServers: Sendable {
         else { return nil }
         return Server(name: name, address: address, port: nil, hasLeft: hasLeft)
       }
-      unknownCount = view.names.subtracting(view.leavers).subtracting(known.map(\.name)).count {
-        view.live[$0] == nil && view.gone[$0] == nil && !memory.names.contains($0)
+      unknownCount = view.names.count { name in
+        view.hasOnlyName(name) && !view.leavers.contains(name) && !memory.names.contains(name)
+          && !known.contains { $0.name == name }
       }
+      slot = LookupBudget.removalSlot(in: view)
       self.leadership = leadership
     }
   }
@@ -66,6 +69,7 @@ package struct DeadServers: Sendable {
   }
 
   var leadership: Leadership? { evidence?.leadership }
+  var slot: LookupBudget.RemovalSlot? { evidence?.slot }
 
   /// Stores what is known at a time; nil while the program cannot be read.
   mutating func update(_ evidence: Evidence?, at now: Duration) {

@@ -6,6 +6,9 @@ internal import LocalSystem
 ///
 /// The seed gets the whole state of the program, and the program gets the answer. Both then apply their own checks and
 /// rules. Unlike in the program's own join, it learns of no member if the seed has refused it.
+///
+/// Each read and each join makes the seed send its whole state. So a seed is read again only if that can tell
+/// something new, and of several seeds in one cluster, only the first is joined.
 package struct Introduction: Sendable {
   package enum Request: Sendable {
     /// Wait until no other introduction has the turn, so that each one checks what the last one has brought.
@@ -24,6 +27,8 @@ package struct Introduction: Sendable {
     case program(ProgramState)
     case seed(RemoteState)
     case answers([KnownNode: Bool])
+    /// `hasJoined` says whether an earlier introduction has made this run of the program a member.
+    case turn(hasWaited: Bool, hasJoined: Bool)
     /// The first input, and the reply to all other requests.
     case done
   }
@@ -32,8 +37,8 @@ package struct Introduction: Sendable {
   private enum Stage: Sendable {
     /// A first decision, so that a seed with silent servers does not keep the others waiting for their turn.
     case survey
-    case turn
-    case programRead
+    /// With `isSeedCurrent`, the seed was read a moment ago.
+    case programRead(isSeedCurrent: Bool)
     case decision
     case seedJoin
     case seedCheck(answer: RemoteState)
@@ -50,6 +55,12 @@ package struct Introduction: Sendable {
   private let name: String?
   private(set) var program: ProgramState
   private var remote: RemoteState
+  /// The record that the seed has under the name of the program after a join.
+  private var recordAtSeed: NodeState?
+  /// Whether the seed has listed all other members of the program from the beginning.
+  private let bringsNobody: Bool
+  /// Whether another introduction has made the program a member, and no operator insists on this one.
+  private var isOvertaken: Bool = false
   private var stage: Stage = .survey
   private var answers: [KnownNode: Bool] = [:]
   private var verdict: JoinVerdict = .init(.join)
@@ -61,6 +72,7 @@ package struct Introduction: Sendable {
     self.remote = remote
     self.name = name
     self.terms = terms
+    bringsNobody = program.otherMembers.allSatisfy(remote.lists)
   }
 
   package mutating func step(_ reply: Reply) -> Request {
@@ -73,22 +85,30 @@ package struct Introduction: Sendable {
       program = state
     case .seed(let state): remote = state
     case .answers(let new): answers.merge(new) { $1 }
+    case .turn(let hasWaited, let hasJoined):
+      isOvertaken = hasJoined && terms.source != .command
+      // A ping without an answer takes seconds.
+      let isSeedCurrent: Bool = !hasWaited && !answers.values.contains(false)
+      // A server may have died during the wait.
+      answers = answers.filter { !$0.value }
+      return request(.readProgram, ending: .programRead(isSeedCurrent: isSeedCurrent))
     case .done: break
     }
     switch stage {
-    case .survey: return decide() ?? request(.takeTurn, ending: .turn)
-    case .turn:
-      // A server may have died during the wait.
-      answers = answers.filter { !$0.value }
-      return request(.readProgram, ending: .programRead)
-    case .programRead: return request(.readSeed, ending: .decision)
-    case .decision: return decide() ?? joinSeed()
-    case .seedJoin: return request(.readSeed, ending: .seedCheck(answer: remote))
-    case .seedCheck(let answer):
-      guard remote.nodes[program.record.name]?.address.hasSameEndpoint(as: program.record.address) == true else {
-        return refusal(by: "the seed")
+    case .survey: return decide() ?? .takeTurn
+    case .programRead(let isSeedCurrent):
+      if isOvertaken, isReachedByGossip {
+        return .finish(ExchangeResult(.joined(name: name), JoinVerdict(.join, by: verdict.rule)))
       }
-      return interruption(by: answer) ?? request(.joinProgram(answer), ending: .programJoin)
+      stage = .decision
+      return isSeedCurrent ? step(.done) : .readSeed
+    case .decision: return decide() ?? joinSeed()
+    case .seedJoin:
+      recordAtSeed = certainRecord
+      return recordAtSeed == nil ? request(.readSeed, ending: .seedCheck(answer: remote)) : joinProgram(with: remote)
+    case .seedCheck(let answer):
+      recordAtSeed = remote.nodes[program.record.name]
+      return joinProgram(with: answer)
     case .programJoin: return request(.readProgram, ending: .programCheck)
     case .programCheck: return confirm()
     // A program that restarts before the next read shows this only by having forgotten the intent.
@@ -122,10 +142,35 @@ package struct Introduction: Sendable {
     return request(.joinSeed(program.state), ending: .seedJoin)
   }
 
+  /// Whether the seed hears of the program anyway, since both list a third member. It has nothing else to learn.
+  private var isReachedByGossip: Bool {
+    guard bringsNobody, let seed = name.flatMap({ remote.nodes[$0] }), program.state.lists(seed) else { return false }
+    return program.otherMembers.contains { $0.name != name && remote.lists($0) }
+  }
+
+  /// The record of the program at the seed after the join, as its answer lets foresee; nil if it may have refused.
+  ///
+  /// Dkron has no checks of its own for new members. memberlist refuses only other versions and a name that is taken.
+  private var certainRecord: NodeState? {
+    guard let seed = name.flatMap({ remote.nodes[$0] }), Product(of: seed, in: remote) == .dkron,
+      seed.versions == program.record.versions
+    else { return nil }
+    guard let former = remote.nodes[program.record.name] else { return program.record }
+    guard former.address == program.record.address else { return nil }
+    return former.incarnation < program.record.incarnation ? program.record : former
+  }
+
+  private mutating func joinProgram(with answer: RemoteState) -> Request {
+    guard recordAtSeed?.address.hasSameEndpoint(as: program.record.address) == true else {
+      return refusal(by: "the seed")
+    }
+    return interruption(by: answer) ?? request(.joinProgram(answer), ending: .programJoin)
+  }
+
   private mutating func confirm() -> Request {
     // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
     if rounds == 1, !(isListedBySeed && isListedByProgram) { return interruption(by: remote) ?? joinSeed() }
-    guard remote.lists(program.record) else { return refusal(by: "the seed") }
+    guard recordAtSeed?.state.isDeadOrLeft == false else { return refusal(by: "the seed") }
     guard isListedByProgram else { return refusal(by: "the program") }
     // Serf passes on an intent that is new to it. Only this cancels an earlier intent to leave at all members.
     guard let intent = program.state.message.joinIntent(of: program.record.name) else {
@@ -144,7 +189,7 @@ package struct Introduction: Sendable {
 
   /// Whether the seed has the current record of the program.
   private var isListedBySeed: Bool {
-    remote.nodes[program.record.name].map { $0.state == .alive && $0.incarnation >= program.record.incarnation } == true
+    recordAtSeed.map { $0.state == .alive && $0.incarnation >= program.record.incarnation } == true
   }
 
   private mutating func interruption(by state: RemoteState) -> Request? {

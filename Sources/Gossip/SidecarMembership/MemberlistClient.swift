@@ -22,7 +22,9 @@ struct MemberlistClient: Sendable {
   }
 
   /// Reads the state of a node, and changes nothing.
-  func read(_ node: PeerAddress) async throws -> RemoteState { try await pushPull(.empty, node) }
+  func read(_ node: PeerAddress, last: RemoteState? = nil) async throws -> RemoteState {
+    try await pushPull(.empty, node, last: last)
+  }
 
   /// Sends a node the state of another one as a join, so that it applies its checks for new members.
   ///
@@ -99,11 +101,11 @@ struct MemberlistClient: Sendable {
     try await transport.send(PacketRequest(to: node, target: member, label: label, encryption: encryption))
   }
 
-  func pushPull(_ message: PushPull, _ node: PeerAddress) async throws -> RemoteState {
+  func pushPull(_ message: PushPull, _ node: PeerAddress, last: RemoteState? = nil) async throws -> RemoteState {
     guard case (.pushPull(let state), let isEncrypted) = try await request(.pushPull(message), node) else {
       throw StreamRequest.Failure.notGossip("it is no list of members")
     }
-    return RemoteState(state, isEncrypted: isEncrypted)
+    return RemoteState(state, isEncrypted: isEncrypted, last: last)
   }
 
   private func request(_ message: StreamMessage, _ node: PeerAddress) async throws -> StreamRequest.Answer {

@@ -11,28 +11,36 @@ struct ProgramMembers: Sendable {
   /// Returns the last record of a member.
   func record(of name: String) -> NodeState? { entries[name]?.record }
 
-  /// All members, sorted by name.
-  var all: [Member] { entries.values.map(\.member).sorted { $0.name < $1.name } }
+  /// All members, in no order.
+  var all: [Member] { entries.values.map(\.member) }
 
   var versions: [String: MemberVersions] { entries.mapValues { MemberVersions($0.record.versions.wire) } }
 
   /// Stores a new state. Returns the members that have changed, or nil if the list is the same.
   mutating func update(with state: RemoteState) -> [Member]? {
-    // Only memberlist sends addresses, so the last record stays for as long as Serf lists the member.
-    var records: [String: NodeState] = state.nodes
-    for (name, entry) in entries where records[name] == nil && state.serfMembers?.times[name] != nil {
-      records[name] = entry.record
-      records[name]?.state = .dead
-    }
-    let former: [String: (record: NodeState, member: Member)] = entries
-    entries = records.mapValues { record in
-      let known: [String: String]? = former[record.name].flatMap {
-        $0.record.meta == record.meta ? $0.member.tags : nil
+    var changes: [Member] = state.nodes.values.compactMap { store($0, of: state) }
+    let count: Int = entries.count
+    if count > state.nodes.count {
+      for (name, entry) in entries.filter({ state.nodes[$0.key] == nil }) {
+        // Only memberlist sends addresses, so the last record stays for as long as Serf lists the member.
+        var record: NodeState = entry.record
+        record.state = .dead
+        if state.serfMembers?.times[name] == nil {
+          entries[name] = nil
+        } else if let member = store(record, of: state) {
+          changes.append(member)
+        }
       }
-      return (record, Member(record, in: state, tags: known))
     }
-    let changes: [Member] = entries.values.map(\.member).filter { former[$0.name]?.member != $0 }
-    return changes.isEmpty && entries.count == former.count ? nil : changes.sorted { $0.name < $1.name }
+    return changes.isEmpty && entries.count == count ? nil : changes.sorted { $0.name < $1.name }
+  }
+
+  /// Returns the member of a record if it has changed.
+  private mutating func store(_ record: NodeState, of state: RemoteState) -> Member? {
+    let former: (record: NodeState, member: Member)? = entries[record.name]
+    let member = Member(record, in: state, tags: former?.record.meta == record.meta ? former?.member.tags : nil)
+    entries[record.name] = (record, member)
+    return member == former?.member ? nil : member
   }
 }
 

@@ -21,16 +21,17 @@ package struct ProgramState: Sendable {
 
   /// Reads the program. Throws `MembershipError` or `CancellationError`.
   init(
-    at address: PeerAddress, label: ClusterLabel, keys: ProgramKeys, lastName: String?, transport: any RequestTransport
+    at address: PeerAddress, label: ClusterLabel, keys: ProgramKeys, last: ProgramState?,
+    transport: any RequestTransport
   ) async throws {
     self.address = address
     // A program that answers without encryption still needs the key to read the requests.
     client = MemberlistClient(label: label, keys: keys, acceptsPlain: true, transport: transport)
     var name: String?
     do {
-      state = try await client.read(address)
+      state = try await client.read(address, last: last?.state)
       // An answer does not name its sender, and the program may have restarted under another name.
-      name = try await client.identify(address, among: [lastName].compactMap(\.self))
+      name = try await client.identify(address, among: [last?.record.name].compactMap(\.self))
       if name == nil {
         let names: [String] = state.possibleSenders(at: address, guess: Environment.process.hostName)
         name = try await client.identify(address, among: names)
@@ -88,7 +89,7 @@ package struct ProgramState: Sendable {
   /// incarnation or other tags with the same one, has forgotten its last intent, or has forgotten most members without
   /// listing them as failed first.
   func hasRestarted(since earlier: ProgramState) -> Bool {
-    let others: [NodeState] = earlier.otherMembers
+    let others: [NodeState] = state.message.nodes == earlier.state.message.nodes ? [] : earlier.otherMembers
     return record.name != earlier.record.name || record.incarnation < earlier.record.incarnation
       || record.incarnation == earlier.record.incarnation && record.meta != earlier.record.meta
       || intentTime < earlier.intentTime || others.count { state.nodes[$0.name] == nil } * 2 > others.count

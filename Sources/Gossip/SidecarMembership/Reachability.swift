@@ -32,9 +32,10 @@ package struct Reachability: Sendable {
     nextCheck = members.isEmpty ? nil : nextCheck ?? now + Self.firstWait
     if members.isEmpty { doubts = [:] }
     guard let nextCheck, nextCheck <= now else { return [] }
+    if doubts.isEmpty { return [members.randomElement(using: &random)].compactMap(\.self) }
     let doubtful = members.filter { doubts[$0.name] != nil }.prefix(Self.targetLimit - 1)
     let others: [NodeState] = members.filter { doubts[$0.name] == nil }.shuffled(using: &random)
-    return Array((doubtful + others).prefix(doubts.isEmpty ? 1 : Self.targetLimit))
+    return Array((doubtful + others).prefix(Self.targetLimit))
   }
 
   /// Records that the program seems to have refuted a suspicion. A reload of Serf looks the same, so without a doubt,
@@ -59,6 +60,7 @@ package struct Reachability: Sendable {
     if suspicions.areFrequent(at: now) {
       return .unreachable("the program", at: address, setting: "the address that the program advertises")
     }
+    if doubts.isEmpty { return nil }
     return .udpBlocked(
       to: doubts.filter { $0.value == .onlyTCP }.map(\.key), of: program.otherMembers.count, from: address,
       delay: .seconds(10))

@@ -13,10 +13,17 @@ package struct RemoteState: Sendable {
   /// The time after which the state may be read again, from 1 to 30 s.
   let readInterval: Duration
 
-  package init(_ message: PushPull, isEncrypted: Bool) {
+  /// If the `last` state has the same records, both share their storage, and so compare as equal at once.
+  package init(_ message: PushPull, isEncrypted: Bool, last: RemoteState? = nil) {
+    var message: PushPull = message
+    if let last, last.message.nodes == message.nodes {
+      message.nodes = last.message.nodes
+      nodes = last.nodes
+    } else {
+      nodes = Dictionary(message.nodes.map { ($0.name, $0) }) { first, _ in first }
+    }
     self.message = message
     self.isEncrypted = isEncrypted
-    nodes = Dictionary(message.nodes.map { ($0.name, $0) }) { first, _ in first }
     serfMembers = message.serfMembers
     readInterval = message.readInterval
   }
@@ -24,6 +31,11 @@ package struct RemoteState: Sendable {
   /// Returns whether the state has a live member with the name and the address of a record.
   func lists(_ record: NodeState) -> Bool {
     nodes[record.name].map { !$0.state.isDeadOrLeft && $0.address.hasSameEndpoint(as: record.address) } ?? false
+  }
+
+  /// Returns whether Serf lists the same members in another state, and the same ones as left.
+  func hasSameNames(as other: RemoteState) -> Bool {
+    serfMembers?.left == other.serfMembers?.left && serfMembers?.times.keys == other.serfMembers?.times.keys
   }
 
   /// Returns the tags of a member; none for an unknown name.

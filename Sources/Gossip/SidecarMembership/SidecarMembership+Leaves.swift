@@ -1,10 +1,10 @@
 internal import GossipCore
 internal import GossipMembership
-package import JoinMembership
-package import JoinPrimitives
+internal import JoinMembership
+internal import JoinPrimitives
 internal import Logging
 
-// Marking failed members as left, on request and unasked.
+// Marking failed members as left.
 extension SidecarMembership {
   /// The most servers that are asked whether they know a dead one.
   private static let laterServerLimit: Int = 16
@@ -93,59 +93,8 @@ extension SidecarMembership {
     }
   }
 
-  /// Marks dead Dkron servers as left, one at a time, until the task is cancelled.
-  ///
-  /// - Parameters:
-  ///   - delay: how long a server must have been dead.
-  ///   - ask: asks the servers for their voters.
-  ///   - findAll: returns all addresses that the entries find, or throws if some may be missing.
-  package func removeDeadServers(
-    after delay: Duration, ask: @Sendable (ServerGroup) async -> VoteAnswers,
-    findAll: @Sendable () async throws -> Set<HostPort>
-  ) async {
-    var removal = DeadServerRemoval(delay: delay)
-    var hasWarnedOfProduct: Bool = false
-    while (try? await clock.sleep(for: .seconds(1))) != nil {
-      if let program = machine.program, program.product != .dkron, !exchange(&hasWarnedOfProduct, with: true) {
-        logger.warning("sidecar-remove-dead-servers has no effect | the program is no Dkron; remove the setting")
-      }
-      var event: DeadServerRemoval.Event? = .tick(machine.program?.product == .dkron ? evidence() : nil)
-      while !Task.isCancelled, let action = event.flatMap({ removal.step($0, now: stopwatch.elapsed) }) {
-        do {
-          event = try await perform(action, ask: ask, findAll: findAll)
-        } catch {
-          event = .failed(reason: "\(error)")
-        }
-      }
-    }
-  }
-
-  private func perform(
-    _ action: DeadServerRemoval.Action, ask: @Sendable (ServerGroup) async -> VoteAnswers,
-    findAll: @Sendable () async throws -> Set<HostPort>
-  ) async throws -> DeadServerRemoval.Event? {
-    switch action {
-    case .lookUp: return .found(try await findAll())
-    case .ask(let group):
-      let answers: VoteAnswers = await ask(group)
-      _ = try await readProgram()
-      return .asked(evidence(answers))
-    case .remove(let server):
-      try await forceLeave(server.name, prune: false)
-      return .removed(server)
-    case .reportRemoval(let server, let hasCheckedVotes):
-      let note: String = hasCheckedVotes ? "" : "; the votes were not checked"
-      logger.warning(
-        "dead server removed | Dkron's leader removes its vote within a minute\(note)",
-        metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
-    case .reportKept(let names, let objection):
-      logger.warning("dead server kept | \(objection.reason)", metadata: ["name": "\(names.joined(separator: ","))"])
-    }
-    return nil
-  }
-
   /// Returns the present members with these answers, or with the last ones; nil outside of a Dkron cluster.
-  private func evidence(_ answers: VoteAnswers? = nil) -> DeadServers.Evidence? {
+  func evidence(_ answers: VoteAnswers? = nil) -> DeadServers.Evidence? {
     guard let view,
       let servers = ServerGroup.all(in: view, memory: votes.saved).first(where: { $0.id.product == .dkron })
     else { return nil }

@@ -31,17 +31,20 @@ extension SidecarMembership {
   private func perform(_ action: SidecarStateMachine.Action) async {
     switch action {
     case .readProgram: _ = try? await readProgram()
-    case .pingProgram(let program):
-      let name: String? = try? await program.client.identify(program.address, among: [program.record.name])
+    case .checkProgram(let program, let sendsPing):
+      let isSilent: Bool =
+        sendsPing ? (try? await program.client.identify(program.address, among: [program.record.name])) == nil : false
       let socket: Int? = await BlockingExecutor.run {
         ListeningSockets.inode(ofUDP: program.address.address, port: program.address.port)
       }
-      await handle(.pinged(isAnswered: name != nil, socket: socket))
+      await handle(.checked(isSilent: isSilent, socket: socket))
     case .readMember(let member, let program): await handle(.memberRead(try? program.read(seed: member.address).state))
     case .introduce(let member, let terms): _ = await introduce(member, on: terms)
     case .pingMembers(let members, let program):
       await handle(.membersPinged(program.doubts(about: members), count: members.count, by: program))
-    case .emit(let event): eventInput.yield(event)
+    case .emit(let event):
+      hasNewEvidence = true
+      eventInput.yield(event)
     case .reportProgram(let program, let hasRestarted):
       product.withLock { $0 = program.product }
       logger.info(
@@ -76,6 +79,6 @@ extension SidecarMembership {
     let address: PeerAddress =
       if machine.failure == nil, let last { last.address } else { try await configuration.find(last: last?.address) }
     return try await ProgramState(
-      at: address, label: configuration.label, keys: keys, lastName: last?.record.name, transport: transport)
+      at: address, label: configuration.label, keys: keys, last: last, transport: transport)
   }
 }

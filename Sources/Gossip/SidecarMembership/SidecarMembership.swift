@@ -30,6 +30,13 @@ package actor SidecarMembership {
   var machine: SidecarStateMachine
   /// What the agent has last found out about the program's servers, and what an earlier run of it has saved.
   private(set) var votes: (leadership: Leadership?, saved: ClusterMemory) = (nil, ClusterMemory())
+  /// Whether the members or the votes have changed since the removal of dead servers has last looked.
+  var hasNewEvidence: Bool = false {
+    didSet { if hasNewEvidence { evidenceNews.continuation.yield() } }
+  }
+  /// Wakes the removal of dead servers.
+  nonisolated let evidenceNews: (stream: AsyncStream<Void>, continuation: AsyncStream<Void>.Continuation) =
+    AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
   /// Creates a sidecar.
   package init(
@@ -67,7 +74,10 @@ package actor SidecarMembership {
   package var view: ClusterView? { machine.view }
 
   /// Stores what tells dead servers from other members.
-  package func note(_ leadership: Leadership?, saved: ClusterMemory) { votes = (leadership, saved) }
+  package func note(_ leadership: Leadership?, saved: ClusterMemory) {
+    if leadership != votes.leadership || saved != votes.saved { hasNewEvidence = true }
+    votes = (leadership, saved)
+  }
 
   /// Returns the protocol versions by name.
   package func memberVersions() -> [String: MemberVersions] { machine.table.versions }
@@ -114,6 +124,7 @@ package actor SidecarMembership {
     guard let program = machine.program, machine.failure == nil else {
       return ExchangeResult(.failed(reason: machine.failure?.description ?? ""))
     }
+    if let result = machine.knownResult(of: seed, on: terms) { return result }
     await handle(.introductionBegan)
     let exchange: ExchangeResult
     do {
@@ -141,7 +152,10 @@ package actor SidecarMembership {
     defer { withExtendedLifetime(turn) {} }
     while true {
       switch introduction.step(exchange(&reply, with: .done)) {
-      case .takeTurn: turn = await introductions.take()
+      case .takeTurn:
+        let mustWait: Bool = introductions.isTaken
+        turn = await introductions.take()
+        reply = .turn(hasWaited: mustWait, hasJoined: machine.hasJoined)
       case .readProgram: reply = .program(try await readProgram())
       case .readSeed: reply = .seed(try await client.read(seed))
       case .ping(let nodes): reply = .answers(await client.call(nodes))

@@ -14,7 +14,7 @@ package struct SidecarStateMachine: Sendable {
     case read(ProgramState)
     case readFailed(MembershipError)
     /// `socket` identifies the program's socket if that is on this machine.
-    case pinged(isAnswered: Bool, socket: Int?)
+    case checked(isSilent: Bool, socket: Int?)
     case joinRequested
     case introductionBegan
     case introductionEnded(ExchangeResult)
@@ -25,7 +25,8 @@ package struct SidecarStateMachine: Sendable {
 
   package enum Action: Sendable {
     case readProgram
-    case pingProgram(ProgramState)
+    /// Find the program's socket, and with `sendsPing` also whether it answers.
+    case checkProgram(ProgramState, sendsPing: Bool)
     /// Find out whether a member lists the program.
     case readMember(NodeState, ProgramState)
     case introduce(PeerAddress, JoinTerms)
@@ -43,6 +44,8 @@ package struct SidecarStateMachine: Sendable {
   }
 
   package static let tick: Duration = .seconds(1)
+  /// The time between two pings of a program on this machine. Its socket shows an end or a restart much more cheaply.
+  private static let pingInterval: Duration = .seconds(5)
   /// The wait for a join after the program was found. Usually, the retry loop has joined by then.
   private static let waitAfterStart: Duration = .seconds(1)
   /// The wait after an intent that the sidecar has not sent. It may be from an earlier run, of which a member has told
@@ -58,8 +61,11 @@ package struct SidecarStateMachine: Sendable {
   /// How many starts of the program the sidecar has seen. One that has met nobody yet counts as just started.
   package private(set) var programStarts: Int = 0
   private(set) var table: ProgramMembers = .init()
+  /// The other live members that can be asked.
+  private var contacts: [NodeState] = []
   private var isStarting: Bool = false
   private var nextRead: Duration = .zero
+  private var nextPing: Duration = .zero
   private var socket: Int?
   /// Whether the sidecar only shows the members. The first request for a join ends this.
   private var isPassive: Bool
@@ -80,14 +86,14 @@ package struct SidecarStateMachine: Sendable {
   }
 
   /// The members of the last read, sorted by name.
-  package var members: [Member] { table.all }
+  package var members: [Member] { table.all.sorted { $0.name < $1.name } }
   package var localMember: Member? { program.flatMap { table[$0.record.name] } }
 
   /// The members of the last read, with those of which only the names are known; nil if it has failed.
   package var view: ClusterView? {
     guard let program, failure == nil else { return nil }
     let serf: (times: [String: UInt64], left: Set<String>) = program.state.serfMembers ?? ([:], [])
-    var view = ClusterView(members, otherNames: serf.times.keys, of: program.record.name)
+    var view = ClusterView(table.all, otherNames: serf.times.keys, of: program.record.name)
     view.leavers.formUnion(serf.left)
     return view
   }
@@ -96,6 +102,17 @@ package struct SidecarStateMachine: Sendable {
   func problem(at now: Duration) -> Problem? {
     guard let failure else { return program.flatMap { reachability.problem(of: $0, at: now) } }
     return isStarting ? Problem(.programStarting, failure.description, delay: .seconds(60)) : nil
+  }
+
+  /// Whether the program has been introduced to its cluster, and nothing has happened that needs another join.
+  package var hasJoined: Bool { isAccepted && owedJoin == nil }
+
+  /// Returns the result of a seed that need not be read again: it has waited for a join that has brought its cluster.
+  package func knownResult(of seed: PeerAddress, on terms: JoinTerms) -> ExchangeResult? {
+    guard hasJoined, terms.source == .entry, let servers = terms.survey.cluster(at: seed.endpoint),
+      servers.allSatisfy({ table[$0.name]?.isLive == true && table[$0.name]?.endpoint == $0.endpoint })
+    else { return nil }
+    return servers.first { $0.endpoint == seed.endpoint }.map { ExchangeResult(.joined(name: $0.name)) }
   }
 
   /// Returns the terms for the present run of the program, of whose start the retry loop may not have heard yet.
@@ -112,12 +129,15 @@ package struct SidecarStateMachine: Sendable {
     switch event {
     case .tick:
       if now + Self.tick > nextRead { return [.readProgram] }
-      if let program, failure == nil { return [.pingProgram(program)] }
+      guard let program, failure == nil else { break }
+      let sendsPing: Bool = socket == nil || now >= nextPing
+      if sendsPing { nextPing = now + Self.pingInterval }
+      return [.checkProgram(program, sendsPing: sendsPing)]
     case .tickEnded: if let program, failure == nil { return contactMembers(of: program, now) }
     case .read(let state): return state.startError.map { record($0, isStarting: true, now) } ?? record(state, now)
     case .readFailed(let error): return record(error, isStarting: false, now)
-    case .pinged(let isAnswered, let new):
-      if exchange(&socket, with: new) ?? new != new || !isAnswered { return [.readProgram] }
+    case .checked(let isSilent, let new):
+      if exchange(&socket, with: new) ?? new != new || isSilent { return [.readProgram] }
     case .joinRequested: isPassive = false
     case .introductionBegan: openIntroductions += 1
     case .introductionEnded(let exchange):
@@ -153,11 +173,18 @@ package struct SidecarStateMachine: Sendable {
       if program.map(state.hasRefuted) == true { reachability.noteRefutation(at: now) }
     }
     let isSameNode: Bool = program?.record.name == state.record.name && program?.record.address == state.record.address
-    if !isSameNode || state.state.nodes.values.count(where: { !$0.state.isDeadOrLeft }) == 1 {
+    if !isSameNode || !state.state.message.nodes.contains(where: { !$0.state.isDeadOrLeft && $0 != state.record }) {
       (isAccepted, memberReads) = (false, 0)
     }
+    // Members of which only the names are known can leave too.
+    let hasSameNames: Bool = program?.state.hasSameNames(as: state.state) ?? true
+    let hasSameRecords: Bool = program?.state.message.nodes == state.state.message.nodes
     (program, failure, nextRead) = (state, nil, now + state.state.readInterval)
-    let changes: [Action] = table.update(with: state.state).map { [.emit(.changed($0))] } ?? []
+    if !isNew, hasSameNames, hasSameRecords { return [] }
+    // The former owner of its address may still be listed, but only the program itself would answer there.
+    contacts = state.otherMembers.filter { !$0.address.hasSameEndpoint(as: state.record.address) }
+    let changed: [Member]? = table.update(with: state.state)
+    let changes: [Action] = changed == nil && hasSameNames ? [] : [.emit(.changed(changed ?? []))]
     return isNew ? [.reportProgram(state, hasRestarted: hasRestarted), .emit(.available)] + changes : changes
   }
 
@@ -169,15 +196,13 @@ package struct SidecarStateMachine: Sendable {
   }
 
   private mutating func contactMembers(of program: ProgramState, _ now: Duration) -> [Action] {
-    // The former owner of its address may still be listed, but only the program itself would answer there.
-    let members: [NodeState] = program.otherMembers.filter { !$0.address.hasSameEndpoint(as: program.record.address) }
     var actions: [Action] = []
-    let targets: [NodeState] = isPingingMembers ? [] : reachability.targets(among: members, at: now, using: &random)
+    let targets: [NodeState] = isPingingMembers ? [] : reachability.targets(among: contacts, at: now, using: &random)
     if !targets.isEmpty {
       isPingingMembers = true
       actions.append(.pingMembers(targets, program))
     }
-    guard let member = members.randomElement(using: &random) else { return actions }
+    guard let member = contacts.randomElement(using: &random) else { return actions }
     if !isAccepted, let due = nextMemberRead, due <= now {
       nextMemberRead = nil
       actions.append(.readMember(member, program))

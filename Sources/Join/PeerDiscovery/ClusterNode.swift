@@ -209,6 +209,13 @@ extension ClusterNode {
     return found.withLock { $0 }.all.map { $0.withPort(ifMissing: port) }
   }
 
+  /// Returns all addresses that the entries find, if the loop has just looked them up completely.
+  package func takeLookupResult() async -> Set<HostPort>? {
+    guard let seeds = found.withLock({ $0 }).shared.take() else { return nil }
+    let port: UInt16? = await localNode().joinPort
+    return Set(seeds.map { HostPort($0.address, port: $0.port ?? port) })
+  }
+
   /// Returns all addresses that entries find. Throws `CompleteLookup.Failure` if some may be missing.
   package func findAll(_ entries: [JoinEntry], with lookup: CompleteLookup) async throws -> Set<HostPort> {
     // These seeds are not dialed, so the driver does not prepare for them.

@@ -8,6 +8,8 @@ import Synchronization
 /// What the entries of one configuration find at present, as far as it matters for the address of this node: the first
 /// seeds of each entry, and those on this machine.
 final class FoundSeeds: Sendable {
+  /// The whole results, for a moment.
+  let shared: SharedLookups = .init(clock: ContinuousClock())
   private let byEntry: Mutex<[Int: Set<Seed>]> = Mutex([:])
   private let hasNews: Atomic<Bool> = Atomic(false)
 
@@ -33,7 +35,9 @@ final class FoundSeeds: Sendable {
   func recording(
     _ sources: [any LoopSource], _ capabilities: DriverCapabilities
   ) -> [any LoopSource] {
-    sources.enumerated().map { RecordingSource(source: $1, index: $0, found: self, capabilities: capabilities) }
+    shared.recording(sources).enumerated().map {
+      RecordingSource(source: $1, index: $0, found: self, capabilities: capabilities)
+    }
   }
 }
 

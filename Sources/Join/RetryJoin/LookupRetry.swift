@@ -2,11 +2,13 @@ import JoinPrimitives
 
 /// The lookups of one entry that have failed in a row, and their retries.
 ///
-/// In a large cluster, a node's next rejoin check may be days away. So a joined node retries a failed entry by itself,
-/// to learn whether the failure lasts. A retry dials nothing, and involves no other entry.
+/// In a large cluster, a node's next rejoin check may be days away. So the sentinels of the `LookupBudget` retry a
+/// failed entry, to learn whether the failure lasts. A retry dials nothing, and involves no other entry.
 struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   enum State: Sendable, Equatable {
     case idle
+    /// The last lookup has failed, but this node is no sentinel. Only a reload makes it retry.
+    case leftToOthers
     case planned(Instant)
     case running
     /// The outage has ended, and a rejoin check must make up for the one that has failed.
@@ -21,7 +23,7 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
     let cause: String
 
     /// The time between two retries. It is short for two minutes, so that the end of a short outage is noticed soon.
-    var pause: Duration { length < .seconds(120) ? .seconds(15) : min(length / 2, .seconds(300)) }
+    var pause: Duration { length < .seconds(120) ? .seconds(15) : min(length / 2, .seconds(120)) }
   }
 
   var state: State = .idle
@@ -54,10 +56,15 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
     state = .idle
   }
 
-  /// Returns the time of the next retry, which follows after the entry's `hold`; nil without an outage.
+  /// Forgets an outage whose end this node would not notice.
+  mutating func leaveToOthers() {
+    if outage.take() != nil { state = .leftToOthers }
+  }
+
+  /// Returns the time of the next retry, which follows after the entry's `hold`; nil if none is needed.
   mutating func plan(after hold: Duration, at now: Instant, using random: inout SeededGenerator) -> Instant? {
-    guard let outage else { return nil }
     if case .planned(let time) = state { return time }
+    guard let outage else { return nil }
     let time: Instant = now.advanced(by: hold + Backoff.spread(outage.pause, using: &random))
     state = .planned(time)
     return time
@@ -66,7 +73,7 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
   /// Returns the value for the same entry after a reload. That may bring new secrets, so an outage is retried early.
   func reloaded(retryingAt time: @autoclosure () -> Instant) -> LookupRetry {
     var copy: LookupRetry = self
-    copy.state = outage == nil ? .idle : .planned(time())
+    copy.state = outage == nil && [.idle, .succeeded].contains(state) ? .idle : .planned(time())
     return copy
   }
 }

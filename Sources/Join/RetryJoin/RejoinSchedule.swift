@@ -3,8 +3,7 @@ import JoinPrimitives
 /// Decides when a joined node looks up its entries again, to find members that it misses.
 ///
 /// The first checks follow soon after the join, because nodes that start together know few of each other. Later ones
-/// follow once per rejoin interval. Each node takes part in a check by chance, so that even in a large cluster only
-/// about eight nodes do so.
+/// follow once per rejoin interval. The `LookupBudget` lets about eight nodes take part in each.
 ///
 /// When a member is lost, new nodes may replace it. The time after that is divided into rounds, which are short for a
 /// minute and then grow until they reach the interval. Each node has its check at a random moment of a round, so the
@@ -17,7 +16,6 @@ struct RejoinSchedule: Sendable {
     var nextRound: Duration
   }
 
-  private static let expectedParticipants = 8.0
   private static let firstWait = Duration.seconds(5)
   /// The shortest wait between later checks, as a part of the interval. The longest is the interval.
   static let shortestWait = 0.9
@@ -90,9 +88,6 @@ struct RejoinSchedule: Sendable {
     return start + length * position
   }
 
-  /// Returns true if this node takes part in the check that is due. Its entries are no longer new afterwards.
-  mutating func isChosen(among liveMembers: Int, using random: inout SeededGenerator) -> Bool {
-    defer { hasNewEntries = false }
-    return random.fraction() < Self.expectedParticipants / Double(liveMembers + 1) || hasNewEntries
-  }
+  /// Returns whether this node has new entries. They are no longer new afterwards.
+  mutating func takeNewEntries() -> Bool { exchange(&hasNewEntries, with: false) }
 }

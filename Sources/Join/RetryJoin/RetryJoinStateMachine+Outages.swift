@@ -35,9 +35,11 @@ extension RetryJoinStateMachine {
     case .attempting, .waiting: return nil
     case .idle, .joined, .exhausted, .stopped: break
     }
+    let isSentinel: Bool = budget.isSentinel(among: liveMembers, memory.census)
     var times: [Instant] = []
     for index in entries.indices where !entries[index].isRunning {
       if timers[.rejoinCheck] == nil { entries[index].retry.forgetOutage() }
+      if !isSentinel { entries[index].retry.leaveToOthers() }
       let hold: Duration = entries[index].hold.remaining(at: now) ?? .zero
       if let time = entries[index].retry.plan(after: hold, at: now, using: &random) { times.append(time) }
     }

@@ -38,9 +38,8 @@ extension RetryJoinStateMachine {
     // The rest of a list that has brought no peer may have another part of the cluster, and no other node this entry.
     let mayMissSeeds: Bool = entries.indices.contains { entries[$0].hasUnreadPages && seeds.lacksPeer(.entry($0)) }
     for index in entries.indices { entries[index].hasUnreadPages = false }
-    let isChosen: Bool =
-      joined.schedule.isChosen(among: liveMembers, using: &random) || mayMissSeeds
-      || entries.contains(where: \.needsCheck)
+    let isNeeded: Bool = joined.schedule.takeNewEntries() || mayMissSeeds || entries.contains(where: \.needsCheck)
+    let isChosen: Bool = budget.takesPart(among: liveMembers, memory.census, using: &random) || isNeeded
     joined.check =
       isChosen ? .running(since: now, probeEnd: followsLoss ? now.advanced(by: Self.probeTime) : nil) : .idle
     phase = .joined(joined)

@@ -116,6 +116,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   /// Whether the membership layer lists members at the moment.
   var knowsMembers = true
 
+  let budget: LookupBudget
   var random: SeededGenerator
   var backoff: Backoff
   var counters = RetryJoinCounters()
@@ -130,6 +131,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     downSeeds = canProbe ? DownSeeds() : nil
     self.configuration = configuration
     self.entries = entries.map(EntryState.init)
+    budget = LookupBudget(seed: seed)
     random = SeededGenerator(seed: seed)
     backoff = Backoff(configuration)
     self.checksSeeds = checksSeeds

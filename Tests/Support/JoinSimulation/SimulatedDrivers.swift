@@ -103,7 +103,7 @@ final class SimulatedSidecar: SimulatedDriver {
     let evidence: DeadServers.Evidence? = machine.view.flatMap { view in
       ServerGroup.all(in: view, memory: saved).first.map { .init(Leadership($0), view: view, memory: saved) }
     }
-    var event: DeadServerRemoval.Event = .tick(evidence)
+    var event: DeadServerRemoval.Event = .tick(evidence, found: agent.lookupResult.take())
     while let action = removal.step(event, now: world.now.offset) {
       switch action {
       case .lookUp where world.entries[agent.host.home].fails: event = .failed(reason: "no answer")
@@ -126,7 +126,7 @@ final class SimulatedSidecar: SimulatedDriver {
     for action in machine.handle(event, now: world.now.offset) {
       switch action {
       case .readProgram: _ = readProgram()
-      case .pingProgram: handle(.pinged(isAnswered: world.isRunning(agent.host), socket: agent.host.machine))
+      case .checkProgram: handle(.checked(isSilent: !world.isRunning(agent.host), socket: agent.host.machine))
       case .readMember(let member, _): handle(.memberRead(send(.pushPull(.empty), to: member.address.endpoint)))
       case .introduce(let member, let terms):
         begin(Dial(Seed(member.address, port: member.port), on: terms, at: world.now) { _ in })
@@ -174,6 +174,9 @@ final class SimulatedSidecar: SimulatedDriver {
     else {
       return dial.finish(ExchangeResult(.failed(reason: "no answer")))
     }
+    if let result = machine.knownResult(of: PeerAddress(dial.seed.address, port: 8946), on: dial.terms) {
+      return dial.finish(result)
+    }
     handle(.introductionBegan)
     let name: String? = world.host(at: dial.seed.endpoint)?.name
     advance(Run(dial, Introduction(of: program, to: remote, named: name, on: machine.current(dial.terms))), with: .done)
@@ -187,6 +190,7 @@ final class SimulatedSidecar: SimulatedDriver {
     case .takeTurn:
       turns.append(run)
       if turns.count > 1 { return }
+      reply = .turn(hasWaited: false, hasJoined: machine.hasJoined)
     case .readProgram: reply = readProgram().map { .program($0) }
     case .readSeed: reply = send(.pushPull(.empty), to: seed).map { .seed($0) }
     case .ping(let nodes):
@@ -206,7 +210,11 @@ final class SimulatedSidecar: SimulatedDriver {
   private func end(_ run: Run, _ result: ExchangeResult) {
     if turns.first === run {
       turns.removeFirst()
-      turns.first.map { next in agent.after(.zero) { [unowned self] _ in advance(next, with: .done) } }
+      turns.first.map { next in
+        agent.after(.zero) { [unowned self] _ in
+          advance(next, with: .turn(hasWaited: true, hasJoined: machine.hasJoined))
+        }
+      }
     }
     handle(.introductionEnded(result))
     run.dial.finish(result)

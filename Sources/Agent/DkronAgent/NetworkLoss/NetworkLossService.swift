@@ -29,7 +29,8 @@ struct NetworkLossService: Service {
       let isAnswering: Bool = node.state.withLock { $0.membershipError == nil }
       // Listing the interfaces of a machine with many containers takes time.
       let event: NetworkLoss.Event =
-        isAnswering && loss.hasHadInterface ? .programFound : await .current(for: node.configuration)
+        isAnswering && loss.hasHadInterface
+        ? .programFound : await .current(for: node.configuration, isAnswering: isAnswering)
       switch loss.handle(event, now: stopwatch.elapsed) {
       case nil: break
       case .warn:
@@ -46,10 +47,12 @@ struct NetworkLossService: Service {
 
 extension NetworkLoss.Event {
   /// Returns what a sidecar sees now. An open port shows a program that cannot be read, as one whose address is gone.
-  static func current(for configuration: AgentConfiguration) async -> Self {
+  static func current(for configuration: AgentConfiguration, isAnswering: Bool = false) async -> Self {
     let port: UInt16 = NodeAddresses.gossipPort(in: configuration) ?? NodeAddresses.defaultPort
     return await BlockingExecutor.run {
-      Self(interfaces: try? NetworkInterface.list(), isProgramPresent: !ListeningSockets.addresses(port: port).isEmpty)
+      Self(
+        interfaces: try? NetworkInterface.list(),
+        isProgramPresent: isAnswering || !ListeningSockets.addresses(port: port).isEmpty)
     }
   }
 }

@@ -20,9 +20,8 @@ extension NodeService {
     async -> [Leadership]
   {
     let sidecar: SidecarMembership? = (node.driver as? SidecarDriver)?.sidecar
-    // Listing the members of a large cluster takes time. But a sidecar has no event for one that it knows only by name.
-    let awaitsLeave: Bool = sidecar != nil && watch.leaderships.contains { !$0.servers.failed.isEmpty }
-    if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) || awaitsLeave {
+    // Listing the members of a large cluster takes time.
+    if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
       guard let view = await node.agentDriver?.view() else {
         state.withLock { $0.haveMembersChanged = true }
         return []

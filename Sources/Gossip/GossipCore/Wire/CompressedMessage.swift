@@ -42,8 +42,9 @@ enum LZW {
 
   /// Decompresses bytes. Throws if the result has more than `limit` bytes.
   static func decode(_ bytes: some Collection<UInt8>, limit: Int) throws(WireError) -> [UInt8] {
+    // It grows ahead of its `count` bytes, since appending each byte would take most of the time.
     var output: [UInt8] = []
-    output.reserveCapacity(min(bytes.count * 2, limit))
+    var count: Int = 0
     // The place in the output at which each phrase has first occurred.
     var table: [Range<Int>] = []
     table.reserveCapacity(min(bytes.count, maximumCode))
@@ -60,7 +61,10 @@ enum LZW {
       let code = bits & (1 << width - 1)
       bits >>= width
       bitCount -= width
-      if code == end { return output }
+      if code == end {
+        output.removeLast(output.count - count)
+        return output
+      }
       if code == clear {
         width = 9
         previous = nil
@@ -72,14 +76,17 @@ enum LZW {
       guard code < newCode || code == newCode && previous != nil else { throw .badCompression }
       if let previous { table.append(previous.lowerBound..<previous.upperBound + 1) }
       let phrase: Range<Int>? = code < clear ? nil : table[code - end - 1]
-      let start: Int = output.count
-      guard start + (phrase?.count ?? 1) <= limit else { throw .tooLong(limit: limit) }
+      let start: Int = count
+      count += phrase?.count ?? 1
+      guard count <= limit else { throw .tooLong(limit: limit) }
+      if count > output.count { output += repeatElement(0, count: min(count + bytes.count * 2, limit) - output.count) }
       if let phrase {
-        for index in phrase { output.append(output[index]) }
+        var span: MutableSpan<UInt8> = output.mutableSpan
+        for offset in 0..<phrase.count { span[start + offset] = span[phrase.lowerBound + offset] }
       } else {
-        output.append(UInt8(code))
+        output[start] = UInt8(code)
       }
-      previous = start..<output.count
+      previous = start..<count
       if end + 1 + table.count == 1 << width {
         if width < maximumWidth { width += 1 } else { previous = nil }
       }

@@ -23,7 +23,7 @@ package struct SeedExaminer: Sendable {
       let keys: ProgramKeys = try await configuration.readKeys()
       clients = [MemberlistClient(label: configuration.label, keys: keys, transport: transport)]
       let program = try await ProgramState(
-        at: configuration.find(last: nil), label: configuration.label, keys: keys, lastName: nil, transport: transport)
+        at: configuration.find(last: nil), label: configuration.label, keys: keys, last: nil, transport: transport)
       (self.program, error) = (program, program.startError)
     } catch let failure as MembershipError {
       (program, error) = (nil, failure)

@@ -36,6 +36,9 @@ package final class Turns: Sendable {
     (share, noun) = (Share(1...1), nil)
   }
 
+  /// Whether any task has a turn.
+  package var isTaken: Bool { state.withLock { $0.takenCount > 0 } }
+
   /// Waits for a turn. If the task is cancelled meanwhile, as at its deadline, notes a `Shortage` and returns nil.
   package func take() async -> Turn? {
     let limit: Int = share.limit

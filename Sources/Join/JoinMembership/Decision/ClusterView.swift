@@ -70,7 +70,7 @@ package struct ClusterView: Sendable {
   var group: RaftGroup? { node.flatMap(RaftGroup.init(serving:)) }
 
   /// Returns whether a member has gone so long ago that its address and role are unknown.
-  func hasOnlyName(_ name: String) -> Bool { names.contains(name) && live[name] == nil && gone[name] == nil }
+  package func hasOnlyName(_ name: String) -> Bool { names.contains(name) && live[name] == nil && gone[name] == nil }
 
   /// Returns the live and then the failed servers of a group. `remembered` has those of which only the name is left.
   func knownServers(in group: RaftGroup, remembering remembered: [KnownNode]) -> [KnownNode] {

@@ -63,6 +63,9 @@ package struct SeedSurvey: Sendable {
     if !afterFailure { down = down.filter(isFound) }
   }
 
+  /// Returns the servers that a server has told of, if they are a cluster.
+  package func cluster(at seed: HostPort) -> [KnownNode]? { sides[seed].flatMap { $0.isCluster ? $0.servers : nil } }
+
   /// Returns the best other side in the group of a side.
   func rival(of side: SeedSide) -> (seed: HostPort, side: SeedSide)? {
     ranking.first { $0.side.group == side.group && !$0.side.servers.contains(where: side.servers.contains) }

@@ -1,0 +1,88 @@
+package import JoinMembership
+package import JoinPrimitives
+internal import Logging
+
+// Passes events to the `DeadServerRemoval`, and performs its actions.
+extension SidecarMembership {
+  /// What the removal of dead servers asks outside of gossip.
+  package struct RemovalSources: Sendable {
+    /// Asks the servers for their voters.
+    let ask: @Sendable (ServerGroup) async -> VoteAnswers
+    /// Returns all addresses that the entries find, if the retry loop has just looked them up.
+    let takeFound: @Sendable () async -> Set<HostPort>?
+    /// Looks them up, or throws if some may be missing.
+    let findAll: @Sendable () async throws -> Set<HostPort>
+
+    package init(
+      ask: @escaping @Sendable (ServerGroup) async -> VoteAnswers,
+      takeFound: @escaping @Sendable () async -> Set<HostPort>?,
+      findAll: @escaping @Sendable () async throws -> Set<HostPort>
+    ) {
+      self.ask = ask
+      self.takeFound = takeFound
+      self.findAll = findAll
+    }
+  }
+
+  struct RemovalState: Sendable {
+    var removal: DeadServerRemoval
+    /// It is kept until something changes, since listing the members of a large cluster takes time.
+    var evidence: DeadServers.Evidence?
+    var hasWarnedOfProduct: Bool = false
+  }
+
+  /// Marks Dkron servers as left once they have been dead for `delay`, one at a time, until the task is cancelled.
+  ///
+  /// While none is dead, it only waits for a change.
+  package func removeDeadServers(after delay: Duration, using sources: RemovalSources) async {
+    var state = RemovalState(removal: DeadServerRemoval(delay: delay))
+    for await _ in evidenceNews.stream {
+      repeat {
+        await advance(&state, using: sources)
+        guard (try? await clock.sleep(for: .seconds(1))) != nil else { return }
+      } while state.evidence?.dead.isEmpty == false
+    }
+  }
+
+  /// Does the work of one second.
+  func advance(_ state: inout RemovalState, using sources: RemovalSources) async {
+    let found: Set<HostPort>? = await sources.takeFound()
+    if exchange(&hasNewEvidence, with: false), let product = machine.program?.product {
+      state.evidence = product == .dkron ? evidence() : nil
+      if product != .dkron, !exchange(&state.hasWarnedOfProduct, with: true) {
+        logger.warning("sidecar-remove-dead-servers has no effect | the program is no Dkron; remove the setting")
+      }
+    }
+    var event: DeadServerRemoval.Event? = .tick(state.evidence, found: found)
+    while !Task.isCancelled, let action = event.flatMap({ state.removal.step($0, now: stopwatch.elapsed) }) {
+      do {
+        event = try await perform(action, using: sources)
+      } catch {
+        event = .failed(reason: "\(error)")
+      }
+    }
+  }
+
+  private func perform(_ action: DeadServerRemoval.Action, using sources: RemovalSources) async throws
+    -> DeadServerRemoval.Event?
+  {
+    switch action {
+    case .lookUp: return .found(try await sources.findAll())
+    case .ask(let group):
+      let answers: VoteAnswers = await sources.ask(group)
+      _ = try await readProgram()
+      return .asked(evidence(answers))
+    case .remove(let server):
+      try await forceLeave(server.name, prune: false)
+      return .removed(server)
+    case .reportRemoval(let server, let hasCheckedVotes):
+      let note: String = hasCheckedVotes ? "" : "; the votes were not checked"
+      logger.warning(
+        "dead server removed | Dkron's leader removes its vote within a minute\(note)",
+        metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
+    case .reportKept(let names, let objection):
+      logger.warning("dead server kept | \(objection.reason)", metadata: ["name": "\(names.joined(separator: ","))"])
+    }
+    return nil
+  }
+}

@@ -1,0 +1,26 @@
+import JoinSimulation
+import Testing
+
+@Suite("The lookups of joined nodes", .serialized)
+struct LookupCountTests {
+  @Test("A thousand nodes make about as many in an hour as ten", arguments: LookupCount.Situation.allCases)
+  func hour(situation: LookupCount.Situation) {
+    let small = LookupCount(situation, nodes: 10, seed: 1)
+    let large = LookupCount(situation, nodes: 1000, seed: 1)
+    // Chance decides which nodes ask.
+    #expect(large.lookups.count <= small.lookups.count * 13 / 10)
+    for count in [small, large] {
+      #expect((300...1000).contains(count.lookups.count))
+      let seconds = Dictionary(grouping: count.lookups) { $0.time.components.seconds }
+      #expect(seconds.values.allSatisfy { $0.count <= 8 })
+
+      let askers = Set(count.lookups.filter(\.isForRemoval).map(\.node))
+      #expect(askers.count { $0.hasPrefix("worker") } <= 4)
+      #expect(count.removalTime == (situation == .replacement ? .seconds(300) : nil))
+
+      let reporters = situation == .failing ? 1...16 : 0...0
+      #expect([5, 60].allSatisfy { reporters.contains(count.problemCounts[$0] ?? -1) })
+      #expect(count.problemCounts[63] == 0)
+    }
+  }
+}
