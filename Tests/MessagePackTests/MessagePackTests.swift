@@ -16,6 +16,18 @@ struct MessagePackTests {
     (.raw([UInt8](repeating: 0x61, count: 32)), "da0020" + String(repeating: "61", count: 32)),
   ]
 
+  @Test("With keys, a map becomes an array in their order, and other objects stay")
+  func keys() throws {
+    let pairs: [(MessagePackValue, UInt64)] = [
+      (.string("b"), 1), (.array([.string("a")]), 2), (.binary([97]), 3), (.string("ab"), 4), (.string("b"), 5),
+    ]
+    var stream = MessagePackStream()
+    stream.append(MessagePackValue.map(pairs.map { .init(key: $0, value: .unsigned($1)) }).encoded + [0x91, 7])
+    let keys = ["a", "b", "c"].map { Array($0.utf8) }
+    #expect(try stream.next(keys: keys) == .array([.unsigned(3), .unsigned(5), .null]))
+    #expect(try stream.next(keys: keys) == .array([.unsigned(7)]))
+  }
+
   @Test("A value is encoded in the format that memberlist uses, and decoded to the same value", arguments: samples)
   func roundTrip(value: MessagePackValue, wire: String) throws {
     #expect(value.encoded == hex(wire))

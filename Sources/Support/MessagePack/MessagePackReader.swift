@@ -46,6 +46,37 @@ package struct MessagePackReader: Sendable {
     }
   }
 
+  /// The same, but a map becomes the array of its values for these keys.
+  fileprivate mutating func readChecked(keys: [[UInt8]]) throws(MessagePackError) -> MessagePackValue {
+    guard let header = try MessagePackHeader.read(bytes, at: offset), case .map = header.kind else {
+      return try readChecked()
+    }
+    offset += header.length
+    var values = [MessagePackValue](repeating: .null, count: keys.count)
+    for _ in 0..<header.count {
+      let index: Int? = try readKey(among: keys)
+      let value: MessagePackValue = try readChecked()
+      if let index { values[index] = value }
+    }
+    return .array(values)
+  }
+
+  /// Returns the index of the next object among some strings.
+  private mutating func readKey(among keys: [[UInt8]]) throws(MessagePackError) -> Int? {
+    guard let header = try MessagePackHeader.read(bytes, at: offset) else { throw .truncated }
+    switch header.kind {
+    case .raw, .binary:
+      let start: Int = offset + header.length
+      offset = start + header.count
+      return keys.firstIndex { key in
+        key.count == header.count && key.indices.allSatisfy { key[$0] == bytes[start + $0] }
+      }
+    default:
+      _ = try readChecked()
+      return nil
+    }
+  }
+
   private func number(at start: Int, width: Int) -> UInt64 {
     MessagePackHeader.bigEndian(bytes, at: start, width: width)
   }
@@ -79,21 +110,24 @@ package struct MessagePackStream: Sendable {
   }
 
   /// Returns the next object; nil if it is incomplete. After an error, all later calls throw the same error.
-  package mutating func next() throws(MessagePackError) -> MessagePackValue? {
+  ///
+  /// With `keys`, a map becomes the array of its values for them, with `null` for a missing one. For a long list of
+  /// records, that saves half of the allocations.
+  package mutating func next(keys: [[UInt8]]? = nil) throws(MessagePackError) -> MessagePackValue? {
     if let failure { throw failure }
     do throws(MessagePackError) {
-      return try readNext()
+      return try readNext(keys: keys)
     } catch {
       failure = error
       throw error
     }
   }
 
-  private mutating func readNext() throws(MessagePackError) -> MessagePackValue? {
+  private mutating func readNext(keys: [[UInt8]]?) throws(MessagePackError) -> MessagePackValue? {
     guard let length = try scanner.length(in: buffer, from: start) else { return nil }
     scanner = MessagePackScanner(limits: limits)
     var reader = MessagePackReader(buffer, offset: start)
-    let value = try reader.readChecked()
+    let value = if let keys { try reader.readChecked(keys: keys) } else { try reader.readChecked() }
     start += length
     return value
   }

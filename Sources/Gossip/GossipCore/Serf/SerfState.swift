@@ -32,6 +32,7 @@ extension SerfState: WireMessage {
     eventTime = try fields.number("EventLTime")
     queryTime = try fields.number("QueryLTime")
     guard let times = (fields["StatusLTimes"] ?? .null).pairs else { throw .badField("StatusLTimes") }
+    statusTimes.reserveCapacity(min(times.count, WireLimits.nodes))
     for pair in times {
       guard let time = pair.value.integer(UInt64.self) else { throw .badField("StatusLTimes") }
       // A name that is not UTF-8 is usually counted in the list of nodes already.

@@ -81,8 +81,13 @@ enum LZW {
       guard count <= limit else { throw .tooLong(limit: limit) }
       if count > output.count { output += repeatElement(0, count: min(count + bytes.count * 2, limit) - output.count) }
       if let phrase {
-        var span: MutableSpan<UInt8> = output.mutableSpan
-        for offset in 0..<phrase.count { span[start + offset] = span[phrase.lowerBound + offset] }
+        // A phrase ends at `start` at the latest, and both ranges end within `count`.
+        output.withUnsafeMutableBytes { all in
+          UnsafeMutableRawBufferPointer(rebasing: all[start..<count])
+            .copyMemory(from: UnsafeRawBufferPointer(rebasing: all[phrase]))
+        }
+        // Its last byte may have been written only just now.
+        output[count - 1] = output[phrase.upperBound - 1]
       } else {
         output[start] = UInt8(code)
       }

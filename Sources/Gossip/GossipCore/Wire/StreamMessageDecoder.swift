@@ -12,6 +12,8 @@ package struct StreamMessageDecoder: Sendable {
     case done
   }
 
+  private static let nodeKeys: [[UInt8]] = NodeState.arrayOrder.map { Array($0.utf8) }
+
   private var stage = Stage.type
   private var stream = MessagePackStream(limits: WireLimits.body)
   private var received = 0
@@ -64,7 +66,7 @@ package struct StreamMessageDecoder: Sendable {
         return end(.user(message))
       case .nodes(let header):
         while nodes.count + malformedNodes < header.nodeCount {
-          guard let value = try next() else { return nil }
+          guard let value = try next(keys: Self.nodeKeys) else { return nil }
           // An invalid entry does not affect the others.
           if let node = try? NodeState(value) { nodes.append(node) } else { malformedNodes += 1 }
         }
@@ -104,8 +106,8 @@ package struct StreamMessageDecoder: Sendable {
     return nil
   }
 
-  private mutating func next() throws(WireError) -> MessagePackValue? {
-    do throws(MessagePackError) { return try stream.next() } catch { throw .messagePack(error) }
+  private mutating func next(keys: [[UInt8]]? = nil) throws(WireError) -> MessagePackValue? {
+    do throws(MessagePackError) { return try stream.next(keys: keys) } catch { throw .messagePack(error) }
   }
 
   private mutating func end(_ message: StreamMessage) -> StreamMessage {

@@ -89,6 +89,8 @@ struct WireFields {
   {
     switch self[name] {
     case nil, .null: return 0
+    // Within this module, the compiler specializes the conversion.
+    case .unsigned(let value) where value <= UInt64(clamping: Number.max): return Number(value)
     case let field?:
       guard let number = field.integer(Number.self) else { throw .badField(name) }
       return number
