@@ -63,9 +63,13 @@ def asking_workers(settings: Settings) -> int:
 
         before = len(lookups.callers())
         agents.kill(dead)
-        agents.expect(sidecars[0], "looked for the dead server", 90, lambda: lookups.callers()[before:])
+
+        def askers() -> set[str]:
+            return set(lookups.callers()[before:]) & set(workers)
+
+        agents.expect(sidecars[SERVERS], "looked for the dead server", 90, askers)
         agents.watch(time.monotonic() + REMOVAL_SECONDS)
-        return len(set(lookups.callers()[before:]) & set(workers))
+        return len(askers())
 
 
 def waiting_lookups(settings: Settings) -> tuple[float, float]:

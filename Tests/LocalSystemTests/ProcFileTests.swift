@@ -14,6 +14,6 @@ struct ProcFileTests {
     try Data((lines.joined(separator: "\n") + end).utf8).write(to: file)
     #expect(ProcFile.fields(of: file.path, count: 3) == rows)
     #expect(ProcFile.fields(of: file.path, count: 3) { $0.starts(with: "1999".utf8) } == [rows[1999]])
-    #expect(ProcFile.leadingRows(of: file.path, count: 3) { $0[0] != "900" } == Array(rows.prefix(900)))
+    #expect(ProcFile.leadingRows(of: file.path, count: 3) { ["0", "9", "900"].contains($0[0]) } == [rows[0], rows[9]])
   }
 }

@@ -48,16 +48,29 @@ struct OutageTests {
     #expect(retries.contains(loop.lookups(in: loop.actions).count) && loop.hasProblem == !retries.contains(0))
   }
 
-  @Test("Other nodes neither retry nor report, but a reload makes them look up once", arguments: [1, 2])
+  @Test("Other nodes retry only a new entry, twice, but a reload makes them look up once", arguments: [1, 2])
   func otherNode(reloads: Int) {
     var loop = joined(isServer: false)
     loop.run(for: 3600, failingWith: .unreachable)
-    #expect(loop.lookups(in: loop.actions) == [] && !loop.hasProblem)
+    #expect(loop.lookups(in: loop.actions) == [0, 0] && !loop.hasProblem)
+    loop.clearActions()
     for _ in 1...reloads { loop.send(.reloaded(["a", "b"])) }
     for seconds in [30, 3600] {
       loop.run(for: seconds, failingWith: .unreachable)
       #expect(loop.lookups(in: loop.actions) == [0])
     }
+  }
+
+  @Test("A reload also does so if a check has found the entry held")
+  func heldEntry() {
+    var loop = joined(.denied, isServer: false)
+    loop.run(for: 1100, failingWith: .denied)
+    loop.send(.driverRecovered)
+    loop.run(for: 10, failingWith: nil)
+    loop.clearActions()
+    loop.send(.reloaded(["a", "b"]))
+    loop.run(for: 30, failingWith: .denied)
+    #expect(loop.lookups(in: loop.actions) == [0])
   }
 
   @Test("A retry reads all pages, and dials nothing")

@@ -43,12 +43,23 @@ struct JoinCostTests {
     #expect(states(network) == 5 && network.isJoined(to: 2))
   }
 
-  @Test("A listed seed is still joined if it has restarted alone, or on command", arguments: [true, false])
-  func secondJoin(hasRestarted: Bool) async throws {
+  enum Cause: CaseIterable {
+    case command, restartedAlone, restartedAsPair, hasFormerRecord
+  }
+
+  @Test("A second seed is joined too if gossip would not tell it, or on command", arguments: Cause.allCases)
+  func secondJoin(cause: Cause) async throws {
     let network = FakeNetwork(clusters: [me], servers)
-    if hasRestarted { network.hosts.change { $0[3] = FakeNode(servers[1]).withSerf() } }
+    network.hosts.change { hosts in
+      switch cause {
+      case .command: break
+      case .restartedAlone: hosts[3] = FakeNode(servers[1]).withSerf()
+      case .restartedAsPair: hosts[3] = FakeNode(servers[1], servers[2]).withSerf()
+      case .hasFormerRecord: hosts[3]?.nodes["me"] = NodeState("me", at: 1, .dead, incarnation: 5, tags: Tags.worker)
+      }
+    }
     _ = try await network.introduce(2)
-    _ = try await network.introduce(3, on: JoinTerms(source: hasRestarted ? .entry : .command))
+    _ = try await network.introduce(3, on: JoinTerms(source: cause == .command ? .command : .entry))
     #expect(network.isJoined(to: 3))
   }
 

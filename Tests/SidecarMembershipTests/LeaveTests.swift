@@ -93,7 +93,7 @@ struct LeaveTests {
     }
   }
 
-  @Test("Only a change wakes the removal, and a dead server keeps it awake")
+  @Test("A dead server keeps the removal awake, and an unchanged state gives it no new work")
   func wakeUp() async throws {
     let network = network(Self.live + Self.dead)
     async let _: Void = network.sidecar.removeDeadServers(after: .seconds(3), using: sources(found: [1, 2, 3]))

@@ -32,7 +32,9 @@ package struct DeadServerRemoval: Sendable {
   private static let shortestWait: Duration = .seconds(5)
   /// Each lookup without a removal doubles the wait, up to this time.
   private static let longestWait: Duration = .seconds(60)
-  /// The same for the nodes that stand in for the first.
+  /// The time in which a cloud usually drops a dead machine.
+  private static let listingTime: Duration = .seconds(900)
+  /// The longest wait after that time, on the nodes that only stand in for the first.
   private static let longestStandbyWait: Duration = .seconds(300)
 
   private var servers: DeadServers
@@ -90,12 +92,13 @@ package struct DeadServerRemoval: Sendable {
   private mutating func beginRound(with addresses: Set<HostPort>?, _ now: Duration) throws(DeadServers.Objection)
     -> Action?
   {
-    let since: Duration = readySince.take() ?? now
+    var since: Duration = readySince.take() ?? now
     let overdue: Set<DeadServers.Server> = Set(servers.overdue(at: now))
     // A server that stays listed must not delay the removal of the next.
     if !overdue.isSubset(of: exchange(&lastOverdue, with: overdue)) {
       wait = Self.shortestWait
-      nextLookup = now + (servers.slot?.delay ?? .zero)
+      nextLookup = now
+      since = now
     }
     if overdue.isEmpty { lastReport = nil }
     guard !overdue.isEmpty, now >= pauseEnd else { return nil }
@@ -109,7 +112,8 @@ package struct DeadServerRemoval: Sendable {
   private mutating func endRound(_ now: Duration) {
     found = []
     nextLookup = now + wait
-    wait = min(wait * 2, servers.slot?.isFirst == true ? Self.longestWait : Self.longestStandbyWait)
+    let standsBy: Bool = servers.slot?.isFirst != true && now - (readySince ?? now) >= Self.listingTime
+    wait = min(wait * 2, standsBy ? Self.longestStandbyWait : Self.longestWait)
   }
 
   /// Returns nil if it would repeat the last report.

@@ -11,7 +11,8 @@ internal import LocalSystem
 /// something new, and of several seeds in one cluster, only the first is joined.
 package struct Introduction: Sendable {
   package enum Request: Sendable {
-    /// Wait until no other introduction has the turn, so that each one checks what the last one has brought.
+    /// Wait until no other introduction has the turn, and then read the program, so that each one checks what the last
+    /// one has brought.
     case takeTurn
     case readProgram
     case readSeed
@@ -27,8 +28,8 @@ package struct Introduction: Sendable {
     case program(ProgramState)
     case seed(RemoteState)
     case answers([KnownNode: Bool])
-    /// `hasJoined` says whether an earlier introduction has made this run of the program a member.
-    case turn(hasWaited: Bool, hasJoined: Bool)
+    /// `joinedSeed` is the name of the seed through which this run of the program has joined before.
+    case turn(ProgramState, hasWaited: Bool, joinedSeed: String?)
     /// The first input, and the reply to all other requests.
     case done
   }
@@ -37,8 +38,6 @@ package struct Introduction: Sendable {
   private enum Stage: Sendable {
     /// A first decision, so that a seed with silent servers does not keep the others waiting for their turn.
     case survey
-    /// With `isSeedCurrent`, the seed was read a moment ago.
-    case programRead(isSeedCurrent: Bool)
     case decision
     case seedJoin
     case seedCheck(answer: RemoteState)
@@ -57,10 +56,6 @@ package struct Introduction: Sendable {
   private var remote: RemoteState
   /// The record that the seed has under the name of the program after a join.
   private var recordAtSeed: NodeState?
-  /// Whether the seed has listed all other members of the program from the beginning.
-  private let bringsNobody: Bool
-  /// Whether another introduction has made the program a member, and no operator insists on this one.
-  private var isOvertaken: Bool = false
   private var stage: Stage = .survey
   private var answers: [KnownNode: Bool] = [:]
   private var verdict: JoinVerdict = .init(.join)
@@ -72,39 +67,22 @@ package struct Introduction: Sendable {
     self.remote = remote
     self.name = name
     self.terms = terms
-    bringsNobody = program.otherMembers.allSatisfy(remote.lists)
   }
 
   package mutating func step(_ reply: Reply) -> Request {
     switch reply {
-    case .program(let state):
-      // The terms are those of its earlier run.
-      if case .programRead = stage, state.hasRestarted(since: program) {
-        return .finish(ExchangeResult(.failed(reason: "the program has restarted; wait for the next attempt")))
-      }
-      program = state
+    case .program(let state): program = state
     case .seed(let state): remote = state
     case .answers(let new): answers.merge(new) { $1 }
-    case .turn(let hasWaited, let hasJoined):
-      isOvertaken = hasJoined && terms.source != .command
-      // A ping without an answer takes seconds.
-      let isSeedCurrent: Bool = !hasWaited && !answers.values.contains(false)
-      // A server may have died during the wait.
-      answers = answers.filter { !$0.value }
-      return request(.readProgram, ending: .programRead(isSeedCurrent: isSeedCurrent))
+    case .turn(let state, let hasWaited, let joinedSeed):
+      return beginTurn(with: state, hasWaited: hasWaited, after: joinedSeed)
     case .done: break
     }
     switch stage {
     case .survey: return decide() ?? .takeTurn
-    case .programRead(let isSeedCurrent):
-      if isOvertaken, isReachedByGossip {
-        return .finish(ExchangeResult(.joined(name: name), JoinVerdict(.join, by: verdict.rule)))
-      }
-      stage = .decision
-      return isSeedCurrent ? step(.done) : .readSeed
     case .decision: return decide() ?? joinSeed()
     case .seedJoin:
-      recordAtSeed = certainRecord
+      recordAtSeed = mayRefuse ? nil : mergedRecord
       return recordAtSeed == nil ? request(.readSeed, ending: .seedCheck(answer: remote)) : joinProgram(with: remote)
     case .seedCheck(let answer):
       recordAtSeed = remote.nodes[program.record.name]
@@ -120,6 +98,33 @@ package struct Introduction: Sendable {
   private mutating func request(_ request: Request, ending next: Stage) -> Request {
     stage = next
     return request
+  }
+
+  private mutating func beginTurn(with state: ProgramState, hasWaited: Bool, after joinedSeed: String?) -> Request {
+    let earlier: ProgramState = exchange(&program, with: state)
+    // The terms are those of its earlier run.
+    if state.hasRestarted(since: earlier) {
+      return .finish(ExchangeResult(.failed(reason: "the program has restarted; wait for the next attempt")))
+    }
+    if terms.source != .command, let joinedSeed, hearsOfJoin(through: joinedSeed),
+      earlier.otherMembers.allSatisfy(remote.lists)
+    {
+      return .finish(ExchangeResult(.joined(name: name), JoinVerdict(.join, by: verdict.rule)))
+    }
+    // A server may have died during the wait.
+    answers = answers.filter { !$0.value }
+    stage = .decision
+    // A ping without an answer takes time too.
+    return hasWaited || !answers.isEmpty ? .readSeed : step(.done)
+  }
+
+  /// Returns whether gossip from another seed makes this one list the program.
+  private func hearsOfJoin(through other: String) -> Bool {
+    guard other != name, let seed = name.flatMap({ remote.nodes[$0] }), program.state.lists(seed),
+      program.state.nodes[other].map(remote.lists) == true
+    else { return false }
+    // The other seed may have forgotten a record of an earlier run, which the program has then not outranked.
+    return mergedRecord == program.record
   }
 
   /// Returns nil if the seed may be joined.
@@ -142,22 +147,17 @@ package struct Introduction: Sendable {
     return request(.joinSeed(program.state), ending: .seedJoin)
   }
 
-  /// Whether the seed hears of the program anyway, since both list a third member. It has nothing else to learn.
-  private var isReachedByGossip: Bool {
-    guard bringsNobody, let seed = name.flatMap({ remote.nodes[$0] }), program.state.lists(seed) else { return false }
-    return program.otherMembers.contains { $0.name != name && remote.lists($0) }
-  }
-
-  /// The record of the program at the seed after the join, as its answer lets foresee; nil if it may have refused.
-  ///
-  /// Dkron has no checks of its own for new members. memberlist refuses only other versions and a name that is taken.
-  private var certainRecord: NodeState? {
-    guard let seed = name.flatMap({ remote.nodes[$0] }), Product(of: seed, in: remote) == .dkron,
-      seed.versions == program.record.versions
-    else { return nil }
+  /// The record that the seed keeps if it gets that of the program; nil if it has the name at another address.
+  private var mergedRecord: NodeState? {
     guard let former = remote.nodes[program.record.name] else { return program.record }
     guard former.address == program.record.address else { return nil }
     return former.incarnation < program.record.incarnation ? program.record : former
+  }
+
+  /// Whether the seed may refuse a free name. Dkron adds no checks to those of memberlist, which compares the versions.
+  private var mayRefuse: Bool {
+    guard let seed = name.flatMap({ remote.nodes[$0] }) else { return true }
+    return Product(of: seed, in: remote) != .dkron || seed.versions != program.record.versions
   }
 
   private mutating func joinProgram(with answer: RemoteState) -> Request {

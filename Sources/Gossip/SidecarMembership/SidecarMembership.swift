@@ -155,7 +155,8 @@ package actor SidecarMembership {
       case .takeTurn:
         let mustWait: Bool = introductions.isTaken
         turn = await introductions.take()
-        reply = .turn(hasWaited: mustWait, hasJoined: machine.hasJoined)
+        let state: ProgramState = try await readProgram()
+        reply = .turn(state, hasWaited: mustWait, joinedSeed: machine.joinedSeed)
       case .readProgram: reply = .program(try await readProgram())
       case .readSeed: reply = .seed(try await client.read(seed))
       case .ping(let nodes): reply = .answers(await client.call(nodes))

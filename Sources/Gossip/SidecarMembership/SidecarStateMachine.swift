@@ -69,6 +69,7 @@ package struct SidecarStateMachine: Sendable {
   private var socket: Int?
   /// Whether the sidecar only shows the members. The first request for a join ends this.
   private var isPassive: Bool
+  private var lastSeed: String?
   private var openIntroductions: Int = 0
   /// Members can reach a restarted program before the sidecar does. The retry loop then has no seed to dial, but the
   /// program may lack their state, and they may list it as leaving. Nil once it has joined.
@@ -104,12 +105,14 @@ package struct SidecarStateMachine: Sendable {
     return isStarting ? Problem(.programStarting, failure.description, delay: .seconds(60)) : nil
   }
 
-  /// Whether the program has been introduced to its cluster, and nothing has happened that needs another join.
-  package var hasJoined: Bool { isAccepted && owedJoin == nil }
+  /// The name of the seed that was joined last, unless something has happened that needs another join.
+  package var joinedSeed: String? { isAccepted && owedJoin == nil ? lastSeed : nil }
 
   /// Returns the result of a seed that need not be read again: it has waited for a join that has brought its cluster.
   package func knownResult(of seed: PeerAddress, on terms: JoinTerms) -> ExchangeResult? {
-    guard hasJoined, terms.source == .entry, let servers = terms.survey.cluster(at: seed.endpoint),
+    let wasPostponed: Bool = terms.source == .entry && !terms.mayPostpone && terms.wait == nil
+    guard wasPostponed, let servers = terms.survey.newCluster(at: seed.endpoint),
+      servers.contains(where: { $0.name == joinedSeed }),
       servers.allSatisfy({ table[$0.name]?.isLive == true && table[$0.name]?.endpoint == $0.endpoint })
     else { return nil }
     return servers.first { $0.endpoint == seed.endpoint }.map { ExchangeResult(.joined(name: $0.name)) }
@@ -142,7 +145,8 @@ package struct SidecarStateMachine: Sendable {
     case .introductionBegan: openIntroductions += 1
     case .introductionEnded(let exchange):
       openIntroductions -= 1
-      guard case .joined = exchange.result else { break }
+      guard case .joined(let name) = exchange.result else { break }
+      lastSeed = name
       owedJoin = nil
       return accept()
     case .memberRead(let state):

@@ -7,8 +7,8 @@ import JoinPrimitives
 struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   enum State: Sendable, Equatable {
     case idle
-    /// The last lookup has failed, but this node is no sentinel. Only a reload makes it retry.
-    case leftToOthers
+    /// The last lookup has failed or was held. Without an outage, only a reload causes a retry.
+    case failed
     case planned(Instant)
     case running
     /// The outage has ended, and a rejoin check must make up for the one that has failed.
@@ -30,6 +30,8 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
   /// Whether a lookup has succeeded, also before a reload.
   private(set) var hasEverAnswered: Bool = false
   private var outage: Outage?
+  /// How often a new entry may still fail before it is left to the sentinels, which may not have it.
+  private var firstTries: Int = 3
 
   /// The cause of an outage that is a problem. Time alone makes none: a further lookup must have failed.
   var lastingCause: String? { outage.flatMap { $0.length >= .seconds(60) ? $0.cause : nil } }
@@ -42,7 +44,8 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
   mutating func recordFailure(_ cause: String, at now: Instant) {
     let start: Instant = outage?.start ?? now
     outage = Outage(start: start, length: start.duration(to: now), cause: cause)
-    state = .idle
+    firstTries = max(firstTries - 1, 0)
+    state = .failed
   }
 
   mutating func recordSuccess() {
@@ -58,7 +61,7 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
 
   /// Forgets an outage whose end this node would not notice.
   mutating func leaveToOthers() {
-    if outage.take() != nil { state = .leftToOthers }
+    if hasEverAnswered || firstTries == 0 { outage = nil }
   }
 
   /// Returns the time of the next retry, which follows after the entry's `hold`; nil if none is needed.

@@ -11,6 +11,7 @@ extension RetryJoinStateMachine {
     (entries[index].hasDroppedSeeds, entries[index].expectsPage) = (false, false)
     if entries[index].hold.remaining(at: now) != nil {
       entries[index].lookup = .held
+      entries[index].retry.state = .failed
       return readSavedPeers()
     }
     entries[index].lookup = .running(found: 0)

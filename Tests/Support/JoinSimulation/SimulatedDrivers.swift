@@ -190,7 +190,7 @@ final class SimulatedSidecar: SimulatedDriver {
     case .takeTurn:
       turns.append(run)
       if turns.count > 1 { return }
-      reply = .turn(hasWaited: false, hasJoined: machine.hasJoined)
+      reply = beginTurn(hasWaited: false)
     case .readProgram: reply = readProgram().map { .program($0) }
     case .readSeed: reply = send(.pushPull(.empty), to: seed).map { .seed($0) }
     case .ping(let nodes):
@@ -207,12 +207,16 @@ final class SimulatedSidecar: SimulatedDriver {
     agent.after(time) { [unowned self] _ in advance(run, with: reply) }
   }
 
+  private func beginTurn(hasWaited: Bool) -> Introduction.Reply? {
+    readProgram().map { .turn($0, hasWaited: hasWaited, joinedSeed: machine.joinedSeed) }
+  }
+
   private func end(_ run: Run, _ result: ExchangeResult) {
     if turns.first === run {
       turns.removeFirst()
       turns.first.map { next in
         agent.after(.zero) { [unowned self] _ in
-          advance(next, with: .turn(hasWaited: true, hasJoined: machine.hasJoined))
+          advance(next, with: beginTurn(hasWaited: true))
         }
       }
     }

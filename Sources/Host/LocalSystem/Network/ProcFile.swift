@@ -15,17 +15,16 @@ enum ProcFile {
     return rows.filter { $0.count >= count }
   }
 
-  /// Returns the fields of the lines after a heading, up to the first that is not wanted. The kernel then does not
-  /// write the rest.
-  static func leadingRows(of path: String, count: Int, while isWanted: ([Substring]) -> Bool) -> [[Substring]] {
+  /// Returns the fields of wanted lines that Linux lists first, so that it need not write the rest.
+  ///
+  /// Some more lines are read, since the short tables of a sandbox may have another order.
+  static func leadingRows(of path: String, count: Int, where isWanted: ([Substring]) -> Bool) -> [[Substring]] {
     var rows: [[Substring]] = []
-    var isHeading: Bool = true
+    var skipped: Int = 0
     readLines(of: path) { line in
-      if exchange(&isHeading, with: false) { return true }
       let row: [Substring] = fields(in: line)
-      guard row.count >= count, isWanted(row) else { return false }
-      rows.append(row)
-      return true
+      if row.count >= count, isWanted(row) { rows.append(row) } else { skipped += 1 }
+      return skipped < 28
     }
     return rows
   }

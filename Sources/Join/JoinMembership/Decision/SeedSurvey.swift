@@ -63,8 +63,10 @@ package struct SeedSurvey: Sendable {
     if !afterFailure { down = down.filter(isFound) }
   }
 
-  /// Returns the servers that a server has told of, if they are a cluster.
-  package func cluster(at seed: HostPort) -> [KnownNode]? { sides[seed].flatMap { $0.isCluster ? $0.servers : nil } }
+  /// Returns the servers that a server has told of, if they are a cluster that has never had this node.
+  package func newCluster(at seed: HostPort) -> [KnownNode]? {
+    sides[seed].flatMap { $0.isCluster && !$0.listsThisNode ? $0.servers : nil }
+  }
 
   /// Returns the best other side in the group of a side.
   func rival(of side: SeedSide) -> (seed: HostPort, side: SeedSide)? {
