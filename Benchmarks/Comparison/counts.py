@@ -26,8 +26,8 @@ ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
 GROWTH = Target(must=13)
 IDLE_INSTRUCTIONS = Target(must=365)
 IDLE_WAKE_UPS = Target(must=9)
-BUNDLE = Target(must=109)
-IDLE_SIDECAR = Target(must=10)
+BUNDLE = Target(must=106)
+IDLE_SIDECAR = Target(must=8)
 
 RUNS = 4
 ROUTES = 1_000

@@ -15,6 +15,8 @@ protocol AgentDriver: MembershipDriver {
   var addressMonitor: AddressMonitor? { get }
   /// The node whose keys `dkron keys` changes.
   var keyRingOwner: GossipMembership? { get }
+  /// The sidecar that needs the votes of the servers.
+  var voteReceiver: SidecarMembership? { get }
   /// How to change the keys without such a node.
   var keysRemedy: String { get }
   /// The driver's own metrics.
@@ -34,6 +36,7 @@ protocol AgentDriver: MembershipDriver {
 extension AgentDriver {
   var addressMonitor: AddressMonitor? { nil }
   var keyRingOwner: GossipMembership? { nil }
+  var voteReceiver: SidecarMembership? { nil }
   var keysRemedy: String { "use 'serf keys'" }
   var metrics: [MetricFamily] { [] }
   func adopt(configured key: GossipKey) async -> Bool { false }
@@ -72,6 +75,7 @@ extension GossipDriver: AgentDriver {
 }
 
 extension SidecarDriver: AgentDriver {
+  var voteReceiver: SidecarMembership? { sidecar }
   var metrics: [MetricFamily] { [GossipMetrics.nameConflicts(nameConflicts)] }
   func adopt(configured key: GossipKey) async -> Bool { await sidecar.primaryKey == key }
   func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }

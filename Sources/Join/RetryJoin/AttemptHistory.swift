@@ -22,10 +22,10 @@ struct AttemptHistory<Instant: InstantProtocol>: Sendable where Instant.Duration
 
   /// Returns the attempts of the last hour, the newest first.
   func attempts(at now: Instant) -> [RetryJoinStatus.Attempt] {
-    items.reversed().map { item in
+    items.map { item in
       RetryJoinStatus.Attempt(
         age: max(item.endedAt.duration(to: now), .zero), number: item.number, event: item.event, details: item.details,
         summary: item.summary)
-    }.filter { $0.age <= Self.maximumAge }
+    }.filter { $0.age <= Self.maximumAge }.reversed()
   }
 }

@@ -47,9 +47,9 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     if let exchange { clusters.learn(from: exchange, during: &run, at: second) }
     mergeWarning = clusters.observe(census, during: &run, at: second) ?? mergeWarning
 
-    let hasNewServers: Bool = [\ClusterMemory.servers, \.strangers, \.strangeWorkers].contains {
-      old[keyPath: $0].times.keys != clusters[keyPath: $0].times.keys
-    }
+    let hasNewServers: Bool =
+      old.servers.times.keys != clusters.servers.times.keys || old.strangers.times.keys != clusters.strangers.times.keys
+      || old.strangeWorkers.times.keys != clusters.strangeWorkers.times.keys
     let hasNewMembers: Bool = old.peers != clusters.peers || old.names.times.keys != clusters.names.times.keys
     if hasNewServers || (lastSave == nil || old.peers.isEmpty) && census.others.count > 0 {
       planSave(after: Self.shortPause, now)

@@ -122,8 +122,9 @@ extension RetryJoinStateMachine {
     }
     return RetryJoinStatus(
       phase: statusPhase, attempt: attempt.number, hasGivenUp: hasGivenUp,
-      entries: entries.enumerated().map { index, entry in
-        RetryJoinStatus.Entry(
+      entries: entries.indices.map { index in
+        let entry: EntryState<Instant> = entries[index]
+        return RetryJoinStatus.Entry(
           entry: entry.label, kind: entry.entry.kind, isRunning: entry.isRunning, found: entry.lastAnswer?.found,
           hasSkippedPages: entry.lastAnswer?.hasSkippedPages ?? false, error: entry.lastErrorText,
           heldFor: entry.hold.remaining(at: now), summary: entry.lastAnswer?.summary, seeds: seedResults(of: index),

@@ -52,11 +52,9 @@ struct LogLine {
   /// A line such as `WARN  event key=value | explanation`.
   private var text: String {
     let level = level.name.uppercased()
-    // Most messages are a few plain words, and splitting them would take half of the time.
-    let parts: [Substring] =
-      message.utf8.allSatisfy { (0x20..<UInt8(ascii: "|")).contains($0) }
-      ? [message[...]]
-      : Self.singleLine(message).split(separator: " | ", maxSplits: 1, omittingEmptySubsequences: false)
+    let line: String = Self.singleLine(message)
+    let bar: Range<String.Index>? = line.utf8.contains(UInt8(ascii: "|")) ? line.firstRange(of: " | ") : nil
+    let parts: [Substring] = bar.map { [line[..<$0.lowerBound], line[$0.upperBound...]] } ?? [line[...]]
     var event = "\(level)\(String(repeating: " ", count: max(0, 6 - level.count)))\(parts[0])"
     let explanations = parts.dropFirst().map(String.init)
     for (key, value) in Self.sorted(fields) {
@@ -120,6 +118,7 @@ struct LogLine {
   /// Replaces line feeds, because names from the network could contain a forged log line. Removes other control
   /// characters, because they could change the terminal.
   private static func singleLine(_ text: String) -> String {
+    if text.utf8.allSatisfy({ (0x20..<0x7F).contains($0) }) { return text }
     let line = text.split(whereSeparator: \.isNewline).joined(separator: " | ")
     var clean = ""
     clean.unicodeScalars += line.unicodeScalars.filter { !$0.isControl }

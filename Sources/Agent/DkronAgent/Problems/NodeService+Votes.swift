@@ -19,7 +19,6 @@ extension NodeService {
   func checkVotes(of node: ClusterNode, with watch: inout LeadershipWatch, saved: ClusterMemory, at now: Duration)
     async -> [Leadership]
   {
-    let sidecar: SidecarMembership? = (node.driver as? SidecarDriver)?.sidecar
     // Listing the members of a large cluster takes time.
     if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
       guard let view = await node.agentDriver?.view() else {
@@ -29,7 +28,7 @@ extension NodeService {
       watch.update(view, memory: saved)
     }
     await watch.advance(to: now).concurrently(voteClient.ask) { watch.record($1, of: $0.id, at: now) }
-    await sidecar?.note(watch.leaderships.first, saved: saved)
+    await node.agentDriver?.voteReceiver?.note(watch.leaderships.first, saved: saved)
     return watch.leaderships
   }
 }

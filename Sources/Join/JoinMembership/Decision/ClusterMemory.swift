@@ -170,6 +170,8 @@ package struct ClusterMemory: Sendable, Equatable {
   private mutating func forget(before limit: Int64) {
     if peersTime < limit { forgetPeers() }
     names.remove { $1 < limit }
-    for nodes in [\Self.servers, \.strangers, \.strangeWorkers] { self[keyPath: nodes].remove { $1 < limit } }
+    servers.remove { $1 < limit }
+    strangers.remove { $1 < limit }
+    strangeWorkers.remove { $1 < limit }
   }
 }
