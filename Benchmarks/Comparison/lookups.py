@@ -17,7 +17,7 @@ EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
 PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
 
 # The runs of dkron and of the peer, by the size of the fleet. The shortest lookups vary most, so they need many.
-RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (3, 3), 100_000: (3, 1)}
+RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (5, 5), 100_000: (3, 1)}
 
 SMALL_CPU = Target(must=0.8, goal=0.5, is_ratio=True)
 SMALL_MEMORY = Target(must=26, goal=20)

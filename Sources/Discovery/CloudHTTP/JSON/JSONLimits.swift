@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Glibc
 
 /// A JSON text that is too large to decode.
 package struct JSONLimitError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -25,11 +26,7 @@ package enum JSONLimits {
     while index < bytes.count {
       defer { index += 1 }
       switch bytes[index] {
-      case UInt8(ascii: "\""):
-        index += 1
-        while index < bytes.count, bytes[index] != UInt8(ascii: "\"") {
-          index += bytes[index] == UInt8(ascii: "\\") ? 2 : 1
-        }
+      case UInt8(ascii: "\""): index = endOfString(in: bytes, from: index + 1)
       case UInt8(ascii: "]"), UInt8(ascii: "}"): _ = counts.popLast()
       case UInt8(ascii: "["), UInt8(ascii: "{"):
         total += 1
@@ -45,6 +42,19 @@ package enum JSONLimits {
       }
       if total > values { throw JSONLimitError(description: "has more than \(values) values") }
     }
+  }
+
+  /// Returns the index of the quote that ends a string, or of the end of the text.
+  private static func endOfString(in bytes: [UInt8], from start: Int) -> Int {
+    var next: Int = start
+    while let quote = bytes.index(of: "\"", from: next) {
+      // The opening quote ends this count.
+      var backslashes: Int = 0
+      while bytes[quote - backslashes - 1] == UInt8(ascii: "\\") { backslashes += 1 }
+      if backslashes.isMultiple(of: 2) { return quote }
+      next = quote + 1
+    }
+    return bytes.count
   }
 }
 
@@ -70,7 +80,7 @@ extension JSONDecoder {
     }
     var result = bytes
     var next = 0
-    while let index = bytes.dropFirst(next).firstIndex(of: UInt8(ascii: "\\")) {
+    while let index = bytes.index(of: "\\", from: next) {
       next = index + 2
       guard let first = unit(at: index), UTF16.isSurrogate(first) else { continue }
       if UTF16.isLeadSurrogate(first), unit(at: index + 6).map(UTF16.isTrailSurrogate) == true {
@@ -80,5 +90,15 @@ extension JSONDecoder {
       }
     }
     return result
+  }
+}
+
+extension [UInt8] {
+  /// Returns the next index of an ASCII character. The C library compares many bytes at once.
+  fileprivate func index(of character: Unicode.Scalar, from start: Int) -> Int? {
+    withUnsafeBytes { buffer in
+      guard start < buffer.count, let base = buffer.baseAddress else { return nil }
+      return memchr(base + start, Int32(character.value), buffer.count - start).map { UnsafeRawPointer($0) - base }
+    }
   }
 }
