@@ -24,6 +24,8 @@ LATER_DELAYS = (25, 45)
 
 HALF_SIZE = 3
 PARTITION_RUNS = 7
+# Serf needs from under 1 s to 30 s, by chance. So it gets this many clusters for each of ours.
+SERF_CLUSTERS = 4
 # The least seconds between the start of the last member and the partition.
 PARTITION_AGE = 45
 PARTITION_SECONDS = 50
@@ -146,9 +148,10 @@ def measure(settings: Settings) -> Report:
     report = Report("Serf", [" ".join(command) for command in [*commands, serf.agent_command("IP", ["SEED"])]])
     replacements = (settings.runs or REPLACEMENT_RUNS) if settings.includes("healing/servers") else 0
     partitions = (settings.runs or PARTITION_RUNS) if settings.includes("healing/partition") else 0
-    kinds: list[tuple[Program, bool]] = [(dkron, False), (serf, True), (serf, False)]
+    kinds: list[tuple[Program, bool]] = [(dkron, False), (serf, True)]
     delays = [REPLACEMENT_DELAY] * replacements + list(LATER_DELAYS) if replacements else []
-    say(f"healing: {len(delays)} clusters that lose their servers, and {partitions * len(kinds)} with a partition")
+    peers = partitions * SERF_CLUSTERS
+    say(f"healing: {len(delays)} clusters that lose their servers, and {partitions * len(kinds) + peers} that are cut")
 
     def begin(gap: float, scenario: Callable[..., float], *arguments: object) -> Future[float]:
         time.sleep(gap)
@@ -156,10 +159,14 @@ def measure(settings: Settings) -> Report:
 
     # The ages cover one period of the timer with which Serf tries to reach failed members.
     ages = [PARTITION_AGE + SERF_RECONNECT_SECONDS * (index + 0.5) / partitions for index in range(partitions)]
+    alone = [
+        begin(START_GAP / SERF_CLUSTERS, end_partition, serf, False, index, age)
+        for index, age in enumerate(ages * SERF_CLUSTERS)
+    ]
     rounds = [[begin(START_GAP, end_partition, *kind, index, age) for kind in kinds] for index, age in enumerate(ages)]
     # In this order, the partitions have ended before the first new server starts.
     replaced = [begin(REPLACEMENT_GAP, replace_servers, index, delay) for index, delay in enumerate(delays)]
-    wait(replaced + [run for runs in rounds for run in runs])
+    wait(replaced + alone + [run for runs in rounds for run in runs])
 
     if replacements:
         work = f"new servers start: until they list all {WORKERS} workers, maximum"
@@ -170,11 +177,11 @@ def measure(settings: Settings) -> Report:
         report.rows.append(Row(work, "s", max(times), target=NEW_SERVERS, notes=(span(times), "")))
         report.runs.append(f"{replacements} with new servers, 1 for each later start")
     if partitions:
-        members, sidecars, alone = zip(*rounds)
+        members, sidecars = zip(*rounds)
         peer = times_of("partition, Serf alone", alone)
         for name, runs in [("dkron members", members), ("Serf with sidecars", sidecars)]:
             work = f"a partition of {PARTITION_SECONDS} s ends: until all see all, {name}"
             times = times_of(f"partition, {name}", runs)
             report.rows.append(Row(work, "s", median(times), median(peer), PARTITION, (span(times), span(peer))))
-        report.runs.append(f"{partitions} partitions for each kind of cluster")
+        report.runs.append(f"{partitions} partitions for each kind of cluster (Serf alone: {peers})")
     return report
