@@ -93,7 +93,7 @@ package struct DeadServerRemoval: Sendable {
     -> Action?
   {
     var since: Duration = readySince.take() ?? now
-    let overdue: Set<DeadServers.Server> = Set(servers.overdue(at: now))
+    let overdue = Set(servers.overdue(at: now))
     // A server that stays listed must not delay the removal of the next.
     if !overdue.isSubset(of: exchange(&lastOverdue, with: overdue)) {
       wait = Self.shortestWait

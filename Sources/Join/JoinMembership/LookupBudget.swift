@@ -31,7 +31,7 @@ package struct LookupBudget: Sendable {
   /// Returns whether this node follows an outage of its entries until that ends.
   package func isSentinel(among liveMembers: Int, _ census: Census) -> Bool {
     let servers = Double(census.voters.values.reduce(0) { $0 + $1.count })
-    let others: Double = Double(liveMembers + 1) - servers
+    let others = Double(liveMembers + 1) - servers
     // Servers and workers often have different credentials, so half of the places are kept for each.
     let isServer: Bool = census.local.map(KnownNode.init)?.group != nil
     let places: Double = Self.participants - min(isServer ? others : servers, Self.participants / 2)
