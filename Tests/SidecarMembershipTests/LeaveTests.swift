@@ -106,6 +106,28 @@ struct LeaveTests {
     #expect(network[1]?.leaves.map(\.node) == ["n4"])
   }
 
+  @Test("The removal wakes each second only while a server is dead", arguments: [false, true])
+  func rest(hasDeadServer: Bool) async throws {
+    let network = network(Self.live + (hasDeadServer ? Self.dead : []))
+    try await tell(network, [:])
+    // Without further news, a removal that waits for them returns.
+    network.sidecar.evidenceNews.continuation.finish()
+    let wakesAgain = try await withThrowingTaskGroup { group in
+      defer { group.cancelAll() }
+      group.addTask {
+        await network.sidecar.removeDeadServers(after: .seconds(10), using: sources(found: [1, 2, 3]))
+        return false
+      }
+      group.addTask {
+        try await network.clock.advanceToNextDeadline()
+        try await network.clock.waitForSleepers(count: 1)
+        return true
+      }
+      return try await group.next()
+    }
+    #expect(wakesAgain == hasDeadServer)
+  }
+
   @Test("Dead servers are removed one at a time, each after its own lookup, and with a log line")
   func oneAtATime() async throws {
     let network = network(Self.live + members(4...5, Tags.dkron(), .dead))

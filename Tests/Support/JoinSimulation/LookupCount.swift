@@ -82,7 +82,7 @@ package struct LookupCount {
       configuration: RetryJoinConfiguration(rejoinInterval: .seconds(60)), seed: seed, now: GossipInstant())
     send([.started] + Self.events(for: before, of: member), to: &loop, of: member, at: GossipInstant())
     for minute in [0] + problemCounts.keys.sorted() {
-      let end: GossipInstant = GossipInstant().advanced(by: Self.warmUp + .seconds(60 * minute))
+      let end = GossipInstant().advanced(by: Self.warmUp + .seconds(60 * minute))
       while let next = loop.nextTimer, next.at < end {
         send([.timerFired(next.timer)], to: &loop, of: member, at: next.at)
       }
@@ -134,7 +134,7 @@ package struct LookupCount {
     let evidence: DeadServers.Evidence? = ServerGroup.all(in: view).first.map {
       .init(Leadership($0), view: view, memory: ClusterMemory())
     }
-    let found: Set<HostPort> = Set(listed.map(\.endpoint))
+    let found = Set(listed.map(\.endpoint))
     var removal = DeadServerRemoval(delay: .seconds(300))
     var resultTimes: ArraySlice<Duration> = resultTimes
     // A tick in each second would take most of the time, and matters only when the server has become overdue.
