@@ -127,6 +127,45 @@ struct WaitingSeedTests {
     #expect(loop.dials == [[seeds[3]], [seeds[0]], [seeds[1], seeds[2]]])
   }
 
+  @Test(
+    "A check that has skipped the members chooses no cluster for a program that restarts",
+    arguments: [nil, .membersUnknown, .driverRecovered] as [RetryJoinEvent?])
+  mutating func restartDuringCheck(event: RetryJoinEvent?) {
+    let (member, stranger) = (seeds[0], seeds[1])
+    loop = TestLoop.started()
+    loop.answer(0)
+    loop.list([.server(2)])
+    loop.beginRejoinCheck()
+    loop.answer(0, [member, stranger])
+    if let event { loop.send(event) }
+    loop.hold(stranger, .unreadSeeds, side: .of(servers: 1))
+    #expect(loop.dials == (event == nil ? [[stranger], [stranger]] : [[stranger]]))
+    guard event != nil else { return }
+
+    #expect(loop.reports.last?.conclusion == .rejoinChecked)
+    loop.list([])
+    loop.fire(.isolation)
+    loop.answer(0, [member, stranger])
+    #expect(loop.dials.last.map(Set.init) == [member, stranger])
+  }
+
+  @Test("If the lookup of a check outlasts the members, it is repeated before a cluster is chosen")
+  mutating func restartDuringLookup() {
+    let (member, stranger) = (seeds[0], seeds[1])
+    loop = TestLoop.started()
+    loop.answer(0)
+    loop.list([.server(2)])
+    loop.beginRejoinCheck()
+    loop.findSeeds(0, [member])
+    loop.list([])
+    loop.fire(.isolation)
+    loop.findSeeds(0, [stranger])
+    loop.hold(stranger, .unreadSeeds, side: .of(servers: 1))
+    #expect(loop.answer(0) == [.startLookup(0)])
+    loop.answer(0, [member, stranger])
+    #expect(loop.dials == [[stranger], [member]])
+  }
+
   @Test("A live member is no other cluster, whether the merge or the dial ends first", arguments: [true, false])
   mutating func merge(endsFirst: Bool) {
     loop.answer(0, [seeds[0]])

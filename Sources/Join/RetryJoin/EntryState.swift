@@ -27,7 +27,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   var lastErrorText: String?
   /// The result of the last successful lookup.
   var lastAnswer: (found: Int, summary: String, hasSkippedPages: Bool)?
-  /// Whether the lookup found seeds while none were wanted.
+  /// Whether the lookup found seeds while they were not wanted.
   var hasDroppedSeeds = false
   /// Whether the lookup may have asked for a further page, whose seeds have not come yet.
   var expectsPage: Bool = false

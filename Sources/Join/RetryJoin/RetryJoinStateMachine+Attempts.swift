@@ -32,7 +32,7 @@ extension RetryJoinStateMachine {
   }
 
   /// False if dials of this attempt may have failed only because the program of a sidecar was not up.
-  private var hasTestedSeeds: Bool { knowsMembers && !attempt.isOutdated }
+  var hasTestedSeeds: Bool { knowsMembers && !attempt.isOutdated }
 
   /// Returns whether the program's first attempt ends now. Like its own join, that lasts until a seed has answered.
   func endsFirstAttempt(_ now: Instant) -> Bool {

@@ -79,6 +79,10 @@ extension RetryJoinStateMachine {
     } else {
       let isHeld = remainingHold(at: now) != nil
       send(.warn("all other members lost" + (isHeld ? "" : " | joining again")))
+      // The lookups of a check have skipped the former members, which the attempt needs.
+      for index in entries.indices where joined.check.isActive && entries[index].isRunning {
+        entries[index].hasDroppedSeeds = true
+      }
       beginAttempt(now)
     }
   }

@@ -49,6 +49,11 @@ extension RetryJoinStateMachine {
 
   /// Dials postponed seeds once the others have been read. Until one is joined, they take turns.
   mutating func releasePostponedSeeds(_ now: Instant) {
+    // A check skips the members, so it cannot choose a cluster for a restarted program. The next lookup does that.
+    if seeds.patience != nil, case .joined(let joined) = phase, joined.check.isActive, !hasTestedSeeds {
+      seeds.removePostponedSeeds()
+      endAttemptIfDone(now)
+    }
     guard let patience = seeds.patience, let end = postponedAt?.advanced(by: patience) else {
       postponedAt = nil
       timers[.patience] = nil
