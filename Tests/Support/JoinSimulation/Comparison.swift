@@ -14,6 +14,8 @@ package struct Comparison: Sendable {
     case abandonedChoice
     /// A wrong entry has found a worker of another cluster while that had no server, and so has taken it.
     case takenWorker
+    /// A partition has cut new servers off before the end of their start, and they have elected their own leader.
+    case cutOffAtStart
 
     /// How many of the first 10,000 seeds end so.
     package var recordedCount: Int {
@@ -22,6 +24,7 @@ package struct Comparison: Sendable {
       case .equalClusters: 22
       case .abandonedChoice: 13
       case .takenWorker: 5
+      case .cutOffAtStart: 1
       }
     }
   }

@@ -32,6 +32,10 @@ final class Referee {
   var mergeWarnings: Int = 0
   /// The exception that the first join between two clusters falls under.
   var wrongJoin: Comparison.Exception?
+  /// The hosts that had not finished their start when the last partition began.
+  private var startingAtPartition: [Host] = []
+  /// The cluster in which those have elected a second leader.
+  private var splitAtStart: Int?
 
   init(of world: World) {
     self.world = world
@@ -81,6 +85,7 @@ final class Referee {
 
   func elect(_ host: Host) {
     world.tell("\(host.label) holds a first election")
+    noteException(ofElectionAt: host)
     elections += 1
     host.past.election = elections
   }
@@ -101,13 +106,17 @@ final class Referee {
     }
     let servers: [Int: [Host]] = Dictionary(grouping: judged.filter { $0.past.election != nil }, by: \.home)
     return servers.keys.sorted().first { Set(servers[$0, default: []].map(\.past.election)).count > 1 }
-      .map { "cluster \($0) has two leaders" }
+      .map(twoLeaders)
   }
+
+  private func twoLeaders(in home: Int) -> String { "cluster \(home) has two leaders" }
+
+  private func stillStarts(_ host: Host) -> Bool { host.tags["port"] != world.node(of: host).localMember.tags["port"] }
 
   var gap: String? {
     let hosts: [Host] = judged
     for host in hosts {
-      if host.tags["port"] != world.node(of: host).localMember.tags["port"] { return "\(host.label) still starts" }
+      if stillStarts(host) { return "\(host.label) still starts" }
       let listed: [Host] = listed(by: host)
       if let other = hosts.first(where: { $0.home == host.home && !listed.contains($0) }) {
         return "\(host.label) does not list \(other.label)"
@@ -125,7 +134,19 @@ final class Referee {
 
   /// The exception that explains a wrong ending; nil if none does.
   var exception: Comparison.Exception? {
-    wrongJoin ?? (judged.contains(where: findsEqualClusters) ? .equalClusters : nil)
+    if let wrongJoin { return wrongJoin }
+    if let splitAtStart, lastingFault == twoLeaders(in: splitAtStart) { return .cutOffAtStart }
+    return judged.contains(where: findsEqualClusters) ? .equalClusters : nil
+  }
+
+  /// Notes whom a new partition finds so early in its start that no sidecar may have joined it.
+  func notePartition() { startingAtPartition = judged.filter(stillStarts) }
+
+  /// Notes an election of such a server while it reaches no voter of its cluster.
+  private func noteException(ofElectionAt host: Host) {
+    let voters: [Host] = judged.filter { $0.home == host.home && $0.past.election != nil }
+    let isCutOff: Bool = !voters.isEmpty && voters.allSatisfy { $0.zone != host.zone }
+    if isCutOff, startingAtPartition.contains(host) { splitAtStart = host.home }
   }
 
   private func findsEqualClusters(_ host: Host) -> Bool {

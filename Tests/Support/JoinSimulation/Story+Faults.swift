@@ -45,6 +45,7 @@ extension Story {
       for host in world.hosts { host.zone = world.chance(0.4) ? 1 : 0 }
       world.tell("\(world.hosts.filter { $0.zone == 1 }.labels) are cut off")
       world.applyZones()
+      world.referee.notePartition()
     case .mend: mend()
     case .outage:
       world.entries[home].fails.toggle()
