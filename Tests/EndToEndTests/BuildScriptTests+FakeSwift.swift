@@ -53,6 +53,33 @@ extension BuildScriptTests {
     }
   }
 
+  @Test(
+    "Warnings are errors for tests, and in no build of a user", .needs("jq"),
+    arguments: [
+      ("scripts/release", false), ("scripts/package", false), ("scripts/demo", false),
+      ("scripts/docs --preview", false), ("scripts/test", true), (".ci/run", true),
+      // Scripts that share a build folder agree, so that they do not compile it again.
+      ("scripts/docs", true), ("scripts/generate-docs", true), ("scripts/conformance", true),
+      ("scripts/simulate-joins", true), ("scripts/test --only package", false),
+      ("WARNINGS_AS_ERRORS=1 scripts/test --only package", true),
+    ])
+  func warningsByScript(command: String, areErrors: Bool) async throws {
+    let settings = try await runScripts(
+      """
+      cp -r "$1/.ci" . && echo : >bin/clang && chmod +x bin/clang
+      unset WARNINGS_AS_ERRORS
+      \(command) &>/dev/null || true
+      cat settings
+      """,
+      swift: """
+        case $1 in
+          --version) echo 'Swift version 6.3.3 (swift-6.3.3-RELEASE)' ;;
+          build) echo "${WARNINGS_AS_ERRORS:-0}" >>settings && exit 1 ;;
+        esac
+        """)
+    #expect(settings == [areErrors ? "1" : "0"])
+  }
+
   @Test("The release build is never lean")
   func releaseBuild() async throws {
     let calls = try await runScripts(

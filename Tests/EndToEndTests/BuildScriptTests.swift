@@ -63,7 +63,7 @@ struct BuildScriptTests {
   }
 
   @Test(
-    "Warnings are errors with the tested compiler, and not with a newer one, unless the variable decides",
+    "In tests, warnings are errors with the tested compiler, and not with a newer one, unless the variable decides",
     arguments: [
       ("6.3.1", "", "1"), ("6.3", "", "1"), ("6.4", "", "off"), ("6.30.0", "", "off"), ("7.0-dev", "", "off"),
       ("6.3.1", "0", "0"), ("6.4", "1", "1"),
@@ -74,7 +74,8 @@ struct BuildScriptTests {
       swift() { echo 'Swift version \(compiler) (swift-\(compiler)-RELEASE)'; }
       export WARNINGS_AS_ERRORS=\(variable)
       source "$lib/common.sh"
-      sh -c 'echo "${WARNINGS_AS_ERRORS:-off}"'
+      checked_build() { sh -c 'echo "${WARNINGS_AS_ERRORS:-off}"'; }
+      swift_build
       """)
     #expect(lines == [expected])
   }

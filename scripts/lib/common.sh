@@ -18,11 +18,6 @@ release_program="$root/.build-release/release/dkron"
 function_order="$root/scripts/lib/function-order.txt"
 export PATH="$PATH:/usr/sbin:/sbin"
 
-# Warnings are errors with the compiler that the project is tested with. A newer one may have warnings of its own.
-if [ -z "${WARNINGS_AS_ERRORS:-}" ] && [[ $(swift --version 2>&1) =~ "Swift version 6.3"[^0-9] ]]; then
-  export WARNINGS_AS_ERRORS=1
-fi
-
 say() { printf '%s\n' "$*" >&2; }
 
 die() {
@@ -54,8 +49,16 @@ checked_build() {
     swift build --explicit-target-dependency-import-check error "$@"
 }
 
-# Makes a debug build.
-swift_build() { checked_build "${debug_options[@]}" "$@"; }
+# Makes a debug build for a user, whom a new warning of the compiler or a dependency must not stop.
+lenient_build() { checked_build "${debug_options[@]}" "$@"; }
+
+# Makes a debug build for tests. Unless the variable decides, warnings are errors with the compiler that the project is
+# tested with. Other builds do not inherit this, so .build-release stays the same whichever script builds there.
+swift_build() {
+  local setting=${WARNINGS_AS_ERRORS:-}
+  if [[ -z $setting && $(swift --version 2>&1) =~ "Swift version 6.3"[^0-9] ]]; then setting=1; fi
+  WARNINGS_AS_ERRORS=$setting lenient_build "$@"
+}
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
