@@ -1,7 +1,10 @@
 # syntax=docker/dockerfile:1
 
+# The release workflow names the image that it has tested, by its digest.
+ARG SWIFT_IMAGE=swift:6.3-bookworm
+
 # Downloads the dependencies in a stage of its own. Docker repeats it only if the manifest changes.
-FROM swift:6.3-bookworm AS resolve
+FROM ${SWIFT_IMAGE} AS resolve
 WORKDIR /build
 # The pattern allows a build without Package.resolved, which is not in the repository.
 COPY Package.swift Package.resolve[d] ./

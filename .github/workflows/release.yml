@@ -16,8 +16,55 @@ defaults:
     shell: bash
 
 jobs:
+  # The tag of the image and the ranges in Package.swift can mean other versions a minute later.
+  resolve:
+    name: Choose the versions
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    outputs:
+      swift-image: ${{ steps.swift.outputs.image }}
+    steps:
+      - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
+        with:
+          persist-credentials: false
+      - name: Compare the tag with the version of the program
+        run: grep -F "current = \"${GITHUB_REF_NAME#v}\"" Sources/Support/JoinPrimitives/Version.swift
+      - name: Pin the Swift image for both architectures
+        id: swift
+        run: |
+          tag=swift:6.3-bookworm
+          digest=$(docker buildx imagetools inspect "$tag" --format '{{json .Manifest}}' | jq -er .digest)
+          echo "image=$tag@$digest" >>"$GITHUB_OUTPUT"
+      - name: Resolve and list the dependencies
+        run: |
+          docker run --rm --volume "$PWD:/dkron" --workdir /dkron "$SWIFT_IMAGE" swift package resolve
+          {
+            docker run --rm "$SWIFT_IMAGE" swift --version | grep 'Swift version'
+            echo "$SWIFT_IMAGE"
+            jq -er '.pins[] | "\(.identity) \(.state.version) \(.state.revision)"' Package.resolved
+          } | tee versions.txt
+        env:
+          SWIFT_IMAGE: ${{ steps.swift.outputs.image }}
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        with:
+          name: release-versions
+          path: |
+            Package.resolved
+            versions.txt
+          if-no-files-found: error
+
+  test:
+    name: Test
+    needs: resolve
+    # actionlint rejects the form with $/ that zizmor prefers.
+    uses: ./.github/workflows/test.yml # zizmor: ignore[self-repository]
+    with:
+      swift-image: ${{ needs.resolve.outputs.swift-image }}
+      versions-artifact: release-versions
+
   build:
     name: Build on ${{ matrix.runner }}
+    needs: [resolve, test]
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
@@ -26,15 +73,23 @@ jobs:
     permissions:
       contents: read
       packages: write # pushes the image
+    env:
+      SWIFT_IMAGE: ${{ needs.resolve.outputs.swift-image }}
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with:
           persist-credentials: false
           fetch-depth: 0 # the version of a package counts the commits
-      - name: Compare the tag with the version of the program
-        run: grep -F "current = \"${GITHUB_REF_NAME#v}\"" Sources/Support/JoinPrimitives/Version.swift
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release-versions
+          path: .build-versions
       - name: Build the packages
-        run: docker run --rm --volume "$PWD:/dkron" --workdir /dkron swift:6.3-bookworm scripts/package --yes
+        # SwiftPM rewrites Package.resolved if it uses other versions.
+        run: |
+          cp .build-versions/Package.resolved .
+          docker run --rm --volume "$PWD:/dkron" --workdir /dkron "$SWIFT_IMAGE" scripts/package --yes
+          diff .build-versions/Package.resolved Package.resolved
       - name: Check the libraries that the program needs
         run: scripts/check-libraries
       - name: Install the Debian packages
@@ -48,10 +103,14 @@ jobs:
               sh -c 'dnf install --assumeyes /packages/*.rpm && dkron version && dkron-sidecar version'
           done
       - name: Build the image
+        # The second build takes the program of the first from the cache.
         run: |
           image="ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$(dpkg --print-architecture)"
+          arguments=(--build-arg "SWIFT_IMAGE=$SWIFT_IMAGE" --build-arg "SOURCE_COMMIT=${GITHUB_SHA::12}")
+          docker build "${arguments[@]}" --target build --tag dkron-build .
+          docker run --rm dkron-build cat Package.resolved | diff .build-versions/Package.resolved -
           docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
-            --build-arg "SOURCE_COMMIT=${GITHUB_SHA::12}" --tag "$image" .
+            "${arguments[@]}" --tag "$image" .
           docker run --rm "$image" version
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker push "$image"
@@ -59,7 +118,7 @@ jobs:
           TOKEN: ${{ github.token }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
-          name: packages-${{ matrix.runner }}
+          name: release-${{ matrix.runner }}
           path: .build-package/dkron*
           include-hidden-files: true
           if-no-files-found: error
@@ -82,9 +141,12 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
+          pattern: release-* # leaves out the logs of the tests
           path: packages
           merge-multiple: true
       - name: Attest where the packages were built
+        # A private repository can attest only with GitHub Enterprise Cloud.
+        if: ${{ !github.event.repository.private }}
         uses: actions/attest@a1948c3f048ba23858d222213b7c278aabede763 # v4.1.1
         with:
           subject-path: packages/*
@@ -101,5 +163,6 @@ jobs:
           (cd packages && sha256sum -- * >SHA256SUMS)
           files="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME"
           awk -v version="${GITHUB_REF_NAME#v}" '/^## / { found = $2 == version; next } found' CHANGELOG.md |
-            sed --null-data --regexp-extended "s,\n +([^ -]), \1,g; s,\]\(([^:)]+)\),]($files/\1),g" >notes.md
+            sed --null-data --regexp-extended -e 's,\n +([^ -]), \1,g' -e 's,\]\(#,](CHANGELOG.md#,g' \
+              -e "s,\]\(([^:)]+)\),]($files/\1),g" >notes.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file notes.md packages/*

@@ -7,6 +7,16 @@ on:
   schedule:
     - cron: "17 2 * * 1"
   workflow_dispatch:
+  workflow_call:
+    inputs:
+      swift-image:
+        description: The image in which the tests run
+        type: string
+        required: true
+      versions-artifact:
+        description: The artifact with the Package.resolved that the tests must use
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -34,6 +44,13 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # some stages build earlier releases
+      - if: inputs.versions-artifact
+        uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: ${{ inputs.versions-artifact }}
+          path: .build-versions
+      - if: inputs.versions-artifact
+        run: cp .build-versions/Package.resolved .
       # scripts/install needs micromamba for Consul, Nomad and Kubernetes.
       - run: docker run --rm --entrypoint cat mambaorg/micromamba:2 /bin/micromamba | install /dev/stdin ../micromamba
         shell: bash
@@ -48,12 +65,16 @@ jobs:
           read -ra stages <<<"$STAGES"
           sudo cp -r . /srv/dkron
           docker run --rm --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0 \
-            --env CI --env REAL_DKRON=/dkron/.build-tools/dkron \
+            --env CI --env WARNINGS_AS_ERRORS=1 --env REAL_DKRON=/dkron/.build-tools/dkron \
             --volume "$PWD/../micromamba:/usr/local/bin/micromamba" \
-            --volume /srv/dkron:/dkron --workdir /dkron swift:6.3-bookworm scripts/test --yes --only "${stages[@]}"
+            --volume /srv/dkron:/dkron --workdir /dkron "$SWIFT_IMAGE" scripts/test --yes --only "${stages[@]}"
         shell: bash
         env:
           STAGES: ${{ matrix.stages }}
+          SWIFT_IMAGE: ${{ inputs.swift-image || 'swift:6.3-bookworm' }}
+      # SwiftPM rewrites the file if it uses other versions.
+      - if: inputs.versions-artifact
+        run: diff .build-versions/Package.resolved /srv/dkron/Package.resolved
       - if: always()
         uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
