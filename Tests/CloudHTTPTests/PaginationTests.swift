@@ -148,7 +148,7 @@ struct PaginationGuardTests {
   @Test(
     "A link to the same host is valid, and its spaces and non-ASCII letters are encoded",
     arguments: [
-      ("https://API.example:443/v1?page=a%2Fb&x={1}", "https://API.example:443/v1?page=a%2Fb&x={1}"),
+      ("https://API.example:443/v1?page=a%2Fb&x={1}", "https://api.example/v1?page=a%2Fb&x=%7B1%7D"),
       ("https://api.example/v1?after=Formación 1", "https://api.example/v1?after=Formaci%C3%B3n%201"),
     ])
   func ownLink(link: String, encoded: String) throws {

@@ -86,14 +86,14 @@ package struct PaginationGuard: Sendable {
   package mutating func advance(toURL url: String?, sameOriginAs firstURL: String) throws(DiscoveryError) -> String? {
     guard let link = try advance(to: url) else { return nil }
     // Some services do not encode spaces and letters such as ó.
-    let url = PercentEncoding.encode(link, except: URLParts.specialCharacters)
-    guard let next = URLParts(url), let first = URLParts(firstURL) else {
-      throw error("the link to the next page is not a complete URL: \(UntrustedText.excerpt(url.prefix { $0 != "?" }))")
+    guard let next = URLParts(withAnyTarget: link), let first = URLParts(firstURL) else {
+      throw error(
+        "the link to the next page is not a complete URL: \(UntrustedText.excerpt(link.prefix { $0 != "?" }))")
     }
     guard next.scheme == first.scheme, next.authority == first.authority else {
       throw error("the link to the next page leads from \(first.origin) to \(UntrustedText.excerpt(next.origin))")
     }
-    return url
+    return next.origin + next.target
   }
 
   /// Reads a list page by page. `read` receives the token of a page (nil for the first page), and returns the token of

@@ -1,10 +1,7 @@
 import JoinPrimitives
 
-/// The parts of an absolute http or https URL, without percent-decoding.
+/// The parts of an absolute http or https URL. The path and the query are percent-encoded exactly once.
 package struct URLParts: Sendable, Hashable {
-  /// The visible ASCII characters that `PercentEncoding` would encode, but that a complete URL must keep.
-  package static let specialCharacters: String = ##"!"#$%&'()*+,/:;<=>?@[\]^`{|}"##
-
   /// `http` or `https`.
   package let scheme: String
   /// The host in lower case, without brackets and without a final dot.
@@ -18,13 +15,21 @@ package struct URLParts: Sendable, Hashable {
   /// The part after the question mark; nil if there is no question mark.
   package let query: String?
 
-  /// Splits a URL; nil if the string is not an absolute http or https URL.
+  /// Splits a URL; nil if the string is not an absolute http or https URL. In a setting, a control character or a final
+  /// space is a mistake.
   package init?(_ text: String) {
+    guard !text.utf8.contains(where: \.isControlASCII), text.last?.isWhitespace == false else { return nil }
+    self.init(withAnyTarget: text)
+  }
+
+  /// Splits a URL whose path and query may contain any character.
+  package init?(withAnyTarget text: String) {
     guard let separator = text.firstRange(of: "://") else { return nil }
     let scheme = text[..<separator.lowerBound].lowercased()
-    guard scheme == "http" || scheme == "https", text.utf8.allSatisfy(\.isVisibleASCII) else { return nil }
-    let rest = text[separator.upperBound...].prefix { $0 != "#" }
-    let authority = rest.prefix { $0 != "/" && $0 != "?" }
+    // Bytes are compared, since a combining accent would hide the delimiter before it.
+    let rest: Substring.UTF8View = text[separator.upperBound...].utf8.prefix { $0 != UInt8(ascii: "#") }
+    let authority = Substring(rest.prefix { !"/?".utf8.contains($0) })
+    guard scheme == "http" || scheme == "https", authority.utf8.allSatisfy(\.isVisibleASCII) else { return nil }
     // The authority may begin with `user:password@`.
     let address = authority.lastIndex(of: "@").map { authority[authority.index(after: $0)...] } ?? authority
     guard let (host, port) = Self.parseHostAndPort(address) else { return nil }
@@ -32,7 +37,7 @@ package struct URLParts: Sendable, Hashable {
     self.host = host.withoutFinalDot
     hostToResolve = host
     self.port = port ?? (scheme == "https" ? 443 : 80)
-    let target = rest.dropFirst(authority.count)
+    let target: String = PercentEncoding.complete(Substring(rest.dropFirst(authority.utf8.count)))
     let path = target.prefix { $0 != "?" }
     self.path = path.isEmpty ? "/" : String(path)
     let hasQuery = path.count < target.count
@@ -91,4 +96,6 @@ package struct URLParts: Sendable, Hashable {
 extension UInt8 {
   /// Whether the byte is an ASCII character other than a space or control character.
   package var isVisibleASCII: Bool { (0x21...0x7E).contains(self) }
+
+  var isControlASCII: Bool { self < 0x20 || self == 0x7F }
 }

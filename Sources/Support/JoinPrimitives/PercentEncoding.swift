@@ -10,7 +10,22 @@ package enum PercentEncoding {
       if isUnreserved(byte) || exceptions.utf8.contains(byte) {
         bytes.append(byte)
       } else {
-        bytes += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
+        bytes += escape(byte)
+      }
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
+  /// Encodes the bytes that a path or query must not contain. Escapes stay, so a second call changes nothing.
+  package static func complete(_ target: some StringProtocol) -> String {
+    var bytes: [UInt8] = []
+    var rest = target.utf8[...]
+    while let byte = rest.popFirst() {
+      let beginsEscape: Bool = byte == UInt8(ascii: "%") && rest.prefix(2).compactMap(digitValue).count == 2
+      if beginsEscape || isUnreserved(byte) || "!$&'()*+,/:;=?@".utf8.contains(byte) {
+        bytes.append(byte)
+      } else {
+        bytes += escape(byte)
       }
     }
     return String(decoding: bytes, as: UTF8.self)
@@ -36,6 +51,10 @@ package enum PercentEncoding {
       bytes.append(high << 4 | low)
     }
     return String(validating: bytes, as: UTF8.self)
+  }
+
+  private static func escape(_ byte: UInt8) -> [UInt8] {
+    [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
   }
 
   private static func isUnreserved(_ byte: UInt8) -> Bool {

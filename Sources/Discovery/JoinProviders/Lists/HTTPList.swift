@@ -15,8 +15,7 @@ enum HTTPList: DiscoveryProvider {
     OptionSpec(
       key: "url", summary: "The URL of the list.", placeholder: "URL", expecting: "an http or https URL without a user")
   ) { text in
-    // Like curl, accept letters such as ó.
-    guard let url = URLParts(PercentEncoding.encode(text, except: URLParts.specialCharacters)) else { return nil }
+    guard let url = URLParts(withAnyTarget: text) else { return nil }
     // A path can have an `@`, but so can a token with a slash before the host. Its start must not reach a name server.
     let isHost: Bool = url.host.contains { $0 == "." || $0 == ":" } || url.host == "localhost"
     return !text.contains("@") || isHost && !text.contains(/^\w+:\/\/[^\/?#]*@/) ? url : nil
