@@ -8,7 +8,7 @@ let tools: String? = Context.environment["DKRON_TOOLS"]
 /// The commit that `dkron version` shows. `scripts/release` sets the variable.
 let commit: String = Context.environment["SOURCE_COMMIT"] ?? ""
 
-/// The scripts set this variable. Without it, a new warning of a compiler or a dependency does not stop the build.
+/// Only tests and CI set this variable, so that a new warning of a compiler or a dependency stops no user's build.
 /// Neither name begins with `DKRON_`, because an agent would warn about an unknown setting.
 let warnings: [SwiftSetting] =
   Context.environment["WARNINGS_AS_ERRORS"] == "1" ? [.treatAllWarnings(as: .error)] : []
@@ -266,7 +266,7 @@ let package = Package(
       "CloudHTTP",
       [
         "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem",
-        asyncHTTPClient,
+        asyncHTTPClient, logging, nioCore,
       ]),
     tests("SSHAgent", ["JoinCryptography", "JoinTestKit", "SSHAgent", nioCore, nioPosix]),
     tests(

@@ -48,7 +48,7 @@ struct HTTPProxyTests {
       #expect(request.target == "cloud.example:443")
       #expect(request.header("proxy-authorization") == "Basic dXNlcjpwYXNz")
       #expect(request.header("x-mine") == nil)
-      let refusal = "the proxy 127.0.0.1:\(proxy.port) refused to connect to cloud.example:443"
+      let refusal = "the proxy 127.0.0.1:\(proxy.port) refused to connect to cloud.example:443 (status 403)"
       #expect(throws: HTTPTransportError(.proxy, refusal)) { try result.get() }
     }
   }
@@ -67,6 +67,19 @@ struct HTTPProxyTests {
       let message =
         "the proxy 127.0.0.1:\(proxy.port) refuses the user name and password in \(scheme.uppercased())_PROXY"
       #expect(throws: HTTPTransportError(.proxy, message)) { try result.get() }
+    }
+  }
+
+  @Test(
+    "A refusal of the proxy and its failure to reach the host differ in message and remedy",
+    arguments: ["http", "https"], [403, 405, 500, 502, 503, 504])
+  func status(scheme: String, status: Int) async throws {
+    let answer = FakeResponse.text(status, headers: [("X-Squid-Error", "ERR 0")])
+    try await Self.send("\(scheme)://cloud.example:8/", answer: answer) { result, _ in
+      let error = DiscoveryError(try #require(throws: HTTPTransportError.self) { try result.get() }, in: "test")
+      let problem = status < 500 ? "refused to connect to" : "cannot reach"
+      #expect(error.message.contains("\(problem) cloud.example:8 (status \(status)"))
+      #expect(error.remedy.hasPrefix(status < 500 ? "let the proxy allow" : "check the name and the port"))
     }
   }
 

@@ -107,7 +107,6 @@ struct ProxyRulesTests {
     arguments: [
       "ftp://user:hunter22@p:21", "http://user:hunter22@p:99999", "http://user:hunter22@",
       "http://user:hunter22%zz@p:1", "http://user:hunter22@p q:1",
-      "socks5://user:hunter22@p",  // Passwords are not supported for SOCKS proxies.
     ])
   func invalid(_ url: String) throws {
     let rules = ProxyRules(["https_proxy": url])

@@ -1,7 +1,8 @@
-import CloudHTTP
 import JoinDiscovery
 import JoinTestKit
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("Requests through a SOCKS proxy", .realTime)
 struct SOCKSTests {
@@ -41,12 +42,19 @@ struct SOCKSTests {
   }
 
   /// The arguments are reply codes of SOCKS 5 (RFC 1928, section 6), for example 5 for a refused connection.
-  @Test("A proxy that refuses to connect is named in the error", arguments: [UInt8(1), 2, 4, 5])
-  func refused(_ reply: UInt8) async throws {
+  @Test(
+    "A refusal of the proxy differs from its failure to reach the host",
+    arguments: [
+      (1, "cannot reach cloud.example:80 (general failure)"),
+      (2, "refused to connect to cloud.example:80 (not allowed by its rules)"),
+      (4, "cannot reach cloud.example:80 (host unreachable)"),
+      (5, "cannot reach cloud.example:80 (the host refuses connections)"),
+    ] as [(UInt8, String)])
+  func refused(_ reply: UInt8, problem: String) async throws {
     try await withTunnelProxy(reply: reply) { proxy in
       let error = await AsyncHTTPTransportTests.failure(
         of: CloudRequest(url: "http://cloud.example/"), environment: Self.environment(proxy))
-      let message = "the SOCKS proxy 127.0.0.1:\(proxy.port) did not connect to cloud.example:80"
+      let message = "the proxy 127.0.0.1:\(proxy.port) \(problem)"
       #expect(error == HTTPTransportError(.proxy, message))
     }
   }
@@ -57,5 +65,41 @@ struct SOCKSTests {
     let error = await AsyncHTTPTransportTests.failure(
       of: CloudRequest(url: "http://cloud.example/"), environment: ["HTTP_PROXY": "socks5://127.0.0.1:\(port)"])
     #expect(error == HTTPTransportError(.proxy, "the proxy 127.0.0.1:\(port) refuses connections"))
+  }
+
+  @Test(
+    "A login works exactly if it works for curl", .needs("curl"),
+    arguments: [
+      (["ann", "p@ss:ó"], "ann:p%40ss:%C3%B3@", nil), (["ann", ""], "ann@", nil), (nil, "ann:pw@", nil),
+      (["ann", "pw"], "ann:other@", "refuses the user name and password in HTTP_PROXY"),
+      (["ann", "pw"], "", "requires a user name and password in HTTP_PROXY"),
+      (["ann", "pw"], "ann:\(String(repeating: "x", count: 256))@", "the password in HTTP_PROXY is longer than"),
+    ] as [([String]?, String, String?)])
+  func login(required: [String]?, given: String, problem: String?) async throws {
+    try await withFakeHTTPServer(answering: { _ in .text() }) { server in
+      try await withTunnelProxy(login: required) { proxy in
+        let url = "http://cloud.example:\(server.port)/"
+        let proxyURL = "socks5h://\(given)127.0.0.1:\(proxy.port)"
+        let request = CloudRequest(url: url, timeout: .seconds(60), connectTimeout: .seconds(60))
+        let error = await AsyncHTTPTransportTests.failure(of: request, environment: ["HTTP_PROXY": proxyURL])
+        #expect(problem.map { error?.message.contains($0) == true } ?? (error == nil), "\(error?.message ?? "")")
+        let status = try await withChildProcess("/usr/bin/curl", arguments: ["-q", "-s", "--proxy", proxyURL, url]) {
+          try await $0.waitForExit()
+        }
+        #expect((status == .code(0)) == (problem == nil))
+        #expect(server.requests.allSatisfy { $0.header("Proxy-Authorization") == nil })
+      }
+    }
+  }
+
+  @Test(
+    "The tunnel opens with the last byte of the reply, whatever address that has",
+    arguments: [[1, 10, 0, 0, 1], [3, 0], [3, 2, 97, 98], Array(repeating: 4, count: 17)] as [[UInt8]])
+  func boundAddress(_ address: [UInt8]) throws {
+    var handshake = SOCKSHandshake(Tunnel(proxy: try ProxyServer("socks5://p", from: ""), host: "10.0.0.2", port: 443))
+    let answers: [UInt8] = [5, 0, 5, 0, 0] + address + [4, 56]
+    let steps = try answers.map { try handshake.receive($0) }
+    #expect(steps.filter { $0 != .wait } == [.send([5, 1, 0, 1, 10, 0, 0, 2, 1, 187]), .open])
+    #expect(steps.last == .open)
   }
 }

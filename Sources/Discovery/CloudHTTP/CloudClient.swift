@@ -130,6 +130,7 @@ public struct CloudClient: Sendable {
   ) async -> Attempt<Value> {
     do {
       let response = try await context.http.send(request)
+      context.secrets.add(response.secrets)
       if (200..<300).contains(response.status) { return .success(try await read(response)) }
       let errorResponse = ErrorResponse(
         status: response.status, headers: response.headers, body: try await response.body.firstBytes(),

@@ -55,7 +55,9 @@ extension ErrorClassification {
     let message = "\(response.url) answered \(response.status)\(explanation)"
     switch response.status {
     case 300..<400:
-      let target = response.header("Location").flatMap(URLParts.init).map { " to \(UntrustedText.excerpt($0.origin))" }
+      let target = response.header("Location").flatMap(URLParts.init(_:)).map {
+        " to \(UntrustedText.excerpt($0.origin))"
+      }
       self.init(
         code: .badResponse,
         message: "\(response.url) answered \(response.status): redirects\(target ?? "") are not followed, because "
@@ -151,6 +153,11 @@ extension HTTPTransportError.Cause {
     case .clientCertificateRefused:
       "use a client certificate that has not expired, from an issuer that the server trusts, with its intermediate certificates"
     case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
+    case .incompatibleClient: "build the program with the versions of the libraries that its release lists"
+    case .proxyLogin: "write them there, percent-encoded, as in SCHEME://USER:PASSWORD@HOST:PORT"
+    case .refusedByProxy: "let the proxy allow this host and port, or add the host to NO_PROXY"
+    case .unreachableByProxy:
+      "check the name and the port, and that the service runs; if only this machine can reach it, add it to NO_PROXY"
     case .socket: "check the path of the socket, its permissions, and that the service runs"
     case .silentNameServers: "check that the name servers of this machine can be reached"
     case .notConnected: nil

@@ -1,15 +1,17 @@
 internal import JoinPrimitives
 internal import NIOCore
 
-/// A proxy on 127.0.0.1 for SOCKS 5 and HTTP's CONNECT, without authentication. It connects all clients to 127.0.0.1,
-/// whatever host they request.
+/// A proxy on 127.0.0.1 for SOCKS 5 and HTTP's CONNECT. It connects all clients to 127.0.0.1, whatever host they
+/// request.
 package final class TunnelProxy: Sendable {
   /// The port on 127.0.0.1.
   package let port: UInt16
   private let replyCode: UInt8
+  private let login: [String]?
   private let record = AwaitableValue<[String]>([])
 
-  fileprivate init(port: UInt16, replyCode: UInt8) {
+  fileprivate init(port: UInt16, replyCode: UInt8, login: [String]?) {
+    self.login = login
     self.port = port
     self.replyCode = replyCode
   }
@@ -35,9 +37,20 @@ package final class TunnelProxy: Sendable {
       let reply: ByteBuffer
       guard var head = try await read(2) else { return }
       if head[0] == 5 {
-        // The client offers methods of authentication. Method 0 is none.
-        guard let methods = try await read(Int(head[1])), methods.contains(0) else { return }
-        try await outbound.write(ByteBuffer(bytes: [5, 0]))
+        // The client offers methods of authentication. Method 0 is none, and 2 a password (RFC 1929).
+        let method: UInt8 = self.login == nil ? 0 : 2
+        guard try await read(Int(head[1]))?.contains(method) == true else {
+          return try await outbound.write(ByteBuffer(bytes: [5, 0xFF]))
+        }
+        try await outbound.write(ByteBuffer(bytes: [5, method]))
+        if let login = self.login {
+          guard let start = try await read(2), start[0] == 1, let user = try await read(Int(start[1])),
+            let length = try await read(1), let password = try await read(Int(length[0]))
+          else { return }
+          let isRight: Bool = [user, password] == login.map { Array($0.utf8) }
+          try await outbound.write(ByteBuffer(bytes: [1, isRight ? 0 : 1]))
+          guard isRight else { return }
+        }
         // Version 5, command 1 (connect), a reserved byte, and the type of the host: 1 is IPv4, 3 a name, 4 IPv6.
         guard let request = try await read(4), request[0] == 5, request[1] == 1,
           let length = request[3] == 3 ? try await read(1) : [request[3] == 1 ? 4 : 16],
@@ -73,11 +86,11 @@ package final class TunnelProxy: Sendable {
 }
 
 /// Starts a proxy, runs `body`, and stops the proxy. `reply` is the reply code of SOCKS, as in section 6 of RFC
-/// 1928. The proxy connects clients only if it is 0.
+/// 1928. The proxy connects clients only if it is 0. `login` has the user name and the password that SOCKS requires.
 package func withTunnelProxy<Result>(
-  reply: UInt8 = 0, _ body: (TunnelProxy) async throws -> Result
+  reply: UInt8 = 0, login: [String]? = nil, _ body: (TunnelProxy) async throws -> Result
 ) async throws -> Result {
   let listener = try await LoopbackServer<ByteBuffer>()
-  let proxy = TunnelProxy(port: listener.port, replyCode: reply)
+  let proxy = TunnelProxy(port: listener.port, replyCode: reply, login: login)
   return try await listener.run(handle: proxy.handle) { try await body(proxy) }
 }

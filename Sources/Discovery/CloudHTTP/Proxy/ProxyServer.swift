@@ -45,7 +45,12 @@ package struct ProxyServer: Sendable, Hashable {
     case "socks5", "socks5h": kind = .socks5
     default: throw Self.failure(source, "its scheme is not http, https, socks5 or socks5h")
     }
-    let authority = (separator.map { text[$0.upperBound...] } ?? text[...]).prefix { !"/?#".contains($0) }
+    let rest: Substring = separator.map { text[$0.upperBound...] } ?? text[...]
+    let authority: Substring = rest.prefix { !"/?#".contains($0) }
+    // Otherwise a part of the login would be taken for the host, and so reach name servers and messages.
+    guard !rest[authority.endIndex...].contains("@") else {
+      throw Self.failure(source, "in its user name and password, / must be written as %2F, ? as %3F and # as %23")
+    }
     let atSign = authority.lastIndex(of: "@")
     let address = atSign.map { authority[authority.index(after: $0)...] } ?? authority
     guard let (host, port) = URLParts.parseHostAndPort(address), host.utf8.allSatisfy(\.isVisibleASCII) else {
@@ -62,9 +67,6 @@ package struct ProxyServer: Sendable, Hashable {
     user = parts.first
     password = parts.count == 2 ? Secret(parts[1]) : nil
     self.source = source
-    if kind == .socks5, user != nil {
-      throw Self.failure(source, "a user name and password are not supported for a SOCKS proxy")
-    }
   }
 
   /// The host and port.
@@ -76,11 +78,8 @@ package struct ProxyServer: Sendable, Hashable {
     return Secret(Data("\(user):\(password?.reveal() ?? "")".utf8).base64EncodedString())
   }
 
-  /// The error if the proxy requires credentials, or refuses those in its URL.
-  var authenticationError: HTTPTransportError {
-    let problem: String = user == nil ? "requires a user name and password" : "refuses the user name and password"
-    return HTTPTransportError(.proxy, "the proxy \(address) \(problem) in \(source)")
-  }
+  /// The forms in which an error page of the proxy may quote the login.
+  var login: [Secret] { [user.map { Secret($0) }, password, basicCredentials].compactMap(\.self) }
 
   private static func failure(_ source: String, _ reason: String) -> HTTPTransportError {
     HTTPTransportError(.misconfigured, "\(source) is invalid: \(reason)")

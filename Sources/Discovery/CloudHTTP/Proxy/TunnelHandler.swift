@@ -2,67 +2,95 @@ import JoinDiscovery
 import JoinPrimitives
 import NIOCore
 
-/// Opens a tunnel with the CONNECT method, and starts TLS with the host in it (RFC 9110, section 9.3.6).
+/// A connection through a proxy to a host.
+struct Tunnel: Hashable, Sendable {
+  let proxy: ProxyServer
+  /// The name or IP address, without brackets.
+  let host: String
+  let port: UInt16
+
+  /// The host and port.
+  var target: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+}
+
+/// The messages with which a client asks a proxy for a tunnel.
+protocol TunnelHandshake {
+  /// The first message of the client.
+  var greeting: [UInt8] { get }
+
+  /// Reads the next byte of the proxy. Throws if the proxy opens no tunnel.
+  mutating func receive(_ byte: UInt8) throws(HTTPTransportError) -> TunnelStep
+}
+
+/// What a client does after a byte of the proxy.
+enum TunnelStep: Equatable {
+  case wait
+  case send([UInt8])
+  case open
+}
+
+/// Opens a tunnel. Until then, nothing that the proxy sends counts as data of the host.
 ///
-/// AsyncHTTPClient's own tunnel cannot use TLS to the proxy. It takes the connection for ready, so its request waits
-/// here. No byte passes in either direction before the TLS to the host is in place.
-final class TunnelHandler: ChannelDuplexHandler {
+/// AsyncHTTPClient's own tunnels can use neither TLS to the proxy, nor a password for SOCKS.
+final class TunnelHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
-  typealias OutboundIn = NIOAny
   typealias OutboundOut = ByteBuffer
 
   private enum State {
-    case connecting, open
-    case failed(any Error)
+    case connecting(onOpen: () throws -> Void)
+    case open, closed
   }
 
-  /// The maximum size of the proxy's status line and headers, in bytes.
-  private static let headLimit: Int = 64 << 10
-
-  private let proxy: ProxyServer
-  private let target: String
-  private let connector: TLSConnector
-  private var state: State = .connecting
-  /// The answer of the proxy so far, without carriage returns.
-  private var head: [UInt8] = []
-  private var writes: [(data: NIOAny, promise: EventLoopPromise<Void>?)] = []
+  private let tunnel: Tunnel
+  private let timeout: Duration
+  private var handshake: any TunnelHandshake
+  private var state: State
   private var timer: Scheduled<Void>?
 
-  init(through proxy: ProxyServer, to target: String, then connector: TLSConnector) {
-    self.proxy = proxy
-    self.target = target
-    self.connector = connector
+  init(_ tunnel: Tunnel, timeout: Duration, onOpen: @escaping () throws -> Void) {
+    self.tunnel = tunnel
+    self.timeout = timeout
+    handshake = tunnel.proxy.kind == .socks5 ? SOCKSHandshake(tunnel) : ConnectHandshake(tunnel)
+    state = .connecting(onOpen: onOpen)
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
-    let login: String = proxy.basicCredentials.map { "Proxy-Authorization: Basic \($0.reveal())\r\n" } ?? ""
-    let request = ByteBuffer(string: "CONNECT \(target) HTTP/1.1\r\nHost: \(target)\r\n\(login)\r\n")
-    // The handshake with the proxy comes first, and has its own limit.
-    context.writeAndFlush(wrapOutboundOut(request)).assumeIsolated().whenSuccess { [self] in
+    // TLS with the proxy comes first, and has its own limit.
+    context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: handshake.greeting))).assumeIsolated().whenSuccess {
+      [self] in
       guard case .connecting = state else { return }
-      timer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(connector.timeout)) { [self] in
-        fail(failure("did not connect to \(target) within \(GoDuration.format(connector.timeout))"), context)
+      timer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) { [self] in
+        let problem: String = "did not connect to \(tunnel.target) within \(GoDuration.format(timeout))"
+        fail(tunnel.proxy.error(problem), context)
       }
     }
   }
 
-  func handlerRemoved(context: ChannelHandlerContext) { end(with: ChannelError.ioOnClosedChannel) }
+  func handlerRemoved(context: ChannelHandlerContext) { enter(.closed) }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     if case .open = state { return context.fireChannelRead(data) }
-    guard case .connecting = state else { return }
-    let newline = UInt8(ascii: "\n")
-    for byte in unwrapInboundIn(data).readableBytesView where byte != UInt8(ascii: "\r") {
-      // In TLS, the client speaks first. So further bytes are not from the host, and are dropped.
-      if byte == newline, head.last == newline { return handleAnswer(context) }
-      guard head.count < Self.headLimit else { return fail(failure("sends an answer that is not valid HTTP"), context) }
-      head.append(byte)
+    do {
+      for byte in unwrapInboundIn(data).readableBytesView {
+        // In TLS and HTTP, the client speaks first. So bytes after the handshake are not from the host.
+        guard case .connecting(let onOpen) = state else { return }
+        switch try handshake.receive(byte) {
+        case .wait: break
+        case .send(let message): context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: message)), promise: nil)
+        case .open:
+          enter(.open)
+          try onOpen()
+        }
+      }
+    } catch {
+      fail(error, context)
     }
   }
 
   func channelInactive(context: ChannelHandlerContext) {
     if case .connecting = state {
-      fail(HTTPTransportError(.closed, "the proxy \(proxy.address) closed the connection before it answered"), context)
+      let message: String = "the proxy \(tunnel.proxy.address) closed the connection before it answered"
+      fail(HTTPTransportError(tunnel.proxy.kind == .socks5 ? .proxy : .closed, message), context)
     }
     context.fireChannelInactive()
   }
@@ -73,45 +101,14 @@ final class TunnelHandler: ChannelDuplexHandler {
     if error is IOError { context.close(promise: nil) } else { fail(error, context) }
   }
 
-  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-    switch state {
-    case .connecting: writes.append((data, promise))
-    case .open: context.write(data, promise: promise)
-    case .failed(let error): promise?.fail(error)
-    }
-  }
-
-  private func handleAnswer(_ context: ChannelHandlerContext) {
-    let words: [Substring] = String(decoding: exchange(&head, with: []).prefix(32), as: UTF8.self).split(
-      whereSeparator: \.isWhitespace)
-    guard words.count > 1, words[0].hasPrefix("HTTP/1."), let status = Int(words[1]) else {
-      return fail(failure("sends an answer that is not valid HTTP"), context)
-    }
-    guard (200..<300).contains(status) else {
-      return fail(status == 407 ? proxy.authenticationError : failure("refused to connect to \(target)"), context)
-    }
-    do { try connector.start(in: context.pipeline.syncOperations, before: self) } catch { return fail(error, context) }
-    guard case .connecting = state else { return }
-    state = .open
-    timer.take()?.cancel()
-    for (data, promise) in exchange(&writes, with: []) { context.write(data, promise: promise) }
-    context.flush()
-  }
-
-  private func failure(_ problem: String) -> HTTPTransportError {
-    HTTPTransportError(.proxy, "the proxy \(proxy.address) \(problem)")
-  }
-
   private func fail(_ error: any Error, _ context: ChannelHandlerContext) {
-    state = .failed(error)
+    enter(.closed)
     context.fireErrorCaught(error)
-    end(with: error)
     context.close(promise: nil)
   }
 
-  private func end(with error: any Error) {
-    state = .failed(error)
+  private func enter(_ next: State) {
+    state = next
     timer.take()?.cancel()
-    for write in exchange(&writes, with: []) { write.promise?.fail(error) }
   }
 }

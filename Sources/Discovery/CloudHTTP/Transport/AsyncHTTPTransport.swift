@@ -20,7 +20,8 @@ public final class AsyncHTTPTransport: HTTPTransport {
   private let rules: ProxyRules
   private let certificates: TrustedCertificates
   private let addresses: ServerAddresses
-  private let clients = HTTPClientCache()
+  let clients = HTTPClientCache()
+  let held: HeldRequests = .init()
   private let kept = KeptConnections()
 
   /// Creates a transport. Call `shutdown()` when it is no longer needed.
@@ -73,28 +74,35 @@ public final class AsyncHTTPTransport: HTTPTransport {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
     guard let turn = await Self.turns.take() else { throw errors.translate(CancellationError(), didReceiveHead: false) }
     let shared = try await client(for: settings, errors: errors)
-    let delegate = ResponseDelegate(bodyLimit: request.responseLimit)
-    var clientRequest: HTTPClient.Request
+    let outgoing = try OutgoingRequest(
+      request, url: url, route: settings.route, keepsConnection: kept.keeps(request.socketPath ?? url.authority))
+    let ticket: String = held.hold(outgoing)
+    defer { held.take(ticket) }
+    let placeholder: HTTPClient.Request
     do {
-      clientRequest = try Self.clientRequest(request, url: url, settings: settings)
+      placeholder = try HTTPClient.Request(
+        url: Self.origin(for: request, url: url, settings: settings) + ticket, method: .OPTIONS,
+        headers: outgoing.head.isKeepAlive ? [:] : ["Connection": "close"])
     } catch {
       throw errors.translate(error, didReceiveHead: false)
     }
-    if !kept.keeps(request.socketPath ?? url.authority) {
-      clientRequest.headers.replaceOrAdd(name: "Connection", value: "close")
-    }
+    let delegate = ResponseDelegate(bodyLimit: request.responseLimit) { [held] in held.contains(ticket) }
     let task = shared.client.execute(
-      request: clientRequest, delegate: delegate, deadline: .now() + TimeAmount(request.timeout))
+      request: placeholder, delegate: delegate, deadline: .now() + TimeAmount(request.timeout))
     let reader = ResponseReader(delegate: delegate, request: task, client: shared, turn: turn, errors: errors)
     let head = try await reader.head()
-    if case .forward(let proxy) = settings.route { try Self.checkResponse(head, of: proxy, errors: errors) }
+    var response = HTTPResponse(
+      status: Int(head.status.code), headers: head.headers.map { (name: $0.name, value: $0.value) },
+      body: HTTPBody { reader.nextChunk })
+    if case .forward(let proxy) = settings.route {
+      try proxy.check(head, of: errors.host)
+      response.secrets = proxy.login
+    }
     if head.isEndedByClose {
       await PartialResults.current?.note(
         "\(errors.host) sends no Content-Length, so a response that was cut off looks complete; let it send one")
     }
-    return HTTPResponse(
-      status: Int(head.status.code), headers: head.headers.map { (name: $0.name, value: $0.value) },
-      body: HTTPBody { reader.nextChunk })
+    return response
   }
 
   private func client(
@@ -102,49 +110,18 @@ public final class AsyncHTTPTransport: HTTPTransport {
   ) async throws(HTTPTransportError) -> SharedHTTPClient {
     let client = try await clients.client(for: settings) { () async throws(HTTPTransportError) in
       try await BlockingExecutor.run { () throws(HTTPTransportError) in
-        try settings.configuration(trusting: certificates)
+        try settings.configuration(trusting: certificates, sending: held)
       }
     }
     guard let client else { throw errors.translate(HTTPClientError.alreadyShutdown, didReceiveHead: false) }
     return client
   }
 
-  private static func clientRequest(
-    _ request: CloudRequest, url: URLParts, settings: ClientSettings
-  ) throws -> HTTPClient.Request {
-    var headers = HTTPHeaders(request.headers.map { ($0.name, $0.value) })
-    headers.replaceOrAdd(name: "Host", value: url.authority)
-    headers.replaceOrAdd(name: "User-Agent", value: "dkron/\(Version.current)")
-    headers.replaceOrAdd(name: "Accept-Encoding", value: "gzip")
-    if case .forward(let proxy) = settings.route, let credentials = proxy.basicCredentials {
-      headers.replaceOrAdd(name: "Proxy-Authorization", value: "Basic \(credentials.reveal())")
-    }
-    let (host, port): (String, UInt16) =
-      switch settings.route {
-      case .direct: (settings.address?.description ?? url.hostToResolve, url.port)
-      case .socks: (url.hostToResolve, url.port)
-      case .forward(let proxy), .tunnel(let proxy, _): (settings.address?.description ?? proxy.host, proxy.port)
-      }
-    // The scheme is never https, because `TLSConnector` encrypts the connection.
-    let origin: String =
-      request.socketPath.map { "http+unix://\(PercentEncoding.encode($0))" }
-      ?? "http://\(host.contains(":") ? "[\(host)]" : host):\(port)"
-    return try HTTPClient.Request(
-      url: origin + url.target, method: HTTPMethod(rawValue: request.method), headers: headers,
-      body: request.body.isEmpty ? nil : .byteBuffer(ByteBuffer(bytes: request.body)))
-  }
-
-  /// Throws if the response is an error of the proxy itself.
-  private static func checkResponse(
-    _ head: HTTPResponseHead, of proxy: ProxyServer, errors: TransportErrorTranslator
-  ) throws(HTTPTransportError) {
-    if head.status == .proxyAuthenticationRequired { throw proxy.authenticationError }
-    let proxyStatus = head.headers.first(name: "Proxy-Status").flatMap { $0.contains("error=") ? $0 : nil }
-    guard let reason = head.headers.first(name: "X-Squid-Error") ?? proxyStatus else { return }
-    throw HTTPTransportError(
-      .proxy,
-      "the proxy \(proxy.address) did not forward the request to \(errors.host): \(UntrustedText.excerpt(reason)), "
-        + "status \(head.status.code)")
+  /// Returns where AsyncHTTPClient connects. The scheme is never https, because `TLSConnector` encrypts the connection.
+  private static func origin(for request: CloudRequest, url: URLParts, settings: ClientSettings) -> String {
+    if let path = request.socketPath { return "http+unix://\(PercentEncoding.encode(path))" }
+    let host: String = settings.address?.description ?? settings.proxy?.host ?? url.hostToResolve
+    return "http://\(host.contains(":") ? "[\(host)]" : host):\(settings.proxy?.port ?? url.port)"
   }
 }
 

@@ -10,10 +10,8 @@ struct ClientSettings: Hashable, Sendable {
   /// How requests reach the host.
   enum Route: Hashable, Sendable {
     case direct
-    /// The proxy opens a tunnel for TLS to a host and port, with the CONNECT method.
-    case tunnel(ProxyServer, target: String)
-    /// The proxy opens a tunnel to the host with SOCKS.
-    case socks(ProxyServer)
+    /// The proxy opens a tunnel: with SOCKS, or for TLS with the CONNECT method.
+    case tunnel(Tunnel)
     /// The proxy reads the request and sends it to the host.
     case forward(ProxyServer)
   }
@@ -37,12 +35,12 @@ struct ClientSettings: Hashable, Sendable {
     let usesTLS = url.scheme == "https"
     let proxy =
       request.bypassesProxy || request.socketPath != nil ? nil : try Self.proxy(for: request, url: url, rules: rules)
-    let target: String = url.host == url.hostToResolve ? url.hostAndPort : "\(url.hostToResolve):\(url.port)"
     route =
       switch proxy {
       case nil: .direct
-      case let proxy? where proxy.kind == .socks5: .socks(proxy)
-      case let proxy?: usesTLS ? .tunnel(proxy, target: target) : .forward(proxy)
+      case let proxy? where usesTLS || proxy.kind == .socks5:
+        .tunnel(Tunnel(proxy: proxy, host: url.hostToResolve, port: url.port))
+      case let proxy?: .forward(proxy)
       }
     let name: String = request.tls.serverName?.withoutFinalDot ?? url.host
     tls = usesTLS ? TLSPeer(name: name, label: request.destination(url), options: request.tls) : nil
@@ -63,7 +61,8 @@ struct ClientSettings: Hashable, Sendable {
   var proxy: ProxyServer? {
     switch route {
     case .direct: nil
-    case .tunnel(let proxy, _), .socks(let proxy), .forward(let proxy): proxy
+    case .tunnel(let tunnel): tunnel.proxy
+    case .forward(let proxy): proxy
     }
   }
 
@@ -77,8 +76,9 @@ struct ClientSettings: Hashable, Sendable {
 
 extension ClientSettings {
   /// Creates the configuration of the client. For TLS, this parses certificates and keys.
-  func configuration(trusting certificates: TrustedCertificates) throws(HTTPTransportError) -> HTTPClient.Configuration
-  {
+  func configuration(
+    trusting certificates: TrustedCertificates, sending requests: HeldRequests
+  ) throws(HTTPTransportError) -> HTTPClient.Configuration {
     var pool = HTTPClient.Configuration.ConnectionPool()
     pool.idleTimeout = Self.idleTimeout
     pool.concurrentHTTP1ConnectionsPerHostSoftLimit = Self.connectionLimit
@@ -90,25 +90,14 @@ extension ClientSettings {
       connectionPool: pool,
       decompression: .enabled(limit: .size(decompressionLimit)))
     configuration.httpVersion = .http1Only
-    if case .socks(let proxy) = route {
-      configuration.proxy = .socksServer(host: address?.description ?? proxy.host, port: Int(proxy.port))
-    }
     func connector(to peer: TLSPeer) throws(HTTPTransportError) -> TLSConnector {
       try TLSConnector(to: peer, timeout: connectTimeout, trusting: certificates)
     }
     let (toHost, toProxy) = (try tls.map(connector), try proxyTLS.map(connector))
-    configuration.http1_1ConnectionDebugInitializer = { [route] channel in
+    configuration.http1_1ConnectionDebugInitializer = { channel in
       channel.eventLoop.makeCompletedFuture {
         do {
-          let pipeline: ChannelPipeline.SynchronousOperations = channel.pipeline.syncOperations
-          let http = try pipeline.handler(type: HTTPRequestEncoder.self)
-          if case .forward = route { try AbsoluteFormHandler.install(in: pipeline) }
-          try toProxy?.start(in: pipeline, before: http)
-          if case .tunnel(let proxy, let target) = route, let toHost {
-            try pipeline.addHandler(TunnelHandler(through: proxy, to: target, then: toHost), position: .before(http))
-          } else {
-            try toHost?.start(in: pipeline, before: http)
-          }
+          try prepare(channel.pipeline.syncOperations, for: requests, toProxy: toProxy, toHost: toHost)
         } catch {
           channel.close(promise: nil)
           throw error
@@ -116,6 +105,26 @@ extension ClientSettings {
       }
     }
     return configuration
+  }
+
+  /// Begins the steps that a new connection needs: TLS with the proxy, the tunnel, and TLS with the host.
+  private func prepare(
+    _ pipeline: ChannelPipeline.SynchronousOperations, for requests: HeldRequests, toProxy: TLSConnector?,
+    toHost: TLSConnector?
+  ) throws {
+    let encoder = try pipeline.handler(type: HTTPRequestEncoder.self)
+    // The decoder must see the method of the request, and not that of its placeholder.
+    let decoder = try pipeline.handler(type: ByteToMessageHandler<HTTPResponseDecoder>.self)
+    let gate = RequestGate(for: requests)
+    try pipeline.addHandler(gate, position: .after(decoder))
+    func reachHost() throws {
+      guard let toHost else { return gate.open() }
+      try toHost.start(in: pipeline, before: encoder, onSuccess: gate.open)
+    }
+    try toProxy?.start(in: pipeline, before: encoder)
+    guard case .tunnel(let tunnel) = route else { return try reachHost() }
+    try pipeline.addHandler(
+      TunnelHandler(tunnel, timeout: connectTimeout, onOpen: reachHost), position: .before(encoder))
   }
 }
 

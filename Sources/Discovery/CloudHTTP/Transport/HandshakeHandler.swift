@@ -6,19 +6,20 @@ import NIOSSL
 import NIOTLS
 
 /// Follows the TLS handshake of one connection: limits its time, has the certificates verified, and says why it failed.
-final class HandshakeHandler: ChannelDuplexHandler {
+final class HandshakeHandler: ChannelInboundHandler {
   typealias InboundIn = NIOAny
-  typealias OutboundIn = NIOAny
 
   private let connector: TLSConnector
+  private let onSuccess: (() -> Void)?
   private var context: ChannelHandlerContext?
   private var timer: Scheduled<Void>?
   private var verification: Task<Void, Never>?
   /// The first error. Of refused certificates, NIOSSL reports only that they were refused.
   private var failure: (any Error)?
 
-  init(for connector: TLSConnector) {
+  init(for connector: TLSConnector, onSuccess: (() -> Void)?) {
     self.connector = connector
+    self.onSuccess = onSuccess
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
@@ -33,8 +34,10 @@ final class HandshakeHandler: ChannelDuplexHandler {
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case TLSUserEvent.handshakeCompleted = event { timer.take()?.cancel() }
-    context.fireUserInboundEventTriggered(event)
+    guard case TLSUserEvent.handshakeCompleted = event else { return context.fireUserInboundEventTriggered(event) }
+    // The event is not passed on, so that the handshake with a proxy never counts as that with the host.
+    timer.take()?.cancel()
+    onSuccess?()
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -42,13 +45,6 @@ final class HandshakeHandler: ChannelDuplexHandler {
     if failure == nil, error as? NIOSSLError == .uncleanShutdown { return }
     let isOfTLS: Bool = error is NIOSSLError || error is BoringSSLError
     report(isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error)
-  }
-
-  /// A request with a body ends with the error of its last write, which would only say that the connection is closed.
-  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-    context.write(data).assumeIsolated().whenComplete { [self] result in
-      promise?.completeWith(result.mapError { failure ?? $0 })
-    }
   }
 
   /// Verifies the certificates on another thread, since that reads files. The peer is not to blame for this time.

@@ -21,7 +21,7 @@ package struct LoggingTransport: HTTPTransport {
     // The level can change while the agent runs.
     guard logger.logLevel <= .debug else { return try await transport.send(request) }
     let entry = RequestLogEntry(request, clock: clock, logger: logger)
-    let response: HTTPResponse
+    var response: HTTPResponse
     do {
       response = try await transport.send(request)
     } catch {
@@ -30,21 +30,20 @@ package struct LoggingTransport: HTTPTransport {
     }
     entry.setStatus(response.status)
     let body = response.body
-    return HTTPResponse(
-      status: response.status, headers: response.headers,
-      body: HTTPBody {
-        var iterator = body.makeAsyncIterator()
-        return {
-          do {
-            let chunk = try await iterator.next()
-            if let chunk { entry.addBytes(chunk.count) } else { entry.write() }
-            return chunk
-          } catch {
-            entry.write("the response is incomplete")
-            throw error
-          }
+    response.body = HTTPBody {
+      var iterator = body.makeAsyncIterator()
+      return {
+        do {
+          let chunk = try await iterator.next()
+          if let chunk { entry.addBytes(chunk.count) } else { entry.write() }
+          return chunk
+        } catch {
+          entry.write("the response is incomplete")
+          throw error
         }
-      })
+      }
+    }
+    return response
   }
 }
 

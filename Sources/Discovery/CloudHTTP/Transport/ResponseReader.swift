@@ -74,11 +74,19 @@ final class ResponseDelegate: HTTPClientResponseDelegate {
     var end: Result<Void, any Error>?
   }
 
+  /// The error if a connection has no `RequestGate`, so that the placeholder was sent.
+  private static let missingGate: HTTPTransportError = .init(
+    .misconfigured, "the request was not sent, since this version of AsyncHTTPClient does not let the program add TLS",
+    cause: .incompatibleClient)
+
   private let state = Mutex(State())
   private let bodyLimit: Int
+  private let isRequestHeld: @Sendable () -> Bool
 
-  init(bodyLimit: Int) {
+  /// `isRequestHeld` returns true until a `RequestGate` has taken the request.
+  init(bodyLimit: Int, isRequestHeld: @escaping @Sendable () -> Bool) {
     self.bodyLimit = bodyLimit
+    self.isRequestHeld = isRequestHeld
   }
 
   func head() async throws -> HTTPResponseHead {
@@ -109,7 +117,12 @@ final class ResponseDelegate: HTTPClientResponseDelegate {
     }.get()
   }
 
+  func didSendRequestHead(task: HTTPClient.Task<Void>, _ head: HTTPRequestHead) {
+    if isRequestHeld() { finish(.failure(Self.missingGate)) }
+  }
+
   func didReceiveHead(task: HTTPClient.Task<Void>, _ head: HTTPResponseHead) -> EventLoopFuture<Void> {
+    if isRequestHeld() { return task.eventLoop.makeFailedFuture(Self.missingGate) }
     let waiter = state.withLock { state in
       state.head = head
       return state.headWaiter.take()

@@ -45,8 +45,10 @@ struct TLSConnector: Sendable {
   }
 
   /// Begins the handshake on a new connection. NIOSSL holds back all that is written until the handshake has succeeded.
-  func start(in pipeline: ChannelPipeline.SynchronousOperations, before next: any ChannelHandler) throws {
-    let handshake = HandshakeHandler(for: self)
+  func start(
+    in pipeline: ChannelPipeline.SynchronousOperations, before next: any ChannelHandler, onSuccess: (() -> Void)? = nil
+  ) throws {
+    let handshake = HandshakeHandler(for: self, onSuccess: onSuccess)
     // The handshake can only carry a host name.
     let name: String.UTF8View = peer.name.utf8
     let isServerName: Bool = IPAddress(peer.name) == nil && (1...255).contains(name.count) && !name.contains(0)

@@ -46,13 +46,7 @@ struct TransportErrorTranslator: Sendable {
     case HTTPParserError.invalidEOFState: closed(didReceiveHead: didReceiveHead)
     case is HTTPParserError: HTTPTransportError(.malformed, "the response of \(host) is not valid HTTP")
     case NIOSSLError.uncleanShutdown: closed(didReceiveHead: didReceiveHead)
-    default:
-      // A failed SOCKS handshake throws error types of NIOSOCKS, which this module does not import.
-      if let proxy, proxy.kind == .socks5 {
-        HTTPTransportError(.proxy, "the SOCKS proxy \(proxy.address) did not connect to \(host)")
-      } else {
-        HTTPTransportError(.closed, "the connection to \(host) failed")
-      }
+    default: HTTPTransportError(.closed, "the connection to \(host) failed")
     }
   }
 
@@ -64,8 +58,6 @@ struct TransportErrorTranslator: Sendable {
       return HTTPTransportError(
         .timedOut, "\(host) \(problem) within \(GoDuration.format(timeout))", cause: usesSocket ? nil : .stalled)
     case .connectTimeout, .getConnectionFromPoolTimeout: return connectTimeoutError
-    case .socksHandshakeTimeout:
-      return HTTPTransportError(.proxy, "\(proxyName) did not connect to \(host) within \(connectLimit)")
     case .remoteConnectionClosed, .uncleanShutdown, .requestStreamCancelled:
       return closed(didReceiveHead: didReceiveHead)
     case .alreadyShutdown: return HTTPTransportError(.closed, "the program is stopping and sends no more requests")
@@ -107,7 +99,7 @@ struct TransportErrorTranslator: Sendable {
       return closed(didReceiveHead: didReceiveHead)
     }
     guard let proxy else { return HTTPTransportError(.refused, "\(host) \(reason)", cause: .notConnected) }
-    return HTTPTransportError(.proxy, "the proxy \(proxy.address) \(reason)", cause: .notConnected)
+    return proxy.error(reason, cause: .notConnected)
   }
 
   /// Returns why a connection could not be established, for a message that begins with the name of the host; nil if the
@@ -123,9 +115,6 @@ struct TransportErrorTranslator: Sendable {
     default: nil
     }
   }
-
-  /// The proxy, for messages.
-  private var proxyName: String { proxy.map { "the proxy \($0.address)" } ?? "a proxy" }
 
   private var connectLimit: String { GoDuration.format(min(connectTimeout, timeout)) }
 

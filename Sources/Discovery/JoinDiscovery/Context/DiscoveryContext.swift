@@ -152,3 +152,17 @@ package final class UsedSecrets: Sendable {
 
   private var currentMask: SecretMask { SecretMask(secrets.withLock { Array($0) }) }
 }
+
+extension Environment {
+  /// The logins in the proxy variables as they were typed, and their passwords. A program that a lookup runs may quote
+  /// them in an error.
+  var proxyLogins: [Secret] {
+    let names: [String] = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "all_proxy"]
+    return names.flatMap { name -> [Secret] in
+      guard let url = self[name], let end = url.lastIndex(of: "@") else { return [] }
+      let login: Substring = url[(url[..<end].firstRange(of: "://")?.upperBound ?? url.startIndex)..<end]
+      let password: Substring = login.drop { $0 != ":" }.dropFirst()
+      return [Secret(String(login)), Secret(String(password))]
+    }
+  }
+}

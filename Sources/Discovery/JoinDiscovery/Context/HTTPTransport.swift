@@ -1,3 +1,5 @@
+package import JoinPrimitives
+
 /// Sends HTTP requests, without retries and without following redirects.
 @_documentation(visibility: internal)
 public protocol HTTPTransport: Sendable {
@@ -14,7 +16,9 @@ public struct HTTPResponse: HTTPMessage, Sendable {
   /// All headers, in order.
   public let headers: [(name: String, value: String)]
   /// The decompressed body.
-  public let body: HTTPBody
+  public package(set) var body: HTTPBody
+  /// The secrets that the transport has added to the request, and that the response may repeat.
+  package var secrets: [Secret] = []
 
   /// Creates a response.
   public init(status: Int, headers: [(name: String, value: String)] = [], body: HTTPBody) {
@@ -127,6 +131,14 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case clientCertificateRefused
     /// The server and this machine have no version or cipher in common.
     case incompatibleTLS
+    /// The HTTP library has not let this program prepare a connection.
+    case incompatibleClient
+    /// The proxy requires another login.
+    case proxyLogin
+    /// The proxy does not allow the host or the port.
+    case refusedByProxy
+    /// The proxy has tried in vain to reach the host.
+    case unreachableByProxy
     /// The Unix socket is missing, or not open to this user.
     case socket
     /// The name servers did not answer.

@@ -57,7 +57,7 @@ extension DiscoverySession {
         context.files = files
         context.commands = commands
         context.timeLimit = timeLimit
-        let secrets = UsedSecrets(query.options.secrets)
+        let secrets = UsedSecrets(query.options.secrets + context.environment.proxyLogins)
         if !query.options.passwords.isEmpty { secrets.notePassword() }
         context.secrets = secrets
         do throws(DiscoveryError) {

@@ -1,0 +1,47 @@
+import JoinDiscovery
+import JoinPrimitives
+import NIOHTTP1
+
+// Why a proxy has not passed on a request. The messages are the same for all kinds of proxies.
+extension ProxyServer {
+  /// The statuses of a proxy that has tried to reach the host. Tinyproxy sends 500.
+  private static let unreachableStatuses: Set<UInt> = [500, 502, 503, 504]
+
+  /// Returns an error whose message begins with the proxy.
+  func error(_ problem: String, cause: HTTPTransportError.Cause? = nil) -> HTTPTransportError {
+    HTTPTransportError(.proxy, "the proxy \(address) \(problem)", cause: cause)
+  }
+
+  /// The error if the proxy requires credentials, or refuses those in its URL.
+  var authenticationError: HTTPTransportError {
+    let problem: String = user == nil ? "requires a user name and password" : "refuses the user name and password"
+    return error("\(problem) in \(source)", cause: .proxyLogin)
+  }
+
+  func refusal(of host: String, reason: String) -> HTTPTransportError {
+    error("refused to connect to \(host) (\(reason))", cause: .refusedByProxy)
+  }
+
+  func failureToReach(_ host: String, reason: String) -> HTTPTransportError {
+    error("cannot reach \(host) (\(reason))", cause: .unreachableByProxy)
+  }
+
+  /// Returns the error for a status of the proxy itself. Its own `explanation` may quote the login.
+  func error(status: UInt, explanation: String? = nil, for host: String) -> HTTPTransportError {
+    if status == HTTPResponseStatus.proxyAuthenticationRequired.code { return authenticationError }
+    let details: String = explanation.map { ", \(SecretMask(login).apply(to: UntrustedText.excerpt($0)))" } ?? ""
+    let reason: String = "status \(status)\(details)"
+    return Self.unreachableStatuses.contains(status)
+      ? failureToReach(host, reason: reason) : refusal(of: host, reason: reason)
+  }
+
+  /// Throws if the response to a forwarded request is an error of the proxy itself.
+  func check(_ response: HTTPResponseHead, of host: String) throws(HTTPTransportError) {
+    let proxyStatus: String? = response.headers["Proxy-Status"].first { $0.contains("error=") }
+    let explanation: String? = response.headers.first(name: "X-Squid-Error") ?? proxyStatus
+    guard explanation != nil || response.status.code == HTTPResponseStatus.proxyAuthenticationRequired.code else {
+      return
+    }
+    throw error(status: response.status.code, explanation: explanation, for: host)
+  }
+}
