@@ -115,6 +115,16 @@ struct ECSTests {
 
   // MARK: - Results
 
+  @Test("A task is found before its last container has started", arguments: ["PENDING", "ACTIVATING"])
+  func waitingTask(status: String) async throws {
+    let transport = ScriptedTransport { request in
+      request.header("X-Amz-Target")?.hasSuffix("DescribeTasks") == true
+        ? FakeECS.describeTasksResponse(to: request, status: status)
+        : FakeECS(clusters: [("jobs", ["10.0.0.1"])]).response(to: request)
+    }
+    #expect(try await ProviderLookup().run(Self.entry, transport).addresses == ["10.0.0.1"])
+  }
+
   @Test("Running tasks with the tags and an address are found, and the others are counted")
   func selection() async throws {
     let pages = try await ProviderLookup().run("\(Self.entry) ecs_cluster=jobs", Self.fixtureTransport())

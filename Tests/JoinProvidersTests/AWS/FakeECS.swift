@@ -43,7 +43,7 @@ struct FakeECS: Sendable {
   }
 
   /// Returns a response of DescribeTasks with running tasks that have the tag `dkron=server`.
-  static func describeTasksResponse(to request: CloudRequest) -> HTTPResponse {
+  static func describeTasksResponse(to request: CloudRequest, status: String = "RUNNING") -> HTTPResponse {
     struct Body: Decodable {
       let tasks: [String]
     }
@@ -52,7 +52,8 @@ struct FakeECS: Sendable {
       let id = arn.split(separator: "/").last ?? ""
       if id == "unknown" { return #"{"taskArn":null,"tags":null,"attachments":null,"containers":null}"# }
       return """
-        {"taskArn":"\(arn)","desiredStatus":"RUNNING","lastStatus":"RUNNING","tags":[{"key":"dkron","value":"server"}],
+        {"taskArn":"\(arn)","desiredStatus":"RUNNING","lastStatus":"\(status)",
+        "tags":[{"key":"dkron","value":"server"}],
         "attachments":[{"type":"ElasticNetworkInterface","status":"ATTACHED",
         "details":[{"name":"privateIPv4Address","value":"\(id)"}]}]}
         """

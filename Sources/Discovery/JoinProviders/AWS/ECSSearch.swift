@@ -2,7 +2,7 @@ import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 
-/// A search for running ECS tasks with ListClusters, ListTasks and DescribeTasks.
+/// A search for the ECS tasks that are meant to run, with ListClusters, ListTasks and DescribeTasks.
 struct ECSSearch: Sendable {
   /// The maximum number of clusters or tasks per request.
   private static let pageSize = 100
@@ -70,10 +70,13 @@ struct ECSSearch: Sendable {
   private func seeds(in descriptions: TaskDescriptions) -> SeedPage {
     var page = SeedPage(descriptions.tasks, origin: origin) { task in
       guard filter.tags.allSatisfy(task.hasTag) else { return .skipped(SkipReason.withoutTags) }
-      guard task.isRunning else { return .skipped("not running") }
+      // The last status stays PENDING while one container waits for another, which may wait for the cluster.
+      guard task.desiredStatus == "RUNNING" else { return .skipped("not running") }
       let (ipv4, ipv6) = (task.ipv4Addresses, task.ipv6Addresses)
-      // In the network modes bridge and host, tasks share the addresses of their instance, which ECS does not return.
-      if ipv4.isEmpty, ipv6.isEmpty { return .skipped("without a dedicated network interface") }
+      if ipv4.isEmpty, ipv6.isEmpty {
+        // In the network modes bridge and host, tasks share the addresses of their instance, which ECS does not return.
+        return .skipped(task.lastStatus == "PROVISIONING" ? "not running" : "without a dedicated network interface")
+      }
       return filter.result(
         name: task.id, hostName: task.hostName ?? "", privateAddresses: ipv4 + ipv6.filter(\.isPrivate),
         publicAddresses: filter.addressType == .publicV4 ? ipv4 : ipv6.filter(\.isPublic))
@@ -183,9 +186,6 @@ extension ECSSearch {
     let containers: [Container]?
 
     var id: String? { taskArn?.split(separator: "/").last.map(String.init) }
-
-    /// Whether the task has started and is not being stopped. Other tasks have no address yet, or will soon lose it.
-    var isRunning: Bool { lastStatus == "RUNNING" && desiredStatus == "RUNNING" }
 
     func hasTag(_ key: String, values: [String]) -> Bool {
       tags?.contains { $0.key == key && values.contains($0.value ?? "") } ?? false
