@@ -98,8 +98,9 @@ struct AzureCredentialTests {
     let lookup = lookup(source.variables)
     let pages = try await lookup.run("\(FakeAzure.entry) \(source.options)", transport)
     #expect(pages.first?.origin == "subscription sub-1, credentials from \(source.origin)")
-    #expect(transport.requests.count == 2)
-    let tokenRequest = try #require(transport.requests.first)
+    // A machine first asks whether it is in Azure.
+    #expect(transport.requests.count == (source.origin.hasSuffix("of the machine") ? 3 : 2))
+    let tokenRequest = try #require(transport.requests.dropLast().last)
     #expect("\(tokenRequest.url) \(tokenRequest.bodyText)".contains(source.requestPart))
     #expect(tokenRequest.bypassesProxy == tokenRequest.url.hasPrefix("http://"))
     #expect(transport.requests.last?.header("Authorization") == "Bearer \(FakeAzure.accessToken)")
@@ -150,8 +151,18 @@ struct AzureCredentialTests {
       #expect(error.remedy.contains(reason), "\(error)")
     }
     #expect(error.remedy.contains("secret_access_key="))
-    // This machine may not be in Azure, so the token request has a short timeout and is not repeated.
-    #expect(transport.requests.map(\.connectTimeout) == [.seconds(1)])
+    // This machine may not be in Azure, so the first request has short timeouts and is not repeated.
+    #expect(transport.requests.map { [$0.connectTimeout, $0.timeout] } == [[.seconds(1), .seconds(5)]])
+  }
+
+  @Test(
+    "A slow identity service gets most of the lookup's time, and is not taken for a missing identity",
+    arguments: sources.filter { $0.origin.hasPrefix("the managed identity of") }, [7, 50, 59])
+  func slowService(source: Source, seconds: Int) async throws {
+    let cloud = FakeAzure(managedIdentity: .text(200, FakeAzure.tokenResponse), tokenDelay: .seconds(seconds))
+    let report = try await lookup(source.variables).report(FakeAzure.entry, cloud.transport)
+    #expect(report.error?.code == (seconds == 59 ? .timedOut : nil))
+    #expect(report.error?.message.contains("cannot get a token for \(source.origin)") != false)
   }
 
   @Test(

@@ -22,6 +22,8 @@ struct FakeAzure: Sendable {
   var lists = [FakeAzure.interfacesPath: FakeAzure.page(["10.0.0.1"])]
   /// The response to token requests of a managed identity; nil if this machine is not in Azure.
   var managedIdentity: HTTPResponse?
+  /// How long that response takes.
+  var tokenDelay = Duration.zero
 
   /// Returns a page with network interfaces that have these addresses and the tag `dkron=server`.
   static func page(_ addresses: [String], next: String? = nil) -> String {
@@ -56,6 +58,8 @@ struct FakeAzure: Sendable {
     if request.url.hasSuffix("/oauth2/v2.0/token") { return .text(200, Self.tokenResponse) }
     if request.url.hasPrefix("http://") {
       guard let managedIdentity else { throw HTTPTransportError(.timedOut, "no response from 169.254.169.254:80") }
+      if request.headers.isEmpty { return .text(400, #"{"error":"invalid_request"}"#) }
+      guard tokenDelay < request.timeout else { throw HTTPTransportError(.timedOut, "no answer in time") }
       return managedIdentity
     }
     guard let list = lists.first(where: { request.url.hasSuffix($0.key) }) else { return Self.error(404, "NotFound") }

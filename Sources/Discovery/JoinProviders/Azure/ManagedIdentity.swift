@@ -28,6 +28,11 @@ struct ManagedIdentity: Sendable, Hashable {
     static let arc = Platform(owner: "the Azure Arc machine", apiVersion: "2020-06-01")
   }
 
+  private static let connectTimeout: Duration = .seconds(1)
+  private static let probeTimeout: Duration = .seconds(5)
+  /// The limit of Azure's SDK for Go. The service may have to ask Entra ID first.
+  private static let tokenTimeout: Duration = .seconds(60)
+
   private let platform: Platform
   private let endpoint: String
   private let secret: Secret?
@@ -90,34 +95,47 @@ struct ManagedIdentity: Sendable, Hashable {
   /// Requests an access token for a resource. If no service answers, as on most machines outside of Azure, the error
   /// has the code `unreachable`.
   func requestToken(for resource: String, in context: DiscoveryContext) async throws(DiscoveryError) -> BearerToken {
-    // With the default platform, `virtualMachine`, this machine may not be in Azure. Then a request without a response
-    // is not repeated.
-    let isProbe = platform == .virtualMachine
-    let client = CloudClient(
-      context, provider: Azure.declaration.name, retries: isProbe ? .metadataProbe : .standard)
-    do {
-      return try await requestToken(for: resource, with: client)
+    do throws(DiscoveryError) {
+      if platform == .virtualMachine { try await probe(in: context) }
+      return try await sendTokenRequest(for: resource, in: context)
     } catch {
       if let challenge = error.response, let key = try arcKey(for: challenge, in: context) {
-        return try await requestToken(for: resource, with: client, arcKey: key)
+        return try await sendTokenRequest(for: resource, in: context, arcKey: key)
       }
       guard [.unreachable, .timedOut].contains(error.code), error.response == nil, !Task.isCancelled else {
         throw error
       }
       throw Azure.error(
-        .unreachable, "cannot get a token for \(name): \(error.message)",
-        remedy: isProbe
-          ? "run this program on a machine in Azure, or add tenant_id=, client_id= and secret_access_key= to the entry"
-          : "check that the service at \(endpoint) is running")
+        error.code, "cannot get a token for \(name): \(error.message)",
+        remedy: "no action needed unless it persists; then check the service at \(endpoint)")
     }
   }
 
-  private func requestToken(
-    for resource: String, with client: CloudClient, arcKey: Secret? = nil
+  /// Throws if there is no metadata service. Outside of Azure, a firewall may accept the connection and stay silent.
+  ///
+  /// As in Azure's SDKs, the request lacks the header `Metadata`, so that the service refuses it at once.
+  private func probe(in context: DiscoveryContext) async throws(DiscoveryError) {
+    let request = CloudRequest(
+      url: endpoint, timeout: Self.probeTimeout, connectTimeout: Self.connectTimeout, bypassesProxy: true)
+    do {
+      _ = try await CloudClient(context, provider: Azure.declaration.name, retries: .none).text { request }
+    } catch {
+      guard error.response == nil else { return }
+      throw error.code == .timedOut ? Azure.error(.unreachable, error.message, remedy: error.remedy) : error
+    }
+  }
+
+  private func sendTokenRequest(
+    for resource: String, in context: DiscoveryContext, arcKey: Secret? = nil
   ) async throws(DiscoveryError) -> BearerToken {
-    try await client.bearerToken { () throws(DiscoveryError) in
+    // The request ends before the lookup, which can then name the cause, or use a token that has not expired yet.
+    let timeout: Duration = min(Self.tokenTimeout, context.timeLimit * 9 / 10)
+    let retries: RetryPolicy =
+      platform == .virtualMachine ? .metadataProbe : RetryPolicy(repeatsUnansweredRequests: false)
+    let client = CloudClient(context, provider: Azure.declaration.name, retries: retries)
+    return try await client.bearerToken { () throws(DiscoveryError) in
       var request = CloudRequest(
-        url: endpoint, timeout: .seconds(5), connectTimeout: .seconds(1), bypassesProxy: true)
+        url: endpoint, timeout: timeout, connectTimeout: Self.connectTimeout, bypassesProxy: true)
       if let apiVersion = platform.apiVersion {
         var query = [("api-version", apiVersion), ("resource", resource)]
         if let clientID, let parameter = platform.clientIDParameter { query.append((parameter, clientID)) }
