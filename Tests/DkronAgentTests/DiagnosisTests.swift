@@ -74,4 +74,22 @@ struct DiagnosisTests {
     diagnosis.add(leadership, of: cluster, agent: nil)
     #expect(diagnosis.problems.map(\.kind) + diagnosis.warnings.map { _ in "warning" } == [result].compactMap(\.self))
   }
+
+  @Test("A presumed leader is a warning, unless the agent has waited for it in vain", arguments: [[], ["no_leader"]])
+  func presumedLeader(lasting: [String]) {
+    let servers = (1...3).map {
+      let tags = ["role": "dkron", "server": "true", "expect": "3", "rpc_addr": "10.0.0.\($0 == 1 ? 9 : $0):6868"]
+      return Member(name: "s\($0)", address: .loopbackV4, port: 1, tags: tags)
+    }
+    let list = (1...3).map { Voter(name: "s\($0)", address: "10.0.0.\($0):6868", isLeader: false) }
+    let cluster = ClusterView(servers)
+    let leadership = Leadership(ServerGroup.all(in: cluster)[0], answers: ["s1": .success(list), "s2": .success(list)])
+    let agent = JoinStatus(
+      node: "", membership: "", phase: .joined, attempt: 1, peers: 1, entries: [],
+      problems: lasting.map { .init(kind: $0, message: "", seconds: 0) })
+    var diagnosis = Diagnosis()
+    diagnosis.add(leadership, of: cluster, agent: agent)
+    #expect(diagnosis.problems.map(\.kind) == lasting && diagnosis.warnings.count == 1 - lasting.count)
+    #expect(diagnosis.votes.flatMap(\.leaders) == (lasting.isEmpty ? ["s1"] : []))
+  }
 }

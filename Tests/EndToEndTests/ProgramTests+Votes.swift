@@ -35,6 +35,35 @@ extension FakeDkronServer {
 extension ProgramTests {
   @Suite("Dkron's leader and votes", .needsSerf, .needs("curl"))
   struct Votes {
+    @Test("doctor reports a voter that keeps listing other voters than its leader")
+    func merge() async throws {
+      try await FakeDkronServer.run { first in
+        try await FakeDkronServer.run { second in
+          let sides = [(first, ["one", "two"], IPAddress.own(2)), (second, ["two", "three", "four"], .own(3))]
+          let servers = try sides.map { rpc, names, address in
+            let voters = names.map { Voter(name: $0, address: "10.0.0.1:6868", isLeader: $0 == "one") }
+            rpc.state.change { $0.body = FakeDkronServer.body(of: voters) }
+            let tags = ["role=dkron", "server=true", "region=eu", "expect=3", "rpc_addr=127.0.0.1:\(rpc.port)"]
+            return try SerfAgent(
+              names[0], at: address, port: FreePort.find(), profile: "wan", options: tags.map { "-tag=\($0)" })
+          }
+          let flags = [
+            "--membership", "sidecar", "--profile", "wan", "--sidecar-addr", "\(servers[0].seed.endpoint)",
+            "--retry-join", "\(servers[1].seed.endpoint)",
+          ]
+          try await SerfAgent.run(servers) { _ in
+            try await Program.withAgent(flags) { program, agent in
+              try await eventually("the problem", within: Program.convergence, seen: { agent.errors }) {
+                agent.errors.contains("problem began kind=different_voters")
+              }
+              let doctor = try await program.run(["doctor", "--json", "--data-dir", "without-agent"] + flags)
+              #expect(doctor.status == .code(1) && doctor.output.contains("other voters than the leader one (two)"))
+            }
+          }
+        }
+      }
+    }
+
     @Test("The status, the metrics and doctor show what the servers say, or that they say nothing")
     func everywhere() async throws {
       try await FakeDkronServer.withSidecar { rpc, program, agent, flags in

@@ -39,6 +39,9 @@ struct LeadershipTests {
   private static let alone = members(1...2, Tags.dkron(expect: 1))
   private static let unequal = members(1...2, Tags.dkron()) + members(3...3, Tags.dkron(expect: 2))
   private static let moved = NodeState("n1", at: 9, tags: Tags.dkron(expect: 2))
+  private static let oneMoved = [NodeState("n1", at: 9, tags: Tags.dkron())] + three[1...]
+  private static let unmarked = answers(of: [1, 2, 3], voters: [1, 2, 3])
+  private static let merged = answers(of: [1, 2, 3], voters: [1, 2, 3, 4, 5, 6], leader: 1)
 
   private static let cases = [
     Case(three, led, says: "leader n1, 3 votes (n1, n2, n3)"),
@@ -47,6 +50,24 @@ struct LeadershipTests {
     Case(three, led, answers(of: [1], voters: [1, 2, 3]), says: "leader n1, 3"),
     Case([.init("n1", at: 9, tags: Tags.dkron(expect: 1))], answers(of: [1], voters: [1]), says: "leader n1, 1 vote"),
     Case([moved] + members(2...2, Tags.dkron(expect: 2)), answers(of: [1, 2], voters: [1, 2]), says: "leader n1, 2"),
+    Case(oneMoved, unmarked, says: "leader n1 (presumed), 3 votes", "warning"),
+    Case(oneMoved, unmarked, answers(of: [3], voters: []), says: "leader n1 (presumed)", "warning"),
+    Case(oneMoved, unmarked, answers(of: [2], voters: [1, 2, 3], leader: 2), says: "leader n2, 3"),
+    Case(oneMoved, unmarked, answers(of: [2, 3], voters: []), says: "no job runs: most voters", "no_leader 30"),
+    Case(oneMoved[..<2] + [.init("n3", at: 8, tags: Tags.dkron())], unmarked, says: "no job runs:", "no_leader 30"),
+    Case(Array(three[..<2]), unmarked, says: "no job runs, unless a voter leads", "no_leader 30"),
+    // Servers are back with their data, but under new names.
+    Case([alone[0]], answers(of: [1], voters: [7]), says: "node-name there to 'n7',", "no_leader 30"),
+    Case([three[0]], answers(of: [1], voters: [7, 8, 9]), says: "the dead voters are n7, n8, n9", "no_leader 30"),
+    Case(three, answers(of: [1, 2, 3], voters: [1, 7, 8]), says: "the servers n2, n3 have the data", "no_leader 30"),
+    // Two clusters were merged.
+    Case(
+      members(1...6, Tags.dkron()), merged, answers(of: [4, 5, 6], voters: [4, 5, 6]),
+      says: "other voters than the leader n1 (n4, n5, n6)", "different_voters 30"),
+    Case(
+      members(1...5, Tags.dkron()), merged, answers(of: [4], voters: [1, 4, 5, 6], leader: 1),
+      says: "a dead server with a vote (n6)", "different_voters 30"),
+    Case(three, led, answers(of: [3], voters: []), silent, says: "leader n1, 3 votes"),
     // A server whose vote was removed still lists itself.
     Case(three, answers(of: [1], voters: [1, 2, 3, 4]), answers(of: [2], voters: [2, 3], leader: 2), says: "2 votes"),
     Case(Array(three[..<2]), led, says: "with a vote (n3), so the next failure", "dead_voter 60"),
@@ -78,7 +99,7 @@ struct LeadershipTests {
     Case(members(1...3, Tags.nomad()), says: "not checked; run 'nomad operator raft list-peers'"),
   ]
 
-  @Test("Each state has its words, and at most one problem", arguments: cases)
+  @Test("Each state has its words, and its first problem", arguments: cases)
   func decision(_ state: Case) {
     let leadership = Leadership(ServerGroup.all(in: Self.view(state.nodes))[0], answers: state.answers)
     let problems = leadership.problems(program: "dkron")
@@ -87,6 +108,21 @@ struct LeadershipTests {
       (problems.isEmpty ? leadership.warnings.map { _ in "warning" } : results) == [state.result].compactMap(\.self))
     let text = (problems.map(\.message) + leadership.warnings + [leadership.summary(program: "dkron")]).joined()
     #expect(text.contains(state.testDescription) && !text.contains("dkron join"))
+  }
+
+  @Test("A presumed leader that has not corrected its address after a minute is none")
+  func presumption() {
+    var watch = LeadershipWatch()
+    watch.update(Self.view(Self.oneMoved), memory: ClusterMemory())
+    for (second, isMarked, hasLeader) in [
+      (0, false, true), (60, false, true), (75, false, false), (900, false, false), (905, true, true),
+      (920, false, true),
+    ] {
+      watch.record(isMarked ? Self.led : Self.unmarked, of: watch.leaderships[0].servers.id, at: .seconds(second))
+      #expect(watch.leaderships[0].problems(program: "").map(\.kind) == (hasLeader ? [] : [.noLeader]), "\(second)")
+      // Nobody is removed on a presumption.
+      #expect(watch.leaderships[0].hasLeadersList == isMarked)
+    }
   }
 
   @Test("The calls do not grow with the workers and observers", arguments: [1, 40] as [UInt8])

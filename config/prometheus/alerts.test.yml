@@ -288,6 +288,9 @@ tests:
       - { series: 'dkron_problems{job="dkron-two", instance="a", kind="several_leaders"}', values: "0x25 1x10" }
       - { series: 'dkron_problems{job="dkron-two", instance="b", kind="several_leaders"}', values: "0x5 1x30" }
 
+      # Two merged clusters have settled on one leader.
+      - { series: 'dkron_problems{job="dkron-merged", instance="b", kind="different_voters"}', values: "0x5 1x30" }
+
       # A wrong bootstrap-expect leads to no leader, to one, and to two.
       - { series: 'dkron_problems{job="dkron-expect-0", instance="b", kind="bootstrap_expect"}', values: "0x5 1x30" }
       - { series: 'dkron_leaders{job="dkron-expect-0", instance="b", group="eu"}', values: "0x35" }
@@ -326,6 +329,7 @@ tests:
           - { labels: '{alertname="DkronNotJoined", job="dkron-cut"}', value: 1 }
           - { labels: '{alertname="DkronSeveralLeaders", job="dkron-two"}', value: 1 }
           - { labels: '{alertname="DkronSeveralLeaders", job="dkron-expect-2"}', value: 1 }
+          - { labels: '{alertname="DkronDifferentVoters", job="dkron-merged"}', value: 1 }
           - { labels: '{alertname="DkronBootstrapExpect", job="dkron-expect-1"}', value: 1 }
           - { labels: '{alertname="DkronMembersLost", job="dkron-lost"}', value: 1 }
           - { labels: '{alertname="DkronLookupFailing", job="dkron-often"}', value: 1 }
@@ -358,6 +362,15 @@ tests:
             exp_annotations:
               summary: The cluster dkron-expect-2 has several leaders, so jobs can run twice
               description: *several_leaders
+      - alertname: DkronDifferentVoters
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: dkron-merged }
+            exp_annotations:
+              summary: Servers of the cluster dkron-merged do not follow its leader, so their jobs may have stopped
+              description: >-
+                Run `dkron join-status` on b. It names the servers. Two clusters were merged, or the leader cannot
+                reach their RPC port.
       - alertname: DkronBootstrapExpect
         eval_time: 20m
         exp_alerts:

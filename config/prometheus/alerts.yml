@@ -164,6 +164,19 @@ groups:
             It names the leaders. Keep the one whose jobs you need. Save the jobs of the others, stop them and their
             voters, and start those without their data and without bootstrap-expect 1.
 
+      - alert: DkronDifferentVoters
+        expr: count by (job) (dkron_problems{kind="different_voters"} == 1)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Servers of the cluster {{ $labels.job }} do not follow its leader, so their jobs may have stopped
+          description: >-
+            Run `dkron join-status` on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='different_voters'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            It names the servers. Two clusters were merged, or the leader cannot reach their RPC port.
+
       # If the setting has already led to no leader or to several, the critical alert is enough.
       - alert: DkronBootstrapExpect
         expr: >-

@@ -8,6 +8,7 @@ package struct Problem: Sendable, Equatable {
     case noLeader = "no_leader"
     case bootstrapExpect = "bootstrap_expect"
     case severalLeaders = "several_leaders"
+    case differentVoters = "different_voters"
     case membersLost = "members_lost"
     case unreachable
     case notListening = "not_listening"

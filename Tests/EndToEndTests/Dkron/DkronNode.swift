@@ -15,14 +15,16 @@ struct DkronNode: Sendable {
   var serverList: String
 
   /// Writes Dkron's file, which has no join setting unless `settings` add one.
-  init(on host: NetworkNamespaces.Host, in folder: String, expect: Int = 3, settings: String = "") throws {
+  init(on host: NetworkNamespaces.Host, in folder: String, expect: Int = 3, name: String? = nil, settings: String = "")
+    throws
+  {
     self.host = host
     files = Program(folder: "\(folder)/\(host.name)")
     serverList = "\(folder)/servers"
     let role = host.name.hasPrefix("s") ? "server: true\nbootstrap-expect: \(expect)" : "tags: {kind: worker}"
     try files.write(
       """
-      node-name: \(host.name)
+      node-name: \(name ?? host.name)
       bind-addr: \(host.address):8946
       data-dir: \(files.folder)/dkron
       encrypt: \(MemberlistProgram.key)
@@ -32,8 +34,10 @@ struct DkronNode: Sendable {
       """, to: "dkron.yml")
   }
 
-  /// Writes Dkron's file again, with another `bootstrap-expect`.
-  func with(expect: Int) throws -> DkronNode { try DkronNode(on: host, in: "\(files.folder)/..", expect: expect) }
+  /// Writes Dkron's file again, with another `bootstrap-expect` or `node-name`.
+  func with(expect: Int, name: String? = nil) throws -> DkronNode {
+    try DkronNode(on: host, in: "\(files.folder)/..", expect: expect, name: name)
+  }
 
   func deleteDkronData() throws { try FileManager.default.removeItem(atPath: "\(files.folder)/dkron") }
 

@@ -39,4 +39,22 @@ extension RealDkronTests {
       }
     }
   }
+
+  @Test("Servers that return under new names are told the former ones, which give them a leader", arguments: [1, 3])
+  func newNames(count: Int) async throws {
+    try await withNodes { all, _ in
+      func servers(prefix: String) throws -> [DkronNode] {
+        try all[..<count].map { try $0.with(expect: count, name: prefix + $0.host.name) }
+      }
+      let first = try servers(prefix: "")
+      try DkronNode.publish(first)
+      try await DkronNode.run(first) { try await DkronNode.addJob(to: first) }
+      try await DkronNode.run(servers(prefix: "new-")) {
+        let problems = try await all[0].problems(onceStatusSays: "node-name")
+        #expect(problems.map(\.kind) == ["no_leader"])
+        #expect(problems.first?.message.contains(count == 1 ? "to 's1'" : "voters are s1, s2, s3") == true)
+      }
+      try await DkronNode.run(servers(prefix: "")) { try await DkronNode.addJob(to: first) }
+    }
+  }
 }

@@ -41,10 +41,14 @@ extension Diagnosis {
   /// - Parameter agent: the status of the running agent, which has seen more than that moment.
   mutating func add(_ leadership: Leadership, of cluster: ClusterView, agent: JoinStatus?) {
     let lasting: [JoinStatus.Problem] = agent?.problems ?? []
+    let known: JoinStatus.Problem? = lasting.first { $0.kind == JoinMembership.Problem.Kind.noLeader.rawValue }
+    var leadership: Leadership = leadership
+    if leadership.presumedLeader != nil, known != nil {
+      leadership = Leadership(leadership.servers, answers: leadership.answers, isMarkOverdue: true)
+    }
     votes.append(VoteStatus(leadership))
     guard let problem = leadership.problems(program: ProgramName.current).first else {
-      guard !leadership.isChecked, !leadership.servers.failed.isEmpty,
-        let known = lasting.first(where: { $0.kind == JoinMembership.Problem.Kind.noLeader.rawValue })
+      guard !leadership.isChecked, !leadership.servers.failed.isEmpty, let known
       else { return warnings += leadership.warnings }
       return problems.insert(Problem(kind: known.kind, message: known.message), at: 0)
     }

@@ -12,6 +12,8 @@ internal import SidecarMembership
 extension Doctor {
   /// How long it waits for the end of an election.
   private static let electionTime: Duration = .seconds(8)
+  /// How long it waits for a voter to get the leader's log. Raft pauses for up to 10 s while a server is away.
+  private static let catchUpTime: Duration = .seconds(15)
 
   mutating func checkCluster(
     _ examiner: SeedExaminer, _ examination: Examination, from local: LocalNode, connectTimeout: Duration
@@ -57,6 +59,12 @@ extension Doctor {
     }
   }
 
+  /// Returns for how long a healthy cluster can give such answers.
+  private static func settlingTime(of leadership: Leadership) -> Duration {
+    if !leadership.divergedVoters.isEmpty { return catchUpTime }
+    return leadership.isChecked && leadership.leaders.count != 1 && !leadership.isFirstStart ? electionTime : .zero
+  }
+
   private static func leaderships(of groups: [ServerGroup], _ client: VoteClient) async throws -> [Leadership] {
     let clock = ContinuousClock()
     let stopwatch: Stopwatch = .start(clock)
@@ -64,8 +72,7 @@ extension Doctor {
     try await groups.concurrently { group -> Leadership in
       while true {
         let result = Leadership(group, answers: await client.ask(group))
-        guard result.isChecked, result.leaders.count != 1, !result.isFirstStart, stopwatch.elapsed < electionTime
-        else { return result }
+        guard stopwatch.elapsed < settlingTime(of: result) else { return result }
         try await clock.sleep(for: .seconds(1))
       }
     } receive: {

@@ -18,7 +18,7 @@ extension Leadership {
   /// Whether servers are missing that have never been there.
   package var isFirstStart: Bool { isNew && servers.live.count < servers.live.expectedServers ?? 1 }
 
-  /// Returns the problems, which are all of one kind. `program` is the name of this program.
+  /// Returns the problems, the most severe first. `program` is the name of this program.
   package func problems(program: String) -> [Problem] {
     if let fault = servers.bootstrapFault, case .severalAlone = fault {
       let text: String = "\(fault.cause); \(BootstrapFault.remedy)"
@@ -36,10 +36,11 @@ extension Leadership {
     }
     if leaders.isEmpty { return [missingLeader(program: program)].compactMap(\.self) }
     let text: String = deadVotersText(program: program)
-    return deadVoters.map(\.name).map { name in
+    let dead: [Problem] = deadVoters.map(\.name).map { name in
       let hasLeft: Bool = servers.left.contains { $0.name == name }
       return problem(.deadVoter, text, about: name, delay: hasLeft ? Self.removalTime : Self.absenceTime)
     }
+    return divergedVoters.map { problem(.differentVoters, divergedVotersText, about: $0) } + dead
   }
 
   /// What may be harmless, for a group without problems.
@@ -51,8 +52,20 @@ extension Leadership {
       "\(servers.id) has failed servers, which may still have votes (\(servers.failed.map(\.name).abridged))"
     let expected: Int = servers.live.expectedServers ?? 0
     let few: String = "\(servers.id) has only \(servers.live.count) of \(expected) expected servers; start another one"
-    return [setting, isChecked || servers.failed.isEmpty ? nil : failed, servers.live.count < expected ? few : nil]
-      .compactMap(\.self)
+    let unmarked: String? = presumedLeader.map {
+      "\(servers.id): no server marks the leader, probably since it is '\($0.prefix(64))', which has a new address; "
+        + "a leader corrects that within a minute, so if this stays, there is none: open the RPC port between the servers"
+    }
+    return [
+      unmarked, setting, isChecked || servers.failed.isEmpty ? nil : failed, servers.live.count < expected ? few : nil,
+    ]
+    .compactMap(\.self)
+  }
+
+  private var divergedVotersText: String {
+    "has servers that list other voters than the leader \(leaders.abridged) (\(divergedVoters.abridged)): two clusters "
+      + "were merged, and the jobs of these no longer run, or the leader cannot reach their RPC port; if that is open, "
+      + "save their /v1/jobs, restart them one at a time with an empty data-dir, and add the jobs again"
   }
 
   private func deadVotersText(program: String) -> String {
@@ -65,7 +78,7 @@ extension Leadership {
       dead.allSatisfy(servers.left.map(\.name).contains)
       ? "the leader usually removes it within a minute after a leave; if not, run Dkron's own "
         + "'dkron raft remove-peer --rpc-addr LEADER:PORT --peer-id NAME'"
-      : "start the server again, or start a replacement and run '\(program) force-leave NAME' beside a live one"
+      : "start the server again with its node-name, or start a replacement and run '\(program) force-leave NAME' beside a live one"
     return "has \(dead.count == 1 ? "a dead server with a vote" : "dead servers with votes") (\(dead.abridged))"
       + "\(dead.count < (voters.count - 1) / 2 ? "" : ", so the next failure stops all jobs"); \(remedy)"
   }
@@ -78,12 +91,10 @@ extension Leadership {
           + (fault == .missing ? ", unless the entries miss a running cluster" : ""),
         delay: fault == .missing ? Self.firstStartTime : Self.restartTime)
     }
-    if servers.lacksMajority { return missingServers }
+    if servers.lacksMajority, renamingCause == nil { return missingServers }
     if isChecked {
-      let state: String =
-        silentServers.isEmpty ? "has no leader, so no job runs" : "has no leader that this node can find"
       return problem(
-        .noLeader, "\(state): \(whyLeaderless)", about: isFirstStart ? "start" : "",
+        .noLeader, "\(leaderlessState): \(whyLeaderless)", about: isFirstStart ? "start" : "",
         delay: isFirstStart ? Self.firstStartTime : Self.restartTime)
     }
     if replacedTooLate.isEmpty { return nil }
@@ -94,7 +105,28 @@ extension Leadership {
         + "'\(program) force-leave NAME' for each", delay: .zero)
   }
 
+  /// A voter that has not answered may lead on the other side of a partition, or unmarked at a new address.
+  private var leaderlessState: String {
+    guard silentServers.isEmpty else { return "has no leader that this node can find" }
+    let isCertain: Bool = deadVoters.isEmpty || renamingCause != nil
+    return "has no leader, so no job runs" + (isCertain ? "" : ", unless a voter leads that this node does not see")
+  }
+
+  /// Raft knows a server by its name, which is the host name by default, and so changes with each new container.
+  private var renamingCause: String? {
+    guard lacksVoters, !renamedServers.isEmpty else { return nil }
+    let dead: [String] = deadVoters.map(\.name)
+    let cause: String =
+      renamedServers.count == 1
+      ? "the server '\(renamedServers.abridged)' has the data of a voter with another name"
+      : "the servers \(renamedServers.abridged) have the data of voters with other names"
+    let name: String =
+      dead.count == 1 ? "'\(dead.abridged)'" : "the former name (the dead voters are \(dead.abridged))"
+    return "\(cause), as after a new host name; set Dkron's node-name there to \(name), and restart it"
+  }
+
   private var whyLeaderless: String {
+    if let renamingCause { return renamingCause }
     if lacksVoters {
       return "\(deadVoters.count) of \(voters.count) voters are dead or cut off (\(deadVoters.map(\.name).abridged)), "
         + "and only a leader can give new servers votes; \(Self.majorityRemedy)"

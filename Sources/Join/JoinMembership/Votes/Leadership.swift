@@ -36,30 +36,43 @@ package struct Leadership: Sendable, Equatable {
   package let answers: VoteAnswers
   /// The servers that any server takes for its leader, sorted.
   package let leaders: [String]
+  /// The leader if no server marks it, and that is expected to change within a minute.
+  package let presumedLeader: String?
   /// The list of the leader, or else the most common one, sorted by name.
   package let voters: [Voter]
   /// The failed servers that were replaced while no majority was alive, so that no leader could pass on their votes.
   package let replacedTooLate: [String]
 
-  package init(_ servers: ServerGroup, answers: VoteAnswers = [:], replacedTooLate: [String] = []) {
+  /// - Parameter isMarkOverdue: whether the presumed leader has stayed unmarked for so long that it cannot be one.
+  package init(
+    _ servers: ServerGroup, answers: VoteAnswers = [:], replacedTooLate: [String] = [], isMarkOverdue: Bool = false
+  ) {
     self.servers = servers
     self.answers = answers.filter { name, _ in servers.live.contains { $0.name == name } }
     self.replacedTooLate = replacedTooLate
     let lists: [String: [Voter]] = self.answers.compactMapValues { try? $0.get().sorted { $0.name < $1.name } }
     // A leader that listens at 0.0.0.0 does not mark itself, but its followers mark it.
-    leaders = Set(
-      lists.values.compactMap { $0.first(where: \.isLeader)?.name ?? Self.unmarkedLeader(in: $0, lists, servers) }
-    ).sorted()
+    var leaders: Set<String> = Set(lists.values.compactMap { $0.first(where: \.isLeader)?.name })
+    var presumed: [String] = []
+    for list in Set(lists.values) {
+      guard let name = Self.unmarkedLeader(in: list, lists, servers) else { continue }
+      // A leader corrects its own address once a minute, but only if it has three voters.
+      if list.count < 3 { leaders.insert(name) } else { presumed.append(name) }
+    }
+    presumedLeader = leaders.isEmpty && !isMarkOverdue ? presumed.min() : nil
+    self.leaders = presumedLeader.map { [$0] } ?? leaders.sorted()
     let candidates: [[Voter]] = lists.sorted { $0.key < $1.key }.map(\.value).filter { !$0.isEmpty }
     voters =
-      leaders.first.flatMap { lists[$0] } ?? candidates.first { $0.contains(where: \.isLeader) }
+      self.leaders.first.flatMap { lists[$0] } ?? candidates.first { $0.contains(where: \.isLeader) }
       ?? candidates.max { one, other in candidates.count { $0 == one } < candidates.count { $0 == other } } ?? []
   }
 
-  /// Dkron marks its leader by address. With fewer than three voters, a leader never updates its own address.
+  /// Dkron marks its leader by its address in Raft, so nobody marks one that has moved. A leader corrects the addresses
+  /// of the others at once. So if a majority agrees on a list, only the single voter with an old address can lead.
   private static func unmarkedLeader(in list: [Voter], _ lists: [String: [Voter]], _ servers: ServerGroup) -> String? {
-    guard list.count < 3, list.allSatisfy({ lists[$0.name] == list }) else { return nil }
-    let candidates: [Voter] = list.filter { voter in
+    let agreeing: [Voter] = list.filter { lists[$0.name] == list }
+    guard !list.contains(where: \.isLeader), agreeing.count * 2 > list.count else { return nil }
+    let candidates: [Voter] = agreeing.filter { voter in
       list.count == 1 || servers.live.first { $0.name == voter.name }?.rpcEndpoint != voter.endpoint
     }
     return candidates.count == 1 ? candidates[0].name : nil
@@ -68,8 +81,28 @@ package struct Leadership: Sendable, Equatable {
   /// Whether any server has answered.
   package var isChecked: Bool { silentServers.count < answers.count }
 
-  /// Whether there is one leader, and `voters` is its own list.
-  package var hasLeadersList: Bool { leaders.count == 1 && (try? answers[leaders[0]]?.get()) != nil }
+  /// Whether there is certainly one leader, and `voters` is its own list.
+  package var hasLeadersList: Bool {
+    leaders.count == 1 && presumedLeader == nil && (try? answers[leaders[0]]?.get()) != nil
+  }
+
+  /// The voters of the leader that list other voters than it does. They do not have its log, and so not its jobs.
+  package var divergedVoters: [String] {
+    guard hasLeadersList else { return [] }
+    let names: [String] = voters.map(\.name)
+    return names.filter { name in voterNames(listedBy: name).map { $0 != names } ?? false }
+  }
+
+  /// The live servers whose data has voters, but not their own name.
+  var renamedServers: [String] {
+    servers.live.map(\.name).filter { voterNames(listedBy: $0)?.contains($0) == false }
+  }
+
+  /// Returns the sorted names in the answer of a server; nil if it has told none.
+  private func voterNames(listedBy server: String) -> [String]? {
+    guard let list = try? answers[server]?.get(), !list.isEmpty else { return nil }
+    return list.map(\.name).sorted()
+  }
 
   /// The voters that gossip does not list as live servers.
   package var deadVoters: [Voter] { voters.filter { voter in !servers.live.contains { $0.name == voter.name } } }
@@ -98,7 +131,8 @@ package struct Leadership: Sendable, Equatable {
     guard isChecked else { return "\(servers.id): votes not checked\(whyUnchecked(program: program))" }
     let (all, dead): ([String], [String]) = (voters.map(\.name), deadVoters.map(\.name))
     if leaders.count > 1 { return "\(servers.id): \(leaders.count) leaders (\(leaders.abridged))" }
-    let head: String = leaders.isEmpty ? "no leader" : "leader \(leaders.abridged)"
+    let head: String =
+      leaders.isEmpty ? "no leader" : "leader \(leaders.abridged)\(presumedLeader == nil ? "" : " (presumed)")"
     if all.isEmpty { return "\(servers.id): \(head), no votes yet" }
     let lists: [(label: String, names: [String])] = [
       ("", all.filter { !dead.contains($0) }), ("dead: ", dead),

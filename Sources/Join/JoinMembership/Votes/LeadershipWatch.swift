@@ -8,9 +8,20 @@ package struct LeadershipWatch: Sendable {
     var minoritySince: Duration?
     /// The live and failed servers at the time when that had lasted. Only they can have votes.
     var formerServers: Set<String> = []
+    /// The presumed leader, and the time of the first answers that have suggested it.
+    var presumption: (leader: String, since: Duration)?
+    var isMarkOverdue: Bool = false
 
     var leadership: Leadership {
-      Leadership(servers, answers: answers, replacedTooLate: servers.failed.map(\.name).filter(formerServers.contains))
+      Leadership(
+        servers, answers: answers, replacedTooLate: servers.failed.map(\.name).filter(formerServers.contains),
+        isMarkOverdue: isMarkOverdue)
+    }
+
+    mutating func trackPresumption(at now: Duration) {
+      let leader: String? = Leadership(servers, answers: answers).presumedLeader
+      if leader != presumption?.leader { presumption = leader.map { ($0, now) } }
+      isMarkOverdue = presumption.map { now - $0.since >= LeadershipWatch.markTime } ?? false
     }
 
     mutating func trackMajority(at now: Duration) {
@@ -28,6 +39,8 @@ package struct LeadershipWatch: Sendable {
 
   /// The wait between two calls, unless the servers change or say that they have no single leader.
   private static let interval: Duration = .seconds(15)
+  /// The time in which a leader corrects its own address. The delay of the problem comes on top of it.
+  private static let markTime: Duration = .seconds(70)
 
   private var groups: [Group] = []
   private var isCaller: Bool = false
@@ -60,6 +73,7 @@ package struct LeadershipWatch: Sendable {
   package mutating func record(_ answers: VoteAnswers, of id: RaftGroup, at now: Duration) {
     guard let index = groups.firstIndex(where: { $0.servers.id == id }) else { return }
     groups[index].answers = answers
+    groups[index].trackPresumption(at: now)
     let result: Leadership = groups[index].leadership
     groups[index].nextCall = result.isChecked && result.leaders.count != 1 ? now : now + Self.interval
     if !result.leaders.isEmpty { (groups[index].formerServers, groups[index].minoritySince) = ([], nil) }
