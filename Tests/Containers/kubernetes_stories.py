@@ -11,7 +11,6 @@ from commands import eventually, expect, follow, shell, step
 
 LONGEST_ROLLOUT_PAUSE = 10
 UPGRADE = "installation.md", "Upgrade the files of 0.2.0"
-CHART = "kubernetes.md", "With Dkron's Helm chart"
 
 
 def check_agents() -> None:
@@ -65,8 +64,9 @@ def admission() -> None:
 class Cluster:
     """The Dkron pods of the current namespace, with a job that runs on one worker each second."""
 
-    def __init__(self, count: int, tag: str) -> None:
+    def __init__(self, count: int, tag: str, has_sidecars: bool = True) -> None:
         self.count: int = count
+        self.has_sidecars: bool = has_sidecars
         self.tags: dict[str, str] = {tag: "true:1"}
         self.runs: dkron.Runs = dkron.Runs(kubernetes.NODE)
         eventually(self.check)
@@ -81,8 +81,9 @@ class Cluster:
         pods = kubernetes.addresses()
         expect(len(pods) == self.count, f"the pods are {pods}")
         dkron.check_cluster([name for name in pods if "server" in name], pods)
-        for name in pods:
-            shell(f"kubectl exec {name} -c sidecar -- dkron join-status")
+        if self.has_sidecars:
+            for name in pods:
+                shell(f"kubectl exec {name} -c sidecar -- dkron join-status")
 
     @contextmanager
     def step(self, name: str, pause_limit: float = float("inf")) -> Iterator[None]:
@@ -93,7 +94,7 @@ class Cluster:
             end = time.monotonic()
             eventually(lambda: expect(self.runs.since(end), "the job does not run"))
         pause = self.runs.longest_pause(start)
-        print(f"    longest pause of the job: {pause:.0f} s")
+        print(f"    longest pause of the job: {pause:.1f} s")
         expect(pause <= pause_limit, f"the job has paused for more than {pause_limit} s")
 
     def survive_outages(self) -> None:
@@ -161,40 +162,3 @@ def with_dkron() -> None:
         follow("kubernetes.md", "Workers of your own")
         shell("kubectl delete --cascade=foreground deployment/dkron-workers")
         cluster.count = 4
-
-
-def install_chart() -> None:
-    # The chart's pods run as root. Helm takes dkron/dkron for a folder if there is one.
-    shell("""
-        kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=baseline
-        mkdir dkron; cp -r ../HELM_CHART dkron/dkron
-        """)
-    follow(*CHART, block=1)
-    follow(*CHART)
-
-
-def chart() -> None:
-    install_chart()
-    cluster = Cluster(4, "agent")
-    with cluster.step("rollout", LONGEST_ROLLOUT_PAUSE):
-        shell("kubectl rollout restart statefulset,deployment; kubectl rollout status statefulset,deployment")
-    cluster.survive_outages()
-    shell("helm4 plugin install config/sidecar/helm")
-    with cluster.step("upgrade with Helm 4"):
-        before = kubernetes.addresses()
-        shell("helm4 upgrade dkron dkron/dkron --values values.yaml --post-renderer dkron-sidecar --wait")
-        expect(kubernetes.addresses() == before, "the two versions of Helm make different pods")
-
-
-def chart_repair() -> None:
-    install_chart()
-    original = named_dkron()
-    shell("kubectl apply -f config/kubernetes/; kubectl delete -f config/kubernetes/")
-    expect(named_dkron() == original, "the files have changed objects of the chart")
-    with step("start of the old files", lambda: shell("kubectl get pod dkron-2")):
-        shell("kubectl apply -f previous/config/kubernetes/")
-    expect(named_dkron() != original, "the old files do no harm")
-    with step("upgrade", check_agents):
-        for block in range(2):
-            follow(*UPGRADE, block=block)
-    expect(named_dkron() == original, f"the chart's objects are {named_dkron()} instead of {original}")

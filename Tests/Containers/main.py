@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import ModuleType
 
+import chart_stories
 import compose_stories
 import kubernetes
 import kubernetes_stories
@@ -20,7 +21,9 @@ from commands import Failure, expect, shell
 
 # The release whose files the manual's upgrade steps start from.
 PREVIOUS = "bac610e"
-INPUTS = "REAL_DKRON", "HELM_CHART"
+# The first release with a patch for Dkron's chart.
+PREVIOUS_PATCH = "ec2792d"
+INPUTS = "REAL_DKRON", "HELM_CHART", "HELM_ARCHIVE"
 
 
 @dataclass(frozen=True)
@@ -30,6 +33,10 @@ class Story:
     inputs: tuple[str, ...] = ()
 
 
+def chart_story(run: Callable[[str], None], form: str) -> Story:
+    return Story(kubernetes, lambda: run(form), ("REAL_DKRON", form))
+
+
 STORIES = {
     "agents": Story(kubernetes, kubernetes_stories.agents),
     "agents-upgrade": Story(kubernetes, kubernetes_stories.agents_upgrade),
@@ -37,8 +44,13 @@ STORIES = {
     "admission": Story(kubernetes, kubernetes_stories.admission),
     "dkron": Story(kubernetes, kubernetes_stories.with_dkron, ("REAL_DKRON",)),
     "dkron-compose": Story(podman, compose_stories.with_dkron, ("REAL_DKRON",)),
-    "chart": Story(kubernetes, kubernetes_stories.chart, INPUTS),
-    "chart-repair": Story(kubernetes, kubernetes_stories.chart_repair, INPUTS),
+    "chart": chart_story(chart_stories.install, "HELM_CHART"),
+    "chart-upgrade": chart_story(chart_stories.upgrade, "HELM_CHART"),
+    "chart-adopt": chart_story(chart_stories.adopt, "HELM_CHART"),
+    "chart-repair": chart_story(chart_stories.repair, "HELM_CHART"),
+    "archive": chart_story(chart_stories.install, "HELM_ARCHIVE"),
+    "archive-upgrade": chart_story(chart_stories.upgrade, "HELM_ARCHIVE"),
+    "archive-adopt": chart_story(chart_stories.adopt, "HELM_ARCHIVE"),
 }
 
 
@@ -47,9 +59,10 @@ def collect(program: str, folder: Path) -> None:
     shutil.copy(program, folder / "program")
     shell(f"""
         to='{folder}'
-        mkdir -p "$to/project/previous"
+        mkdir -p "$to/project/previous" "$to/project/previous-patch"
         cp -r config docs Dockerfile .dockerignore Tests/Containers "$to/project"
         git archive {PREVIOUS} config | tar -xC "$to/project/previous"
+        git archive {PREVIOUS_PATCH} config/sidecar/helm | tar -xC "$to/project/previous-patch"
         cp -a .build-tools/containers "$to/tools"
         cp .build-tools/helm/bin/helm "$to/tools/bin/helm4"
         tar -cf "$to/debian.tar" -C .build-tools/debian/image .
