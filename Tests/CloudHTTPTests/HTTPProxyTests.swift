@@ -83,6 +83,27 @@ struct HTTPProxyTests {
     }
   }
 
+  @Test(
+    "If the proxy has another protocol, the error blames it and its scheme", arguments: ["http", "https"],
+    [FakeResponse.close, .raw([5, 0xFF, 10, 10])])
+  func otherProtocol(scheme: String, answer: FakeResponse) async throws {
+    try await Self.send("\(scheme)://cloud.example/", answer: answer) { result, _ in
+      let error = DiscoveryError(try #require(throws: HTTPTransportError.self) { try result.get() }, in: "test")
+      #expect(error.message.hasPrefix("the proxy ") && error.remedy.contains("the right scheme"), "\(error)")
+    }
+  }
+
+  @Test(
+    "Proxies with unusual statuses are understood",
+    arguments: [("https", 401, "refuses the user name"), ("http", 502, "refused to connect")])
+  func unusualStatus(scheme: String, status: Int, problem: String) async throws {
+    let answer = FakeResponse.text(status, headers: [("Proxy-Status", "p; error=destination_ip_prohibited")])
+    try await Self.send("\(scheme)://cloud.example/", credentials: "a:b@", answer: answer) { result, _ in
+      let error = #expect(throws: HTTPTransportError.self) { try result.get() }
+      #expect(error?.message.contains(problem) == true)
+    }
+  }
+
   @Test("An unreachable proxy is named in the error")
   func unreachable() async throws {
     let port = try FreePort.find()

@@ -43,4 +43,18 @@ struct ProxyLoginTests {
       }
     }
   }
+
+  @Test("A login with ordinary words leaves the URL and the remedy readable")
+  func ordinaryWords() async throws {
+    try await withFakeHTTPServer(answering: { _ in .text(404, "no list") }) { proxy in
+      try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": "dkron:proxy@127.0.0.1:\(proxy.port)"]) {
+        let client = CloudClient(.test(clock: ImmediateClock(), transport: $0), provider: "test")
+        let error = try await #require(throws: DiscoveryError.self) {
+          try await client.text { CloudRequest(url: "http://dkron.example/") }
+        }
+        #expect(error.message == "http://dkron.example/ answered 404: no list")
+        #expect(error.remedy.hasSuffix("may also be that of the proxy 127.0.0.1:\(proxy.port)"))
+      }
+    }
+  }
 }

@@ -130,12 +130,15 @@ public struct CloudClient: Sendable {
   ) async -> Attempt<Value> {
     do {
       let response = try await context.http.send(request)
-      context.secrets.add(response.secrets)
+      if let credentials = response.proxy?.credentials { context.secrets.add([credentials]) }
       if (200..<300).contains(response.status) { return .success(try await read(response)) }
       let errorResponse = ErrorResponse(
         status: response.status, headers: response.headers, body: try await response.body.firstBytes(),
         url: displayURL(request), receivedAt: context.wallClock.now)
-      let classification = classify(errorResponse) ?? ErrorClassification(statusOf: errorResponse)
+      var classification = classify(errorResponse) ?? ErrorClassification(statusOf: errorResponse)
+      if let proxy = response.proxy {
+        classification.remedy += "; the answer may also be that of the proxy \(proxy.address)"
+      }
       return .failure(
         DiscoveryError(classification, for: errorResponse, in: provider), isTransient: classification.isTransient)
     } catch var error as DiscoveryError {
@@ -144,7 +147,7 @@ public struct CloudClient: Sendable {
       // Some services report throttling and temporary failures with a successful status.
       return .failure(error, isTransient: error.code == .throttled || error.code == .serverFault)
     } catch let error as HTTPTransportError {
-      let isTransient = !Task.isCancelled && error.code.isTransient && retries.repeatsUnansweredRequests
+      let isTransient = !Task.isCancelled && retries.repeats(after: error)
       return .failure(
         DiscoveryError(error, in: provider, remedy: remedy(error), hasTLSOptions: context.tls != nil),
         isTransient: isTransient)
@@ -178,7 +181,7 @@ public struct CloudClient: Sendable {
 
 extension HTTPBody {
   /// Returns the first bytes of an error response, or as many of them as arrive before the connection breaks.
-  fileprivate func firstBytes() async throws -> [UInt8] {
+  func firstBytes() async throws -> [UInt8] {
     let limit = ErrorResponse.bodyLimit
     var bytes: [UInt8] = []
     do {

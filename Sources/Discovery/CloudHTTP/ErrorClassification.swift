@@ -154,6 +154,8 @@ extension HTTPTransportError.Cause {
       "use a client certificate that has not expired, from an issuer that the server trusts, with its intermediate certificates"
     case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
     case .incompatibleClient: "build the program with the versions of the libraries that its release lists"
+    case .proxyProtocol:
+      "check that the proxy can reach the host, and that its URL has the right scheme: http, https or socks5"
     case .proxyLogin: "write them there, percent-encoded, as in SCHEME://USER:PASSWORD@HOST:PORT"
     case .refusedByProxy: "let the proxy allow this host and port, or add the host to NO_PROXY"
     case .unreachableByProxy:

@@ -1,3 +1,4 @@
+import JoinDiscovery
 import JoinPrimitives
 import Synchronization
 
@@ -16,6 +17,8 @@ package struct RetryPolicy: Sendable, Equatable {
   package var jitterSeed: UInt64?
   /// Whether to repeat a request that got no response. False for services that may not exist.
   package var repeatsUnansweredRequests: Bool
+  /// Whether to repeat a request that has used up its time. False if that was most of the time of the lookup.
+  package var repeatsStalledRequests: Bool = true
 
   /// Creates a policy.
   package init(
@@ -40,6 +43,11 @@ package struct RetryPolicy: Sendable, Equatable {
   /// repeated.
   package static let metadataProbe = RetryPolicy(
     baseDelay: .milliseconds(200), delayLimit: .seconds(1), repeatsUnansweredRequests: false)
+
+  /// Returns whether a request without a complete response is repeated.
+  func repeats(after error: HTTPTransportError) -> Bool {
+    error.code.isTransient && repeatsUnansweredRequests && (repeatsStalledRequests || error.cause != .stalled)
+  }
 
   /// Returns the maximum random delay after an attempt. The first attempt has the number 1.
   func maximumDelay(after attempt: Int) -> Duration {

@@ -24,6 +24,10 @@ struct EntryRedactionTests {
       (
         "provider=dummy endpoint=http://me:\(canary)@proxy:3128/", "provider=dummy endpoint=http://<secret>@proxy:3128/"
       ),
+      ("provider=dummy endpoint=http://me:\(canary)?@proxy/", "provider=dummy endpoint=http://…"),
+      (
+        "provider=dummy endpoint=http://a.example/?me@b&\(canary)", "provider=dummy endpoint=http://…"
+      ),
       ("provider=dummy endpoint=https://a/?sig=\(canary)", "provider=dummy endpoint=https://a/?…"),
       ("provider=dummy tag_value=me@example.com", "provider=dummy tag_value=me@example.com"),
       ("provider=dummy tag.role=x label.zone=y", "provider=dummy tag.role=x label.zone=y"),

@@ -155,6 +155,14 @@ struct AzureCredentialTests {
     #expect(transport.requests.map { [$0.connectTimeout, $0.timeout] } == [[.seconds(1), .seconds(5)]])
   }
 
+  @Test("A token request is repeated if its connection is closed, but not if its time is over", arguments: [3, 1])
+  func repetition(count: Int) async throws {
+    let error = count == 1 ? HTTPTransportError(.timedOut, "", cause: .stalled) : HTTPTransportError(.closed, "")
+    let transport = ScriptedTransport { _ throws(HTTPTransportError) in throw error }
+    _ = await lookup(["MSI_ENDPOINT": "http://127.0.0.1/token"]).failure(FakeAzure.entry, transport)
+    #expect(transport.requests.count == count)
+  }
+
   @Test(
     "A slow identity service gets most of the lookup's time, and is not taken for a missing identity",
     arguments: sources.filter { $0.origin.hasPrefix("the managed identity of") }, [7, 50, 59])

@@ -59,7 +59,9 @@ struct FakeAzure: Sendable {
     if request.url.hasPrefix("http://") {
       guard let managedIdentity else { throw HTTPTransportError(.timedOut, "no response from 169.254.169.254:80") }
       if request.headers.isEmpty { return .text(400, #"{"error":"invalid_request"}"#) }
-      guard tokenDelay < request.timeout else { throw HTTPTransportError(.timedOut, "no answer in time") }
+      guard tokenDelay < request.timeout else {
+        throw HTTPTransportError(.timedOut, "no answer in time", cause: .stalled)
+      }
       return managedIdentity
     }
     guard let list = lists.first(where: { request.url.hasSuffix($0.key) }) else { return Self.error(404, "NotFound") }

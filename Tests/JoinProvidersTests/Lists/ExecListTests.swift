@@ -29,12 +29,12 @@ import Testing
 
   @Test("The login of a proxy is masked if the program quotes it", arguments: ["HTTPS_PROXY", "all_proxy"])
   func proxyLogin(variable: String) async throws {
-    let url = "http://ops:P@ss#1@p:3128"
+    let url = "http://list:P@ssw0rd#1@gate:3128"
     let commands = ScriptedCommandRunner { command throws(CommandError) in
-      throw CommandError(program: command.program, reason: .exited(code: 5), stderrTail: "bad proxy '\(url)'")
+      throw CommandError(program: command.program, reason: .exited(code: 5), stderrTail: "no ssw0rd in \(url)")
     }
     let report = try await ProviderLookup(environment: [variable: url], commands: commands).report("exec=list")
-    #expect(report.error?.message == "list exited with code 5: bad proxy 'http://<secret>@p:3128'")
+    #expect(report.error?.message == "list exited with code 5: no <secret> in http://<secret>@gate:3128")
   }
 
   @Test("A command without a program or with an open quote is an error", arguments: ["exec=", "exec=/bin/list 'a"])

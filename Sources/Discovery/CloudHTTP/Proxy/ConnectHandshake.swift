@@ -28,16 +28,16 @@ struct ConnectHandshake: TunnelHandshake {
       try checkStatus(of: exchange(&head, with: []))
       return .open
     }
-    guard head.count < Self.headLimit else { throw invalidAnswer }
+    guard head.count < Self.headLimit else { throw tunnel.proxy.invalidAnswerError }
     if byte != UInt8(ascii: "\r") { head.append(byte) }
     return .wait
   }
 
   private func checkStatus(of head: [UInt8]) throws(HTTPTransportError) {
     let words: [Substring] = String(decoding: head.prefix(32), as: UTF8.self).split(whereSeparator: \.isWhitespace)
-    guard words.count > 1, words[0].hasPrefix("HTTP/1."), let status = UInt(words[1]) else { throw invalidAnswer }
+    guard words.count > 1, words[0].hasPrefix("HTTP/1."), let status = UInt(words[1]) else {
+      throw tunnel.proxy.invalidAnswerError
+    }
     guard (200..<300).contains(status) else { throw tunnel.proxy.error(status: status, for: tunnel.target) }
   }
-
-  private var invalidAnswer: HTTPTransportError { tunnel.proxy.error("sends an answer that is not valid HTTP") }
 }

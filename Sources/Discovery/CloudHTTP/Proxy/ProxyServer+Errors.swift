@@ -18,6 +18,16 @@ extension ProxyServer {
     return error("\(problem) in \(source)", cause: .proxyLogin)
   }
 
+  /// The error if the proxy hangs up. A SOCKS proxy, such as that of ssh, does so if it cannot reach the host.
+  var closedError: HTTPTransportError {
+    let message: String = "the proxy \(address) closed the connection before it answered"
+    return HTTPTransportError(kind == .socks5 ? .proxy : .closed, message, cause: .proxyProtocol)
+  }
+
+  var invalidAnswerError: HTTPTransportError {
+    error("sends an answer that is not valid \(kind == .socks5 ? "SOCKS 5" : "HTTP")", cause: .proxyProtocol)
+  }
+
   func refusal(of host: String, reason: String) -> HTTPTransportError {
     error("refused to connect to \(host) (\(reason))", cause: .refusedByProxy)
   }
@@ -28,10 +38,13 @@ extension ProxyServer {
 
   /// Returns the error for a status of the proxy itself. Its own `explanation` may quote the login.
   func error(status: UInt, explanation: String? = nil, for host: String) -> HTTPTransportError {
-    if status == HTTPResponseStatus.proxyAuthenticationRequired.code { return authenticationError }
+    // Tinyproxy answers a wrong password with 401.
+    if status == 407 || status == 401 { return authenticationError }
     let details: String = explanation.map { ", \(SecretMask(login).apply(to: UntrustedText.excerpt($0)))" } ?? ""
     let reason: String = "status \(status)\(details)"
-    return Self.unreachableStatuses.contains(status)
+    // RFC 9209 gives this refusal the status 502.
+    let isProhibited: Bool = explanation?.contains("destination_ip_prohibited") == true
+    return Self.unreachableStatuses.contains(status) && !isProhibited
       ? failureToReach(host, reason: reason) : refusal(of: host, reason: reason)
   }
 
@@ -39,9 +52,20 @@ extension ProxyServer {
   func check(_ response: HTTPResponseHead, of host: String) throws(HTTPTransportError) {
     let proxyStatus: String? = response.headers["Proxy-Status"].first { $0.contains("error=") }
     let explanation: String? = response.headers.first(name: "X-Squid-Error") ?? proxyStatus
-    guard explanation != nil || response.status.code == HTTPResponseStatus.proxyAuthenticationRequired.code else {
-      return
-    }
+    guard explanation != nil || response.status.code == 407 else { return }
     throw error(status: response.status.code, explanation: explanation, for: host)
+  }
+
+  /// Returns the start of an error page without the login. Masking whole messages would hide our own words, since a
+  /// user can have a name such as `dkron` or `proxy`.
+  func maskingLogin(in page: HTTPBody) -> HTTPBody {
+    if login.isEmpty { return page }
+    return HTTPBody {
+      var unread: HTTPBody? = page
+      return {
+        guard let bytes = try await unread.take()?.firstBytes() else { return nil }
+        return Array(SecretMask(login).apply(to: String(decoding: bytes, as: UTF8.self)).utf8)
+      }
+    }
   }
 }

@@ -49,7 +49,8 @@ package struct ProxyServer: Sendable, Hashable {
     let authority: Substring = rest.prefix { !"/?#".contains($0) }
     // Otherwise a part of the login would be taken for the host, and so reach name servers and messages.
     guard !rest[authority.endIndex...].contains("@") else {
-      throw Self.failure(source, "in its user name and password, / must be written as %2F, ? as %3F and # as %23")
+      throw Self.failure(
+        source, "in its user name and password, / must be written as %2F, ? as %3F, # as %23 and % as %25")
     }
     let atSign = authority.lastIndex(of: "@")
     let address = atSign.map { authority[authority.index(after: $0)...] } ?? authority

@@ -42,7 +42,7 @@ struct SOCKSHandshake: TunnelHandshake {
   mutating func receive(_ byte: UInt8) throws(HTTPTransportError) -> TunnelStep {
     bytes.append(byte)
     // Each answer begins with a version and a code. Proxies differ in the version of the login.
-    guard bytes[0] == Self.version || expected == .login else { throw invalidAnswer }
+    guard bytes[0] == Self.version || expected == .login else { throw proxy.invalidAnswerError }
     guard bytes.count > 1 else { return .wait }
     let code: UInt8 = bytes[1]
     switch expected {
@@ -99,7 +99,7 @@ struct SOCKSHandshake: TunnelHandshake {
       case .ipv4: 4
       case .name: 1 + Int(bytes[4])
       case .ipv6: 16
-      case nil: throw invalidAnswer
+      case nil: throw proxy.invalidAnswerError
       }
     return bytes.count == 4 + addressLength + 2
   }
@@ -115,6 +115,4 @@ struct SOCKSHandshake: TunnelHandshake {
     default: proxy.refusal(of: tunnel.target, reason: "SOCKS reply \(code)")
     }
   }
-
-  private var invalidAnswer: HTTPTransportError { proxy.error("sends an answer that is not valid SOCKS 5") }
 }

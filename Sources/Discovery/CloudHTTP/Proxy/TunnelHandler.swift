@@ -61,7 +61,7 @@ final class TunnelHandler: ChannelInboundHandler {
       guard case .connecting = state else { return }
       timer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) { [self] in
         let problem: String = "did not connect to \(tunnel.target) within \(GoDuration.format(timeout))"
-        fail(tunnel.proxy.error(problem), context)
+        fail(tunnel.proxy.error(problem, cause: .proxyProtocol), context)
       }
     }
   }
@@ -88,10 +88,7 @@ final class TunnelHandler: ChannelInboundHandler {
   }
 
   func channelInactive(context: ChannelHandlerContext) {
-    if case .connecting = state {
-      let message: String = "the proxy \(tunnel.proxy.address) closed the connection before it answered"
-      fail(HTTPTransportError(tunnel.proxy.kind == .socks5 ? .proxy : .closed, message), context)
-    }
+    if case .connecting = state { fail(tunnel.proxy.closedError, context) }
     context.fireChannelInactive()
   }
 

@@ -96,7 +96,8 @@ public final class AsyncHTTPTransport: HTTPTransport {
       body: HTTPBody { reader.nextChunk })
     if case .forward(let proxy) = settings.route {
       try proxy.check(head, of: errors.host)
-      response.secrets = proxy.login
+      response.proxy = (proxy.address, proxy.basicCredentials)
+      if response.status >= 300 { response.body = proxy.maskingLogin(in: response.body) }
     }
     if head.isEndedByClose {
       await PartialResults.current?.note(

@@ -117,14 +117,18 @@ extension ClientSettings {
     let decoder = try pipeline.handler(type: ByteToMessageHandler<HTTPResponseDecoder>.self)
     let gate = RequestGate(for: requests)
     try pipeline.addHandler(gate, position: .after(decoder))
-    func reachHost() throws {
-      guard let toHost else { return gate.open() }
-      try toHost.start(in: pipeline, before: encoder, onSuccess: gate.open)
+    func openGate(after tls: TLSConnector?) throws {
+      guard let tls else { return gate.open() }
+      try tls.start(in: pipeline, before: encoder, onSuccess: gate.open)
     }
-    try toProxy?.start(in: pipeline, before: encoder)
-    guard case .tunnel(let tunnel) = route else { return try reachHost() }
-    try pipeline.addHandler(
-      TunnelHandler(tunnel, timeout: connectTimeout, onOpen: reachHost), position: .before(encoder))
+    switch route {
+    case .direct: try openGate(after: toHost)
+    case .forward: try openGate(after: toProxy)
+    case .tunnel(let tunnel):
+      try toProxy?.start(in: pipeline, before: encoder)
+      let handler = TunnelHandler(tunnel, timeout: connectTimeout) { try openGate(after: toHost) }
+      try pipeline.addHandler(handler, position: .before(encoder))
+    }
   }
 }
 

@@ -15,6 +15,8 @@ struct TransportErrorTranslator: Sendable {
   let host: String
   let usesSocket: Bool
   let proxy: ProxyServer?
+  /// The proxy if responses come from it, and not through a tunnel.
+  let forwarder: ProxyServer?
   let connectTimeout: Duration
   let timeout: Duration
   let responseLimit: Int
@@ -23,6 +25,7 @@ struct TransportErrorTranslator: Sendable {
     host = request.destination(url)
     usesSocket = request.socketPath != nil
     proxy = settings.proxy
+    forwarder = if case .forward(let proxy) = settings.route { proxy } else { nil }
     connectTimeout = request.connectTimeout
     timeout = request.timeout
     responseLimit = request.responseLimit
@@ -44,7 +47,8 @@ struct TransportErrorTranslator: Sendable {
     case is NIOHTTPDecompression.DecompressionError, is NIOHTTPDecompression.ExtraDecompressionError:
       HTTPTransportError(.malformed, "cannot decompress the response of \(host)")
     case HTTPParserError.invalidEOFState: closed(didReceiveHead: didReceiveHead)
-    case is HTTPParserError: HTTPTransportError(.malformed, "the response of \(host) is not valid HTTP")
+    case is HTTPParserError:
+      forwarder?.invalidAnswerError ?? HTTPTransportError(.malformed, "the response of \(host) is not valid HTTP")
     case NIOSSLError.uncleanShutdown: closed(didReceiveHead: didReceiveHead)
     default: HTTPTransportError(.closed, "the connection to \(host) failed")
     }
@@ -136,6 +140,7 @@ struct TransportErrorTranslator: Sendable {
   }
 
   private func closed(didReceiveHead: Bool) -> HTTPTransportError {
+    if let forwarder, !didReceiveHead { return forwarder.closedError }
     let time = didReceiveHead ? "in the middle of its response" : "before it answered"
     return HTTPTransportError(.closed, "\(host) closed the connection \(time)")
   }

@@ -154,15 +154,14 @@ package final class UsedSecrets: Sendable {
 }
 
 extension Environment {
-  /// The logins in the proxy variables as they were typed, and their passwords. A program that a lookup runs may quote
-  /// them in an error.
+  /// The logins in the proxy variables as they were typed, and their parts. A program may quote them in an error,
+  /// for example because it has taken one part of a login without escapes for the host.
   var proxyLogins: [Secret] {
     let names: [String] = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "http_proxy", "https_proxy", "all_proxy"]
     return names.flatMap { name -> [Secret] in
       guard let url = self[name], let end = url.lastIndex(of: "@") else { return [] }
       let login: Substring = url[(url[..<end].firstRange(of: "://")?.upperBound ?? url.startIndex)..<end]
-      let password: Substring = login.drop { $0 != ":" }.dropFirst()
-      return [Secret(String(login)), Secret(String(password))]
+      return ([login] + login.split(whereSeparator: ":@/?#".contains)).map { Secret(String($0)) }
     }
   }
 }

@@ -17,8 +17,8 @@ public struct HTTPResponse: HTTPMessage, Sendable {
   public let headers: [(name: String, value: String)]
   /// The decompressed body.
   public package(set) var body: HTTPBody
-  /// The secrets that the transport has added to the request, and that the response may repeat.
-  package var secrets: [Secret] = []
+  /// The proxy that has read the request. The response may be its own, and quote its `Proxy-Authorization`.
+  package var proxy: (address: String, credentials: Secret?)?
 
   /// Creates a response.
   public init(status: Int, headers: [(name: String, value: String)] = [], body: HTTPBody) {
@@ -133,6 +133,8 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case incompatibleTLS
     /// The HTTP library has not let this program prepare a connection.
     case incompatibleClient
+    /// The proxy does not answer as its scheme requires.
+    case proxyProtocol
     /// The proxy requires another login.
     case proxyLogin
     /// The proxy does not allow the host or the port.

@@ -98,6 +98,10 @@ struct EntryMask {
     let textBeforeAt = text[..<at]
     guard !isOptionValue || textBeforeAt.contains(":") else { return text }
     let userInfoStart = textBeforeAt.firstRange(of: "://")?.upperBound ?? text.startIndex
+    // Either a password has the question mark, or a query has the `@`. So both sides may be secret.
+    if userInfoStart > text.startIndex, text[userInfoStart..<at].contains("?") {
+      return text[..<userInfoStart] + ellipsis
+    }
     return text[..<userInfoStart] + Secret.placeholder + text[at...]
   }
 }

@@ -27,7 +27,7 @@ extension DiscoverySession {
   private func lookup(for query: JoinEntry, provider name: String) async -> Lookup {
     let declaration = registry.provider(named: name)?.declaration
     let files = InterruptibleFileSystem(files, timeout: nil)
-    let commands = ObservedCommandRunner(context.commands)
+    let commands = ObservedCommandRunner(context.commands, masking: context.environment.proxyLogins)
     let isResolvingHosts = Mutex(false)
     let emptyResult = Mutex<EmptyResult?>(nil)
     // This reads a file if one of the values is a reference to it.
@@ -57,7 +57,7 @@ extension DiscoverySession {
         context.files = files
         context.commands = commands
         context.timeLimit = timeLimit
-        let secrets = UsedSecrets(query.options.secrets + context.environment.proxyLogins)
+        let secrets = UsedSecrets(query.options.secrets)
         if !query.options.passwords.isEmpty { secrets.notePassword() }
         context.secrets = secrets
         do throws(DiscoveryError) {

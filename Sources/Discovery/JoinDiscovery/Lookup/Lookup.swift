@@ -51,9 +51,12 @@ struct Lookup: Sendable {
 /// Runs programs, and keeps track of those that are running.
 final class ObservedCommandRunner: CommandRunner {
   private let runner: any CommandRunner
+  private let secrets: [Secret]
   private let runningPrograms = Mutex<[String]>([])
 
-  init(_ runner: any CommandRunner) {
+  /// `secrets` are masked in what a failed program has written.
+  init(_ runner: any CommandRunner, masking secrets: [Secret]) {
+    self.secrets = secrets
     self.runner = runner
   }
 
@@ -67,6 +70,11 @@ final class ObservedCommandRunner: CommandRunner {
         if let index = programs.firstIndex(of: command.program) { programs.remove(at: index) }
       }
     }
-    return try await runner.run(command)
+    do {
+      return try await runner.run(command)
+    } catch {
+      let tail: String = SecretMask(secrets).apply(to: error.stderrTail)
+      throw CommandError(program: error.program, reason: error.reason, stderrTail: tail, remedy: error.remedy)
+    }
   }
 }

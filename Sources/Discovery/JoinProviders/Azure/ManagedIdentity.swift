@@ -130,8 +130,8 @@ struct ManagedIdentity: Sendable, Hashable {
   ) async throws(DiscoveryError) -> BearerToken {
     // The request ends before the lookup, which can then name the cause, or use a token that has not expired yet.
     let timeout: Duration = min(Self.tokenTimeout, context.timeLimit * 9 / 10)
-    let retries: RetryPolicy =
-      platform == .virtualMachine ? .metadataProbe : RetryPolicy(repeatsUnansweredRequests: false)
+    var retries: RetryPolicy = platform == .virtualMachine ? .metadata : .standard
+    retries.repeatsStalledRequests = false
     let client = CloudClient(context, provider: Azure.declaration.name, retries: retries)
     return try await client.bearerToken { () throws(DiscoveryError) in
       var request = CloudRequest(
