@@ -84,9 +84,11 @@ struct DiagnosisTests {
     let list = (1...3).map { Voter(name: "s\($0)", address: "10.0.0.\($0):6868", isLeader: false) }
     let cluster = ClusterView(servers)
     let leadership = Leadership(ServerGroup.all(in: cluster)[0], answers: ["s1": .success(list), "s2": .success(list)])
-    let agent = JoinStatus(
+    var agent = JoinStatus(
       node: "", membership: "", phase: .joined, attempt: 1, peers: 1, entries: [],
-      problems: lasting.map { .init(kind: $0, message: "", seconds: 0) })
+      problems: [.init(kind: "no_leader", message: "of this region, or of another one", seconds: 0)])
+    let seen = Leadership(leadership.servers, answers: leadership.answers, isMarkOverdue: !lasting.isEmpty)
+    agent.votes = [VoteStatus(seen)]
     var diagnosis = Diagnosis()
     diagnosis.add(leadership, of: cluster, agent: agent)
     #expect(diagnosis.problems.map(\.kind) == lasting && diagnosis.warnings.count == 1 - lasting.count)

@@ -57,18 +57,21 @@ struct LeadershipTests {
     Case(oneMoved[..<2] + [.init("n3", at: 8, tags: Tags.dkron())], unmarked, says: "no job runs:", "no_leader 30"),
     Case(Array(three[..<2]), unmarked, says: "no job runs, unless a voter leads", "no_leader 30"),
     // Servers are back with their data, but under new names.
-    Case([alone[0]], answers(of: [1], voters: [7]), says: "node-name there to 'n7',", "no_leader 30"),
-    Case([three[0]], answers(of: [1], voters: [7, 8, 9]), says: "the dead voters are n7, n8, n9", "no_leader 30"),
-    Case(three, answers(of: [1, 2, 3], voters: [1, 7, 8]), says: "the servers n2, n3 have the data", "no_leader 30"),
+    Case([alone[0]], answers(of: [1], voters: [7]), says: "if it ran as 'n7' before", "no_leader 30"),
+    Case([three[0]], answers(of: [1], voters: [7, 8, 9]), says: "dead voters (n7, n8, n9) before", "no_leader 30"),
+    Case(three, answers(of: [1, 2, 3], voters: [1, 7, 8]), says: "the data of n2, n3 has", "no_leader 30"),
+    Case([alone[0]], answers(of: [1], voters: [7]), says: "restart it with that node-name", "no_leader 30"),
+    // One whose vote was removed while it ran looks the same.
+    Case(Array(three[..<2]), answers(of: [1, 2], voters: [1, 3]), says: "otherwise start the dead", "no_leader 30"),
     // Two clusters were merged.
     Case(
       members(1...6, Tags.dkron()), merged, answers(of: [4, 5, 6], voters: [4, 5, 6]),
-      says: "other voters than the leader n1 (n4, n5, n6)", "different_voters 30"),
+      says: "(n4, n5, n6) that list other voters than the leader n1", "different_voters 30"),
     Case(
       members(1...5, Tags.dkron()), merged, answers(of: [4], voters: [1, 4, 5, 6], leader: 1),
       says: "a dead server with a vote (n6)", "different_voters 30"),
     Case(three, led, answers(of: [3], voters: []), silent, says: "leader n1, 3 votes"),
-    // A server whose vote was removed still lists itself.
+    // A server whose vote was removed while it was down still lists itself.
     Case(three, answers(of: [1], voters: [1, 2, 3, 4]), answers(of: [2], voters: [2, 3], leader: 2), says: "2 votes"),
     Case(Array(three[..<2]), led, says: "with a vote (n3), so the next failure", "dead_voter 60"),
     Case(three[..<2] + members(3...3, Tags.dkron(), .left), led, says: "within a minute", "dead_voter 120"),

@@ -52,7 +52,7 @@ extension RealDkronTests {
       try await DkronNode.run(servers(prefix: "new-")) {
         let problems = try await all[0].problems(onceStatusSays: "node-name")
         #expect(problems.map(\.kind) == ["no_leader"])
-        #expect(problems.first?.message.contains(count == 1 ? "to 's1'" : "voters are s1, s2, s3") == true)
+        #expect(problems.first?.message.contains(count == 1 ? "ran as 's1'" : "voters (s1, s2, s3)") == true)
       }
       try await DkronNode.run(servers(prefix: "")) { try await DkronNode.addJob(to: first) }
     }

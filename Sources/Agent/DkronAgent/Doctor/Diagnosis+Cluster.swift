@@ -43,7 +43,8 @@ extension Diagnosis {
     let lasting: [JoinStatus.Problem] = agent?.problems ?? []
     let known: JoinStatus.Problem? = lasting.first { $0.kind == JoinMembership.Problem.Kind.noLeader.rawValue }
     var leadership: Leadership = leadership
-    if leadership.presumedLeader != nil, known != nil {
+    let agentVotes: VoteStatus? = agent?.votes?.first { $0.checked && $0.region == leadership.servers.id.place }
+    if leadership.presumedLeader != nil, known != nil, agentVotes?.leaders.isEmpty == true {
       leadership = Leadership(leadership.servers, answers: leadership.answers, isMarkOverdue: true)
     }
     votes.append(VoteStatus(leadership))

@@ -9,8 +9,8 @@ extension Leadership {
   /// The time in which the leader, which looks once a minute, removes the vote of a server that has left.
   package static let removalTime: Duration = .seconds(120)
   /// A recovery on one side of a partition would create a second leader.
-  private static let majorityRemedy: String =
-    "start them with their data, or repair the network; only if they are gone for good, recover Raft with peers.json"
+  private static let recoveryRemedy: String = "only if they are gone for good, recover Raft with peers.json"
+  private static let majorityRemedy: String = "start them with their data, or repair the network; \(recoveryRemedy)"
 
   /// Whether nothing shows an earlier election, or a server that has gone.
   package var isNew: Bool { voters.isEmpty && servers.failed.isEmpty && servers.left.isEmpty }
@@ -63,9 +63,10 @@ extension Leadership {
   }
 
   private var divergedVotersText: String {
-    "has servers that list other voters than the leader \(leaders.abridged) (\(divergedVoters.abridged)): two clusters "
+    "has servers (\(divergedVoters.abridged)) that list other voters than the leader \(leaders.abridged): two clusters "
       + "were merged, and the jobs of these no longer run, or the leader cannot reach their RPC port; if that is open, "
-      + "save their /v1/jobs, restart them one at a time with an empty data-dir, and add the jobs again"
+      + "save their /v1/jobs, restart them one at a time with an empty data-dir and without bootstrap-expect 1, and "
+      + "add the jobs again"
   }
 
   private func deadVotersText(program: String) -> String {
@@ -108,21 +109,20 @@ extension Leadership {
   /// A voter that has not answered may lead on the other side of a partition, or unmarked at a new address.
   private var leaderlessState: String {
     guard silentServers.isEmpty else { return "has no leader that this node can find" }
-    let isCertain: Bool = deadVoters.isEmpty || renamingCause != nil
-    return "has no leader, so no job runs" + (isCertain ? "" : ", unless a voter leads that this node does not see")
+    return "has no leader, so no job runs"
+      + (deadVoters.isEmpty ? "" : ", unless a voter leads that this node does not see")
   }
 
   /// Raft knows a server by its name, which is the host name by default, and so changes with each new container.
+  /// A server whose vote was removed gives the same answer, and must not take the name of another one.
   private var renamingCause: String? {
-    guard lacksVoters, !renamedServers.isEmpty else { return nil }
+    guard lacksVoters, !selfOmittingServers.isEmpty else { return nil }
     let dead: [String] = deadVoters.map(\.name)
-    let cause: String =
-      renamedServers.count == 1
-      ? "the server '\(renamedServers.abridged)' has the data of a voter with another name"
-      : "the servers \(renamedServers.abridged) have the data of voters with other names"
-    let name: String =
-      dead.count == 1 ? "'\(dead.abridged)'" : "the former name (the dead voters are \(dead.abridged))"
-    return "\(cause), as after a new host name; set Dkron's node-name there to \(name), and restart it"
+    let former: String = dead.count == 1 ? "'\(dead.abridged)'" : "one of the dead voters (\(dead.abridged))"
+    let subject: String = selfOmittingServers.count == 1 ? "it" : "a server"
+    return "the data of \(selfOmittingServers.abridged) has votes only for other names; if \(subject) ran as \(former) "
+      + "before, as with another host name, restart it with that node-name; otherwise start the dead voters, or repair "
+      + "the network; \(Self.recoveryRemedy)"
   }
 
   private var whyLeaderless: String {

@@ -94,7 +94,7 @@ package struct Leadership: Sendable, Equatable {
   }
 
   /// The live servers whose data has voters, but not their own name.
-  var renamedServers: [String] {
+  var selfOmittingServers: [String] {
     servers.live.map(\.name).filter { voterNames(listedBy: $0)?.contains($0) == false }
   }
 
