@@ -53,8 +53,8 @@ struct SquidTests {
   @Test(
     "The error for a request that the proxy denies names the proxy",
     arguments: [
-      ("http", "did not forward the request to denied.example:80: ERR_ACCESS_DENIED 0, status 403"),
-      ("https", "refused to connect to denied.example:443"),
+      ("http", "refused to connect to denied.example:80 (status 403, ERR_ACCESS_DENIED 0)"),
+      ("https", "refused to connect to denied.example:443 (status 403)"),
     ])
   func denied(scheme: String, problem: String) async throws {
     try await Squid.run { port in
@@ -72,7 +72,7 @@ struct SquidTests {
       let result = await Self.fetch("http://cloud.example:\(closed)/", through: port)
       let error = #expect(throws: HTTPTransportError.self) { try result.get() }
       #expect(error?.code == .proxy)
-      let problem = "did not forward the request to cloud.example:\(closed): ERR_CONNECT_FAIL"
+      let problem = "cannot reach cloud.example:\(closed) (status 503, ERR_CONNECT_FAIL"
       #expect(error?.message.contains(problem) == true)
     }
   }
