@@ -112,7 +112,8 @@ class ProbeTests(unittest.TestCase):
         for leader in "10.0.0.2", "[fd00::2]":
             pages = {JOINED: "", MEMBERS: servers("10.0.0.1", leader, "10.0.0.3"), f"{leader}:8080/v1/isleader": ""}
             self.assertFalse(is_ready(pages))
-            self.assertTrue(is_ready(pages | {LEADER: ""}))
+            self.assertFalse(is_ready(pages | {LEADER: '{"Name":"starting","Tags":{"server":"true"}}'}))
+            self.assertTrue(is_ready(pages | {LEADER: servers(leader)}))
 
     def test_first_start_does_not_wait_for_a_leader(self) -> None:
         self.assertTrue(is_ready({JOINED: "", MEMBERS: servers("10.0.0.1", "10.0.0.2")}))

@@ -21,7 +21,8 @@ spec:
                   unset http_proxy
                   ask() { answer=$(wget -qO- "http://$1" 2>&1); }
                   fail() { echo "$1"; exit 1; }
-                  ask 127.0.0.1:8080/v1/leader && exit 0
+                  # Without a leader, Dkron answers with any member that has no rpc_addr yet.
+                  ask 127.0.0.1:8080/v1/leader && echo "$answer" | grep -q '"rpc_addr"' && exit 0
                   ask 127.0.0.1:8947/ready && ask 127.0.0.1:8080/v1/members || fail "this server has not joined"
                   alive_servers='s/.*"rpc_addr":"\([^"]*\):[0-9]*".*"server":"true".*"Status":1,.*/\1/p'
                   for server in $(echo "$answer" | tr '{' '\n' | sed -n "$alive_servers"); do
