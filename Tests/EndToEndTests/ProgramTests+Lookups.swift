@@ -78,7 +78,7 @@ extension ProgramTests {
           #expect(result.errors.contains("the proxy 127.0.0.1:\(proxy.port) refused to connect to ec2.eu-west-1"))
           #expect(
             result.errors.contains(
-              "; check HTTP_PROXY, HTTPS_PROXY and NO_PROXY, and that the proxy runs and allows this host"))
+              "; let the proxy allow this host and port, or add the host to NO_PROXY"))
           #expect(!result.errors.contains("check the region"))
           #expect(proxy.requests.allSatisfy { $0.method == "CONNECT" })
         }

@@ -9,7 +9,7 @@ import Synchronization
 /// `RequestGate`, which the same hook adds, exchanges that for the request.
 final class HeldRequests: Sendable {
   private let lastTicket: Atomic<Int> = .init(0)
-  private let requests: Mutex<[String: OutgoingRequest]> = Mutex([:])
+  private let requests: Mutex<[String: OutgoingRequest]> = .init([:])
 
   /// Keeps a request until it is taken, and returns its ticket in the form of a path.
   func hold(_ request: OutgoingRequest) -> String {

@@ -54,7 +54,8 @@ extension Leadership {
     let few: String = "\(servers.id) has only \(servers.live.count) of \(expected) expected servers; start another one"
     let unmarked: String? = presumedLeader.map {
       "\(servers.id): no server marks the leader, probably since it is '\($0.prefix(64))', which has a new address; "
-        + "a leader corrects that within a minute, so if this stays, there is none: open the RPC port between the servers"
+        + "a leader corrects that within a minute, so if this stays, there is none: open the RPC port between "
+        + "the servers"
     }
     return [
       unmarked, setting, isChecked || servers.failed.isEmpty ? nil : failed, servers.live.count < expected ? few : nil,
@@ -79,7 +80,8 @@ extension Leadership {
       dead.allSatisfy(servers.left.map(\.name).contains)
       ? "the leader usually removes it within a minute after a leave; if not, run Dkron's own "
         + "'dkron raft remove-peer --rpc-addr LEADER:PORT --peer-id NAME'"
-      : "start the server again with its node-name, or start a replacement and run '\(program) force-leave NAME' beside a live one"
+      : "start the server again with its node-name, or start a replacement and run "
+        + "'\(program) force-leave NAME' beside a live one"
     return "has \(dead.count == 1 ? "a dead server with a vote" : "dead servers with votes") (\(dead.abridged))"
       + "\(dead.count < (voters.count - 1) / 2 ? "" : ", so the next failure stops all jobs"); \(remedy)"
   }

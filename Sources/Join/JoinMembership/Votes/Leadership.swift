@@ -52,7 +52,7 @@ package struct Leadership: Sendable, Equatable {
     self.replacedTooLate = replacedTooLate
     let lists: [String: [Voter]] = self.answers.compactMapValues { try? $0.get().sorted { $0.name < $1.name } }
     // A leader that listens at 0.0.0.0 does not mark itself, but its followers mark it.
-    var leaders: Set<String> = Set(lists.values.compactMap { $0.first(where: \.isLeader)?.name })
+    var leaders = Set(lists.values.compactMap { $0.first(where: \.isLeader)?.name })
     var presumed: [String] = []
     for list in Set(lists.values) {
       guard let name = Self.unmarkedLeader(in: list, lists, servers) else { continue }
