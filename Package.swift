@@ -50,7 +50,7 @@ let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package:
 let expat: Target.Dependency = .target(name: "CExpat", condition: clouds)
 let libYAML: Target.Dependency = .target(name: "CLibYAML", condition: clouds)
 
-/// The places of the targets. docs/architecture.md describes them.
+/// The places of the targets. docs/internals/architecture.md describes them.
 enum Folder: String {
   case agent = "Sources/Agent"
   case join = "Sources/Join"

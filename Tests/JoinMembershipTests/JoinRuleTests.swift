@@ -181,7 +181,7 @@ struct JoinRuleTests {
 
   @Test("There are at most twelve, each with a situation and a row in the manual")
   func names() throws {
-    let page = URL(filePath: #filePath).appending(path: "../../../docs/retry-join.md").standardized
+    let page = URL(filePath: #filePath).appending(path: "../../../docs/internals/joining.md").standardized
     let manual = try String(contentsOf: page, encoding: .utf8)
     #expect(JoinRule.allCases.count <= 12)
     #expect(Set(Self.all.map(\.rule)) == Set(JoinRule.allCases))

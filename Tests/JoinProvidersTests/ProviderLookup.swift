@@ -6,7 +6,7 @@ import JoinTestKit
 
 /// Looks up entries in tests, with a fake environment, file system and clock.
 struct ProviderLookup {
-  /// The built-in providers and the one from docs/adding-a-provider.md.
+  /// The built-in providers and the one from docs/internals/adding-a-provider.md.
   static let registry = ProviderRegistry(BuiltinProviders.registry.providers + [ExampleCloud.self])
 
   var environment: Environment = [:]

@@ -34,7 +34,7 @@ struct ModuleTests {
       guard let imported = folderOfModule[Self.module(importedBy: line)] else { return false }
       return imported != own && Self.folders[own]?.contains(imported) != true
     }
-    expectNone(lines, "see docs/architecture.md")
+    expectNone(lines, "see docs/internals/architecture.md")
   }
 
   private static func module(importedBy line: Repository.Line) -> String {

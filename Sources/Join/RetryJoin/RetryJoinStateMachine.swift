@@ -8,7 +8,7 @@ import JoinPrimitives
 /// replay every schedule. Lookups and dials do not belong to a phase: one that outlasts its attempt continues, and is
 /// not started a second time meanwhile.
 package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// The phase of the loop. A diagram in `docs/architecture.md` shows all transitions, and a test checks it.
+  /// The phase of the loop. A diagram in `docs/internals/architecture.md` shows all transitions, and a test checks it.
   enum Phase: Sendable {
     /// There is no entry, or the loop has not started.
     case idle

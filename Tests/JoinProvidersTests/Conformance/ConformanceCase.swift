@@ -4,7 +4,7 @@ import Testing
 
 /// A `retry-join` entry for a provider, and the responses of its service, for the conformance tests.
 ///
-/// docs/adding-a-provider.md explains how to write one.
+/// docs/internals/adding-a-provider.md explains how to write one.
 struct ConformanceCase: Sendable, CustomTestStringConvertible {
   /// How the service divides its list into pages.
   enum Paging: Sendable {

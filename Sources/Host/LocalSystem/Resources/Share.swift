@@ -1,6 +1,6 @@
 /// How much of one kind of work may go on at the same time, so that it leaves descriptors and threads for the others.
 ///
-/// docs/limits.md lists the shares.
+/// docs/internals/limits.md lists the shares.
 package struct Share: Sendable {
   /// Connections to seeds.
   package static let dials = Share(1...4096, descriptorsForEach: 4)

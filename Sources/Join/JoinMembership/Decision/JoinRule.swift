@@ -1,4 +1,4 @@
-/// The rules that decide about a seed. The debug log and `docs/retry-join.md` have their raw values.
+/// The rules that decide about a seed. The debug log and `docs/internals/joining.md` have their raw values.
 ///
 /// In doubt, they do what the program's own join would do: at a start, it joins what the entries find, and later nobody
 /// new. There are at most twelve. A rare story that would need a further one is a limit, which the manual states.
