@@ -112,9 +112,10 @@ struct ProviderHelpTests {
   }
 
   @Test(
-    "A common option has a row only with what differs from the usual form",
+    "A common option has a row only if it differs from the usual form, and never an empty meaning",
     arguments: [
-      ("", [], "1m", nil), ("", ["WAIT"], "1m", "| `1m` | `WAIT` | |"), ("", [], "5s", "| `5s` | | |"),
+      ("", [], "1m", nil), ("", ["WAIT"], "1m", "| `1m` | `WAIT` | How long one lookup may take. |"),
+      ("", [], "5s", "| `5s` | | How long one lookup may take. |"),
       (" Not at night.", [], "1m", "| `1m` | | Not at night. |"),
     ] as [(String, [String], String, String?)])
   func commonOption(addition: String, environment: [String], defaultValue: String, row: String?) {

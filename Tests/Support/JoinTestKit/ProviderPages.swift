@@ -94,6 +94,7 @@ extension OptionSpec {
     {
       return nil
     }
+    if meaning.isEmpty { meaning.append(summary.escapedForMarkdown) }
     if isSecret, placeholder != "SECRET" { meaning.append("A secret.") }
     if isList, placeholder != "LIST" { meaning.append("A comma-separated list.") }
     let cells = [
