@@ -54,7 +54,7 @@ def run_groups(settings: Settings, writes_page: bool) -> list[str]:
     # A part of a group would remove the other rows from the page.
     written = [group for group in groups if writes_page and group in settings.selection]
     for group in written:
-        page.split_page(group)
+        page.check(group)
     failures = []
     for group in groups:
         try:

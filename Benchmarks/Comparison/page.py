@@ -1,4 +1,4 @@
-"""Writes the figures of a group into docs/performance.md."""
+"""Writes the figures of a group into docs/performance.md, and its method into docs/internals/benchmarks.md."""
 
 import os
 import platform
@@ -9,7 +9,8 @@ from pathlib import Path
 from harness import REPOSITORY, run, say
 from results import BenchmarkError, Report, markdown
 
-PAGE = REPOSITORY / "docs" / "performance.md"
+FIGURES = "docs/performance.md"
+METHOD = "docs/internals/benchmarks.md"
 PACKAGES = {"go-discover (2019)": "golang-github-hashicorp-go-discover-dev", "Serf": "serf"}
 
 
@@ -22,34 +23,42 @@ def machine() -> str:
     return f"{processor}, {len(os.sched_getaffinity(0))} cores, {memory:.0f} GB of memory, {system}, Linux {kernel}"
 
 
-def section(report: Report) -> str:
+def figures(report: Report) -> str:
+    tables = map(markdown, report.tables(with_targets=False))
+    plots = (f"![The costs in the table, on logarithmic axes]({name})" for name in report.plots)
+    return "\n\n".join([*tables, *plots])
+
+
+def method(report: Report) -> str:
     facts = [f"Runs: {', '.join(report.runs)}.", f"Machine: {machine()}."]
     if package := PACKAGES.get(report.peer):
         facts.append(f"Peer: {report.peer}, package version {run('dpkg-query', '-W', '-f=${Version}', package)}.")
-    parts = [
-        *map(markdown, report.tables(with_targets=False)),
-        *(f"![The costs in the table, on logarithmic axes]({name})" for name in report.plots),
-        "\n".join(["```sh", *report.commands, "```"]),
-        "\n".join(textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts),
-    ]
-    return "\n\n".join(parts)
+    items = (textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts)
+    return "\n".join(["```sh", *report.commands, "```", "", *items])
 
 
-def split_page(group: str) -> tuple[str, str]:
-    """Returns the page up to the figures of a group, and after them."""
-    before, begin, rest = PAGE.read_text().partition(f"<!-- bench {group}: begin -->")
+def split_page(page: str, group: str) -> tuple[str, str]:
+    """Returns a page up to the part of a group, and after it."""
+    before, begin, rest = (REPOSITORY / page).read_text().partition(f"<!-- bench {group}: begin -->")
     _, end, after = rest.partition(f"<!-- bench {group}: end -->")
     if not end:
         raise BenchmarkError(
-            f"cannot write docs/{PAGE.name}: it lacks '<!-- bench {group}: begin -->' or "
+            f"cannot write {page}: it lacks '<!-- bench {group}: begin -->' or "
             f"'<!-- bench {group}: end -->'; add both lines, or use --print"
         )
     return before + begin, end + after
 
 
+def check(group: str) -> None:
+    """Fails unless both pages have a place for the group."""
+    for page in (FIGURES, METHOD):
+        split_page(page, group)
+
+
 def write(group: str, report: Report) -> None:
-    before, after = split_page(group)
-    PAGE.write_text(f"{before}\n\n{section(report)}\n\n{after}")
-    say(f"wrote the figures of {group} into docs/{PAGE.name}")
+    for page, text in ((FIGURES, figures(report)), (METHOD, method(report))):
+        before, after = split_page(page, group)
+        (REPOSITORY / page).write_text(f"{before}\n\n{text}\n\n{after}")
+    say(f"wrote the figures of {group} into {FIGURES}")
     for name, image in report.plots.items():
-        PAGE.with_name(name).write_text(image)
+        (REPOSITORY / FIGURES).with_name(name).write_text(image)

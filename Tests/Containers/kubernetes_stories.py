@@ -10,7 +10,7 @@ import kubernetes
 from commands import eventually, expect, follow, shell, step
 
 LONGEST_ROLLOUT_PAUSE = 10
-UPGRADE = "installation.md", "Upgrade the files of 0.2.0"
+UPGRADE = "upgrading.md", "The Kubernetes files of 0.2.0"
 
 
 def check_agents() -> None:
@@ -30,7 +30,7 @@ def named_dkron() -> list[object]:
 
 def agents() -> None:
     with step("start", check_agents):
-        follow("installation.md", "Kubernetes")
+        follow("kubernetes.md", "Agents without Dkron")
     expect(not named_dkron(), "the files use a name of Dkron's chart")
     with step("rollout", check_agents):
         shell("kubectl rollout restart statefulset/dkron; kubectl rollout status statefulset/dkron")
@@ -44,7 +44,7 @@ def agents_upgrade() -> None:
     with step("start of the old files, without a key", check_agents):
         shell("kubectl apply -f previous/config/kubernetes/")
     with step("key added", check_agents), kubernetes.replacing():
-        follow("installation.md", "Add a key later")
+        follow("kubernetes.md", "Add a key later")
     # Only the volumes have this second key.
     shell("kubectl exec dkron-0 -- dkron keys install $(openssl rand -base64 32)")
     keys = shell("kubectl exec dkron-0 -- dkron keys list")

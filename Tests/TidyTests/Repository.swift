@@ -56,7 +56,7 @@ enum Repository {
     return files.sorted { $0.path < $1.path }
   }()
 
-  /// Returns the file with a path, such as `docs/gossip.md`.
+  /// Returns the file with a path, such as `docs/tutorial.md`.
   static func file(_ path: String) throws -> File { try #require(Repository.files.first { $0.path == path }) }
 
   /// Returns the Swift files in some folders.

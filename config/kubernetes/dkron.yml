@@ -1,4 +1,4 @@
-# Three nodes that find each other through the DNS name of their service. See docs/installation.md.
+# Three nodes that find each other through the DNS name of their service. See docs/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -3,9 +3,9 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-/// Returns the first code block of docs/sidecar.md in a language that contains `text`.
-func sidecarRecipe(_ language: String, containing text: String) throws -> String {
-  let page = try String(contentsOf: BuiltTool.root.appending(path: "docs/sidecar.md"), encoding: .utf8)
+/// Returns the first code block in a language that contains `text`, from a page in `docs`.
+func sidecarRecipe(_ language: String, containing text: String, in name: String = "sidecar-recipes") throws -> String {
+  let page = try String(contentsOf: BuiltTool.root.appending(path: "docs/\(name).md"), encoding: .utf8)
   let blocks = page.matches(of: /(?s)```(\w+)\n(.*?)```/).filter { $0.1 == language && $0.2.contains(text) }
   return String(try #require(blocks.first).2)
 }

@@ -33,7 +33,7 @@ struct ECSTaskDefinitionTests {
     #expect(sidecar.secrets == definition.containerDefinitions.first?.secrets)
     #expect(sidecar.secrets.map { $0["name"] } == ["DKRON_ENCRYPT"])
     #expect(sidecar.healthCheck?.command == ["CMD", "dkron", "health"])
-    let actions = try sidecarRecipe("json", containing: "ecs:").matches(of: /ecs:\w+/).map { String($0.0) }
+    let actions = try sidecarRecipe("json", containing: "ecs:", in: "ecs").matches(of: /ecs:\w+/).map { String($0.0) }
 
     try await withMoto(setupCalls: 10) { moto in
       var variables = try await moto.makeUser("task", allowing: actions).variables()

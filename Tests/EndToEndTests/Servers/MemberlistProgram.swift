@@ -14,7 +14,7 @@ enum MemberlistProgram: String, CaseIterable, CustomTestStringConvertible {
 
   var port: Int { [Self.serf: 7946, .consul: 8301, .nomad: 4648, .alertmanager: 9094][self] ?? 0 }
 
-  /// The flags of the recipe in docs/sidecar.md.
+  /// The flags of the recipe in docs/sidecar-recipes.md.
   var sidecarFlags: [String] {
     let encryption = self == .alertmanager ? [] : ["--encrypt", Self.key]
     return ["--membership", "sidecar", "--sidecar-addr", ":\(port)"] + encryption
