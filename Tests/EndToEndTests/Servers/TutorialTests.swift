@@ -29,12 +29,14 @@ private struct Step {
 }
 
 /// A Bash that runs each command that is written into its folder, so that variables and jobs stay as in a terminal.
+/// It runs on a simulated host, whose mounts are its own, and hides this machine's configuration there.
 private struct Terminal {
   static let script = """
+    [ ! -d /etc/dkron ] || mount -t tmpfs none /etc/dkron
     cd "$TMPDIR"
     while :; do
       until [ -e "$TMPDIR/typed" ]; do sleep 0.05; done
-      source "$TMPDIR/typed" >>"$TMPDIR/screen" 2>&1
+      source "$TMPDIR/typed" >>"$TMPDIR/screen" 2>&1 || echo "exit code $?" >>"$TMPDIR/screen"
       rm "$TMPDIR/typed"
     done
     """
