@@ -49,6 +49,10 @@ package struct LocalAgent: Sendable {
 
   /// The data folder of the systemd service.
   package static let serviceDirectory: String = "/var/lib/\(ProgramName.current)"
+  /// What to do if the systemd service does not run.
+  package static let serviceRemedy: String =
+    "start it with 'sudo systemctl start \(ProgramName.current)'; "
+    + "if it has failed, 'sudo journalctl -u \(ProgramName.current)' says why"
 
   /// The name of the socket file inside the data folder.
   package static let socketName = "dkron.sock"
@@ -201,10 +205,7 @@ package struct LocalAgent: Sendable {
       CommandFailure(
         .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")
     case _ where folder == Self.serviceDirectory:
-      CommandFailure(
-        .unavailable,
-        "no agent answers at \(socket); start it with 'sudo systemctl start \(ProgramName.current)'; "
-          + "if it has failed, 'sudo journalctl -u \(ProgramName.current)' says why")
+      CommandFailure(.unavailable, "no agent answers at \(socket); \(Self.serviceRemedy)")
     default:
       CommandFailure(
         .unavailable,

@@ -89,6 +89,12 @@ struct DebianPackageTests {
       try await peer.waitUntil("alive", at: machines)
       try await eventually("the sidecar's result") { (try? await machine.run("dkron-sidecar", "join-status")) != nil }
       try await machine.run("systemctl", "reload", "dkron-sidecar")
+
+      // Root can still read the file for which the service fails.
+      #expect(try await !machine.run("dkron-sidecar", "doctor").contains("the service does not run"))
+      try await machine.run("sh", "-ec", "gpasswd --delete dkron-sidecar dkron; ! systemctl restart dkron-sidecar")
+      #expect(try await machine.run("dkron-sidecar", "doctor").contains("warning: the service does not run"))
+
       try await machine.run("dpkg", "--purge", "dkron-sidecar")
       #expect(try await machine.run("find", "/", "-xdev", "-name", "*dkron-sidecar*") == "")
       try await machine.waitUntil("alive", at: machines)

@@ -48,7 +48,12 @@ extension Doctor {
     }
     let folder: String = location.dataDirectory
     guard await AgentSearch.hasAgent(in: folder) else {
-      return try await testHere(since: "no agent runs with the data-dir \(folder)", in: folder)
+      var diagnosis: Diagnosis = try await testHere(since: "no agent runs with the data-dir \(folder)", in: folder)
+      // The service has another user and other variables, so it can fail although these tests pass.
+      if folder == LocalAgent.serviceDirectory {
+        diagnosis.warnings.insert("the service does not run; \(LocalAgent.serviceRemedy)", at: 0)
+      }
+      return diagnosis
     }
 
     let agent = LocalAgent(dataDirectory: folder, timeout: answerTime)
