@@ -55,7 +55,7 @@ actor DiscoverOutput {
     total.rows += page.rowCount
     total.seeds += page.seeds.count
     guard showsProgress else { return }
-    err("\(Self.clearLine)\(total.pages) pages, \(total.rows) rows, \(total.seeds) found …")
+    err("\(Self.clearLine)pages: \(total.pages), rows: \(total.rows), found: \(total.seeds) …")
     isProgressShown = true
   }
 
