@@ -54,7 +54,9 @@ struct LongAnswerTests {
     _ example: Example, _ body: (DNSStubResolver, _ warning: String) async throws -> Void
   ) async throws {
     try await withFakeNameServer(answering: { [response(to: $0, example)] }) {
-      let files = InMemoryFiles(["/etc/resolv.conf": "search a.example b.example\nnameserver \(ownAddress):\($0)"])
+      // After a timeout, the client asks without EDNS, and gets fewer records.
+      let settings = "options timeout:30\nsearch a.example b.example\nnameserver \(ownAddress):\($0)"
+      let files = InMemoryFiles(["/etc/resolv.conf": settings])
       try await body(
         DNSStubResolver(files: files),
         "the DNS answer for db.a.example is cut off, so addresses are missing; "

@@ -10,7 +10,8 @@ import Testing
 
 @testable import DkronAgent
 
-@Suite("The log of failed joins")
+/// Its many attempts share one deadline, which they can miss while other tests occupy all threads.
+@Suite("The log of failed joins", .realTime)
 struct JoinMessagesTests {
   /// Runs the service with a failure, and returns the lines that the agent writes, without their time.
   private func lines(of failure: JoinFailureCase) async throws -> [String] {
