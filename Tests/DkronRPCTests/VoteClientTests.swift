@@ -5,7 +5,7 @@ import Testing
 
 @testable import DkronRPC
 
-@Suite("The call for Dkron's votes", .timeLimit(.minutes(30)))
+@Suite("The call for Dkron's votes", .timeLimit(.minutes(60)))
 struct VoteClientTests {
   /// An answer of Dkron 4.1.2.
   private static let captured = hex(

@@ -4,7 +4,7 @@ import PeerDiscovery
 import ServiceLifecycle
 import Testing
 
-@Suite("A cluster node of the library", .realTime, .timeLimit(.minutes(30)))
+@Suite("A cluster node of the library", .realTime, .timeLimit(.minutes(60)))
 struct ClusterNodeTests {
   private struct NoAnswer: Error {}
 

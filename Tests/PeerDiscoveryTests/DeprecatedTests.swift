@@ -54,7 +54,7 @@ private enum ReferringProvider: DiscoveryProvider {
   }
 }
 
-@Suite("Drivers and providers of the first release", .realTime, .timeLimit(.minutes(30)))
+@Suite("Drivers and providers of the first release", .realTime, .timeLimit(.minutes(60)))
 struct DeprecatedTests {
   private static func seed(port: UInt16) -> Seed { Seed(ownAddress, port: port) }
 

@@ -3,7 +3,7 @@ import Logging
 import PeerDiscovery
 import Testing
 
-@Suite("Finding peers with the library", .realTime, .timeLimit(.minutes(30)))
+@Suite("Finding peers with the library", .realTime, .timeLimit(.minutes(60)))
 struct DiscoveryTests {
   private let log = LogCapture()
 

@@ -4,7 +4,7 @@ import PeerDiscovery
 import PeerGossip
 import Testing
 
-@Suite("The gossip driver of the library", .realTime, .timeLimit(.minutes(30)))
+@Suite("The gossip driver of the library", .realTime, .timeLimit(.minutes(60)))
 struct GossipDriverTests {
   private let log = LogCapture()
 

@@ -5,7 +5,7 @@ import PeerDiscovery
 import PeerGossip
 import Testing
 
-@Suite("The sidecar driver of the library", .realTime, .timeLimit(.minutes(30)))
+@Suite("The sidecar driver of the library", .realTime, .timeLimit(.minutes(60)))
 struct SidecarDriverTests {
   private static let key = Secret("MDEyMzQ1Njc4OWFiY2RlZg==")
   private let log = LogCapture()

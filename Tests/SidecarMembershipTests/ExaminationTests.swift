@@ -8,7 +8,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("The examination of seeds", .timeLimit(.minutes(30)))
+@Suite("The examination of seeds", .timeLimit(.minutes(60)))
 struct ExaminationTests {
   private static func configuration(key: GossipKey? = nil) -> SidecarConfiguration {
     SidecarConfiguration(

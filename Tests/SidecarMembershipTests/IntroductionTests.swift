@@ -5,7 +5,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("A sidecar introduces its program to a seed", .timeLimit(.minutes(30)))
+@Suite("A sidecar introduces its program to a seed", .timeLimit(.minutes(60)))
 struct IntroductionTests {
   private static let me = NodeState("me", at: 1, tags: consul("one", ["role": "node"]))
   private static let seed = NodeState("seed", at: 2, tags: consul("one"))

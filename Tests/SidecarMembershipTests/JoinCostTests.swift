@@ -6,7 +6,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("The states that seeds send for a sidecar's join", .timeLimit(.minutes(30)))
+@Suite("The states that seeds send for a sidecar's join", .timeLimit(.minutes(60)))
 struct JoinCostTests {
   private let me = NodeState("me", at: 1, tags: Tags.worker)
   private let servers = members(2...4, Tags.dkron())

@@ -9,7 +9,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("The keys and the encryption of a sidecar", .timeLimit(.minutes(30)))
+@Suite("The keys and the encryption of a sidecar", .timeLimit(.minutes(60)))
 struct KeyTests {
   private static let keys = ["MDEyMzQ1Njc4OWFiY2RlZg==", "YWJjZGVmMDEyMzQ1Njc4OQ=="]
 

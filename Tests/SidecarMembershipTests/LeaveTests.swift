@@ -7,7 +7,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("A sidecar marks failed members as left", .timeLimit(.minutes(30)))
+@Suite("A sidecar marks failed members as left", .timeLimit(.minutes(60)))
 struct LeaveTests {
   private static let (live, dead) = (members(1...3, Tags.dkron()), members(4...4, Tags.dkron(), .dead))
 

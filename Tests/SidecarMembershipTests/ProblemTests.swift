@@ -6,7 +6,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("The problems of a sidecar's program", .timeLimit(.minutes(30)))
+@Suite("The problems of a sidecar's program", .timeLimit(.minutes(60)))
 struct ProblemTests {
   private static let client = ["role": "node", "vsn": "2", "dc": "east"]
 

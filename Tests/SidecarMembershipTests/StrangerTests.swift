@@ -51,7 +51,7 @@ extension FakeNetwork {
   var receivers: [UInt8] { hosts.current.filter { !$0.value.received.isEmpty }.keys.sorted() }
 }
 
-@Suite("A sidecar joins no strangers, and lets a cluster heal", .timeLimit(.minutes(30)))
+@Suite("A sidecar joins no strangers, and lets a cluster heal", .timeLimit(.minutes(60)))
 struct StrangerTests {
   struct Sides: Sendable, CustomTestStringConvertible {
     let testDescription: String

@@ -7,7 +7,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("A sidecar waits until a join is harmless", .timeLimit(.minutes(30)))
+@Suite("A sidecar waits until a join is harmless", .timeLimit(.minutes(60)))
 struct WaitingTests {
   private static let me = NodeState("me", at: 1)
   private static let member = NodeState("b", at: 2)

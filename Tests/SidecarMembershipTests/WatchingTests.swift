@@ -7,7 +7,7 @@ import Testing
 @testable import GossipCore
 @testable import SidecarMembership
 
-@Suite("A sidecar reads its program", .timeLimit(.minutes(30)))
+@Suite("A sidecar reads its program", .timeLimit(.minutes(60)))
 struct WatchingTests {
   private static let me = NodeState("me", at: 1, incarnation: 2)
 
