@@ -36,7 +36,10 @@ def idle_rows(settings: Settings, size: int) -> list[Row]:
 
 
 def join_rows(settings: Settings) -> list[Row]:
-    own, peer = (load.join_kilobytes(settings, has_sidecar) for has_sidecar in (True, False))
+    # In one network, the second run could find its port taken: while another thread starts a program, the new process
+    # holds a copy of each socket.
+    own = in_own_network(partial(load.join_kilobytes, settings, has_sidecar=True)).result()
+    peer = in_own_network(partial(load.join_kilobytes, settings, has_sidecar=False)).result()
     return [Row(f"{SERVERS} servers send for a worker's join", "kB", own, peer, JOIN_BYTES)]
 
 
