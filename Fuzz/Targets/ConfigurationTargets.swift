@@ -52,11 +52,16 @@ enum ConfigurationTargets {
   }
 
   static func testINI(_ bytes: [UInt8]) {
-    guard let file = try? INIFile(String(decoding: bytes, as: UTF8.self), path: "config", provider: "aws") else {
-      return
+    let text = String(decoding: bytes, as: UTF8.self)
+    guard let file = try? INIFile(text, path: "config", provider: "aws") else { return }
+    let indentedLines: [Substring] = text.split(whereSeparator: \.isNewline)
+      .filter { $0.first?.isWhitespace == true }
+      .map { $0.trimming(while: \.isWhitespace) }
+    for value in file.sections.flatMap(\.settings.values) {
+      let lines: [Substring] = value.reveal().split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+      require(!lines.contains(""), "a value is empty, or has an empty line")
+      require(Set(lines.dropFirst()).isSubset(of: indentedLines), "a value continues on a line that is not indented")
     }
-    let values: [String] = file.sections.flatMap(\.settings.values).map { $0.reveal() }
-    require(values.allSatisfy { !$0.isEmpty && !$0.contains(where: \.isNewline) }, "a value is not one line")
   }
 
   /// Reads the settings in a file.

@@ -72,7 +72,7 @@ enum FuzzSeeds {
     case .json: jsonFiles.map { Array($0.utf8) }
     case .dns: [response]
     case .hosts: (hostLists + savedLists).map { Array($0.utf8) }
-    case .ini: [Array("; a\r\n[profile a]\r\nkey = b\r\nec2 =\n  endpoint_url = c\n[b]\n".utf8)]
+    case .ini: [Array("; a\r\n[profile a]\r\nkey = b\r\nec2 =\n  endpoint_url = c\n[b]\nkey = d\n  e\n".utf8)]
     case .key: keys
     case .values: values.map { Array($0.utf8) }
     }
