@@ -115,7 +115,8 @@ struct StubMembershipTests {
     #expect(await stub.members().count == 1)
     run.cancel()
     try await run.value
-    #expect(await !SeedDialer().isUp(Seed(ownAddress, port: port)))
+    // A process that another test is starting has a copy of the socket until it runs its program.
+    try await eventually("a refused connection") { await !SeedDialer().isUp(Seed(ownAddress, port: port)) }
     #expect(logs.texts(.warning).isEmpty)
   }
 
