@@ -8,7 +8,8 @@ FROM ${SWIFT_IMAGE} AS resolve
 WORKDIR /build
 # The pattern allows a build without Package.resolved, which is not in the repository.
 COPY Package.swift Package.resolve[d] ./
-RUN swift package --scratch-path .build-release resolve
+COPY scripts/swift scripts/
+RUN scripts/swift package --scratch-path .build-release resolve
 
 FROM resolve AS build
 RUN apt-get update \

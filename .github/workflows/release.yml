@@ -37,7 +37,7 @@ jobs:
           echo "image=$tag@$digest" >>"$GITHUB_OUTPUT"
       - name: Resolve and list the dependencies
         run: |
-          docker run --rm --volume "$PWD:/dkron" --workdir /dkron "$SWIFT_IMAGE" swift package resolve
+          docker run --rm --volume "$PWD:/dkron" --workdir /dkron "$SWIFT_IMAGE" scripts/swift package resolve
           {
             docker run --rm "$SWIFT_IMAGE" swift --version | grep 'Swift version'
             echo "$SWIFT_IMAGE"

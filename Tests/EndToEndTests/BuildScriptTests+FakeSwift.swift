@@ -80,6 +80,21 @@ extension BuildScriptTests {
     #expect(settings == [areErrors ? "1" : "0"])
   }
 
+  @Test("Each build and test run names the build system, also in the scripts of an earlier release", .needs("jq"))
+  func buildSystem() async throws {
+    let calls = try await runScripts(
+      """
+      mkdir -p old/scripts && printf '#!/bin/bash\\nswift %s --old\\n' build >old/scripts/package
+      chmod +x old/scripts/package
+      (cd old && git init -q && git add scripts && commit 1700000000) && mv old/.git .
+      scripts/test --only tests examples >/dev/null
+      (source scripts/lib/common.sh && package_release HEAD)
+      cat calls
+      """, swift: "finish 'Test run with 1 test passed'")
+    #expect(Set(calls.map { $0.split(separator: " ").dropFirst().prefix(2) }) == [["--build-system", "native"]])
+    #expect(calls.last?.hasSuffix(" --old") == true)
+  }
+
   @Test("The release build is never lean")
   func releaseBuild() async throws {
     let calls = try await runScripts(

@@ -40,14 +40,14 @@ enum Repository {
   static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent()
 
-  /// All text files except `Package.resolved` and hidden ones. Of the hidden folders, only `.ci` is included.
+  /// All text files except `Package.resolved` and hidden ones. The folders `.ci` and `.github` are included.
   static let files: [File] = {
     let enumerator = FileManager.default.enumerator(at: root, includingPropertiesForKeys: [.isRegularFileKey])
     var files: [File] = []
     while let url = enumerator?.nextObject() as? URL {
       let name = url.lastPathComponent
       let isRegular = (try? url.resourceValues(forKeys: [.isRegularFileKey]))?.isRegularFile == true
-      if name.hasPrefix("."), name != ".ci" {
+      if name.hasPrefix("."), ![".ci", ".github"].contains(name) {
         enumerator?.skipDescendants()
       } else if isRegular, name != "Package.resolved", let text = try? String(contentsOf: url, encoding: .utf8) {
         files.append(File(path: String(url.path().dropFirst(root.path().count)), text: text))

@@ -35,18 +35,18 @@ for option in -wmo -disable-batch-mode -no-emit-module-separately-wmo -num-threa
 done
 
 # The options of each build in .build, where a change of options compiles everything again. With LEAN_BUILD=0, they are
-# those of a plain `swift build`.
+# SwiftPM's defaults.
 case ${LEAN_BUILD:-1} in
   0) debug_options=() ;;
   1) debug_options=("${lean_options[@]}") ;;
-  *) die "cannot use LEAN_BUILD=$LEAN_BUILD: it is neither 0 nor 1; set it to 0 for the options of 'swift build'" ;;
+  *) die "cannot use LEAN_BUILD=$LEAN_BUILD: it is neither 0 nor 1; set it to 0 for SwiftPM's default options" ;;
 esac
 
-# Runs `swift build`, but fails if a target imports a module on which it does not depend.
+# Builds, but fails if a target imports a module on which it does not depend.
 # Huge pages save the compiler page faults.
 checked_build() {
   GLIBC_TUNABLES=${GLIBC_TUNABLES-glibc.malloc.hugetlb=1} \
-    swift build --explicit-target-dependency-import-check error "$@"
+    scripts/swift build --explicit-target-dependency-import-check error "$@"
 }
 
 # Makes a debug build for a user, whom a new warning of the compiler or a dependency must not stop.
@@ -81,10 +81,20 @@ extract_release() {
 build_release() {
   local folder="$root/.build-releases"
   extract_release "$1" &&
-    swift build --disable-index-store "${lean_options[@]}" --package-path "$folder/$1" \
+    scripts/swift build --disable-index-store "${lean_options[@]}" --package-path "$folder/$1" \
       --scratch-path "$folder/.build" --disable-build-manifest-caching --product dkron &&
     cp "$folder/.build/debug/dkron" "$folder/$1/dkron"
 }
+
+# package_release COMMIT: builds the packages of a release with its own scripts, in that folder. Up to 0.4.0, these name
+# no build system, so an exported function leads their calls through scripts/swift.
+package_release() (
+  export SWIFT_WRAPPER=$root/scripts/swift
+  # shellcheck disable=SC2317
+  swift() { "$SWIFT_WRAPPER" "$@"; }
+  export -f swift
+  extract_release "$1" && "$root/.build-releases/$1/scripts/package"
+)
 
 # count_stale_names LIST MAP: prints how many lines of a list name no symbol in a map of the linker.
 count_stale_names() {
@@ -95,7 +105,7 @@ count_stale_names() {
 
 # build_tool KIND NAME OPTION...: builds a program of the kind `benchmarks` or `fuzz`, and prints its path.
 build_tool() {
-  DKRON_TOOLS=$1 swift build -c release --scratch-path ".build-$1" --product "${@:2}" >&2 || return
+  DKRON_TOOLS=$1 scripts/swift build -c release --scratch-path ".build-$1" --product "${@:2}" >&2 || return
   printf '%s\n' "$root/.build-$1/release/$2"
 }
 

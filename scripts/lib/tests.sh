@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154
 
 # Without stdbuf, SwiftPM holds back the last lines, which show the progress.
-swift_test() { stdbuf -oL swift test --skip-build --disable-xctest "$@"; }
+swift_test() { stdbuf -oL scripts/swift test --skip-build --disable-xctest "$@"; }
 
 # tests_in FOLDER...: prints a pattern for the suites in these folders of Tests/EndToEndTests. A file has the name of its
 # suite: ProgramTests+Ageing.swift contains ProgramTests/Ageing.
