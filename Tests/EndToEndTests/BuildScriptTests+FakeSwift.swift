@@ -54,14 +54,11 @@ extension BuildScriptTests {
   }
 
   @Test(
-    "Warnings are errors for tests, and in no build of a user", .needs("jq"),
+    "Warnings are errors only in CI and on request, so that the scripts share one build", .needs("jq"),
     arguments: [
-      ("scripts/release", false), ("scripts/package", false), ("scripts/demo", false),
-      ("scripts/docs --preview", false), ("scripts/test", true), (".ci/run", true),
-      // Scripts that share a build folder agree, so that they do not compile it again.
-      ("scripts/docs", true), ("scripts/generate-docs", true), ("scripts/conformance", true),
-      ("scripts/simulate-joins", true), ("scripts/test --only package", false),
-      ("WARNINGS_AS_ERRORS=1 scripts/test --only package", true),
+      ("scripts/release", false), ("scripts/package", false), ("scripts/demo", false), ("scripts/test", false),
+      ("scripts/docs", false), ("scripts/generate-docs", false), ("scripts/conformance", false),
+      ("scripts/simulate-joins", false), (".ci/run", true), ("WARNINGS_AS_ERRORS=1 scripts/test", true),
     ])
   func warningsByScript(command: String, areErrors: Bool) async throws {
     let settings = try await runScripts(
@@ -78,6 +75,16 @@ extension BuildScriptTests {
         esac
         """)
     #expect(settings == [areErrors ? "1" : "0"])
+  }
+
+  @Test(
+    "The formatter of another Swift than the tested one runs only on request",
+    arguments: [("6.3.1", "", true), ("6.3", "", true), ("6.4", "", false), ("6.30.0", "", false), ("6.4", "1", true)])
+  func formatter(compiler: String, variable: String, runs: Bool) async throws {
+    let calls = try await runScripts(
+      "WARNINGS_AS_ERRORS=\(variable) scripts/test --only format >/dev/null && cat calls",
+      swift: "echo 'Swift version \(compiler) (swift-\(compiler)-RELEASE)'")
+    #expect(calls.contains { $0.hasPrefix("format lint --strict") } == runs)
   }
 
   @Test("Each build and test run names the build system, also in the scripts of an earlier release", .needs("jq"))

@@ -62,24 +62,6 @@ struct BuildScriptTests {
     #expect(Array(lines.dropFirst()) == [id, "\(id)-dirty", "none"])
   }
 
-  @Test(
-    "In tests, warnings are errors with the tested compiler, and not with a newer one, unless the variable decides",
-    arguments: [
-      ("6.3.1", "", "1"), ("6.3", "", "1"), ("6.4", "", "off"), ("6.30.0", "", "off"), ("7.0-dev", "", "off"),
-      ("6.3.1", "0", "0"), ("6.4", "1", "1"),
-    ])
-  func warnings(compiler: String, variable: String, expected: String) async throws {
-    let lines = try await run(
-      """
-      swift() { echo 'Swift version \(compiler) (swift-\(compiler)-RELEASE)'; }
-      export WARNINGS_AS_ERRORS=\(variable)
-      source "$lib/common.sh"
-      checked_build() { sh -c 'echo "${WARNINGS_AS_ERRORS:-off}"'; }
-      swift_build
-      """)
-    #expect(lines == [expected])
-  }
-
   @Test("Names of the function list that the map of the linker lacks are counted")
   func staleNames() async throws {
     let lines = try await run(

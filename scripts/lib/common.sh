@@ -49,16 +49,8 @@ checked_build() {
     scripts/swift build --explicit-target-dependency-import-check error "$@"
 }
 
-# Makes a debug build for a user, whom a new warning of the compiler or a dependency must not stop.
-lenient_build() { checked_build "${debug_options[@]}" "$@"; }
-
-# Makes a debug build for tests. Unless the variable decides, warnings are errors with the compiler that the project is
-# tested with. Other builds do not inherit this, so .build-release stays the same whichever script builds there.
-swift_build() {
-  local setting=${WARNINGS_AS_ERRORS:-}
-  if [[ -z $setting && $(swift --version 2>&1) =~ "Swift version 6.3"[^0-9] ]]; then setting=1; fi
-  WARNINGS_AS_ERRORS=$setting lenient_build "$@"
-}
+# Makes a debug build. All scripts use the same options, so that none compiles again what another has built.
+swift_build() { checked_build "${debug_options[@]}" "$@"; }
 
 # compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
 compiler_options() {
