@@ -189,6 +189,13 @@ extension BuildScriptTests {
           "✘ Test b(_:) with 2 test cases failed after 0.2 seconds with 1 issue.",
         ], "2 of 3 tests have ended, 1 failed; c() runs"
       ),
+      (
+        [
+          "◇ Test run started.", "◇ Test a(_:) started.", "◇ Test b() started.", "◇ Test c() started.",
+          "◇ Test d() started.", "◇ Test case passing 1 argument n → 1 to a(_:) started.",
+          "◇ Test case passing 1 argument n → 2 to a(_:) started.",
+        ], "0 of 4 tests have ended, 0 failed; 2 test cases have started"
+      ),
     ])
   func progress(output: [String], expected: String) async throws {
     let lines = try await run(

@@ -6,10 +6,13 @@
 progress_interval=30
 
 # last_step FILE: prints how many tests have ended while tests run, and otherwise the last line of the output.
+# Swift Testing queues all cases at once, and the end of a test waits behind them. So it reports no end until all cases
+# have had their turn, which can take minutes. Meanwhile, only the number of started cases grows.
 last_step() {
   awk '
-    /^◇ Test run started/ { is_testing = 1; started = ended = failed = 0; split("", running) }
+    /^◇ Test run started/ { is_testing = 1; started = ended = failed = cases = 0; split("", running) }
     /^(✔|✘) Test run with / { is_testing = 0 }
+    /^◇ Test case / { cases++ }
     /^◇ Test .* started\.$/ && !/^◇ Test (run|case) / { started++; running[name(" started\\.$")]++ }
     /^(✔|✘) Test .* (passed|failed) after [0-9.]+ seconds/ {
       ended++
@@ -20,6 +23,7 @@ last_step() {
     function name(ending, text) { text = $0; sub(/^[^ ]+ Test /, "", text); sub(ending, "", text); return text }
     END {
       if (is_testing) last = ended " of " started " tests have ended, " failed " failed"
+      if (is_testing && started - ended > 3) last = last "; " cases " test cases have started"
       if (is_testing && started - ended <= 3) for (test in running) if (running[test] > 0) last = last "; " test " runs"
       gsub(/[\001-\037\177]/, " ", last)
       print last
