@@ -59,12 +59,34 @@ struct StoredDataTests {
       let (same, other) = (try load(Release.entry), try load("10.0.0.5"))
       #expect(same.seeds == [Seed(.loopbackV4, port: 8947)] && same.objection == nil)
       #expect(same.memory.names.times == (stored.contains("names") ? ["peer": -3600] : [:]))
+      #expect(Array(same.memory.peerNames.values) == (stored.contains("peerNames") ? ["peer"] : []))
       #expect(other.seeds.isEmpty && other.objection == "the file belongs to another configuration or machine")
       let nodes = [same.memory.servers, same.memory.strangers, same.memory.strangeWorkers].flatMap(\.all)
       #expect(nodes.map(\.name) == (stored.contains("strangers") ? ["peer", "stranger", "stranger-worker"] : []))
       // What a node knows about clusters does not depend on its entries.
       #expect(other.memory.servers == same.memory.servers && other.memory.strangers == same.memory.strangers)
     }
+  }
+
+  @Test(
+    "A sidecar's peers, names and strangers open on a host with another name",
+    arguments: try Release.all().filter { FileManager.default.fileExists(atPath: $0.path("sidecar-data-dir")) })
+  func sidecar(release: Release) throws {
+    let folder = release.path("sidecar-data-dir")
+    let stored = try String(contentsOfFile: "\(folder)/join/former-host.json", encoding: .utf8)
+    let written = try #require(stored.firstMatch(of: /"written":(\d+)/).flatMap { Double($0.1) })
+    let fingerprint = try fingerprint(Release.entry)
+    let content = PeersFile(
+      dataDirectory: folder, nodeName: "new-host", ownsFolder: true, files: LocalFileSystem(),
+      fingerprint: { fingerprint }, wallClock: ManualWallClock(Date(timeIntervalSince1970: written + 3600))
+    ).load()
+    #expect(content.objection == nil)
+    #expect(content.seeds == [Seed(.loopbackV4, port: 8947)])
+    #expect(Array(content.memory.peerNames.values) == ["peer"])
+    #expect(content.memory.names.times == ["peer": -3600])
+    #expect(content.memory.servers.all.map(\.name) == ["peer"])
+    #expect(content.memory.strangers.all.map(\.name) == ["stranger"])
+    #expect(content.memory.strangeWorkers.all.map(\.name) == ["stranger-worker"])
   }
 
   @Test(

@@ -56,7 +56,7 @@ let package = Package(
     program("PeerList", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"], [hummingbird]),
     program("Sidecar", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"]),
 
-    // The other examples of this release are those of the one before. The release ec2792d has the same examples.
+    // The other examples of this release are those of the one before. ec2792d and af180deb have the same examples.
     program("WithoutClouds", of: "bac610e", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
     program("WrappedDriver", of: "bac610e", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
     guides(of: "bac610e"),

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 ///
 /// The node `stored` has written its `data-dir`, after it had joined a member at 127.0.0.1:8947. Since version
 /// 0.3.0, that member is the Dkron server `peer`, and the node has met the server `stranger` and its `stranger-worker`.
+/// Since 0.4.0, a sidecar on the host `former-host` has written `sidecar-data-dir` in the same way, with the first key.
 package struct Release: Sendable, CustomStringConvertible {
   /// The folder with all releases.
   package static let folder: String = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
