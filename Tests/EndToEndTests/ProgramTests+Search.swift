@@ -29,7 +29,7 @@ extension ProgramTests {
 
       /// Runs an agent with the default data-dir in a folder, for as long as `body` runs.
       func withAgent(
-        _ name: String, in folder: String? = nil, under wrapper: [String] = [],
+        _ name: String, in folder: String? = nil, flags: [String] = [], under wrapper: [String] = [],
         _ body: (ChildProcess) async throws -> Void
       ) async throws {
         try FileManager.default.createDirectory(
@@ -39,7 +39,7 @@ extension ProgramTests {
           "127.0.0.1:0",
         ]
         let wrapper = entrance + ["env", "-C", folder ?? name] + wrapper
-        try await program.start(arguments, under: wrapper) { agent in
+        try await program.start(arguments + flags, under: wrapper) { agent in
           try await eventually("\(name) answers", seen: { agent.errors }) {
             let inside = ["nsenter", "--target", "\(agent.id)", "--net", "--mount", "--wd"]
             let health = try await program.run(["health", "--data-dir", "./dkron.data"], under: inside)
@@ -56,24 +56,81 @@ extension ProgramTests {
       }
     }
 
-    @Test("They find the only agent from any folder, also beside a stale socket, and name it on standard error")
+    @Test("They find the only agent from another folder, and name it on standard error")
     func onlyAgent() async throws {
       try await Machine.with { machine in
-        try await machine.withAgent("crashed") { agent in
-          agent.send(SIGKILL)
-          try await agent.waitForExit()
-        }
         try await machine.withAgent("one") { agent in
-          for folder in [".", "crashed"] {
-            let result = try await machine.run("members", "--json", in: folder)
-            #expect(result.output.hasPrefix("[{") && result.output.contains(#""Name":"one""#))
-            #expect(result.errors == "Using the agent with --data-dir \(machine.program.folder)/one/dkron.data\n")
-          }
+          let result = try await machine.run("members", "--json")
+          #expect(result.output.hasPrefix("[{"))
+          #expect(result.output.contains(#""Name":"one""#))
+          #expect(result.errors == "Using the agent with --data-dir \(machine.program.folder)/one/dkron.data\n")
           #expect(try await machine.run("members", in: "one").errors == "")
           #expect(try await machine.run("leave").status == .code(0))
           try await agent.expectExit(.code(0))
         }
         #expect(try await machine.run("members").errors.contains("no agent answers"))
+      }
+    }
+
+    @Test("In the folder of an agent that has ended, they only name another one", arguments: [SIGKILL, SIGTERM])
+    func endedAgent(signal: Int32) async throws {
+      try await Machine.with { machine in
+        try machine.program.write("log-level: info\n", to: "test/test.yml")
+        try await machine.withAgent("test", flags: ["--config", "test.yml"]) { agent in
+          agent.send(signal)
+          try await agent.waitForExit()
+        }
+        try await machine.withAgent("prod") { agent in
+          let option = "\n  --data-dir \(machine.program.folder)/prod/dkron.data    # process \(agent.id)\n"
+          let results = [
+            try await machine.run("leave", "--config", "test.yml", in: "test"),
+            try await machine.run("leave", in: "test"), try await machine.run("reload", in: "test"),
+          ]
+          for result in results {
+            #expect(result.status == .code(69))
+            #expect(result.errors.hasSuffix(option))
+          }
+          #expect(try await machine.run("doctor", in: "test").output.hasPrefix("settings: this command's own"))
+          #expect(try await machine.run("health", in: "prod").status == .code(0))
+        }
+      }
+    }
+
+    @Test(
+      "With --config, they take only the agent that runs with that file",
+      arguments: [
+        (["--config", "a b.yml"], "one/a b.yml"), (["-config=a.yml"], "one/a.yml"),
+        (["--log-level=info --config ../a.yml"], "a.yml"), ([], "one/config/dkron.yml"), ([], ".dkron/dkron.yaml"),
+      ])
+    func configFile(flags: [String], file: String) async throws {
+      try await Machine.with { machine in
+        for name in [file, "two/two.yml", "unused.yml"] { try machine.program.write("log-level: info\n", to: name) }
+        try await machine.withAgent("one", flags: flags) { _ in
+          let refused = try await machine.run("members", "--config", "unused.yml")
+          #expect(refused.status == .code(69))
+          #expect(refused.errors.contains("\n  --data-dir \(machine.program.folder)/one/dkron.data "))
+          try await machine.withAgent("two", flags: ["--config", "two.yml"]) { _ in
+            let result = try await machine.run("members", "--config", file)
+            #expect(result.output.contains("\none "), "\(result)")
+          }
+        }
+      }
+    }
+
+    @Test("They fall back to the service, but not beside the socket of a crashed agent", arguments: [SIGKILL, SIGTERM])
+    func service(signal: Int32) async throws {
+      try await Machine.with { machine in
+        let script = "mount -t tmpfs none /var/lib; mkdir /var/lib/dkron; ln -s /var/lib/dkron service/dkron.data"
+        try machine.program.write("log-level: info\n", to: "service/unused.yml")
+        try await runTool("env", machine.entrance + ["sh", "-ec", script])
+        try await machine.withAgent("test") { agent in
+          agent.send(signal)
+          try await agent.waitForExit()
+        }
+        try await machine.withAgent("service") { _ in
+          let result = try await machine.run("members", "--config", "../service/unused.yml", in: "test")
+          #expect(result.output.contains("\nservice ") == (signal == SIGTERM), "\(result)")
+        }
       }
     }
 
@@ -183,6 +240,21 @@ extension ProgramTests {
         try await runTool("env", machine.entrance + ["sh", "-ec", script])
         try await machine.withAgent("one", in: folder) { _ in
           let result = try await machine.run("members")
+          #expect(result.output.contains("\none "), "\(result)")
+        }
+      }
+    }
+
+    @Test("They find the agent of this folder if its dkron.data is read-only, and the service is stopped")
+    func readOnlyBesideService() async throws {
+      try await Machine.with { machine in
+        let script = """
+          mount -t tmpfs none /var/lib; mkdir -p /var/lib/dkron one/dkron.data
+          mount --bind one one; mount -o remount,bind,ro one
+          """
+        try await runTool("env", machine.entrance + ["sh", "-ec", script])
+        try await machine.withAgent("one") { _ in
+          let result = try await machine.run("members", in: "one")
           #expect(result.output.contains("\none "), "\(result)")
         }
       }

@@ -1,3 +1,4 @@
+internal import AgentConfiguration
 internal import FoundationEssentials
 internal import Glibc
 internal import JoinPrimitives
@@ -15,6 +16,8 @@ package enum AgentSearch {
     package let dataDirectory: String
     /// Whether that folder was removed, and the socket with it.
     package var hasLostFolder: Bool = false
+    /// Whether it fits the working folder and the configuration file of the command.
+    package var isCandidate: Bool = false
   }
 
   /// The time that a search may take. A folder on a mount that hangs would hold it up for ever.
@@ -23,11 +26,18 @@ package enum AgentSearch {
 
   /// Returns the agents in the order of their folders; none without `/proc`, or if the time is over.
   ///
-  /// - Parameter defaultFolder: the relative path at which an agent is expected if it could not lock its folder.
-  package static func run(defaultFolder: String) async -> [Match] {
+  /// - Parameters:
+  ///   - defaultFolder: the relative path at which an agent is expected if it could not lock its folder. If this
+  ///     process has such a folder, only an agent in it is a candidate.
+  ///   - configFile: if given, only an agent that runs with this file is a candidate.
+  package static func run(defaultFolder: String, configFile: String?) async -> [Match] {
     let matches: [Match]? = try? await withTimeLimit(timeLimit, clock: ContinuousClock()) {
-      try await DetachedThread.result {
-        names(in: "/proc").compactMap { Int32($0) }.filter(isOwnAgent).compactMap { match($0, defaultFolder) }
+      try await DetachedThread.result { () -> [Match] in
+        names(in: "/proc").compactMap { Int32($0) }.filter(isOwnAgent).compactMap { id in
+          guard var found = match(id, defaultFolder) else { return nil }
+          found.isCandidate = isCandidate(found, defaultFolder: defaultFolder, configFile: configFile)
+          return found
+        }
       } ?? []
     }
     return (matches ?? []).sorted { $0.dataDirectory < $1.dataDirectory }
@@ -56,8 +66,8 @@ package enum AgentSearch {
     guard ["net", "mnt"].allSatisfy({ target(of: "/proc/\(id)/ns/\($0)") == target(of: "/proc/self/ns/\($0)") }) else {
       return false
     }
-    let arguments: [Substring] = text(of: "/proc/\(id)/cmdline").split(separator: "\0")
-    return arguments.contains("agent") && ProgramName.isSidecar(path: String(arguments[0])) == ProgramName.isSidecar
+    let arguments = strings(in: "/proc/\(id)/cmdline")
+    return arguments.contains("agent") && ProgramName.isSidecar(path: arguments[0]) == ProgramName.isSidecar
   }
 
   /// Returns the folder of an agent if that very process listens there, as this user.
@@ -82,6 +92,34 @@ package enum AgentSearch {
     return Match(processID: id, dataDirectory: folder)
   }
 
+  private static func isCandidate(_ agent: Match, defaultFolder: String, configFile: String?) -> Bool {
+    if access(defaultFolder, F_OK) == 0, !isSameFile(defaultFolder, agent.dataDirectory) { return false }
+    guard let configFile else { return true }
+    return Self.configFile(of: agent.processID).map { isSameFile($0, configFile) } ?? false
+  }
+
+  /// Returns a path to the configuration file of an agent: that of its `--config`, or else the first default one.
+  private static func configFile(of id: Int32) -> String? {
+    // The agent also accepts one dash, and a value or further flags in the same argument.
+    let words = strings(in: "/proc/\(id)/cmdline").flatMap { argument -> [String] in
+      guard argument.hasPrefix("-") else { return [argument] }
+      return argument.splitOutsideQuotes(where: \.isWhitespace).flatMap { $0.split(separator: "=", maxSplits: 1) }
+        .map(String.init)
+    }
+    let flag = words.lastIndex { $0 == "--config" || $0 == "-config" }
+    let given = QuotedText.string(in: flag.flatMap { words.dropFirst($0 + 1).first })
+    let home = strings(in: "/proc/\(id)/environ").first { $0.hasPrefix("HOME=") }?.trimmingPrefix("HOME=")
+    let paths = given.map { [$0] } ?? ConfigurationLoader.defaultPaths(home: home.map(String.init))
+    return paths.map { $0.hasPrefix("/") ? $0 : "/proc/\(id)/cwd/\($0)" }.first { access($0, F_OK) == 0 }
+  }
+
+  private static func isSameFile(_ path: String, _ otherPath: String) -> Bool {
+    var one = stat()
+    var other = stat()
+    guard stat(path, &one) == 0, stat(otherPath, &other) == 0 else { return false }
+    return one.st_dev == other.st_dev && one.st_ino == other.st_ino
+  }
+
   /// Returns the folder whose lock file a process has open. `mark` is what the kernel adds to the path of the file.
   private static func lockedFolder(of id: Int32, mark: String = "") -> String? {
     let suffix: String = "/\(DataFolderLock.fileName)\(mark)"
@@ -98,6 +136,8 @@ package enum AgentSearch {
   private static func target(of link: String) -> String? {
     try? FileManager.default.destinationOfSymbolicLink(atPath: link)
   }
+
+  private static func strings(in path: String) -> [String] { text(of: path).split(separator: "\0").map(String.init) }
 
   private static func text(of path: String) -> String {
     String(decoding: (try? LocalFileSystem().read(path, limit: fileLimit)) ?? [], as: UTF8.self)

@@ -27,25 +27,32 @@ extension CommandEnvironment {
     try await expectedFolder(flags: flags, configFile: configFile).path
   }
 
-  /// Returns the folder of `findDataDirectory`. If no setting names it and it has no agent, returns that of the systemd
-  /// service or of this user's only agent instead, if there is one. Throws a list if this user has several.
+  /// Returns the folder of `findDataDirectory`. If no setting names it and it has no agent, returns that of this user's
+  /// only agent instead, if there is one. Throws a list if this user has several.
+  ///
+  /// The agent that the user means may have ended. So this never chooses an agent with another file than `configFile`,
+  /// or one in another folder if the working folder has a data folder. It throws a list of those, too.
   package func findAgent(flags: [FlagValue], configFile: String?) async throws(CommandFailure) -> AgentLocation {
     let (path, isNamed) = try await expectedFolder(flags: flags, configFile: configFile)
     let expected = AgentLocation(dataDirectory: path, wasSearched: false)
     if isNamed { return expected }
     if await AgentSearch.hasAgent(in: path) { return expected }
-    if path != LocalAgent.serviceDirectory, await AgentSearch.hasAgent(in: LocalAgent.serviceDirectory) {
-      return AgentLocation(dataDirectory: LocalAgent.serviceDirectory, wasSearched: true)
-    }
-    let all: [AgentSearch.Match] = await AgentSearch.run(defaultFolder: Settings.dataDirectory.defaultValue)
-    let matches: [AgentSearch.Match] = all.filter { !$0.hasLostFolder }
-    if matches.isEmpty, let lost = all.first {
+    let all = await AgentSearch.run(defaultFolder: Settings.dataDirectory.defaultValue, configFile: configFile)
+    let running = all.filter { !$0.hasLostFolder }
+    let matches = running.filter(\.isCandidate)
+    if matches.isEmpty, let lost = all.first(where: \.isCandidate) {
       throw CommandFailure(
         .unavailable,
         "cannot reach the agent: it runs, but its data-dir \(UntrustedText.excerpt(lost.dataDirectory, limit: 500)) was "
           + "removed; stop it with 'kill \(lost.processID)', and start it again")
     }
-    guard matches.count <= 1 else { throw Self.failure(listing: matches) }
+    if matches.count > 1 {
+      throw Self.failure("cannot choose an agent: this user runs \(matches.count); add one of these options:", matches)
+    }
+    if matches.isEmpty, !running.isEmpty {
+      let socket = LocalAgent.socketPath(in: path)
+      throw Self.failure("no agent answers at \(socket); if you mean another agent, add its option:", running)
+    }
     return matches.first.map(AgentLocation.init) ?? expected
   }
 
@@ -62,8 +69,8 @@ extension CommandEnvironment {
     }
   }
 
-  private static func failure(listing matches: [AgentSearch.Match]) -> CommandFailure {
-    var lines: [String] = ["cannot choose an agent: this user runs \(matches.count); add one of these options:"]
+  private static func failure(_ headline: String, _ matches: [AgentSearch.Match]) -> CommandFailure {
+    var lines = [headline]
     lines += matches.prefix(listLimit).map { "  \(AgentLocation($0).flag)    # process \($0.processID)" }
     if matches.count > listLimit { lines.append("  and \(matches.count - listLimit) more") }
     return CommandFailure(.unavailable, lines.joined(separator: "\n"))

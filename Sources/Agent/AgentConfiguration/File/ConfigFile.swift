@@ -12,7 +12,7 @@ struct ConfigFile {
   private static let sizeLimit = 1 << 20
 
   /// The supported formats, in the order in which Dkron searches for them.
-  private static let extensions = ["json", "yaml", "yml"]
+  fileprivate static let extensions = ["json", "yaml", "yml"]
 
   /// Formats that only Dkron supports.
   private static let unsupportedExtensions = ["toml", "hcl", "properties", "ini"]
@@ -32,13 +32,17 @@ struct ConfigFile {
     }
   }
 
+  fileprivate static func defaultFolders(home: String?) -> [String] {
+    let name: String = ProgramName.current
+    return ["/etc/\(name)"] + (home.map { ["\($0)/.\(name)"] } ?? []) + ["config"]
+  }
+
   /// Reads the first file that exists in `/etc/dkron`, `$HOME/.dkron` and `./config`. Returns nil if there is none.
   /// Throws an error if that file cannot be read, because its settings would be missing. The folders and the file have
   /// the name of the program.
   static func search(_ context: inout ConfigurationContext) throws(ConfigurationProblem) -> ConfigFile? {
     let name: String = ProgramName.current
-    let home = context.environment["HOME"].map { ["\($0)/.\(name)"] } ?? []
-    for directory in ["/etc/\(name)"] + home + ["config"] {
+    for directory in defaultFolders(home: context.environment["HOME"]) {
       var found: ConfigFile?
       var denied: [FileError] = []
       for path in extensions.map({ "\(directory)/\(name).\($0)" }) {
@@ -108,6 +112,15 @@ struct ConfigFile {
       return root.map { ConfigNode($0) { .file(path, $0) } }
     } catch {
       throw ConfigurationProblem(at: .file(path, error.position), error.message, remedy: error.remedy)
+    }
+  }
+}
+
+extension ConfigurationLoader {
+  /// Returns the paths that an agent without `--config` tries, in their order. Some are relative.
+  package static func defaultPaths(home: String?) -> [String] {
+    ConfigFile.defaultFolders(home: home).flatMap { folder in
+      ConfigFile.extensions.map { "\(folder)/\(ProgramName.current).\($0)" }
     }
   }
 }
