@@ -93,6 +93,7 @@ jobs:
         stages:
           - package release
           - without-clouds
+          - swiftbuild
           - dkron
           - long
           - api upgrade
