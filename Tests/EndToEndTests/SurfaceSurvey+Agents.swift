@@ -41,6 +41,7 @@ extension SurfaceSurvey {
         try await recordCommands(for: b, seed: seed, closed: closed)
         b.process.send(SIGHUP)
         try await b.process.waitForLine(containing: "configuration reloaded")
+        try await recordReloads(of: b)
         b.process.send(SIGTERM)
         record(try await b.process.waitForExit(), of: "agent", when: "SIGTERM")
         surface.add(log: b.process.errors)
@@ -106,6 +107,7 @@ extension SurfaceSurvey {
     let posts: [(path: String, situation: String?, body: String?)] = [
       ("/v1/join", nil, #"{"entries": ["\#(seed)"], "timeout_ms": 20000}"#), ("/v1/join", "bad body", "{}"),
       ("/v1/force-leave/a", "alive", nil), ("/v1/keys", nil, #"{"action": "list"}"#),
+      ("/v1/doctor", "bad body", "{}"),
     ]
     for (path, situation, body) in posts {
       try await route(agent, "POST \(path)", when: situation, body: body, overSocket: true)
@@ -129,6 +131,15 @@ extension SurfaceSurvey {
     for (name, situation, arguments) in cases { try await record(name, when: situation, arguments) }
     let header = try await program.run(["members"] + local).output.prefix { $0 != "\n" }
     surface.add("header", "members", header.split(separator: " ").joined(separator: " "))
+  }
+
+  private func recordReloads(of agent: Agent) async throws {
+    let original = try String(contentsOfFile: "\(program.folder)/base.json", encoding: .utf8)
+    for (situation, text) in [("bad value", #"{"retry-max": "x"}"#), ("no change", original)] {
+      try program.write(text, to: "base.json")
+      try await record("reload --json", when: situation, ["--data-dir", agent.folder] + config)
+      try await route(agent, "POST /v1/reload", when: situation, overSocket: true)
+    }
   }
 
   private func withAgent(_ name: String, _ flags: [String], _ body: (Agent) async throws -> Void) async throws {
