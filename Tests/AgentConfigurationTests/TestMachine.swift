@@ -38,6 +38,10 @@ struct TestMachine: CustomTestStringConvertible {
     try loader.loadDataDirectory(flags: flags, configFile: configFile)
   }
 
+  func readDkronFile(of configuration: AgentConfiguration) throws(ConfigurationProblem) -> AgentConfiguration {
+    try loader.readDkronFile(of: configuration)
+  }
+
   /// The error that loading throws; empty if the configuration is valid.
   var errorText: String {
     do {

@@ -31,7 +31,9 @@ package struct ConfigurationLoader: Sendable {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     var given = (fromFile ?? [:]).merging(overriding) { $1 }
-    SidecarSource(given, file: file, context)?.complete(&given, &context)
+    let sidecar = SidecarSource(given, file: file, context)
+    let dkronFile = sidecar?.followedFile(given)
+    sidecar?.complete(&given, &context)
 
     var values: [String: SettingValue] = [:]
     for setting in Settings.all {
@@ -48,6 +50,7 @@ package struct ConfigurationLoader: Sendable {
       throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
     }
     configuration.arguments = (flags, configFile)
+    configuration.dkronFile = dkronFile
     configuration.isForDkronServer =
       !configuration.isSidecar && (try? given[SchedulerSettings.server]?.boolean()) ?? false
     configuration.warnings = context.warnings + warnings(about: configuration, given: given)
@@ -57,6 +60,13 @@ package struct ConfigurationLoader: Sendable {
     let exposed = context.exposedFlags + context.exposedOptions
     if !exposed.isEmpty { configuration.warnings.append(AgentConfiguration.warning(aboutExposedSecrets: exposed)) }
     return configuration
+  }
+
+  /// Returns a sidecar's configuration with the values that Dkron's file has now. It reads no other settings, and an
+  /// empty file changes nothing.
+  package func readDkronFile(of configuration: AgentConfiguration) throws(ConfigurationProblem) -> AgentConfiguration {
+    guard let file = configuration.dkronFile, !file.keys.isEmpty else { return configuration }
+    return configuration.replacing(try SidecarSource.values(in: file, context))
   }
 
   /// Loads only `data-dir`; nil if it is not set. Errors in other settings do not matter if it is set, so that commands

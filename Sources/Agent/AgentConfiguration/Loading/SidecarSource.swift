@@ -11,12 +11,54 @@ struct SidecarSource {
   private let dkronFile: Result<ConfigFile?, ConfigurationProblem>
   /// Whether that is the configuration file too.
   private let isFileShared: Bool
+  /// The path of the configuration file.
+  private let ownPath: String?
 
   /// Reads Dkron's file. `file` is the configuration file. Returns nil for another membership.
   init?(_ given: [String: ConfigNode], file: ConfigFile?, _ context: ConfigurationContext) {
     guard Self.value(of: Settings.membership, in: given, context) == .sidecar else { return nil }
     dkronFile = Result { () throws(ConfigurationProblem) in try Self.openDkronFile(given, context) }
     isFileShared = if let file, let other = try? dkronFile.get() { file.isSame(as: other) } else { false }
+    ownPath = file?.path
+  }
+
+  /// Returns Dkron's file with the settings for which the sidecar has no value of its own; nil without such a file.
+  func followedFile(_ given: [String: ConfigNode]) -> FollowedFile? {
+    let named: String? = (try? dkronFile.get())?.path
+    guard let path = named ?? (Self.hasSchedulerSettings(given) ? ownPath : nil) else { return nil }
+    let hasOneFile = isFileShared || named == nil
+    func isDkrons(_ key: String) -> Bool { given[key].map { $0.isNull || hasOneFile && $0.origin.isFile } ?? true }
+    var keys: Set<String> = []
+    if isDkrons(Settings.encrypt.key) { keys.insert(Settings.encrypt.key) }
+    if isDkrons(Settings.bindAddress.key) {
+      if hasOneFile { keys.insert(Settings.bindAddress.key) }
+      if given[Settings.sidecarAddress.key] == nil { keys.insert(Settings.sidecarAddress.key) }
+    }
+    return FollowedFile(path: path, keys: keys)
+  }
+
+  /// Reads the present values of the settings that follow Dkron's file. There are none while that is empty.
+  static func values(
+    in followed: FollowedFile, _ context: ConfigurationContext
+  ) throws(ConfigurationProblem) -> [String: SettingValue] {
+    guard let file = try ConfigFile.open(followed.path, at: .default, files: context.files) else {
+      throw ConfigurationProblem(
+        at: .default, "\(FileError(path: followed.path, reason: .notFound))", remedy: "restore it")
+    }
+    let fields = try FileSource.fields(of: file, uniqueKeys: usedKeys) ?? []
+    if fields.isEmpty { return [:] }
+    var nodes = Self.nodes(of: fields)
+    nodes[Settings.sidecarAddress.key] = nodes[Settings.bindAddress.key]
+    var context = context
+    var values: [String: SettingValue] = [:]
+    for setting in Settings.all where followed.keys.contains(setting.key) {
+      do throws(ValueError) {
+        values[setting.key] = try setting.evaluate(nodes[setting.key], &context)
+      } catch {
+        throw ConfigurationProblem(error, at: nodes[setting.key]?.origin, key: setting.key)
+      }
+    }
+    return values
   }
 
   /// Adds the defaults of a sidecar to the given values.
@@ -43,14 +85,17 @@ struct SidecarSource {
 
   /// Removes the folder and the port of a configuration file that is also Dkron's, or has settings of the scheduler.
   func removeDkronResources(from given: inout [String: ConfigNode], _ context: inout ConfigurationContext) {
-    let hasScheduler: Bool = given.contains { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile }
-    guard isFileShared || hasScheduler else { return }
+    guard isFileShared || Self.hasSchedulerSettings(given) else { return }
     for key in Self.resourceKeys {
       guard let origin = given[key]?.origin, origin.isFile else { continue }
       given[key] = nil
       context.warnings.append(
         "\(origin): ignored \(key), because this is Dkron's file; give the sidecar its own --\(key)")
     }
+  }
+
+  private static func hasSchedulerSettings(_ given: [String: ConfigNode]) -> Bool {
+    given.contains { SchedulerSettings.all.contains($0.key) && $0.value.origin.isFile }
   }
 
   private static func openDkronFile(
@@ -70,11 +115,15 @@ struct SidecarSource {
       guard let file = try dkronFile.get() else { return [:] }
       let fields: [ConfigField] = try FileSource.fields(of: file, uniqueKeys: Self.usedKeys) ?? []
       Self.warnOfRepeatedKey(in: file, &context)
-      return Dictionary(fields.filter { !$0.value.isEmpty }.map { ($0.key.lowercased(), $0.value) }) { $1 }
+      return Self.nodes(of: fields)
     } catch {
       context.problems.append(error)
       return [:]
     }
+  }
+
+  private static func nodes(of fields: [ConfigField]) -> [String: ConfigNode] {
+    Dictionary(fields.filter { !$0.value.isEmpty }.map { ($0.key.lowercased(), $0.value) }) { $1 }
   }
 
   /// Warns if a YAML file that is otherwise valid repeats a key. Dkron then starts without the file's key and address.

@@ -14,6 +14,8 @@ package struct AgentConfiguration: Sendable {
   package internal(set) var isForDkronServer = false
   /// The flags and the value of `--config` from which it was loaded.
   package internal(set) var arguments: (flags: [FlagValue], configFile: String?) = ([], nil)
+  /// The file of the Dkron beside a sidecar; nil if there is none.
+  package internal(set) var dkronFile: FollowedFile?
   /// The values by key, except invalid ones.
   private(set) var values: [String: SettingValue]
 
@@ -38,6 +40,13 @@ package struct AgentConfiguration: Sendable {
 
   /// Returns the place where the value for a key is given.
   package func origin(of key: String) -> SettingOrigin { values[key]?.origin ?? .default }
+
+  /// Returns a copy with other values for some keys.
+  func replacing(_ new: [String: SettingValue]) -> AgentConfiguration {
+    var result = self
+    result.values.merge(new) { $1 }
+    return result
+  }
 
   /// Returns the warning about secrets on the command line. `places` are flags and options of entries.
   package static func warning(aboutExposedSecrets places: [String]) -> String {
@@ -74,6 +83,7 @@ extension AgentConfiguration {
     for setting in Settings.all where !setting.isReloadable && !inEffect.contains(setting.key) {
       result.values[setting.key] = values[setting.key]
     }
+    if new.dkronFile?.path != dkronFile?.path { result.dkronFile = dkronFile }
     return result
   }
 
