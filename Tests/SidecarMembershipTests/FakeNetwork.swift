@@ -169,7 +169,10 @@ struct FakeNetwork: Sendable {
   let log = LogCapture()
   let sidecar: SidecarMembership
 
-  init(_ nodes: [UInt8: FakeNode], key: GossipKey? = nil, isPassive: Bool = false) {
+  init(
+    _ nodes: [UInt8: FakeNode], key: GossipKey? = nil, isPassive: Bool = false,
+    updates: SidecarMembership.UpdateSource? = nil
+  ) {
     let hosts = AwaitableValue(nodes)
     self.hosts = hosts
     var configuration = SidecarConfiguration(
@@ -177,7 +180,7 @@ struct FakeNetwork: Sendable {
     configuration.isPassive = isPassive
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
     sidecar = SidecarMembership(
-      configuration, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger,
+      configuration, updates: updates, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger,
       transport: FakeTransport(hosts: hosts))
   }
 

@@ -46,14 +46,19 @@ package struct CommandEnvironment: Sendable {
     }
   }
 
+  /// Returns a loader for one use. It blocks the thread.
+  func makeLoader(skipsReferences: Bool = false) -> ConfigurationLoader {
+    // A file of an entry that hangs must not shorten the time for the file with the gossip key.
+    ConfigurationLoader(
+      environment: variables, files: InterruptibleFileSystem(files), entryFiles: InterruptibleFileSystem(files),
+      registry: registry, skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
+  }
+
   /// Runs `body` with a loader, on a thread that may block.
   func load<Value>(
     skipsReferences: Bool = false, _ body: (ConfigurationLoader) throws(ConfigurationError) -> Value
   ) async throws(CommandFailure) -> Value {
-    // A file of an entry that hangs must not shorten the time for the file with the gossip key.
-    let loader = ConfigurationLoader(
-      environment: variables, files: InterruptibleFileSystem(files), entryFiles: InterruptibleFileSystem(files),
-      registry: registry, skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
+    let loader = makeLoader(skipsReferences: skipsReferences)
     do {
       return try await BlockingExecutor.run { () throws(ConfigurationError) in try body(loader) }
     } catch {

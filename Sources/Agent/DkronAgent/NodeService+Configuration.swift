@@ -28,7 +28,7 @@ extension NodeService {
           environment: environment.variables, files: InterruptibleFileSystem(DetachedFileSystem.local))
       }
       return SerfMembership(serf, dialer: dialer, logger: logger)
-    case .sidecar: return try SidecarDriver(configuration: .init(configuration), logger: logger)
+    case .sidecar: return try makeSidecar()
     case .stub:
       let settings: AddressSettings = AddressSettings(configuration)
       let addresses: NodeAddresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
@@ -70,13 +70,11 @@ extension SidecarDriver.Configuration {
       keyRingFile: agent[Settings.sidecarKeyRingFile], clusterLabel: agent[Settings.clusterLabel],
       profile: agent[Settings.profile].gossip)
     isPassive = agent.entries.isEmpty
-    let origin: SettingOrigin = agent.origin(of: Settings.encrypt.key)
-    keyOrigin =
-      switch (origin, agent.isSidecar ? agent[Settings.sidecarDkronConfig] : nil) {
-      case (.default, let file?): .dkronFile(file)
-      case (.file(let path, _), let file?) where path == file: .dkronFile(file)
-      default: .setting("\(origin)")
-      }
+    if let file = agent.dkronFile, file.keys.contains(Settings.encrypt.key) {
+      keyOrigin = .dkronFile(file.path)
+    } else {
+      keyOrigin = .setting("\(agent.origin(of: Settings.encrypt.key))")
+    }
   }
 }
 

@@ -70,7 +70,8 @@ final class NodeService: Service {
     state = Mutex(State(configuration: configuration))
   }
 
-  /// The current configuration. A reload changes only the settings that need no restart.
+  /// The current configuration. A reload changes only the settings that need no restart, and a sidecar those that
+  /// follow Dkron's file.
   var configuration: AgentConfiguration { state.withLock { $0.configuration } }
 
   /// Whether all parts have started.
@@ -125,14 +126,17 @@ final class NodeService: Service {
     // After a key change, the node already uses the new value of `encrypt`.
     let inEffect: Set<String> = await adoptKey(of: new) ? [Settings.encrypt.key] : []
     let (changes, node) = state.withLock { state in
+      let new = new.withDkronValues(of: state.configuration)
       defer { state.configuration = state.configuration.reloading(new, inEffect: inEffect) }
       state.loadTime = time(nil)
       state.hasReloadFailed = false
       return (state.configuration.changes(to: new, inEffect: inEffect), state.node)
     }
     await deadServerLookup.reload()
-    guard let node else { return (changes, []) }
-    return (changes, await applyConfiguration(to: node))
+    var warnings = [new.warningAboutDkronValues(unusedBy: configuration)].compactMap(\.self)
+    for warning in warnings { logger.warning("\(warning)") }
+    if let node { warnings += await applyConfiguration(to: node) }
+    return (changes, warnings)
   }
 
   /// Applies the current configuration to the node, which stays in the cluster. Logs and returns warnings.
@@ -158,7 +162,8 @@ final class NodeService: Service {
     let peersFile = PeersFile(in: configuration[Settings.dataDirectory], environment) { self.configuration }
     let node: ClusterNode = ClusterNode(
       joining: configuration.entries.map(\.entry), driver: driver, discovery: Discovery(logger: logger),
-      configuration: ClusterNode.Configuration(configuration), peersFile: peersFile, observer: self)
+      configuration: ClusterNode.Configuration(configuration), peersFile: peersFile, observer: self,
+      joinPort: { ClusterNode.Configuration(self.configuration).joinPort })
     // A reload may have changed the entries during the wait.
     node.addressMonitor?.replaceSeeds(with: KnownSeeds(configuration.entries.map(\.entry)))
     try node.addressMonitor?.addresses.checkLoopback(configuration.entries)

@@ -40,6 +40,8 @@ public final class SidecarDriver: MembershipDriver {
     package var keyOrigin: KeyOrigin = .setting("encrypt")
     /// Whether the driver only shows the members until it is asked to join.
     package var isPassive: Bool = false
+    /// Reads the program's own file when the program does not answer with these settings.
+    package var updates: SidecarMembership.UpdateSource?
 
     /// Creates a configuration from the values of its properties.
     public init(
@@ -73,8 +75,8 @@ public final class SidecarDriver: MembershipDriver {
     let clock: ContinuousClock = ContinuousClock()
     let jitterSeed: UInt64 = .random(in: .min ... .max)
     sidecar = SidecarMembership(
-      try configuration.program(), dialer: SeedDialer(connectTimeout: limit), jitterSeed: jitterSeed, clock: clock,
-      logger: logger,
+      try configuration.program(), updates: configuration.updates, dialer: SeedDialer(connectTimeout: limit),
+      jitterSeed: jitterSeed, clock: clock, logger: logger,
       transport: SocketTransport(connectTimeout: limit, clock: clock))
   }
 

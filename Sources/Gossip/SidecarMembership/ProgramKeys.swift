@@ -29,7 +29,7 @@ struct ProgramKeys: Sendable {
       "set encrypt to its current key, or sidecar-dkron-config to Dkron's file, and restart the sidecar"
     case .setting: "set encrypt to its current key, and restart the sidecar"
     case .dkronFile:
-      "restart both if Dkron's file has changed, or give the sidecar encrypt if Dkron gets it from a flag or variable"
+      "restart Dkron if its file has changed, or give the sidecar encrypt if Dkron gets it from a flag or variable"
     case .keyRingFile: "set sidecar-keyring-file to the file in which this program stores its keys"
     }
   }
@@ -38,7 +38,7 @@ struct ProgramKeys: Sendable {
   var remedyForNoKey: String {
     switch origin {
     case .setting: "remove encrypt, or give the program the same key"
-    case .dkronFile: "restart both if Dkron's file has changed, or correct sidecar-dkron-config"
+    case .dkronFile: "restart Dkron if its file has changed, or correct sidecar-dkron-config"
     case .keyRingFile: "remove sidecar-keyring-file, or give the program the same key"
     }
   }

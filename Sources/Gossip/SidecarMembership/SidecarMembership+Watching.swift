@@ -74,6 +74,14 @@ extension SidecarMembership {
   }
 
   private func requestState() async throws -> ProgramState {
+    do {
+      return try await requestStateAsConfigured()
+    } catch let failure as MembershipError {
+      return try await requestUpdatedState(after: failure)
+    }
+  }
+
+  private func requestStateAsConfigured() async throws -> ProgramState {
     let (keys, last): (ProgramKeys, ProgramState?) = (try await configuration.readKeys(), machine.program)
     // After a failure, the program may have another address.
     let address: PeerAddress =

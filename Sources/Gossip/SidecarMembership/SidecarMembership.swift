@@ -9,12 +9,16 @@ internal import Synchronization
 
 /// Joins another program that is built on memberlist to its cluster, without being a member itself.
 package actor SidecarMembership {
+  /// Reads the program's own file. Returns nil if nothing has changed, and throws if the file cannot be used.
+  package typealias UpdateSource = @Sendable () async throws(MembershipError) -> ProgramUpdate?
+
   /// The most seeds whose state is read at the same time.
   private static let exchangeLimit: Int = 32
 
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
-  nonisolated let configuration: SidecarConfiguration
+  /// Nil if the settings never change.
+  nonisolated let updates: UpdateSource?
   nonisolated let clock: any Clock<Duration>
   nonisolated let logger: Logger
   package nonisolated let dialer: SeedDialer
@@ -27,6 +31,8 @@ package actor SidecarMembership {
   /// The product that the program was when it was last found.
   nonisolated let product: Mutex<Product?> = Mutex(nil)
 
+  /// The settings in use.
+  var configuration: SidecarConfiguration
   var machine: SidecarStateMachine
   /// What the agent has last found out about the program's servers, and what an earlier run of it has saved.
   private(set) var votes: (leadership: Leadership?, saved: ClusterMemory) = (nil, ClusterMemory())
@@ -40,10 +46,11 @@ package actor SidecarMembership {
 
   /// Creates a sidecar.
   package init(
-    _ configuration: SidecarConfiguration, dialer: SeedDialer, jitterSeed: UInt64, clock: any Clock<Duration>,
-    logger: Logger, transport: any RequestTransport
+    _ configuration: SidecarConfiguration, updates: UpdateSource?, dialer: SeedDialer, jitterSeed: UInt64,
+    clock: any Clock<Duration>, logger: Logger, transport: any RequestTransport
   ) {
     self.configuration = configuration
+    self.updates = updates
     machine = SidecarStateMachine(isPassive: configuration.isPassive, seed: jitterSeed)
     self.dialer = dialer
     self.clock = clock

@@ -73,9 +73,11 @@ public final class ClusterNode: Service {
   /// - Parameters:
   ///   - interfaces: The addresses of the machine on which a driver without `localAddresses` listens.
   ///   - peersFile: Stores what the node remembers.
+  ///   - joinPort: Returns the port for seeds without one, if that can change for such a driver.
   package init(
     joining entries: [JoinEntry], driver: any MembershipDriver, discovery: Discovery, configuration: Configuration,
-    interfaces: [IPAddress] = [], peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil
+    interfaces: [IPAddress] = [], peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil,
+    joinPort: (@Sendable () -> UInt16?)? = nil
   ) {
     capabilities = driver.capabilities
     self.driver = driver
@@ -85,7 +87,7 @@ public final class ClusterNode: Service {
     localNode = { [capabilities] in
       let member: Member? = await driver.localMember
       return capabilities.localAddresses.map { LocalNode(member, at: $0(), configuration) }
-        ?? LocalNode(member, joinPort: configuration.joinPort, interfaces: interfaces)
+        ?? LocalNode(member, joinPort: joinPort?() ?? configuration.joinPort, interfaces: interfaces)
     }
     let found = FoundSeeds()
     self.found = Mutex(found)

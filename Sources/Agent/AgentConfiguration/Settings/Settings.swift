@@ -169,7 +169,8 @@ package enum Settings {
   /// The configuration file of the Dkron beside a sidecar.
   package static let sidecarDkronConfig: Setting<String?> = Setting.file(
     "sidecar-dkron-config",
-    "Dkron's own configuration file. Its encrypt and bind-addr are the defaults of --encrypt and --sidecar-addr."
+    "Dkron's own configuration file. Its encrypt and bind-addr are the defaults of --encrypt and --sidecar-addr. "
+      + "The sidecar reads them again when Dkron refuses the key or is gone from its address."
   ).usedOnly(by: .sidecar)
 
   /// The time after which a sidecar marks a failed Dkron server as left; zero for never.

@@ -76,7 +76,7 @@ extension Doctor {
       mistakes = error.problems
     }
     do {
-      if !given.isEmpty { return try await given.applied(to: running) }
+      if !given.isEmpty { return try await given.applied(to: running).withDkronValues(of: running) }
     } catch {
       if mistakes.isEmpty { throw error }
       diagnosis.warnings.append("your settings were not tested, since the agent's own have a mistake")
@@ -90,7 +90,8 @@ extension Doctor {
 
   /// Warns of changes in the files of a running agent that it does not use yet.
   private mutating func warnOfChanges(from running: AgentConfiguration, to stored: AgentConfiguration) {
-    let changed: [String] = running.differences(to: stored)
+    if let warning = stored.warningAboutDkronValues(unusedBy: running) { diagnosis.warnings.append(warning) }
+    let changed = running.differences(to: stored.withDkronValues(of: running))
     if changed.isEmpty { return }
     let isReloadable: Bool = changed.allSatisfy { Settings.named($0)?.isReloadable == true }
     diagnosis.warnings.append(
