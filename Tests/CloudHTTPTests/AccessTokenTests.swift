@@ -47,6 +47,13 @@ struct AccessTokenTests {
     #expect(bearerTokens(transport) == ["Bearer one", "Bearer two", "Bearer two", "Bearer three"])
   }
 
+  @Test("A refused client secret locks no account")
+  func refusedSecret() async throws {
+    let context = DiscoveryContext.test(transport: ScriptedTransport { _ in .text(401) })
+    let error = try await #require(throws: DiscoveryError.self) { try await lookUp(in: context) }
+    #expect(!error.mayLockAccount)
+  }
+
   @Test("A refused token is replaced once")
   func refusedToken() async throws {
     let transport = ScriptedTransport(Self.token("one"), .text(401), Self.token("two"), .text(401))

@@ -29,6 +29,19 @@ struct ExpiringValueTests {
     #expect(try await value(at: 542) == 3)
   }
 
+  @Test("A valid value does not hide a refused password, which each further refresh would send again")
+  func refusedPassword() async throws {
+    let token = ExpiringValue<Int>(provider: "fake")
+    _ = try await token.value(now: Self.start, margin: .zero) { (1, expires: Self.start + 30) }
+    await #expect(throws: Self.failure) {
+      try await token.value(now: Self.start, margin: .seconds(60)) { () throws(DiscoveryError) in
+        var refusal = Self.failure
+        refusal.mayLockAccount = true
+        throw refusal
+      }
+    }
+  }
+
   @Test("Concurrent callers share one refresh")
   func sharedRefresh() async throws {
     let token = ExpiringValue<Int>(provider: "fake")

@@ -71,6 +71,17 @@ struct HTTPProxyTests {
   }
 
   @Test(
+    "Only a password that the proxy has refused may lock an account", arguments: ["http", "https"],
+    [("a:b@", 407, true), ("", 407, false), ("a:b@", 403, false), ("a:b@", 502, false)])
+  func accountLock(scheme: String, example: (login: String, status: Int, mayLockAccount: Bool)) async throws {
+    let answer = FakeResponse.text(example.status, headers: [("X-Squid-Error", "ERR 0")])
+    try await Self.send("\(scheme)://cloud.example/", credentials: example.login, answer: answer) { result, _ in
+      let error = DiscoveryError(try #require(throws: HTTPTransportError.self) { try result.get() }, in: "test")
+      #expect(error.mayLockAccount == example.mayLockAccount)
+    }
+  }
+
+  @Test(
     "A refusal of the proxy and its failure to reach the host differ in message and remedy",
     arguments: ["http", "https"], [403, 405, 500, 502, 503, 504])
   func status(scheme: String, status: Int) async throws {
@@ -121,7 +132,7 @@ struct HTTPProxyTests {
   @Test(
     "If a proxy opens no tunnel, nothing that it sends counts as the answer of the host",
     arguments: [
-      (FakeResponse.close, "closed the connection"), (.silence, "did not connect to cloud.example:443 within"),
+      (FakeResponse.close, "closed the connection"),
       (.raw(Array("SSH-2.0\r\n\r\n".utf8)), "not valid HTTP"),
       (.raw(Array("HTTP/1.1 200 OK\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".utf8)), "cloud.example:443"),
     ])

@@ -92,6 +92,17 @@ struct SOCKSTests {
     }
   }
 
+  @Test("Only a password that was sent may lock an account", arguments: [("ann:other@", true), ("", false)])
+  func accountLock(login: String, mayLockAccount: Bool) async throws {
+    try await withTunnelProxy(login: ["ann", "pw"]) { proxy in
+      let failure = await AsyncHTTPTransportTests.failure(
+        of: CloudRequest(url: "http://cloud.example/"),
+        environment: ["HTTP_PROXY": "socks5://\(login)127.0.0.1:\(proxy.port)"])
+      let error = DiscoveryError(try #require(failure), in: "test")
+      #expect(error.mayLockAccount == mayLockAccount)
+    }
+  }
+
   @Test(
     "The tunnel opens with the last byte of the reply, whatever address that has",
     arguments: [[1, 10, 0, 0, 1], [3, 0], [3, 2, 97, 98], Array(repeating: 4, count: 17)] as [[UInt8]])

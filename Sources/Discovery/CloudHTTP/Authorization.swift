@@ -10,6 +10,7 @@ public struct Authorization: Sendable {
   fileprivate let value: Secret
   /// The secrets to mask in error messages: the credentials as the header contains them, and a password in plain text.
   fileprivate let secrets: [Secret]
+  fileprivate var isPassword = false
 
   private init(_ name: String, _ value: String, secrets: [Secret]) {
     self.name = name
@@ -23,15 +24,23 @@ public struct Authorization: Sendable {
   }
 
   /// Creates the header `Authorization: Basic CREDENTIALS` for a user name and password.
+  ///
+  /// If the service refuses them, a node pauses the entry, so that the account is not locked.
   public static func basic(user: String, password: Secret) -> Self {
-    basic(credentials: Secret(Base64.encode(Array("\(user):\(password.reveal())".utf8))), password: password)
+    var authorization = basic(id: user, key: password)
+    authorization.isPassword = true
+    return authorization
   }
 
-  /// Creates the header `Authorization: Basic CREDENTIALS` for credentials that are already encoded in base64. If
-  /// `password` is given, it is also masked in error messages.
-  package static func basic(credentials: Secret, password: Secret? = nil) -> Self {
-    Self(
-      "Authorization", "Basic \(credentials.reveal())", secrets: password.map { [credentials, $0] } ?? [credentials])
+  /// Creates the header `Authorization: Basic CREDENTIALS` for an API key or client secret, which locks no account.
+  package static func basic(id: String, key: Secret) -> Self {
+    let credentials = Base64.encode(Array("\(id):\(key.reveal())".utf8))
+    return Self("Authorization", "Basic \(credentials)", secrets: [Secret(credentials), key])
+  }
+
+  /// Creates the header `Authorization: Basic CREDENTIALS` for a key that is already encoded.
+  package static func basic(credentials: Secret) -> Self {
+    Self("Authorization", "Basic \(credentials.reveal())", secrets: [credentials])
   }
 
   /// Creates a header that contains only a token, such as `X-Auth-Token: TOKEN`.
@@ -62,6 +71,7 @@ extension CloudRequest {
     var request = self
     request.headers.append((authorization.name, text))
     request.secrets += authorization.secrets
+    if authorization.isPassword { request.hasPassword = true }
     return request
   }
 }

@@ -49,7 +49,7 @@ extension CloudClient {
     let fields = ["grant_type": "client_credentials"].merging(key.parameters) { $1 }.sorted { $0.key < $1.key }
     // Section 2.3.1 of RFC 6749 requires this encoding.
     let credentials = Authorization.basic(
-      user: PercentEncoding.encode(key.clientID), password: Secret(PercentEncoding.encode(key.clientSecret.reveal())))
+      id: PercentEncoding.encode(key.clientID), key: Secret(PercentEncoding.encode(key.clientSecret.reveal())))
     let request = try CloudRequest(
       method: "POST", url: key.url, headers: [("Content-Type", "application/x-www-form-urlencoded")],
       body: fields.map { FormField($0.key, $0.value) }.encoded, secrets: [key.clientSecret], tls: key.tls

@@ -64,7 +64,8 @@ public struct CloudClient: Sendable {
       if let tls = context.tls, prepared.tls == TLSOptions() { prepared.tls = tls }
       prepared.socketPath = context.socketPath
       context.secrets.add(prepared.secrets)
-      if prepared.header("Authorization")?.hasPrefix("Basic ") == true { context.secrets.notePassword() }
+      if prepared.secrets.contains(where: context.secrets.passwords.contains) { prepared.hasPassword = true }
+      if prepared.hasPassword { context.secrets.noteSentPassword() }
       switch await send(prepared, classify: classify, remedy: remedy, read: read) {
       case .success(let value): return value
       case .failure(let error, let isTransient):
@@ -139,8 +140,11 @@ public struct CloudClient: Sendable {
       if let proxy = response.proxy {
         classification.remedy += "; the answer may also be that of the proxy \(proxy.address)"
       }
-      return .failure(
-        DiscoveryError(classification, for: errorResponse, in: provider), isTransient: classification.isTransient)
+      var error = DiscoveryError(classification, for: errorResponse, in: provider)
+      // Other denials, such as status 403, are about a permission. They follow a successful login.
+      let refusesLogin = error.refusesCredentials || error.code == .denied && [400, 401].contains(response.status)
+      error.mayLockAccount = request.hasPassword && refusesLogin
+      return .failure(error, isTransient: classification.isTransient && !error.mayLockAccount)
     } catch var error as DiscoveryError {
       let url = displayURL(request)
       if !error.message.contains(url) { error.message = "\(url): \(error.message)" }

@@ -16,6 +16,7 @@ public struct ErrorClassification: Sendable, Equatable {
   /// Whether the service refused the credentials themselves, so that new ones may be accepted.
   ///
   /// If so, ``CloudClient/withAccessToken(from:clientID:clientSecret:parameters:tls:_:)`` gets a new token.
+  /// If the request contained a password, a node pauses the entry, so that the account is not locked.
   public var refusesCredentials: Bool
   /// How long to wait before the next attempt; nil to use the `Retry-After` header.
   public var retryAfter: Duration?
@@ -126,6 +127,7 @@ extension DiscoveryError {
     self.init(
       code, in: provider, error.message,
       remedy: remedy ?? error.cause?.remedy(hasTLSOptions: hasTLSOptions) ?? usualRemedy)
+    mayLockAccount = error.cause == .proxyLoginRefused
   }
 }
 
@@ -156,7 +158,8 @@ extension HTTPTransportError.Cause {
     case .incompatibleClient: "build the program with the versions of the libraries that its release lists"
     case .proxyProtocol:
       "check that the proxy can reach the host, and that its URL has the right scheme: http, https or socks5"
-    case .proxyLogin: "write them there, percent-encoded, as in SCHEME://USER:PASSWORD@HOST:PORT"
+    case .proxyLoginMissing, .proxyLoginRefused:
+      "write them there, percent-encoded, as in SCHEME://USER:PASSWORD@HOST:PORT"
     case .refusedByProxy: "let the proxy allow this host and port, or add the host to NO_PROXY"
     case .unreachableByProxy:
       "check the name and the port, and that the service runs; if only this machine can reach it, add it to NO_PROXY"

@@ -5,7 +5,7 @@ import Synchronization
 /// A value with an expiry date, such as a token. All lookups of a `DiscoverySession` share it.
 ///
 /// If several tasks need a new value, one of them refreshes it while the others wait. If a refresh fails, the current
-/// value is used until it expires.
+/// value is used until it expires, unless further refreshes could lock an account.
 package final class ExpiringValue<Value: Sendable>: Sendable {
   private typealias Waiter = CheckedContinuation<Result<Value, DiscoveryError>?, Never>
 
@@ -81,7 +81,7 @@ package final class ExpiringValue<Value: Sendable>: Sendable {
       return value
     } catch {
       let current = state.withLock { $0.current }
-      if !Task.isCancelled, let current, current.expires ?? .distantFuture > now {
+      if !Task.isCancelled, !error.mayLockAccount, let current, current.expires ?? .distantFuture > now {
         finishRefresh(.success(current.value))
         return current.value
       }

@@ -9,17 +9,17 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
     case configuration
     /// No credentials were found, or they cannot be read.
     case noCredentials
-    /// The service refused the credentials, or they lack a permission (usually HTTP status 401 or 403). A node
-    /// tries a token a few more times within a minute, and then waits at least five minutes. After a password, which
-    /// is Basic authentication or a secret option with `pass` in its key, it waits at once.
+    /// The service refused the credentials, or they lack a permission (usually HTTP status 401 or 403). A node tries
+    /// again as after any other failure, but waits at least five minutes if a password was refused. A password is that
+    /// of Basic authentication, or a secret option with `pass` in its key.
     case denied
-    /// The service received too many requests. The next attempt follows after `retryAfter`, or after a delay that
-    /// doubles each time if the service did not ask for one.
+    /// The service received too many requests. The next attempt follows after `retryAfter`, or after a random delay
+    /// if the service did not ask for one.
     case throttled
     /// A name cannot be resolved, a connection fails, or an `@env:` or `@file:` reference cannot be read. If the
     /// reference is for a secret option, the code is `noCredentials`.
     case unreachable
-    /// The proxy refused the connection or failed.
+    /// The proxy refused the connection or failed. If it refused a password, a node waits at least five minutes.
     case proxy
     /// The deadline has passed.
     case timedOut
@@ -47,7 +47,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   package var response: ErrorResponse?
   /// Whether the service refused the credentials themselves. A retry with new ones may succeed.
   package var refusesCredentials = false
-  /// Whether the lookup has used a password, so that more attempts could lock an account.
+  /// Whether a service or proxy has refused a password, so that more attempts could lock an account. The code can be
+  /// any. To add to the message of an error, change a copy, which keeps this.
   package var mayLockAccount = false
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false

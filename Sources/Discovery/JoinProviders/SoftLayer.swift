@@ -68,7 +68,7 @@ enum SoftLayer: DiscoveryProvider {
     var counter = RowCounter(pageSize: pageSize)
     try await CloudClient(context, provider: declaration.name).pages(
       of: Page.self, from: pageURL(offset: 0),
-      authorizedBy: .basic(user: try options.require(username), password: try options.require(apiKey)),
+      authorizedBy: .basic(id: try options.require(username), key: try options.require(apiKey)),
       classify: classify
     ) { page throws(DiscoveryError) in
       let servers = page.content.servers

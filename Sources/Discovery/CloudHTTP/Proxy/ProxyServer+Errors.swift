@@ -14,8 +14,9 @@ extension ProxyServer {
 
   /// The error if the proxy requires credentials, or refuses those in its URL.
   var authenticationError: HTTPTransportError {
-    let problem: String = user == nil ? "requires a user name and password" : "refuses the user name and password"
-    return error("\(problem) in \(source)", cause: .proxyLogin)
+    user == nil
+      ? error("requires a user name and password in \(source)", cause: .proxyLoginMissing)
+      : error("refuses the user name and password in \(source)", cause: .proxyLoginRefused)
   }
 
   /// The error if the proxy hangs up. A SOCKS proxy, such as that of ssh, does so if it cannot reach the host.

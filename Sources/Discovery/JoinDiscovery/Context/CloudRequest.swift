@@ -14,7 +14,7 @@ public struct CloudRequest: HTTPMessage, Sendable {
   public var secrets: [Secret]
   /// How long the whole exchange may take, until the last byte of the response.
   public var timeout: Duration
-  /// How long connecting may take.
+  /// How long it may take until the server or proxy accepts the connection. Only `timeout` limits a tunnel and TLS.
   public var connectTimeout: Duration
   /// The maximum size of the response body after decompression, in bytes.
   public var responseLimit: Int
@@ -27,6 +27,8 @@ public struct CloudRequest: HTTPMessage, Sendable {
   public var proxy: ProxyOverride?
   /// The Unix socket to connect to instead of the host of the URL.
   package var socketPath: String?
+  /// Whether the request contains the password of an account, which repeated refusals may lock.
+  package var hasPassword = false
 
   /// Creates a request.
   ///

@@ -121,22 +121,25 @@ public final class SessionCache: Sendable {
 
 /// The secrets that a lookup has used. A server may repeat them in its response to any later request.
 package final class UsedSecrets: Sendable {
+  /// The values of the entry's options for passwords.
+  package let passwords: [Secret]
   private let secrets: Mutex<Set<Secret>>
-  private let hasPassword = Atomic(false)
+  private let isPasswordSent = Atomic(false)
 
   /// Creates a set that contains these secrets.
-  package init(_ secrets: [Secret] = []) {
+  package init(_ secrets: [Secret] = [], passwords: [Secret] = []) {
+    self.passwords = passwords
     self.secrets = Mutex(Set(secrets))
   }
 
   /// Adds the secrets of a request.
   package func add(_ newSecrets: [Secret]) { secrets.withLock { $0.formUnion(newSecrets) } }
 
-  /// Records that one of the secrets is the password of an account.
-  package func notePassword() { hasPassword.store(true, ordering: .relaxed) }
+  /// Records that `CloudClient` has sent a password. It then also recognizes a refusal.
+  package func noteSentPassword() { isPasswordSent.store(true, ordering: .relaxed) }
 
-  /// Whether one of the secrets is the password of an account.
-  var includePassword: Bool { hasPassword.load(ordering: .relaxed) }
+  /// Whether the entry has a password that `CloudClient` has not sent.
+  var hasUnsentPassword: Bool { !passwords.isEmpty && !isPasswordSent.load(ordering: .relaxed) }
 
   /// Returns the error with the secrets masked in its message and remedy.
   package func mask(_ error: DiscoveryError) -> DiscoveryError {

@@ -1,6 +1,6 @@
 package import JoinPrimitives
 
-/// Sends HTTP requests, without retries and without following redirects.
+/// Sends HTTP requests. It follows no redirects, and repeats a request only after a kept connection has failed.
 @_documentation(visibility: internal)
 public protocol HTTPTransport: Sendable {
   /// Sends a request, and returns when the headers of the response have arrived. The caller then reads the body.
@@ -135,8 +135,10 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case incompatibleClient
     /// The proxy does not answer as its scheme requires.
     case proxyProtocol
-    /// The proxy requires another login.
-    case proxyLogin
+    /// The proxy requires a login, and none was sent.
+    case proxyLoginMissing
+    /// The proxy has refused the user name and password.
+    case proxyLoginRefused
     /// The proxy does not allow the host or the port.
     case refusedByProxy
     /// The proxy has tried in vain to reach the host.

@@ -57,8 +57,7 @@ extension DiscoverySession {
         context.files = files
         context.commands = commands
         context.timeLimit = timeLimit
-        let secrets = UsedSecrets(query.options.secrets)
-        if !query.options.passwords.isEmpty { secrets.notePassword() }
+        let secrets = UsedSecrets(query.options.secrets, passwords: query.options.passwords)
         context.secrets = secrets
         do throws(DiscoveryError) {
           try await discover(query, in: context, report: report) { isResolving in
@@ -66,9 +65,9 @@ extension DiscoverySession {
           }
         } catch {
           var error = secrets.mask(error)
-          // With status 407, a proxy has refused its password.
-          error.mayLockAccount = secrets.includePassword || error.response?.status == 407
-          let edges: [Character?] = query.options.passwords.flatMap { [$0.reveal().first, $0.reveal().last] }
+          // A provider of a library user may log in with a client of its own.
+          if error.code == .denied, error.response == nil, secrets.hasUnsentPassword { error.mayLockAccount = true }
+          let edges: [Character?] = secrets.passwords.flatMap { [$0.reveal().first, $0.reveal().last] }
           if error.code == .denied, edges.contains(where: { $0?.isWhitespace == true }) {
             error.remedy = "the password begins or ends with a space: remove it, or \(error.remedy)"
           }

@@ -143,7 +143,8 @@ extension DiscoveryError {
   /// Returns this error with a shortage as its cause. Its own code and remedy would blame the entry or the server.
   fileprivate func caused(by shortage: Shortage?) -> DiscoveryError {
     // An answer of the server is no consequence of a shortage, and may ask for a pause.
-    guard let shortage, ![.denied, .throttled].contains(code), retryAfter == nil, !isMissingName else { return self }
+    let isAnswer = [.denied, .throttled].contains(code) || retryAfter != nil || isMissingName || mayLockAccount
+    guard let shortage, !isAnswer else { return self }
     let message: String =
       message.lowercased().contains(shortage.cause.lowercased()) ? message : "\(message): \(shortage.cause)"
     return DiscoveryError(code == .timedOut ? code : .unreachable, in: provider, message, remedy: shortage.remedy)

@@ -14,10 +14,10 @@ enum AutoScalingGroup {
       return try await cached.value(now: aws.context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
         (try await load(options, in: aws), expires: nil)
       }
-    } catch {
-      throw AWS.error(
-        error.code, "cannot determine the Auto Scaling group of this instance: \(error.message)",
-        remedy: "write the name of the group instead of asg=self, or \(error.remedy)")
+    } catch var error {
+      error.message = "cannot determine the Auto Scaling group of this instance: \(error.message)"
+      error.remedy = "write the name of the group instead of asg=self, or \(error.remedy)"
+      throw error
     }
   }
 

@@ -46,7 +46,8 @@ struct RegionSearch: Sendable {
     }
     if let reportError { throw reportError }
     let failedRegions = regions.filter { errors[$0] != nil }
-    guard let first = failedRegions.first, var error = errors[first] else { return }
+    let failures = failedRegions.compactMap { errors[$0] }
+    guard var error = failures.first(where: \.mayLockAccount) ?? failures.first else { return }
     error.message = "cannot search \(failedRegions.map(\.name).joined(separator: ", ")): \(error.message)"
     throw error
   }

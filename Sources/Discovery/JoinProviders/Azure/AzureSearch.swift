@@ -60,7 +60,7 @@ struct AzureSearch {
         scaleSet = try await client.resource(at: path)
       } catch {
         // An empty list is a result, even for an identity that may not read the scale set itself.
-        if failure != nil || error.code == .cancelled { throw error }
+        if failure != nil || error.code == .cancelled || error.mayLockAccount { throw error }
       }
       if let scaleSet, scaleSet.isFlexible {
         (target, failure) = (.flexibleScaleSet(resourceGroup: group, name: name, id: scaleSet.id.lowercased()), nil)

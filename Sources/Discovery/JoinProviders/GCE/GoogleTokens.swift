@@ -92,7 +92,7 @@ struct GoogleTokens: Sendable {
     var form = [FormField("grant_type", "refresh_token"), .secret("refresh_token", user.refreshToken)]
     var authorization: Authorization?
     if user.usesBasicAuthorization {
-      authorization = .basic(user: user.clientID, password: user.clientSecret)
+      authorization = .basic(id: user.clientID, key: user.clientSecret)
     } else {
       form += [FormField("client_id", user.clientID), .secret("client_secret", user.clientSecret)]
     }
@@ -117,7 +117,7 @@ struct GoogleTokens: Sendable {
     }
     return try await requestToken(
       at: account.tokenURL, for: account.audience, form: form,
-      authorization: account.client.map { .basic(user: $0.id, password: $0.secret) })
+      authorization: account.client.map { .basic(id: $0.id, key: $0.secret) })
   }
 
   /// Requests a token from a token endpoint. `account` and `isUser` are for error messages.

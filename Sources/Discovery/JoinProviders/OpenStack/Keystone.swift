@@ -15,7 +15,6 @@ struct Keystone: Sendable {
 
   init(_ settings: OpenStackSettings, in context: DiscoveryContext) async throws(DiscoveryError) {
     var project = settings.project
-    if case .password = settings.credentials { context.secrets.notePassword() }
     switch settings.credentials {
     case .password where project == nil: project = try await Self.instanceProject(in: context)
     case .password, .token: break
@@ -173,10 +172,13 @@ struct Keystone: Sendable {
   private func request(
     _ method: String, _ url: String, token: Secret? = nil, body: [UInt8] = []
   ) throws(DiscoveryError) -> CloudRequest {
-    var request = CloudRequest(
-      method: method, url: url, headers: [("Accept", "application/json")], body: body,
-      secrets: [settings.credentials.secret])
-    if !body.isEmpty { request.headers.append(("Content-Type", "application/json")) }
+    var request = CloudRequest(method: method, url: url, headers: [("Accept", "application/json")], body: body)
+    // Each body contains the credentials.
+    if !body.isEmpty {
+      request.headers.append(("Content-Type", "application/json"))
+      request.secrets = [settings.credentials.secret]
+      if case .password = settings.credentials { request.hasPassword = true }
+    }
     guard let token else { return request }
     return try request.authorized(by: .token(token, in: "X-Auth-Token"), provider: OpenStack.declaration.name)
   }

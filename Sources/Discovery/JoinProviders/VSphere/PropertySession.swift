@@ -46,6 +46,7 @@ struct PropertySession: Sendable {
       "Login", "\(sessionManager)<userName>\(user)</userName><password>\(password)</password><locale>en_US</locale>",
       to: center)
     request.secrets = [center.password]
+    request.hasPassword = true
     let cookie = try await center.send(request) {
       ErrorClassification(vSphereSOAP: $0, user: center.user)
     } read: { response in

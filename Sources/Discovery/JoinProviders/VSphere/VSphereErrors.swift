@@ -24,7 +24,9 @@ extension ErrorClassification {
       message =
         "\(response.url) does not accept user \(user) with this password (401)\(reason.map { ": \($0)" } ?? "")"
       remedy = VCenter.loginRemedy
-    case 403: remedy = "give user \(user) access to the vCenter, or unlock the account"
+    case 403:
+      refusesCredentials = true
+      remedy = "give user \(user) access to the vCenter, or unlock the account"
     case 404:
       code = .configuration
       remedy = VCenter.hostRemedy
