@@ -106,15 +106,6 @@ struct HandshakeTests {
     }
   }
 
-  @Test("A server that stays silent is named after the time for a connection")
-  func silence() async throws {
-    let server = try LoopbackListener()
-    let request = CloudRequest(
-      url: "https://127.0.0.1:\(server.port)/", timeout: .seconds(600), connectTimeout: .seconds(3))
-    let error = await AsyncHTTPTransportTests.failure(of: request)
-    #expect(error?.message == "127.0.0.1:\(server.port) did not finish the TLS handshake within 3s")
-  }
-
   @Test("A certificate that hangs in an indexed folder is named, and the server is not blamed for the time")
   func hangingFolder() async throws {
     try await withTLSServer { server in

@@ -1,5 +1,4 @@
 import JoinDiscovery
-import JoinPrimitives
 import NIOCore
 
 /// A connection through a proxy to a host.
@@ -42,31 +41,20 @@ final class TunnelHandler: ChannelInboundHandler {
   }
 
   private let tunnel: Tunnel
-  private let timeout: Duration
   private var handshake: any TunnelHandshake
   private var state: State
-  private var timer: Scheduled<Void>?
 
-  init(_ tunnel: Tunnel, timeout: Duration, onOpen: @escaping () throws -> Void) {
+  init(_ tunnel: Tunnel, onOpen: @escaping () throws -> Void) {
     self.tunnel = tunnel
-    self.timeout = timeout
     handshake = tunnel.proxy.kind == .socks5 ? SOCKSHandshake(tunnel) : ConnectHandshake(tunnel)
     state = .connecting(onOpen: onOpen)
   }
 
   func handlerAdded(context: ChannelHandlerContext) {
-    // TLS with the proxy comes first, and has its own limit.
-    context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: handshake.greeting))).assumeIsolated().whenSuccess {
-      [self] in
-      guard case .connecting = state else { return }
-      timer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) { [self] in
-        let problem: String = "did not connect to \(tunnel.target) within \(GoDuration.format(timeout))"
-        fail(tunnel.proxy.error(problem, cause: .proxyProtocol), context)
-      }
-    }
+    context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: handshake.greeting)), promise: nil)
   }
 
-  func handlerRemoved(context: ChannelHandlerContext) { enter(.closed) }
+  func handlerRemoved(context: ChannelHandlerContext) { state = .closed }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     if case .open = state { return context.fireChannelRead(data) }
@@ -78,7 +66,7 @@ final class TunnelHandler: ChannelInboundHandler {
         case .wait: break
         case .send(let message): context.writeAndFlush(wrapOutboundOut(ByteBuffer(bytes: message)), promise: nil)
         case .open:
-          enter(.open)
+          state = .open
           try onOpen()
         }
       }
@@ -99,13 +87,8 @@ final class TunnelHandler: ChannelInboundHandler {
   }
 
   private func fail(_ error: any Error, _ context: ChannelHandlerContext) {
-    enter(.closed)
+    state = .closed
     context.fireErrorCaught(error)
     context.close(promise: nil)
-  }
-
-  private func enter(_ next: State) {
-    state = next
-    timer.take()?.cancel()
   }
 }

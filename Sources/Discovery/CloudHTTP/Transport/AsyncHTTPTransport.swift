@@ -13,6 +13,8 @@ import NameResolution
 ///
 /// `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY` select the proxy. `SSL_CERT_FILE` and `SSL_CERT_DIR` select the root
 /// certificates. Redirects are returned as responses.
+///
+/// If a server closes a kept connection instead of answering, the request is repeated once, on a new connection.
 @_documentation(visibility: internal)
 public final class AsyncHTTPTransport: HTTPTransport {
   private static let turns = Turns(.requests, of: "requests")
@@ -42,6 +44,9 @@ public final class AsyncHTTPTransport: HTTPTransport {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
     var settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
+    // A login must not be repeated, so it does not risk a kept connection. As in Go, a GET request is always safe.
+    let isLogin = request.hasPassword && request.method != "GET"
+    settings.keepsConnections = !isLogin && kept.keeps(request.socketPath ?? url.authority)
     let server = ServerAddresses.Server(
       host: settings.proxy?.host ?? url.hostToResolve, port: settings.proxy?.port ?? url.port)
     guard request.socketPath == nil, IPAddress(server.host) == nil else {
@@ -73,9 +78,27 @@ public final class AsyncHTTPTransport: HTTPTransport {
   ) async throws(HTTPTransportError) -> HTTPResponse {
     let errors = TransportErrorTranslator(request, url: url, settings: settings)
     guard let turn = await Self.turns.take() else { throw errors.translate(CancellationError(), didReceiveHead: false) }
+    let progress = RequestProgress()
+    do {
+      return try await exchange(request, url: url, settings: settings, turn: turn, progress: progress)
+    } catch {
+      // A request is still queued if the connection was closed just as the pool chose it.
+      let wasKept = progress.stage == .keptConnection || progress.stage == .queued
+      guard error.code == .closed, settings.keepsConnections, wasKept else { throw error }
+    }
+    // The server may have closed the other kept connections, too.
+    var fresh = settings
+    fresh.keepsConnections = false
+    return try await exchange(request, url: url, settings: fresh, turn: turn, progress: RequestProgress())
+  }
+
+  /// Sends a request on one connection, and waits for the head of the response.
+  private func exchange(
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings, turn: Turns.Turn, progress: RequestProgress
+  ) async throws(HTTPTransportError) -> HTTPResponse {
+    let errors = TransportErrorTranslator(request, url: url, settings: settings, progress: progress)
     let shared = try await client(for: settings, errors: errors)
-    let outgoing = try OutgoingRequest(
-      request, url: url, route: settings.route, keepsConnection: kept.keeps(request.socketPath ?? url.authority))
+    let outgoing = try OutgoingRequest(request, url: url, settings: settings, progress: progress)
     let ticket: String = held.hold(outgoing)
     defer { held.take(ticket) }
     let placeholder: HTTPClient.Request

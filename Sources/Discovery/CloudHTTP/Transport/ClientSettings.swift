@@ -29,6 +29,8 @@ struct ClientSettings: Hashable, Sendable {
   let decompressionLimit: Int
   /// The address of the host or proxy, if that has a name. A client never drops the pool of an address that it used.
   var address: IPAddress?
+  /// Whether connections stay open for further requests. Otherwise, each request gets a new one.
+  var keepsConnections: Bool = true
 
   /// Determines the settings for a request.
   init(_ request: CloudRequest, url: URLParts, rules: ProxyRules) throws(HTTPTransportError) {
@@ -91,7 +93,7 @@ extension ClientSettings {
       decompression: .enabled(limit: .size(decompressionLimit)))
     configuration.httpVersion = .http1Only
     func connector(to peer: TLSPeer) throws(HTTPTransportError) -> TLSConnector {
-      try TLSConnector(to: peer, timeout: connectTimeout, trusting: certificates)
+      try TLSConnector(to: peer, trusting: certificates)
     }
     let (toHost, toProxy) = (try tls.map(connector), try proxyTLS.map(connector))
     configuration.http1_1ConnectionDebugInitializer = { channel in
@@ -108,6 +110,8 @@ extension ClientSettings {
   }
 
   /// Begins the steps that a new connection needs: TLS with the proxy, the tunnel, and TLS with the host.
+  ///
+  /// They have no time limit of their own. The deadline of its request closes the connection, or else `idleTimeout`.
   private func prepare(
     _ pipeline: ChannelPipeline.SynchronousOperations, for requests: HeldRequests, toProxy: TLSConnector?,
     toHost: TLSConnector?
@@ -117,16 +121,17 @@ extension ClientSettings {
     let decoder = try pipeline.handler(type: ByteToMessageHandler<HTTPResponseDecoder>.self)
     let gate = RequestGate(for: requests)
     try pipeline.addHandler(gate, position: .after(decoder))
-    func openGate(after tls: TLSConnector?) throws {
-      guard let tls else { return gate.open() }
-      try tls.start(in: pipeline, before: encoder, onSuccess: gate.open)
+    func secure(with tls: TLSConnector?, then next: RequestProgress.Stage) throws {
+      guard let tls else { return gate.enter(next) }
+      gate.enter(.handshake(peer: tls.peer.label))
+      try tls.start(in: pipeline, before: encoder) { gate.enter(next) }
     }
     switch route {
-    case .direct: try openGate(after: toHost)
-    case .forward: try openGate(after: toProxy)
+    case .direct: try secure(with: toHost, then: .newConnection)
+    case .forward: try secure(with: toProxy, then: .newConnection)
     case .tunnel(let tunnel):
-      try toProxy?.start(in: pipeline, before: encoder)
-      let handler = TunnelHandler(tunnel, timeout: connectTimeout) { try openGate(after: toHost) }
+      try secure(with: toProxy, then: .tunnel(tunnel))
+      let handler = TunnelHandler(tunnel) { try secure(with: toHost, then: .newConnection) }
       try pipeline.addHandler(handler, position: .before(encoder))
     }
   }

@@ -5,56 +5,50 @@ import NIOCore
 import NIOSSL
 import NIOTLS
 
-/// Follows the TLS handshake of one connection: limits its time, has the certificates verified, and says why it failed.
+/// Follows the TLS handshake of one connection: has the certificates verified, and says why it failed.
 final class HandshakeHandler: ChannelInboundHandler {
   typealias InboundIn = NIOAny
 
   private let connector: TLSConnector
-  private let onSuccess: (() -> Void)?
+  private let onSuccess: () -> Void
   private var context: ChannelHandlerContext?
-  private var timer: Scheduled<Void>?
   private var verification: Task<Void, Never>?
   /// The first error. Of refused certificates, NIOSSL reports only that they were refused.
   private var failure: (any Error)?
 
-  init(for connector: TLSConnector, onSuccess: (() -> Void)?) {
+  init(for connector: TLSConnector, onSuccess: @escaping () -> Void) {
     self.connector = connector
     self.onSuccess = onSuccess
   }
 
-  func handlerAdded(context: ChannelHandlerContext) {
-    self.context = context
-    startTimer()
-  }
+  func handlerAdded(context: ChannelHandlerContext) { self.context = context }
 
   func handlerRemoved(context: ChannelHandlerContext) {
     self.context = nil
-    timer.take()?.cancel()
     verification.take()?.cancel()
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     guard case TLSUserEvent.handshakeCompleted = event else { return context.fireUserInboundEventTriggered(event) }
     // The event is not passed on, so that the handshake with a proxy never counts as that with the host.
-    timer.take()?.cancel()
-    onSuccess?()
+    onSuccess()
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
     // Many servers close without the last message of TLS. As for curl and Go, HTTP decides whether the body is whole.
     if failure == nil, error as? NIOSSLError == .uncleanShutdown { return }
     let isOfTLS: Bool = error is NIOSSLError || error is BoringSSLError
-    report(isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error)
+    let first: any Error = failure ?? (isOfTLS ? TLSErrors.translate(error, of: connector.peer) : error)
+    failure = first
+    context.fireErrorCaught(first)
   }
 
-  /// Verifies the certificates on another thread, since that reads files. The peer is not to blame for this time.
+  /// Verifies the certificates on another thread, since that reads files.
   func verify(_ chain: [NIOSSLCertificate], verdict: EventLoopPromise<NIOSSLVerificationResult>) {
     // For an insecure connection, BoringSSL ignores the verdict.
     guard let context, let verifier = connector.verifier else { return verdict.succeed(.failed) }
-    timer.take()?.cancel()
     let result: EventLoopPromise<Void> = context.eventLoop.makePromise()
     result.futureResult.assumeIsolated().whenComplete { [self] result in
-      startTimer()
       switch result {
       case .success: verdict.succeed(.certificateVerified)
       case .failure(let error):
@@ -64,20 +58,6 @@ final class HandshakeHandler: ChannelInboundHandler {
     }
     verification = Task(executorPreference: BlockingExecutor.shared) { [peer = connector.peer] in
       result.completeWith(Result { try verifier.verify(chain.map { Certificate(der: try $0.toDERBytes()) }, of: peer) })
-    }
-  }
-
-  private func report(_ error: any Error) {
-    let first: any Error = failure ?? error
-    failure = first
-    context?.fireErrorCaught(first)
-  }
-
-  private func startTimer() {
-    timer = context?.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(connector.timeout)) { [self] in
-      let problem: String = "did not finish the TLS handshake within \(GoDuration.format(connector.timeout))"
-      report(HTTPTransportError(.timedOut, "\(connector.peer.label) \(problem)", cause: .stalled))
-      context?.close(promise: nil)
     }
   }
 }

@@ -10,10 +10,11 @@ struct OutgoingRequest: Sendable {
 
   let head: HTTPRequestHead
   let body: ByteBuffer
+  let progress: RequestProgress
 
   /// Adds the headers that the client sets. Throws if a header could change the meaning of the request.
   init(
-    _ request: CloudRequest, url: URLParts, route: ClientSettings.Route, keepsConnection: Bool
+    _ request: CloudRequest, url: URLParts, settings: ClientSettings, progress: RequestProgress
   ) throws(HTTPTransportError) {
     if let fault = Self.fault(in: request) {
       throw HTTPTransportError(.malformed, "the request to \(request.destination(url)) failed: \(fault)")
@@ -22,14 +23,14 @@ struct OutgoingRequest: Sendable {
     headers.replaceOrAdd(name: "Host", value: url.authority)
     headers.replaceOrAdd(name: "User-Agent", value: Self.userAgent)
     headers.replaceOrAdd(name: "Accept-Encoding", value: "gzip")
-    if !keepsConnection { headers.replaceOrAdd(name: "Connection", value: "close") }
+    if !settings.keepsConnections { headers.replaceOrAdd(name: "Connection", value: "close") }
     headers.remove(name: "Transfer-Encoding")
     headers.remove(name: "Content-Length")
     if !request.body.isEmpty || !Self.methodsWithoutBody.contains(request.method) {
       headers.add(name: "Content-Length", value: "\(request.body.count)")
     }
     var target: String = url.target
-    if case .forward(let proxy) = route {
+    if case .forward(let proxy) = settings.route {
       // A proxy needs the absolute URL (RFC 9112, section 3.2.2).
       target = "http://\(url.authority)\(url.target)"
       if let credentials = proxy.basicCredentials {
@@ -39,6 +40,7 @@ struct OutgoingRequest: Sendable {
     head = HTTPRequestHead(
       version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: target, headers: headers)
     body = ByteBuffer(bytes: request.body)
+    self.progress = progress
   }
 
   static var userAgent: String { "dkron/\(Version.current)" }

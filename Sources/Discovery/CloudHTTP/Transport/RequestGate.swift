@@ -2,6 +2,29 @@ import NIOCore
 import NIOHTTP1
 import Synchronization
 
+/// How far a request has come, which tells why it has failed.
+final class RequestProgress: Sendable {
+  enum Stage: Equatable, Sendable {
+    /// No connection has taken the request.
+    case queued
+    /// The request waits for the TLS handshake with a server or proxy.
+    case handshake(peer: String)
+    /// The request waits for a proxy to open a tunnel.
+    case tunnel(Tunnel)
+    /// The request is the first one on its connection.
+    case newConnection
+    /// The connection has served another request before.
+    case keptConnection
+  }
+
+  private let current: Mutex<Stage> = Mutex(.queued)
+
+  var stage: Stage {
+    get { current.withLock { $0 } }
+    set { current.withLock { $0 = newValue } }
+  }
+}
+
 /// The requests that wait for a connection.
 ///
 /// TLS is added to a connection in a hook that AsyncHTTPClient offers for debugging, and that a later version might
@@ -31,7 +54,7 @@ final class RequestGate: ChannelOutboundHandler {
 
   private let held: HeldRequests
   private var context: ChannelHandlerContext?
-  private var isOpen: Bool = false
+  private var stage: RequestProgress.Stage = .queued
   /// A connection has one request at a time.
   private var waiting: OutgoingRequest?
 
@@ -43,9 +66,10 @@ final class RequestGate: ChannelOutboundHandler {
 
   func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
-  /// Lets the request that waits, and all later ones, pass.
-  func open() {
-    isOpen = true
+  /// Records the next step of the connection. `newConnection` lets the request that waits, and all later ones, pass.
+  func enter(_ next: RequestProgress.Stage) {
+    stage = next
+    waiting?.progress.stage = next
     sendIfOpen()
   }
 
@@ -54,6 +78,7 @@ final class RequestGate: ChannelOutboundHandler {
     defer { promise?.succeed() }
     guard case .head(let placeholder) = unwrapOutboundIn(data) else { return }
     waiting = held.take(placeholder.uri)
+    waiting?.progress.stage = stage
     // A request that was cancelled is no longer held.
     if waiting == nil { context.close(promise: nil) }
   }
@@ -61,7 +86,8 @@ final class RequestGate: ChannelOutboundHandler {
   func flush(context: ChannelHandlerContext) { sendIfOpen() }
 
   private func sendIfOpen() {
-    guard isOpen, let context, let request = waiting.take() else { return }
+    guard stage == .newConnection || stage == .keptConnection, let context, let request = waiting.take() else { return }
+    stage = .keptConnection
     context.write(wrapOutboundOut(.head(request.head)), promise: nil)
     if request.body.readableBytes > 0 { context.write(wrapOutboundOut(.body(.byteBuffer(request.body))), promise: nil) }
     context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)

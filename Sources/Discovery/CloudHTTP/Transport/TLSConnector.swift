@@ -27,15 +27,13 @@ struct TLSConnector: Sendable {
   private static let groups: [NIOTLSCurve] = [.x25519_MLKEM768, .x25519, .secp256r1, .secp384r1, .secp521r1]
 
   let peer: TLSPeer
-  let timeout: Duration
   private let context: NIOSSLContext
   /// Nil if any certificate is accepted.
   let verifier: ServerVerifier?
 
-  /// Reads the certificates and the key, which may block. `timeout` limits each wait for the peer in a handshake.
-  init(to peer: TLSPeer, timeout: Duration, trusting machine: TrustedCertificates) throws(HTTPTransportError) {
+  /// Reads the certificates and the key, which may block.
+  init(to peer: TLSPeer, trusting machine: TrustedCertificates) throws(HTTPTransportError) {
     self.peer = peer
-    self.timeout = timeout
     verifier = peer.options.isInsecure ? nil : try ServerVerifier(peer.options, machine: machine)
     let configuration: TLSConfiguration = try Self.configuration(peer.options)
     guard let context = try? NIOSSLContext(configuration: configuration) else {
@@ -46,7 +44,7 @@ struct TLSConnector: Sendable {
 
   /// Begins the handshake on a new connection. NIOSSL holds back all that is written until the handshake has succeeded.
   func start(
-    in pipeline: ChannelPipeline.SynchronousOperations, before next: any ChannelHandler, onSuccess: (() -> Void)? = nil
+    in pipeline: ChannelPipeline.SynchronousOperations, before next: any ChannelHandler, onSuccess: @escaping () -> Void
   ) throws {
     let handshake = HandshakeHandler(for: self, onSuccess: onSuccess)
     // The handshake can only carry a host name.

@@ -20,8 +20,10 @@ struct TransportErrorTranslator: Sendable {
   let connectTimeout: Duration
   let timeout: Duration
   let responseLimit: Int
+  let progress: RequestProgress
 
-  init(_ request: CloudRequest, url: URLParts, settings: ClientSettings) {
+  init(_ request: CloudRequest, url: URLParts, settings: ClientSettings, progress: RequestProgress = RequestProgress())
+  {
     host = request.destination(url)
     usesSocket = request.socketPath != nil
     proxy = settings.proxy
@@ -29,6 +31,7 @@ struct TransportErrorTranslator: Sendable {
     connectTimeout = request.connectTimeout
     timeout = request.timeout
     responseLimit = request.responseLimit
+    self.progress = progress
   }
 
   /// Translates an error. `didReceiveHead` is true if the response headers had arrived before it.
@@ -57,10 +60,7 @@ struct TransportErrorTranslator: Sendable {
   private func translate(_ error: HTTPClientError, didReceiveHead: Bool) -> HTTPTransportError {
     switch error {
     case .cancelled: return cancelled
-    case .deadlineExceeded, .readTimeout, .writeTimeout:
-      let problem = didReceiveHead ? "did not finish its response" : "did not answer"
-      return HTTPTransportError(
-        .timedOut, "\(host) \(problem) within \(GoDuration.format(timeout))", cause: usesSocket ? nil : .stalled)
+    case .deadlineExceeded, .readTimeout, .writeTimeout: return timedOut(didReceiveHead: didReceiveHead)
     case .connectTimeout, .getConnectionFromPoolTimeout: return connectTimeoutError
     case .remoteConnectionClosed, .uncleanShutdown, .requestStreamCancelled:
       return closed(didReceiveHead: didReceiveHead)
@@ -129,6 +129,20 @@ struct TransportErrorTranslator: Sendable {
     }
     return HTTPTransportError(
       .proxy, "no connection to the proxy \(proxy.address) within \(connectLimit)", cause: .notConnected)
+  }
+
+  /// The error if the time of the request is over. It names the step that has not ended.
+  private func timedOut(didReceiveHead: Bool) -> HTTPTransportError {
+    let limit = GoDuration.format(timeout)
+    switch progress.stage {
+    case .handshake(let peer):
+      return HTTPTransportError(.timedOut, "\(peer) did not finish the TLS handshake within \(limit)", cause: .stalled)
+    case .tunnel(let tunnel):
+      return tunnel.proxy.error("did not connect to \(tunnel.target) within \(limit)", cause: .proxyProtocol)
+    case .queued, .newConnection, .keptConnection:
+      let problem = didReceiveHead ? "did not finish its response" : "did not answer"
+      return HTTPTransportError(.timedOut, "\(host) \(problem) within \(limit)", cause: usesSocket ? nil : .stalled)
+    }
   }
 
   private var cancelled: HTTPTransportError {
