@@ -144,7 +144,7 @@ struct OCITests {
     "canary-header.\(Base64.encodeURLSafe(Array(#"{"exp":1795429200}"#.utf8))).canary-signature"
 
   /// Returns the response of the metadata service or the auth service; nil for any other request.
-  private static func identity(_ request: CloudRequest) throws -> HTTPResponse? {
+  static func identity(_ request: CloudRequest) throws -> HTTPResponse? {
     switch request.url {
     case "http://169.254.169.254/opc/v2/instance/":
       return .text(

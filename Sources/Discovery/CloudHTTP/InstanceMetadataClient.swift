@@ -54,8 +54,6 @@ package struct InstanceMetadataClient: Sendable {
   private static let tokenLifetime = 21600
   /// How long to remember that the service does not support tokens, in seconds.
   private static let tokenSupportCheckInterval = 300.0
-  private static let connectTimeout = Duration.seconds(1)
-  private static let timeout = Duration.seconds(2)
 
   private let service: Service
   private let provider: String
@@ -72,8 +70,13 @@ package struct InstanceMetadataClient: Sendable {
 
   /// Returns the text at a path; nil if the path does not exist (404).
   package func text(at path: String) async throws(DiscoveryError) -> String? {
+    try await text(at: path, hasAnswered: false)
+  }
+
+  /// `hasAnswered` is true if an earlier request has shown that the service exists.
+  private func text(at path: String, hasAnswered: Bool) async throws(DiscoveryError) -> String? {
     try await retryingAfterRefusal { () throws(DiscoveryError) in
-      try await requestText(at: path)
+      try await requestText(at: path, hasAnswered: hasAnswered)
     } recover: { _ in
       access.invalidate()
       return true
@@ -86,9 +89,10 @@ package struct InstanceMetadataClient: Sendable {
     _ role: String? = nil, at folder: String
   ) async throws(DiscoveryError) -> AccessKeyCredentials? {
     var role = role
-    if role == nil { role = try await self.role(at: folder) }
+    let readsList = role == nil
+    if readsList { role = try await self.role(at: folder) }
     guard let role else { return nil }
-    guard let json = try await text(at: folder + PercentEncoding.encode(role)) else {
+    guard let json = try await text(at: folder + PercentEncoding.encode(role), hasAnswered: readsList) else {
       throw failure(
         .noCredentials, "\(service.name) has no access key for the role \(role)",
         remedy: "attach the role to the instance")
@@ -110,15 +114,15 @@ package struct InstanceMetadataClient: Sendable {
     return String(role)
   }
 
-  private func requestText(at path: String) async throws(DiscoveryError) -> String? {
+  private func requestText(at path: String, hasAnswered: Bool) async throws(DiscoveryError) -> String? {
     let access = try await currentAccess()
     // If the token request failed, there may be no service.
-    let isProbe = if case .withoutToken(tokenError: .some) = access { true } else { false }
+    let isProbe = if case .withoutToken(tokenError: .some) = access { !hasAnswered } else { false }
     let client = CloudClient(context, provider: provider, retries: isProbe ? .metadataProbe : .metadata)
+    let url = service.url + path
     do {
       return try await client.text { () throws(DiscoveryError) in
-        let request = CloudRequest(
-          url: service.url + path, timeout: Self.timeout, connectTimeout: Self.connectTimeout, bypassesProxy: true)
+        let request: CloudRequest = isProbe ? .metadataProbe(url) : .metadata(url, in: context)
         guard case .token(let token) = access else { return request }
         return try request.authorized(by: .token(token, in: service.tokenHeader), provider: provider)
       }
@@ -148,14 +152,13 @@ package struct InstanceMetadataClient: Sendable {
 
   private func requestAccess() async throws(DiscoveryError) -> (Access, expires: Date?) {
     let now = context.wallClock.now
+    // In a container, the response is often lost, and the request without a token should follow soon.
+    var request = CloudRequest.metadataProbe(
+      service.url + "latest/api/token", headers: [(service.lifetimeHeader, "\(Self.tokenLifetime)")])
+    request.method = "PUT"
     let token: String
     do {
-      token = try await CloudClient(context, provider: provider, retries: .metadataProbe).text {
-        CloudRequest(
-          method: "PUT", url: service.url + "latest/api/token",
-          headers: [(service.lifetimeHeader, "\(Self.tokenLifetime)")], timeout: Self.timeout,
-          connectTimeout: Self.connectTimeout, bypassesProxy: true)
-      }
+      token = try await CloudClient(context, provider: provider, retries: .metadataProbe).text { request }
     } catch {
       switch error.response?.status {
       // The service answers, but does not support tokens.

@@ -17,13 +17,14 @@ package struct RetryPolicy: Sendable, Equatable {
   package var jitterSeed: UInt64?
   /// Whether to repeat a request that got no response. False for services that may not exist.
   package var repeatsUnansweredRequests: Bool
-  /// Whether to repeat a request that has used up its time. False if that was most of the time of the lookup.
-  package var repeatsStalledRequests: Bool = true
+  /// Whether to repeat a request that has used up its time. False if the lookup needs the rest for other requests.
+  package var repeatsStalledRequests: Bool
 
   /// Creates a policy.
   package init(
     attempts: Int = 3, baseDelay: Duration = .seconds(1), delayLimit: Duration = .seconds(20),
-    retryAfterLimit: Duration = .seconds(10), jitterSeed: UInt64? = nil, repeatsUnansweredRequests: Bool = true
+    retryAfterLimit: Duration = .seconds(10), jitterSeed: UInt64? = nil, repeatsUnansweredRequests: Bool = true,
+    repeatsStalledRequests: Bool = true
   ) {
     self.attempts = attempts
     self.baseDelay = baseDelay
@@ -31,14 +32,16 @@ package struct RetryPolicy: Sendable, Equatable {
     self.retryAfterLimit = retryAfterLimit
     self.jitterSeed = jitterSeed
     self.repeatsUnansweredRequests = repeatsUnansweredRequests
+    self.repeatsStalledRequests = repeatsStalledRequests
   }
 
   /// Three attempts.
   package static let standard = RetryPolicy()
   /// One attempt.
   package static let none = RetryPolicy(attempts: 1)
-  /// Three attempts with short delays, for metadata services.
-  package static let metadata = RetryPolicy(baseDelay: .milliseconds(200), delayLimit: .seconds(1))
+  /// Three attempts with short delays, for metadata services. A request that has used up its time is not repeated.
+  package static let metadata = RetryPolicy(
+    baseDelay: .milliseconds(200), delayLimit: .seconds(1), repeatsStalledRequests: false)
   /// The policy for metadata services that may not exist: like `metadata`, but a request without a response is not
   /// repeated.
   package static let metadataProbe = RetryPolicy(

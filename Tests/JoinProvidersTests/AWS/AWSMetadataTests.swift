@@ -131,7 +131,6 @@ struct AWSMetadataTests {
     #expect(request.url == "http://169.254.170.2/v2/credentials/1?id=x")
     #expect(request.headers.map(\.name) == ["Accept"])
     #expect(request.bypassesProxy)
-    #expect(request.timeout <= .seconds(2))
   }
 
   @Test("An EKS pod reads its token from a file, or else from an environment variable")

@@ -25,7 +25,7 @@ struct GCETests {
     #expect(pages.addresses == ["10.0.0.1", "10.0.0.2"])
     #expect(pages.first?.origin == "project example-project, credentials from the instance's service account")
     #expect(pages.first?.seeds.first?.name == "vm-10.0.0.1")
-    #expect(transport.requests.map(\.isForGoogleMetadata) == [true, true, false])
+    #expect(transport.requests.map(\.isForGoogleMetadata) == [true, true, true, false])
     let request = try #require(transport.requests.last)
     #expect(
       request.url.hasPrefix(
@@ -147,7 +147,7 @@ struct GCETests {
     let pages = try await ProviderLookup().run("\(Self.entry) zone_pattern=us-(central|east).*", transport)
     #expect(pages.addresses == ["10.128.0.5"])
     #expect(pages.first?.skipped["in another zone"] == 2)
-    #expect(transport.requests.count == 3)
+    #expect(transport.requests.count == 4)
   }
 
   @Test("If zone_pattern matches no zone, a warning says so")
@@ -170,9 +170,9 @@ struct GCETests {
     }
     let pages = try await ProviderLookup().run(#"\#(Self.entry) zone_pattern='us-central1-\pL'"#, transport)
     #expect(pages.addresses == ["10.128.0.5"])
-    #expect(transport.requests.count == 5)
+    #expect(transport.requests.count == 6)
     #expect(
-      transport.requests[2].url
+      transport.requests[3].url
         == "https://compute.googleapis.com/compute/v1/projects/example-project/zones?filter=name%20eq%20us-central1-"
         + "%5CpL&maxResults=500&fields=nextPageToken%2Citems%2Fname")
   }

@@ -113,11 +113,7 @@ struct ECSTaskMetadata: Sendable {
   /// Returns the region of the task; nil if the service does not return a valid one.
   func region() async throws(DiscoveryError) -> AWSRegion? {
     let client = CloudClient(context, provider: AWS.declaration.name, retries: .metadata)
-    let task = try await client.json(Task.self) {
-      CloudRequest(
-        url: url + "/task", timeout: .seconds(2), connectTimeout: .seconds(1), responseLimit: CloudClient.textLimit,
-        bypassesProxy: true)
-    }
+    let task = try await client.json(Task.self) { .metadata(url + "/task", in: context) }
     // The ARN has the form arn:aws:ecs:REGION:ACCOUNT:task/CLUSTER/ID.
     let parts = task.arn.split(separator: ":", omittingEmptySubsequences: false)
     return parts.count == 6 ? AWSRegion(String(parts[3])) : nil
@@ -171,9 +167,9 @@ struct ContainerCredentialsClient: Sendable {
     try await aws.cachedCredentials(from: "container") { () throws(DiscoveryError) in
       let client = CloudClient(aws.context, provider: AWS.declaration.name, retries: .metadata)
       let json = try await client.text { () throws(DiscoveryError) in
-        let request = CloudRequest(
-          url: url.origin + url.target, headers: [("Accept", "application/json")], timeout: .seconds(2),
-          connectTimeout: .seconds(1), responseLimit: CloudClient.textLimit, bypassesProxy: url.scheme == "http")
+        var request = CloudRequest.metadata(
+          url.origin + url.target, headers: [("Accept", "application/json")], in: aws.context)
+        request.bypassesProxy = url.scheme == "http"
         guard let token = try Self.token(in: aws.context) else { return request }
         return try request.authorized(by: .token(token, in: "Authorization"), provider: AWS.declaration.name)
       }

@@ -11,9 +11,10 @@ struct ComputeMetadata: Sendable {
   /// How long before its expiry a token is replaced. The server caches a token until 240 seconds before it expires, so
   /// an earlier request would return the same one.
   private static let tokenMargin = Duration.seconds(225)
+  private static let headers: [(name: String, value: String)] = [("Metadata-Flavor", "Google")]
 
   /// Whether this machine should have a metadata server, because GCE_METADATA_HOST is set or the firmware is Google's.
-  /// Only then are requests without a response repeated.
+  /// Otherwise, a probe comes before the first request.
   let isLikelyAvailable: Bool
   private let host: String
   private let context: DiscoveryContext
@@ -23,16 +24,10 @@ struct ComputeMetadata: Sendable {
   init(in context: DiscoveryContext) {
     let variable = context.environment["GCE_METADATA_HOST"]
     host = variable ?? "169.254.169.254"
-    isLikelyAvailable = variable != nil || Self.isGoogleMachine(context.files)
+    isLikelyAvailable = variable != nil || ["Google", "Google Compute Engine"].contains(context.files.productName)
     self.context = context
     cachedToken = context.cache.value("gce.metadata.token.\(host)") { ExpiringValue(provider: Self.provider) }
     cachedProjectID = context.cache.value("gce.metadata.project.\(host)") { ExpiringValue(provider: Self.provider) }
-  }
-
-  private static func isGoogleMachine(_ files: any FileSystem) -> Bool {
-    guard let name = try? files.read("/sys/class/dmi/id/product_name", limit: 4096) else { return false }
-    return ["Google", "Google Compute Engine"].contains(
-      String(decoding: name, as: UTF8.self).trimming(while: \.isWhitespace))
   }
 
   /// Returns an access token of the instance's service account, or nil if the instance has no service account.
@@ -76,13 +71,11 @@ struct ComputeMetadata: Sendable {
 
   /// Returns the value at a path, or nil if the path does not exist (404).
   private func text(at path: String) async throws(DiscoveryError) -> String? {
-    let url = "http://\(host)/computeMetadata/v1/\(path)"
-    let client = CloudClient(context, provider: Self.provider, retries: isLikelyAvailable ? .metadata : .metadataProbe)
-    do {
-      return try await client.perform {
-        CloudRequest(
-          url: url, headers: [("Metadata-Flavor", "Google")], timeout: .seconds(2), connectTimeout: .seconds(1),
-          bypassesProxy: true)
+    let url = base + path
+    do throws(DiscoveryError) {
+      if !isLikelyAvailable { try await probe() }
+      return try await CloudClient(context, provider: Self.provider, retries: .metadata).perform {
+        .metadata(url, headers: Self.headers, in: context)
       } read: { response in
         // Other clouds have a metadata service at the same address.
         guard Self.isFromGoogle(response) else {
@@ -100,6 +93,22 @@ struct ComputeMetadata: Sendable {
         remedy: "add credentials_file=… and project_name=… to the entry, or run on an instance of Compute Engine")
     }
   }
+
+  /// Throws if no server answers. A token can take long, so the request for one cannot show that quickly.
+  private func probe() async throws(DiscoveryError) {
+    let hasAnswered = context.cache.value("gce.metadata.probe.\(host)") { ExpiringValue<Bool>(provider: Self.provider) }
+    let client = CloudClient(context, provider: Self.provider, retries: .none)
+    _ = try await hasAnswered.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
+      do throws(DiscoveryError) {
+        _ = try await client.text { .metadataProbe(base, headers: Self.headers) }
+      } catch {
+        if error.response == nil { throw error }
+      }
+      return (true, nil)
+    }
+  }
+
+  private var base: String { "http://\(host)/computeMetadata/v1/" }
 
   private static func isFromGoogle(_ response: some HTTPMessage) -> Bool {
     response.header("Metadata-Flavor") == "Google"

@@ -57,7 +57,7 @@ struct OCIInstancePrincipal: Sendable {
 
   private func requestCredentials() async throws(DiscoveryError) -> OCICredentials {
     let instance = try CloudJSON.decode(
-      Instance.self, from: Array(try await metadata("instance/").utf8), provider: OCI.declaration.name)
+      Instance.self, from: Array(try await metadata("instance/", isProbe: true).utf8), provider: OCI.declaration.name)
     let certificates = try await metadata("identity/cert.pem")
     let intermediateCertificates = try await metadata("identity/intermediate.pem")
     let privateKey = Secret(try await metadata("identity/key.pem"))
@@ -113,13 +113,13 @@ struct OCIInstancePrincipal: Sendable {
 
   /// Returns the text at a path of the metadata service:
   /// https://docs.oracle.com/en-us/iaas/Content/Compute/Tasks/gettingmetadata.htm
-  private func metadata(_ path: String) async throws(DiscoveryError) -> String {
+  private func metadata(_ path: String, isProbe: Bool = false) async throws(DiscoveryError) -> String {
+    let url = "http://169.254.169.254/opc/v2/\(path)"
+    let headers = [(name: "Authorization", value: "Bearer Oracle")]
+    let request: CloudRequest =
+      isProbe ? .metadataProbe(url, headers: headers) : .metadata(url, headers: headers, in: context)
     do {
-      return try await CloudClient(context, provider: OCI.declaration.name, retries: .metadataProbe).text {
-        CloudRequest(
-          url: "http://169.254.169.254/opc/v2/\(path)", headers: [("Authorization", "Bearer Oracle")],
-          timeout: .seconds(2), connectTimeout: .seconds(1), bypassesProxy: true)
-      }
+      return try await CloudClient(context, provider: OCI.declaration.name, retries: .metadataProbe).text { request }
     } catch {
       // Other clouds have a metadata service at the same address, which refuses the request.
       if Task.isCancelled || error.code == .throttled || error.code == .serverFault { throw error }

@@ -153,9 +153,11 @@ struct Keystone: Sendable {
     return try await cache.value(now: now, margin: .zero) { () throws(DiscoveryError) in
       do throws(DiscoveryError) {
         let metadata = try await CloudClient(context, provider: provider, retries: .none).json(Metadata.self) {
-          CloudRequest(
-            url: "http://169.254.169.254/openstack/latest/meta_data.json", timeout: .seconds(3),
-            connectTimeout: .seconds(1), bypassesProxy: true)
+          () -> CloudRequest in
+          let url = "http://169.254.169.254/openstack/latest/meta_data.json"
+          // Nova's firmware says OpenStack Nova or OpenStack Compute.
+          return context.files.productName?.hasPrefix("OpenStack") == true
+            ? .metadata(url, in: context) : .metadataProbe(url, timeout: .seconds(3))
         }
         if let id = metadata.projectID, !id.isEmpty { return (.id(id), nil) }
       } catch {
