@@ -20,7 +20,7 @@ struct HeldEntryTests {
       Issue.record("the entry is not held: \(result)")
       return
     }
-    #expect(wait > .seconds(500) && wait < .seconds(600))
+    #expect((.seconds(500) ... .seconds(660)).contains(wait))
   }
 
   @Test("A held entry is looked up again after its hold")
@@ -65,18 +65,26 @@ struct HeldEntryTests {
     #expect(loop.phase == .joined)
   }
 
-  @Test(
-    "A new role that is refused for its first 8 seconds is tried again within 45 seconds",
-    arguments: 1...20 as ClosedRange<UInt64>)
-  func newRole(seed: UInt64) {
-    var loop = TestLoop.started(["aws"], RetryJoinConfiguration(interval: .seconds(10)), seed: seed)
-    let start = loop.now
-    while start.duration(to: loop.now) < .seconds(8) {
+  @Test("A role that begins to work is used within the retry interval", arguments: [8, 62, 80, 420, 600, 7200])
+  func newRole(seconds: Int) {
+    var loop = TestLoop.started(["aws"])
+    let repair = loop.now.advanced(by: .seconds(seconds))
+    while loop.now < repair {
       loop.fail(0, .refusedToken)
       #expect(loop.lookups(in: loop.fire(.wait)) == [0])
     }
-    #expect(start.duration(to: loop.now) < .seconds(45))
+    #expect(repair.duration(to: loop.now) <= .seconds(30))
     #expect(loop.warnings.isEmpty)
+  }
+
+  @Test("A throttled entry is looked up again within a minute")
+  func longestPause() throws {
+    var loop = TestLoop.started(["aws"])
+    for _ in 0..<500 {
+      loop.fail(0, .throttled)
+      #expect(try #require(loop.remaining(.wait)) <= .seconds(60))
+      #expect(loop.lookups(in: loop.fire(.wait)) == [0])
+    }
   }
 
   @Test("After a reload, an entry with the same label but another identity does not inherit a hold")

@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
@@ -7,79 +8,80 @@ import Testing
 @Suite("Hold")
 struct HoldTests {
   private let now = ManualClock.Instant()
+  private var hold = Hold<ManualClock.Instant>()
+  private var random = SeededGenerator(seed: 1)
 
-  /// An error, and the length of the hold each time it occurs; nil for none.
+  /// An error, and the seconds of the hold each time it occurs.
   struct Example: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let error: DiscoveryError
-    let seconds: [Int?]
-  }
+    let seconds: [ClosedRange<Double>]
 
-  static let examples = [
-    Example(testDescription: "throttled", error: .throttled, seconds: [5, 10, 20, 40, 80, 160, 300, 300]),
-    Example(testDescription: "a refused password", error: .denied, seconds: [300, 600, 1200, 1800, 1800]),
-    Example(testDescription: "a refused token", error: .refusedToken, seconds: [5, 10, 15, 20, 300, 600]),
-    Example(testDescription: "a missing file", error: .missingFile, seconds: [nil, nil]),
-    Example(testDescription: "Retry-After", error: .throttled(for: .seconds(42)), seconds: [42, 42]),
-    Example(testDescription: "Retry-After of a day", error: .throttled(for: .seconds(86400)), seconds: [3600]),
-    Example(testDescription: "unreachable", error: .unreachable, seconds: [nil, nil]),
-    Example(
-      testDescription: "503 with Retry-After",
-      error: DiscoveryError(.serverFault, in: "aws", "503", remedy: "wait", retryAfter: .seconds(9)), seconds: [9]
-    ),
-  ]
-
-  @Test("The length of a hold depends on the error and on the holds before it", arguments: examples)
-  func lengths(example: Example) {
-    var hold = Hold<ManualClock.Instant>()
-    for seconds in example.seconds {
-      _ = hold.record(example.error, at: now)
-      #expect(hold.remaining(at: now) == seconds.map { .seconds($0) })
+    init(_ description: String, _ error: DiscoveryError, _ seconds: ClosedRange<Double>...) {
+      testDescription = description
+      self.error = error
+      self.seconds = seconds
     }
   }
 
-  @Test("Only the first refusal after a success causes a warning")
-  func warnOnce() {
-    var hold = Hold<ManualClock.Instant>()
-    let results: [DiscoveryError?] = [.denied, .denied, nil, .denied]
-    let warnings = results.map { hold.record($0, at: now) }
-    #expect(warnings == [true, false, false, true])
+  static let examples = [
+    Example("throttled", .throttled, 0...5, 0...10, 0...20, 0...40, 0...60, 0...60),
+    Example("a refused password", .denied, 300...300, 600...600, 1200...1200, 1800...1800, 1800...1800),
+    Example("that of a proxy", .refusedProxyPassword, 300...300, 600...600),
+    Example("a refused token", .refusedToken, 0...0, 0...0, 0...0, 0...0, 0...0, 0...0),
+    Example("a missing file", .missingFile, 0...0, 0...0),
+    Example("unreachable", .unreachable, 0...0, 0...0),
+    Example("a long Retry-After", .throttled(for: .seconds(120)), 120...132, 120...132),
+    Example("a short Retry-After", .throttled(for: .seconds(8)), 8...9, 8...10, 8...20),
+    Example("Retry-After of a day", .throttled(for: .seconds(86400)), 3600...3600),
+    Example("503 with Retry-After", .init(.serverFault, in: "a", "503", remedy: "", retryAfter: .seconds(9)), 9...10),
+    Example("403 with Retry-After", .init(.denied, in: "a", "403", remedy: "", retryAfter: .seconds(90)), 90...99),
+  ]
+
+  @discardableResult
+  private mutating func record(_ error: DiscoveryError?) -> Bool { hold.record(error, at: now, using: &random) }
+
+  @Test("The holds of many nodes fill a range that depends on the error and on earlier holds", arguments: examples)
+  mutating func lengths(example: Example) throws {
+    var holds = Array(repeating: hold, count: 1000)
+    for range in example.seconds {
+      for index in holds.indices { _ = holds[index].record(example.error, at: now, using: &random) }
+      let seconds = holds.map { [now] in ($0.remaining(at: now) ?? .zero) / .seconds(1) }
+      let margin = (range.upperBound - range.lowerBound) / 20
+      #expect((range.lowerBound...(range.lowerBound + margin)).contains(try #require(seconds.min())))
+      #expect(((range.upperBound - margin)...range.upperBound).contains(try #require(seconds.max())))
+    }
   }
 
-  @Test("A token that is still refused after a minute gets the long hold, and only that causes a warning")
-  func slowRefusals() {
-    var hold = Hold<ManualClock.Instant>()
-    let warnings = [0, 30, 60].map { hold.record(.refusedToken, at: now.advanced(by: .seconds($0))) }
-    #expect(warnings == [false, false, true])
-    #expect(hold.remaining(at: now.advanced(by: .seconds(60))) == .seconds(300))
+  @Test("Only the first refusal of a password after a success causes a warning")
+  mutating func warnOnce() {
+    let results: [DiscoveryError?] = [.refusedToken, .denied, .denied, nil, .denied]
+    let warnings = results.map { record($0) }
+    #expect(warnings == [false, true, false, false, true])
   }
 
   @Test("A success ends the hold, and the next one is short again")
-  func success() {
-    var hold = Hold<ManualClock.Instant>()
-    _ = hold.record(.throttled, at: now)
-    _ = hold.record(.throttled, at: now)
-    _ = hold.record(nil, at: now)
+  mutating func success() {
+    record(.denied)
+    record(.denied)
+    record(nil)
     #expect(hold.remaining(at: now) == nil)
-    _ = hold.record(.throttled, at: now)
-    #expect(hold.remaining(at: now) == .seconds(5))
+    record(.denied)
+    #expect(hold.remaining(at: now) == .seconds(300))
   }
 
   @Test("A hold ends on time")
-  func end() {
-    var hold = Hold<ManualClock.Instant>()
-    _ = hold.record(.throttled, at: now)
-    #expect(hold.remaining(at: now.advanced(by: .seconds(4))) == .seconds(1))
-    #expect(hold.remaining(at: now.advanced(by: .seconds(5))) == nil)
+  mutating func end() {
+    record(.denied)
+    #expect(hold.remaining(at: now.advanced(by: .seconds(299))) == .seconds(1))
+    #expect(hold.remaining(at: now.advanced(by: .seconds(300))) == nil)
   }
 
-  @Test("A reload ends a hold for refused credentials, but not one for throttling")
-  func reload() {
-    var refused = Hold<ManualClock.Instant>()
-    _ = refused.record(.denied, at: now)
-    #expect(refused.afterReload().remaining(at: now) == nil)
-    var throttled = Hold<ManualClock.Instant>()
-    _ = throttled.record(.throttled, at: now)
-    #expect(throttled.afterReload().remaining(at: now) == .seconds(5))
+  @Test(
+    "A reload ends a hold for a password, but not one for throttling",
+    arguments: [(DiscoveryError.denied, false), (.throttled, true), (.throttled(for: .seconds(9)), true)])
+  mutating func reload(error: DiscoveryError, stays: Bool) {
+    record(error)
+    #expect((hold.afterReload().remaining(at: now) != nil) == stays)
   }
 }

@@ -40,7 +40,7 @@ struct OutageTests {
     "Retries become rare and respect holds; without checks, and for a name that never existed, there are none",
     arguments: [
       (DiscoveryError.unreachable, 900, 34...40), (.denied, 900, 3...3), (.throttled(for: .seconds(3000)), 900, 1...1),
-      (.unreachable, 0, 0...0), (missing, 900, 0...0),
+      (.refusedToken, 900, 34...40), (.unreachable, 0, 0...0), (missing, 900, 0...0),
     ])
   func hour(error: DiscoveryError, interval: Int, retries: ClosedRange<Int>) {
     var loop = joined(error, interval: interval)

@@ -88,7 +88,7 @@ struct StopAndReloadTests {
     #expect(loop.dials.count == 2)
   }
 
-  @Test("A reload ends a hold for refused credentials, but not one for throttling")
+  @Test("A reload ends a hold for a password, but not one for throttling")
   func holds() {
     var loop = TestLoop.started(["throttled", "refused"])
     loop.fail(0, .throttled)

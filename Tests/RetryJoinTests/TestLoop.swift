@@ -201,6 +201,11 @@ extension DiscoveryError {
     error.mayLockAccount = true
     return error
   }()
+  static let refusedProxyPassword = {
+    var error = DiscoveryError(.proxy, in: "aws", "the proxy answered 407", remedy: "check its password")
+    error.mayLockAccount = true
+    return error
+  }()
   static let missingFile = DiscoveryError(.configuration, in: "aws", "/run/key does not exist", remedy: "create it")
   static let throttled = DiscoveryError(.throttled, in: "aws", "too many calls", remedy: "wait")
   static func throttled(for wait: Duration) -> DiscoveryError {

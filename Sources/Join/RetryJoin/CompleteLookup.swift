@@ -1,5 +1,6 @@
 import JoinDiscovery
 package import JoinPrimitives
+import LocalSystem
 import Synchronization
 
 /// Finds all addresses of some entries, for decisions that depend on what they do not find.
@@ -10,6 +11,7 @@ package actor CompleteLookup {
   }
 
   private var hold = Hold<ContinuousClock.Instant>()
+  private var random: SeededGenerator = .init(seed: .random(in: .min ... .max))
   /// The failure that has caused the hold.
   private var failure: Failure?
 
@@ -32,12 +34,13 @@ package actor CompleteLookup {
       }
       if let error = report.error {
         let failure = Failure(description: "\(source.entry.label): \(report.summary)")
-        _ = hold.record(error, at: .now)
+        _ = hold.record(error, at: .now, using: &random)
         self.failure = failure
         throw failure
       }
       if case (_, true, let cause) = found.state.withLock({ $0 }) {
-        let remedy: String = cause ?? report.warnings.first ?? "remove max=, or see what 'dkron discover' skips"
+        let advice = "remove max=, or see what '\(ProgramName.current) discover' skips"
+        let remedy = cause ?? report.warnings.first ?? advice
         throw Failure(description: "\(source.entry.label): the results may be incomplete; \(remedy)")
       }
     }

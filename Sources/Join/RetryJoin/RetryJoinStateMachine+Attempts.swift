@@ -147,11 +147,9 @@ extension RetryJoinStateMachine {
     Backoff.spread(configuration.interval * 10, using: &random)
   }
 
-  /// Returns the time until the first hold ends, and a little more, because other nodes may be held until the same
-  /// second; nil unless all entries are held.
-  mutating func remainingHold(at now: Instant) -> Duration? {
+  /// Returns the time until the first hold ends; nil unless all entries are held.
+  func remainingHold(at now: Instant) -> Duration? {
     let holds = entries.map { $0.isRunning ? nil : $0.hold.remaining(at: now) }
-    guard !holds.contains(nil), let shortest = holds.compactMap({ $0 }).min() else { return nil }
-    return shortest + random.duration(from: .zero, to: max(.seconds(1), shortest * 0.1))
+    return holds.contains(nil) ? nil : holds.compactMap(\.self).min()
   }
 }

@@ -70,7 +70,7 @@ extension RetryJoinStateMachine {
     }
     if !entries.contains(where: \.isRunning), !entries[index].isRetry { seeds.pruneSurvey(afterFailure: lacksLookup) }
     updateOutage(of: index, with: report, now)
-    if entries[index].hold.record(report.error, at: now), let error = report.error {
+    if entries[index].hold.record(report.error, at: now, using: &random), let error = report.error {
       let wait = entries[index].hold.remaining(at: now) ?? .zero
       send(.warn("lookups paused next_lookup=\(AttemptLine.format(wait)) | \(entries[index].label): \(error)"))
     }

@@ -28,7 +28,7 @@ struct HerdTests {
     #expect(Double(perSecond.max() ?? 0) <= 2.5 * mean)
   }
 
-  @Test("Refused credentials cause one warning, and two lookups in ten minutes")
+  @Test("A refused password causes one warning, and two lookups in ten minutes")
   func refused() {
     var herd = LoopSimulation(100, seed: 2) { _, _, _ in .fails(.denied) }
     for node in 0..<100 { herd.start(node) }
