@@ -17,6 +17,7 @@ import lookups
 import page
 import scale
 import sidecar
+import throttling
 from harness import Settings, mounted, run, say
 from results import BenchmarkError, aligned
 
@@ -28,6 +29,7 @@ GROUPS = {
     "healing": healing.measure,
     "sidecar": sidecar.measure,
     "calls": calls.measure,
+    "throttling": throttling.measure,
     "scale": scale.measure,
     "tests": clean_clone.measure,
 }

@@ -1,11 +1,22 @@
 import JoinSimulation
 
-// count-lookups: prints the situation, the number of nodes, and their lookups in an hour, as the mean of nine clusters.
+// count-lookups: prints what was counted, the number of nodes, and the mean of nine clusters.
 
-let seeds: Range<UInt64> = 0..<9
+func printMean(_ name: String, nodes: Int, of figure: (_ seed: UInt64) -> Int) {
+  let figures = (0..<9).map(figure)
+  print(name, nodes, figures.reduce(0, +) / figures.count, separator: "\t")
+}
+
 for situation in LookupCount.Situation.allCases {
   for size in [10, 1000] {
-    let counts: [Int] = seeds.map { LookupCount(situation, nodes: size, seed: $0).lookups.count }
-    print(situation, size, counts.reduce(0, +) / counts.count, separator: "\t")
+    printMean("\(situation)", nodes: size) { LookupCount(situation, nodes: size, seed: $0).lookups.count }
   }
 }
+
+let fleet = 1000
+printMean("last-join", nodes: fleet) { seed in
+  let times = ThrottledBoot(nodes: fleet, quota: .busyEC2, seed: seed).joinTimes
+  let last = times.count == fleet ? times[fleet - 1] : ThrottledBoot.limit
+  return Int(last.components.seconds)
+}
+print("least-time", fleet, ThrottledBoot.Quota.busyEC2.leastTime(for: fleet).components.seconds, separator: "\t")
