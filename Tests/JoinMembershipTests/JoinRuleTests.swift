@@ -177,6 +177,7 @@ struct JoinRuleTests {
     let answer = verdict.obstacle.map { String("\($0)".prefix { $0 != "(" }) } ?? "join"
     #expect(verdict.rule == situation.rule)
     #expect(answer == situation.answer)
+    #expect(verdict.run == situation.terms.run.number)
   }
 
   @Test("There are at most twelve, each with a situation and a row in the manual")

@@ -86,10 +86,11 @@ struct TestLoop {
   }
 
   /// Ends the dial of a seed that has to wait.
-  mutating func hold(_ seed: Seed, _ obstacle: JoinObstacle, side: SeedSide? = nil) {
+  mutating func hold(_ seed: Seed, _ obstacle: JoinObstacle, side: SeedSide? = nil, run: Int? = nil) {
     var verdict = JoinVerdict(.join, name: "seed")
     verdict.wait(for: obstacle)
     verdict.side = side
+    verdict.run = run
     if obstacle == .unreadSeeds { verdict.pause = .seconds(10) }
     send(.seedOutcome(SeedOutcome(seed: seed, result: obstacle.result()), verdict))
   }

@@ -149,6 +149,29 @@ struct WaitingSeedTests {
     #expect(loop.dials.last.map(Set.init) == [member, stranger])
   }
 
+  @Test("The same holds if the verdict arrives before all other news of the restart", arguments: [1, 2])
+  mutating func verdictOfLaterRun(run: Int) {
+    let (member, stranger) = (seeds[0], seeds[1])
+    loop = TestLoop.started()
+    loop.answer(0)
+    loop.list([.server(2)])
+    loop.beginRejoinCheck()
+    loop.answer(0, [member, stranger])
+    loop.hold(stranger, .unreadSeeds, side: .of(servers: 1), run: run)
+    #expect(loop.dials == (run == 1 ? [[stranger], [stranger]] : [[stranger]]))
+  }
+
+  @Test("A join from before a restart does not put the new run into a cluster", arguments: [1, 2])
+  func verdictOfEarlierRun(run: Int) throws {
+    var verdict = JoinVerdict(.join)
+    verdict.side = .of(servers: 3)
+    verdict.run = run
+    var programRun = ProgramRun(number: 2)
+    var memory = ClusterMemory()
+    memory.learn(from: ExchangeResult(.joined(name: "seed"), verdict), during: &programRun, at: 0)
+    #expect(programRun.isComplete(try #require(verdict.side).group) == (run == 2))
+  }
+
   @Test("If the lookup of a check outlasts the members, it is repeated before a cluster is chosen")
   mutating func restartDuringLookup() {
     let (member, stranger) = (seeds[0], seeds[1])

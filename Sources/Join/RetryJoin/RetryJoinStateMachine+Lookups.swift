@@ -136,6 +136,8 @@ extension RetryJoinStateMachine {
   }
 
   mutating func handle(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, _ now: Instant) {
+    // The verdict may be the first news of a restart, after which a rejoin check lacks the seeds that it has skipped.
+    if isJoined, let run = verdict?.run, run > memory.run.number { attempt.isOutdated = true }
     if source(of: outcome.seed) == .entry {
       seeds.survey.record(ExchangeResult(outcome.result, verdict), of: outcome.seed.endpoint, memory: memory.clusters)
     }

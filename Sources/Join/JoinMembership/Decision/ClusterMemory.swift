@@ -125,7 +125,8 @@ package struct ClusterMemory: Sendable, Equatable {
   package mutating func learn(from exchange: ExchangeResult, during run: inout ProgramRun, at now: Int64) {
     guard let verdict = exchange.verdict else { return }
     if verdict.answer == .join {
-      guard case .joined = exchange.result else { return }
+      // A program that has restarted since is no longer in that cluster.
+      guard case .joined = exchange.result, verdict.run ?? run.number >= run.number else { return }
       if let side = verdict.side, side.isCluster, side.isToldByServer, !run.isComplete(side.group) {
         run.complete(side.group)
         strangers.remove { node, _ in side.servers.contains(node) }

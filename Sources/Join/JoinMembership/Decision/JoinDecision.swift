@@ -16,6 +16,7 @@ package struct JoinDecision {
   {
     var verdict = try JoinDecision(meeting: Meeting(own: own, seed: seed, terms: terms, answers: answers)).verdict()
     verdict.name = seed.node?.name
+    verdict.run = terms.run.number
     if verdict.obstacle != .unreadSeeds { verdict.pause = seed.readInterval }
     return verdict
   }

@@ -18,6 +18,9 @@ package struct JoinVerdict: Sendable, Equatable {
   package var pause: Duration = .seconds(1)
   /// The nodes of another cluster. Once they are members, the clusters have merged.
   package var strangers: [KnownNode] = []
+  /// The number of the `ProgramRun` for which it was made; nil if it holds for any. A sidecar can notice a restart
+  /// before the retry loop does, or decide just before one.
+  package var run: Int?
 
   package init(_ answer: Answer, by rule: JoinRule? = nil, name: String? = nil) {
     self.answer = answer
