@@ -150,7 +150,8 @@ struct JoinRuleTests {
     }
   }
 
-  static let others: [Situation] = [
+  static let serversLost: [Situation] = [
+    .init("while they are listed", .serversLost, "silentServer", own: worker + blue, seed: green) { $0.silent = blue },
     .init("new servers", .serversLost, "join", own: worker + failed(blue), seed: green),
     .init("no stranger", .serversLost, "twoClusters", own: worker + failed(blue), seed: green) {
       $0.remember(blue, strangers: green)
@@ -161,15 +162,48 @@ struct JoinRuleTests {
     .init("nor after they have left", .serversLost, "twoClusters", own: worker + failed(blue, as: .left), seed: green) {
       $0.remember(blue, strangers: green)
     },
+    lost("the entries no longer find them", "join") { _ in },
+    lost("they find one", "serversMayReturn", waited: 44) { $0.find(servers(2)) },
+    lost("a lookup has failed", "serversMayReturn") { $0.terms.lacksLookup = true },
+    lost("a list keeps them for 45 s", "join", waited: 45) { $0.find(blue) },
+    lost("a cluster with their names", "serversMayReturn", seed: moved(blue, to: 21)) { $0.find(blue) },
+    lost("one that lists this node", "join", seed: green + failed(worker)) { $0.find(blue) },
+    lost("a lone server", "join", seed: servers(11)) { $0.find(blue) },
+    lost("a replacement reuses the address", "join", seed: servers(11, 12) + moved(servers(13), to: 2)) {
+      $0.find(servers(2))
+    },
+    lost("but not all addresses", "serversMayReturn", seed: servers(11, 12) + moved(servers(13), to: 2)) {
+      $0.find(blue)
+    },
+    lost("any other node answers there", "join") {
+      $0.find(servers(2))
+      $0.rivals = [moved(workers(9), to: 2)]
+    },
+    lost("no second wait after that for a name", "join") {
+      $0.find(blue)
+      $0.terms.wait = (.nameConflict, .seconds(1))
+    },
+  ]
+
+  private static func lost(
+    _ description: String, _ answer: String, seed: [Member] = green, waited: Int = 0, change: (inout Situation) -> Void
+  ) -> Situation {
+    Situation(description, .serversLost, answer, own: worker + failed(blue), seed: seed) {
+      $0.remember(blue)
+      $0.terms.wait = (.serversLost, .seconds(waited))
+      change(&$0)
+    }
+  }
+
+  static let others: [Situation] = [
     .init("any node", .noServers, "join", own: [member(1, ["role": "web"])], seed: [member(2, ["role": "web"])]),
     .init("no port", .unfinishedStart, "startingDkron", own: blue, seed: [member(5, ["port": nil])]),
-    .init("all own ones", .silentServer, "silentServer", own: worker + blue, seed: green) { $0.silent = blue },
     .init("one of the seed", .silentServer, "silentServer", own: servers(4), seed: blue) { $0.silent = servers(3) },
     .init("two workers", .nameConflict, "duplicateName", own: blue + worker, seed: moved(worker, to: 9)),
     .init("Consul", .otherProduct, "otherProduct", own: worker, seed: [member(2, ["role": "node", "vsn": "2"])]),
   ]
 
-  static let all = Array([start, onlyStranger, selfElected, running, savedPeer, others].joined())
+  static let all = Array([start, onlyStranger, selfElected, running, savedPeer, serversLost, others].joined())
 
   @Test("Each situation has its rule and its answer", arguments: all)
   func verdict(situation: Situation) {

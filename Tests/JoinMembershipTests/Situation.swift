@@ -60,6 +60,11 @@ struct Situation: Sendable, CustomTestStringConvertible {
     terms.memory.strangeWorkers.add(strangers.filter { !$0.isServer }.map { (KnownNode($0), 0) })
   }
 
+  /// Lets an entry find hosts, which are not dialed yet.
+  mutating func find(_ members: [Member]) {
+    terms.survey.findServers(of: terms.memory) { members.map(\.endpoint).contains($0.endpoint) }
+  }
+
   mutating func findDown(_ host: UInt8) {
     terms.survey.record(ExchangeResult(.refused), of: workers(host)[0].endpoint, memory: terms.memory)
   }

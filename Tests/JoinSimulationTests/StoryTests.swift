@@ -20,7 +20,12 @@ struct StoryTests {
   /// A cluster returns at new addresses, beside a stranger with the same names. In the second, those have died.
   private static let namesakes: [UInt64] = [9937, 9470]
 
-  @Test("Each story ends right, and violates nothing that must always hold", arguments: plots + operations + namesakes)
+  /// One seed for each plot with a large cluster.
+  private static let fleets: [UInt64] = [10_000, 10_001, 10_002, 10_003]
+
+  @Test(
+    "Each story ends right, and violates nothing that must always hold",
+    arguments: plots + operations + namesakes + fleets)
   func story(seed: UInt64) {
     let comparison = Comparison(seed: seed)
     #expect(comparison.result == .right, "\(comparison.lines.joined(separator: "\n"))")

@@ -100,6 +100,34 @@ struct WaitingSeedTests {
     #expect(survey.sides.isEmpty && survey.down == (isDown ? [seeds[0].endpoint] : []))
   }
 
+  @Test("The terms have the own servers that the last lookup has found, also if it has skipped them as members")
+  mutating func foundServers() {
+    loop = TestLoop.started()
+    loop.answer(0)
+    loop.list([.server(2), .server(3)])
+    for (found, names) in [([Seed.host(2), .host(3, port: 1)], ["n2"]), ([.host(3, port: 8946)], ["n3"]), ([], [])] {
+      loop.beginRejoinCheck()
+      loop.answer(0, found)
+      #expect(loop.terms(seeds[3]).survey.foundServers.map(\.name) == names)
+      loop.finish([.host(3, port: 1)], .refused)
+    }
+  }
+
+  @Test("They also have those from an earlier page of a lookup that outlasts its attempt")
+  mutating func foundServersOfSlowLookup() {
+    loop = TestLoop.started()
+    loop.answer(0)
+    loop.list([.server(2), .server(3)])
+    loop.list([])
+    loop.fire(.isolation)
+    loop.findSeeds(0, [seeds[0]])
+    loop.finish([seeds[0]], .refused)
+    loop.fire(.attemptEnd)
+    loop.fire(.wait)
+    loop.answer(0)
+    #expect(loop.terms(seeds[3]).survey.foundServers.map(\.name) == ["n2"])
+  }
+
   @Test("A waiting seed that was down does not overtake the seeds of an attempt")
   mutating func wasDown() {
     loop.answer(0, [seeds[0], seeds[1]])

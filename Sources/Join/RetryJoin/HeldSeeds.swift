@@ -43,7 +43,9 @@ struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   /// Whether a seed of an entry answers, and is about to be joined.
   var awaitsEntry: Bool {
-    waiting.filter { $0.origins != [.savedPeers] }.compactMap(\.wait?.verdict).contains { $0.rule != .onlyStranger }
+    waiting.filter { $0.origins != [.savedPeers] }.compactMap(\.wait?.verdict).contains { verdict in
+      if case .serversMayReturn = verdict.obstacle { false } else { verdict.rule != .onlyStranger }
+    }
   }
 
   /// Whether a cluster would accept this node, once a name is free or a failure is noticed.

@@ -17,7 +17,7 @@ extension RetryJoinStateMachine {
     // A seed needs some time to answer, however short the interval is.
     timers[.attemptEnd] = now.advanced(by: max(configuration.interval, .seconds(1)))
     send(.askLocal)
-    for index in entries.indices { startLookup(index, now) }
+    startLookups(now)
     gatherSeeds(now)
   }
 

@@ -4,6 +4,12 @@ import JoinPrimitives
 
 // Lookups of entries, and dials of the seeds that they find.
 extension RetryJoinStateMachine {
+  mutating func startLookups(_ now: Instant) {
+    // A lookup that still runs does not deliver its earlier pages again.
+    if !entries.contains(where: \.isRunning) { seeds.survey.beginLookups() }
+    for index in entries.indices { startLookup(index, now) }
+  }
+
   mutating func startLookup(_ index: Int, _ now: Instant) {
     seeds.forgetPeer(of: .entry(index))
     entries[index].retry.state = .idle
@@ -22,7 +28,11 @@ extension RetryJoinStateMachine {
   mutating func receive(_ page: [Seed], from index: Int, _ now: Instant) {
     guard entries.indices.contains(index), case .running(let found) = entries[index].lookup else { return }
     entries[index].lookup = .running(found: found + page.count)
-    held.receive(page, from: index, joinPort: seeds.local?.joinPort)
+    let joinPort = seeds.local?.joinPort
+    held.receive(page, from: index, joinPort: joinPort)
+    seeds.survey.findServers(of: memory.clusters) { server in
+      page.contains { $0.address == server.address && ($0.port ?? joinPort ?? server.port) == server.port }
+    }
     // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
     if !page.isEmpty, exchange(&entries[index].expectsPage, with: false) { seeds.forgetPeer(of: .entry(index)) }
     guard isWanted(.entry(index)), !entries[index].isRetry else {

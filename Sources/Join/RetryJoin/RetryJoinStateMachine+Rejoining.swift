@@ -50,7 +50,7 @@ extension RetryJoinStateMachine {
     attempt = Attempt(number: attempt.number, startedAt: now)
     seeds.beginAttempt()
     send(.askLocal)
-    for index in entries.indices { startLookup(index, now) }
+    startLookups(now)
     endAttemptIfDone(now)
   }
 

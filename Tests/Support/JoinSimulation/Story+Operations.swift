@@ -9,7 +9,7 @@ extension Story {
 
   func open() {
     let unusual: [Opening] = [.packageFile, .bootstrapServerLast] + (homes.count > 1 ? [.undoneMerge] : [])
-    let opening: Opening = plot == nil && kind == .dkron && world.chance(0.3) ? world.pick(unusual) : .allAtOnce
+    let opening: Opening = !hasPlot && kind == .dkron && world.chance(0.3) ? world.pick(unusual) : .allAtOnce
     world.tell("the opening is \(opening)")
     if opening == .undoneMerge { world.entries[1].homes = [0] }
     for home in homes {
@@ -33,7 +33,8 @@ extension Story {
   }
 
   private func addWorkers(to home: Int) {
-    for _ in 0..<world.pick(homes.count > 1 ? [1, 2] : [1, 2, 3]) {
+    let usualCounts = homes.count > 1 ? [1, 2] : [1, 2, 3]
+    for _ in 0..<world.pick(fleet != nil && home == 0 ? Fleet.workers : usualCounts) {
       add(world.chance(0.35) ? .member : .worker, to: home)
     }
   }

@@ -10,7 +10,7 @@ extension Story {
     case newWorkerFindsBoth, shortPartition, serversAreDown, workerReturnsFirst, onlyServerFindsBoth
 
     init?(seed: UInt64) {
-      guard seed % 10 == 4 else { return nil }
+      guard seed % 10 == 4, Fleet(seed: seed) == nil else { return nil }
       self = Self.allCases[Int(seed / 10) % Self.allCases.count]
     }
 
@@ -130,7 +130,7 @@ extension Story {
     }
   }
 
-  private func cutOff(_ hosts: [Host], for seconds: Int) {
+  func cutOff(_ hosts: [Host], for seconds: Int) {
     world.tell("\(hosts.labels) are cut off for \(seconds) s")
     for host in hosts { host.zone = 1 }
     world.applyZones()

@@ -18,17 +18,20 @@ final class Story {
   let size: Int
   let homes: Range<Int>
   let plot: Plot?
+  let fleet: Fleet?
   private let hasEqualNames: Bool
   private var lastNumber: Int = 0
 
   init(seed: UInt64, joiner: World.Joiner) {
     world = World(seed: seed, joiner: joiner)
     plot = Plot(seed: seed)
-    kind = plot != nil || world.chance(0.5) ? .dkron : world.pick(Kind.allCases)
-    size = plot?.servers ?? (kind.hasServers && world.chance(0.3) ? 1 : 3)
-    homes = 0..<(plot?.clusters ?? (kind.hasServers && world.chance(0.6) ? 2 : 1))
-    hasEqualNames = plot.map { $0 == .namesakesMove } ?? (homes.count > 1 && world.chance(0.25))
-    let findsWorkers: Bool = plot == nil && (!kind.hasServers || world.chance(0.4))
+    fleet = Fleet(seed: seed)
+    let isRandom = plot == nil && fleet == nil
+    kind = !isRandom || world.chance(0.5) ? .dkron : world.pick(Kind.allCases)
+    size = plot?.servers ?? fleet?.servers ?? (kind.hasServers && world.chance(0.3) ? 1 : 3)
+    homes = 0..<(plot?.clusters ?? fleet?.clusters ?? (kind.hasServers && world.chance(0.6) ? 2 : 1))
+    hasEqualNames = isRandom ? homes.count > 1 && world.chance(0.25) : plot == .namesakesMove
+    let findsWorkers: Bool = isRandom && (!kind.hasServers || world.chance(0.4))
     let findsStopped: Bool = world.chance(0.6)
     world.entries = homes.map {
       World.Entry(identity: "first", homes: [$0], findsWorkers: findsWorkers, findsStopped: findsStopped)
@@ -37,10 +40,18 @@ final class Story {
     world.tell("\(homes.count) of \(kind); entries find workers: \(findsWorkers), stopped nodes: \(findsStopped)")
   }
 
+  var hasPlot: Bool { plot != nil || fleet != nil }
+
   /// Returns the seconds of calm after which all is right; nil if that takes longer than `limit`.
   func play(limit: Int) -> Int? {
     open()
-    if let plot { play(plot) } else { improvise() }
+    if let plot {
+      play(plot)
+    } else if let fleet {
+      play(fleet)
+    } else {
+      improvise()
+    }
     calm()
     let referee: Referee = world.referee
     var seconds: Int = 0
@@ -53,7 +64,7 @@ final class Story {
     wait(2)
     if let fault = referee.lastingFault ?? gap {
       world.tell(fault)
-      if let plot { referee.fail("the plot \(plot) ends wrong: \(fault)") }
+      if hasPlot { referee.fail("the plot ends wrong: \(fault)") }
       return nil
     }
     if world.joiner == .agents, homes.count > 1, world.chance(0.1) { mergeOnRequest() }

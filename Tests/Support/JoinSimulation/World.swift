@@ -13,6 +13,8 @@ final class World {
     var findsWorkers: Bool
     /// Whether it finds machines whose programs do not run.
     var findsStopped: Bool
+    /// Whether it also finds those that are gone for good.
+    var findsDestroyed: Bool = false
     var findsForeign: Bool = false
     var fails: Bool = false
   }
@@ -87,7 +89,7 @@ final class World {
   func seeds(for host: Host) -> [Seed] {
     let entry: Entry = entries[host.home]
     return hosts.filter { other in
-      guard !other.isDestroyed, entry.findsStopped || isRunning(other) else { return false }
+      guard entry.findsDestroyed || !other.isDestroyed, entry.findsStopped || isRunning(other) else { return false }
       if other.role == .foreign { return entry.findsForeign }
       return entry.homes.contains(other.home) && ([.server, .stray].contains(other.role) || entry.findsWorkers)
     }.map { Seed($0.address.address, port: 8946) }

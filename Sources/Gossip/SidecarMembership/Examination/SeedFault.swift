@@ -69,7 +69,7 @@ package struct SeedFault: Sendable, Hashable {
       case .silentServer: .silentServer
       case .newcomer: .unknownServer
       case .unknownNode, .otherProduct, .otherDatacenter, .twoClusters, .equalClusters, .unreadSeeds, .betterSeed,
-        .ownClusterMayReturn:
+        .ownClusterMayReturn, .serversMayReturn:
         .otherCluster
       }
     self.init(kind, obstacle.result(program: ProgramName.current, side: side).explanation)

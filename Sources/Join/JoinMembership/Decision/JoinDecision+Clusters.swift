@@ -7,7 +7,7 @@ extension JoinDecision {
   /// The wait of a node that has found a cluster, and has no reason to expect a better one. A dead seed delays each new
   /// node by as much.
   private static let shortWait: Duration = .milliseconds(300)
-  /// How long a remembered stranger waits for a seed that is down. A machine restarts within this time.
+  /// How long another cluster waits while this one may return. A machine restarts within this time.
   private static let restartTime: Duration = .seconds(45)
 
   func start(_ facts: JoinFacts, as rule: JoinRule = .start) -> JoinVerdict {
@@ -27,11 +27,14 @@ extension JoinDecision {
     if isServer(facts), let server = facts.rememberedServers.filter({ down.contains($0.endpoint) }).min() {
       return .wait(.ownClusterMayReturn(server, strangers: facts.seed.servers))
     }
-    // A seed waits for a dead server or a name only after it has passed this rule.
-    let hasPassed: Bool = [.silentServer, .nameConflict].contains(terms.wait?.rule)
-    if hasPassed || terms.hasWaited(Self.restartTime, for: .onlyStranger) { return .join }
+    if hasWaitedForRestart(by: .onlyStranger) { return .join }
     let mayReturn: Bool = !down.isEmpty || terms.lacksLookup
     return mayReturn ? .wait(.ownClusterMayReturn(nil, strangers: facts.seed.servers)) : .join
+  }
+
+  private func hasWaitedForRestart(by rule: JoinRule) -> Bool {
+    // A seed waits by these two rules only after it has passed all others.
+    [.silentServer, .nameConflict].contains(terms.wait?.rule) || terms.hasWaited(Self.restartTime, for: rule)
   }
 
   func selfElected(_ facts: JoinFacts) -> JoinVerdict {
@@ -58,9 +61,25 @@ extension JoinDecision {
     if facts.seed.isStranger { return refusal(facts, by: .serversLost) }
     // They may only be cut off for a moment.
     if facts.answeringServers.isEmpty, !facts.seed.servers.isEmpty, let listed = facts.servers.first(where: own.lists) {
-      return JoinVerdict(.wait(.silentServer(listed)), by: .silentServer)
+      return JoinVerdict(.wait(.silentServer(listed)), by: .serversLost)
     }
-    return start(facts, as: .serversLost)
+    var verdict = start(facts, as: .serversLost)
+    // In a large cluster, few nodes have met the strangers. So an unknown cluster may be one, even if its servers have
+    // familiar names.
+    let isUnknownCluster = facts.seed.isCluster && !facts.seed.listsThisNode && !facts.isConnected
+    if verdict.answer == .join, isUnknownCluster, mayServersReturn(facts), !hasWaitedForRestart(by: .serversLost) {
+      verdict.answer = .wait(.serversMayReturn(facts.rememberedServers.sorted(), seed: seed.node.map(KnownNode.init)))
+      verdict.rule = .serversLost
+    }
+    return verdict
+  }
+
+  /// Returns whether the entries may still find a lost server whose address no other node has taken.
+  private func mayServersReturn(_ facts: JoinFacts) -> Bool {
+    facts.rememberedServers.contains { server in
+      let isFound = terms.survey.foundServers.contains(server) || terms.lacksLookup
+      return isFound && !seed.live.values.contains { $0.endpoint == server.endpoint }
+    }
   }
 
   var noServers: JoinVerdict {

@@ -13,6 +13,7 @@ package struct JoinForecast: Sendable {
 
   /// Adds what a seed knows; nil if it is down.
   package mutating func add(_ view: ClusterView?, at seed: HostPort) {
+    terms.survey.findServers(of: terms.memory) { $0.endpoint == seed }
     guard let view else { return terms.survey.record(ExchangeResult(.refused), of: seed, memory: terms.memory) }
     readings.append((seed, view))
   }

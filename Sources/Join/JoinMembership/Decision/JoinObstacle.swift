@@ -22,6 +22,8 @@ package enum JoinObstacle: Sendable, Equatable {
   case newcomer(KnownNode?)
   /// The seed is a remembered stranger, and this own server is down, or else any other seed.
   case ownClusterMayReturn(KnownNode?, strangers: [KnownNode])
+  /// This node has lost these servers, which may only be restarting, and the seed is in an unknown cluster.
+  case serversMayReturn([KnownNode], seed: KnownNode?)
   /// Other seeds have not been read yet, and may be better.
   case unreadSeeds
   /// This better seed is about to be joined.
@@ -99,6 +101,10 @@ package enum JoinObstacle: Sendable, Equatable {
         + (server.map { "this one's server '\($0.name)' at \($0.endpoint) is down; start it, or" }
           ?? "is joined after 45 s unless a seed of this one answers; wait, or")
         + " to move \(side) there now, run \(Self.joinCommand(program, strangers.min()))"
+    case .serversMayReturn(let servers, let seed):
+      "the seed is in an unknown cluster, and is joined after 45 s unless one of the lost servers "
+        + "\(ClusterView.describe(servers)) returns; wait, or to move \(side) there now, run "
+        + Self.joinCommand(program, seed)
     case .unreadSeeds: "other seeds are read first; wait"
     case .betterSeed(let seed):
       "the cluster of \(seed) already has its servers, and is preferred; wait, or correct the entries if it is not meant"

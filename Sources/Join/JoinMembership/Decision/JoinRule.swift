@@ -11,7 +11,8 @@ package enum JoinRule: String, Sendable, CaseIterable {
   case selfElected = "self-elected"
   /// While one of its servers answers, a node joins only members that it misses, and workers without servers.
   case running
-  /// A node that has lost all its servers starts anew, but joins no cluster that has run beside its own.
+  /// A node that has lost all its servers starts anew, but joins no cluster that has run beside its own. Before
+  /// an unknown cluster, it gives its own servers the time for a restart.
   case serversLost = "servers-lost"
   /// Where there are no servers, everything is joined.
   case noServers = "no-servers"

@@ -38,13 +38,28 @@ package struct SeedSurvey: Sendable {
   /// The sides that servers have told of, and that are neither joined nor out of the question.
   private(set) var sides: [HostPort: SeedSide] = [:]
   private(set) var down: Set<HostPort> = []
+  /// The remembered servers that the latest lookups have found, unless another node has answered at the address.
+  ///
+  /// Unlike `down`, it has those whose dial has not ended, or was skipped because they were still members.
+  private(set) var foundServers: Set<KnownNode> = []
 
   package init() {}
+
+  /// Forgets which servers the earlier lookups have found.
+  package mutating func beginLookups() { foundServers = [] }
+
+  /// Records which of the remembered servers a lookup has found.
+  package mutating func findServers(of memory: ClusterMemory, where isFound: (KnownNode) -> Bool) {
+    foundServers.formUnion(memory.servers.times.keys.filter(isFound))
+  }
 
   /// Records the end of an exchange with a seed that an entry has found.
   package mutating func record(_ exchange: ExchangeResult, of seed: HostPort, memory: ClusterMemory) {
     sides[seed] = nil
     down.remove(seed)
+    if let name = exchange.verdict?.name {
+      foundServers = foundServers.filter { $0.endpoint != seed || $0.name == name }
+    }
     switch (exchange.result, exchange.verdict) {
     case (.refused, nil), (.timedOut, nil), (.failed, nil):
       if down.count < Self.limit || memory.servers.times.keys.contains(where: { $0.endpoint == seed }) {
