@@ -1,5 +1,6 @@
-import JoinSimulation
 import Testing
+
+@testable import JoinSimulation
 
 @Suite("Random stories of one or two clusters", .serialized)
 struct StoryTests {
@@ -34,6 +35,20 @@ struct StoryTests {
   @Test("The referee notices a story in which only the own join is right")
   func worse() {
     #expect(Comparison(seed: 446).result == .exception(.equalClusters))
+  }
+
+  @Test("A join of another cluster is excused only if its entry was given up, and only for what it can cause")
+  func abandonedChoice() {
+    let story = Story(seed: 1345, joiner: .agents)
+    #expect(story.play(limit: 10) == nil)
+    #expect(story.world.referee.exception == .abandonedChoice)
+
+    story.world.entries[0].homes = [1]
+    #expect(story.world.referee.exception == nil)
+
+    story.world.entries[0].homes = [0]
+    story.destroy(story.hosts(of: 1) + story.hosts(of: 0).filter { $0.name == "bs9" })
+    #expect(story.world.referee.exception == nil)
   }
 
   @Test("A seed gives the same story each time")

@@ -12,6 +12,8 @@ final class Referee {
     var servers: [(name: String, endpoint: HostPort)] = []
     /// What its last lookup has found.
     var found: Set<HostPort> = []
+    /// Its entry at that moment.
+    var entry: World.Entry?
     /// The time of that lookup; nil once `doctor` was asked about it.
     var lastLookup: GossipInstant?
     /// When its entry has first found a running node since the start of its program.
@@ -30,12 +32,12 @@ final class Referee {
   /// The last fault.
   private(set) var lastChange: GossipInstant = .init()
   var mergeWarnings: Int = 0
-  /// The exception that the first join between two clusters falls under.
-  var wrongJoin: Comparison.Exception?
+  /// The joins that an exception may excuse, the earliest first.
+  var wrongJoins: [WrongJoin] = []
   /// The hosts that had not finished their start when the last partition began.
-  private var startingAtPartition: [Host] = []
+  var startingAtPartition: [Host] = []
   /// The cluster in which those have elected a second leader.
-  private var splitAtStart: Int?
+  var splitAtStart: Int?
 
   init(of world: World) {
     self.world = world
@@ -95,7 +97,7 @@ final class Referee {
   /// What is not as the operator wants it; nil if each cluster is whole, has one leader, and is apart from the other.
   var fault: String? { lastingFault ?? gap }
 
-  private var judged: [Host] { world.running.filter { $0.role != .stray && $0.role != .foreign } }
+  var judged: [Host] { world.running.filter { $0.role != .stray && $0.role != .foreign } }
 
   /// A fault that no join can mend.
   var lastingFault: String? {
@@ -109,9 +111,9 @@ final class Referee {
       .map(twoLeaders)
   }
 
-  private func twoLeaders(in home: Int) -> String { "cluster \(home) has two leaders" }
+  func twoLeaders(in home: Int) -> String { "cluster \(home) has two leaders" }
 
-  private func stillStarts(_ host: Host) -> Bool { host.tags["port"] != world.node(of: host).localMember.tags["port"] }
+  func stillStarts(_ host: Host) -> Bool { host.tags["port"] != world.node(of: host).localMember.tags["port"] }
 
   var gap: String? {
     let hosts: [Host] = judged
@@ -128,52 +130,5 @@ final class Referee {
       }
     }
     return nil
-  }
-
-  // MARK: - Exceptions
-
-  /// The exception that explains a wrong ending; nil if none does.
-  var exception: Comparison.Exception? {
-    if let wrongJoin { return wrongJoin }
-    if let splitAtStart, lastingFault == twoLeaders(in: splitAtStart) { return .cutOffAtStart }
-    return judged.contains(where: findsEqualClusters) ? .equalClusters : nil
-  }
-
-  /// Notes whom a new partition finds so early in its start that no sidecar may have joined it.
-  func notePartition() { startingAtPartition = judged.filter(stillStarts) }
-
-  /// Notes an election of such a server while it reaches no voter of its cluster.
-  private func noteException(ofElectionAt host: Host) {
-    let voters: [Host] = judged.filter { $0.home == host.home && $0.past.election != nil }
-    let isCutOff: Bool = !voters.isEmpty && voters.allSatisfy { $0.zone != host.zone }
-    if isCutOff, startingAtPartition.contains(host) { splitAtStart = host.home }
-  }
-
-  private func findsEqualClusters(_ host: Host) -> Bool {
-    let found: [Int] = world.running.filter { host.past.found.contains($0.address.endpoint) }.compactMap(
-      \.past.election)
-    let sizes: [Int] = Dictionary(grouping: found, by: \.self).values.map(\.count)
-    return host.past.servers.isEmpty && sizes.count { $0 == sizes.max() } > 1
-  }
-
-  /// Notes a join that an entry has led into another cluster.
-  func noteException(_ host: Host, joining seed: Host) {
-    // A machine with the file of the package is a cluster that the story is about to give up.
-    for (stray, other) in [(host, seed), (seed, host)] where !other.hasPackageFile && other.past.election == nil {
-      let servers: [Host] = listed(by: stray).filter(\.isServer)
-      let isJoinedByNewServer: Bool = listed(by: other).contains(where: \.isServer) && other.past.servers.isEmpty
-      if isJoinedByNewServer, !servers.isEmpty, servers.allSatisfy(\.hasPackageFile) { wrongJoin = .abandonedChoice }
-    }
-    guard wrongJoin == nil, seed.home != host.home || seed.role == .foreign,
-      listed(by: seed).allSatisfy({ $0.home == seed.home })
-    else { return }
-    let isStarting: Bool = host.past.firstFind.map { $0.duration(to: world.now) < .seconds(15) } ?? true
-    if isStarting || host.past.servers.allSatisfy({ world.connect(from: host, to: $0.endpoint).host?.name != $0.name })
-    {
-      let mayReturn: Bool = !isStarting && host.past.servers.contains { world.host(at: $0.endpoint)?.name == $0.name }
-      wrongJoin = mayReturn ? .oldServersReturn : .abandonedChoice
-    } else if !listed(by: seed).contains(where: { $0.isServer && $0.zone == seed.zone }) {
-      wrongJoin = .takenWorker
-    }
   }
 }

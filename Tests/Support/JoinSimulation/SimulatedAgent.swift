@@ -152,6 +152,7 @@ final class SimulatedAgent {
     }
     let seeds: [Seed] = world.seeds(for: host)
     host.past.found = Set(seeds.map(\.endpoint))
+    host.past.entry = world.entries[host.home]
     lookupResult = host.past.found
     host.past.lastLookup = world.now
     if host.past.firstFind == nil, seeds.contains(where: { world.connect(from: host, to: $0.endpoint).host != nil }) {

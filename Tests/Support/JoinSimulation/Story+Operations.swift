@@ -43,7 +43,7 @@ extension Story {
   private func undoMerge() {
     kill(world.hosts, for: 0)
     for host in world.hosts { host.past.election = nil }
-    world.referee.wrongJoin = nil
+    world.referee.wrongJoins = []
     changeEntries(of: 1, to: [1], reloads: true)
     for home in world.chance(0.75) ? [1, 0] : [0, 1] {
       for host in hosts(of: home) {

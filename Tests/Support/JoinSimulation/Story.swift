@@ -155,7 +155,7 @@ final class Story {
   /// Lets an operator merge two clusters that have all their servers.
   private func mergeOnRequest() {
     let servers: [[Host]] = homes.map { hosts(of: $0).filter(\.isServer) }
-    guard Set(world.hosts.map(\.name)).count == world.hosts.count, world.referee.wrongJoin == nil,
+    guard Set(world.hosts.map(\.name)).count == world.hosts.count, world.referee.wrongJoins.isEmpty,
       servers.allSatisfy({ $0.count >= $0.compactMap(\.expect).max() ?? .max })
     else { return }
     if servers[0][0].agent == nil { world.startAgent(on: servers[0][0]) }

@@ -17,6 +17,9 @@ final class World {
     var findsDestroyed: Bool = false
     var findsForeign: Bool = false
     var fails: Bool = false
+
+    /// Returns whether it finds the cluster or the product of a host.
+    func covers(_ host: Host) -> Bool { host.role == .foreign ? findsForeign : homes.contains(host.home) }
   }
 
   /// Who joins the programs.
@@ -90,8 +93,7 @@ final class World {
     let entry: Entry = entries[host.home]
     return hosts.filter { other in
       guard entry.findsDestroyed || !other.isDestroyed, entry.findsStopped || isRunning(other) else { return false }
-      if other.role == .foreign { return entry.findsForeign }
-      return entry.homes.contains(other.home) && ([.server, .stray].contains(other.role) || entry.findsWorkers)
+      return entry.covers(other) && ([.server, .stray, .foreign].contains(other.role) || entry.findsWorkers)
     }.map { Seed($0.address.address, port: 8946) }
   }
 
