@@ -32,7 +32,7 @@ struct SidecarSource {
     if isDkrons(Settings.encrypt.key) { keys.insert(Settings.encrypt.key) }
     if isDkrons(Settings.bindAddress.key) {
       if hasOneFile { keys.insert(Settings.bindAddress.key) }
-      if given[Settings.sidecarAddress.key] == nil { keys.insert(Settings.sidecarAddress.key) }
+      if given[Settings.sidecarAddress.key]?.isNull ?? true { keys.insert(Settings.sidecarAddress.key) }
     }
     return FollowedFile(path: path, keys: keys)
   }
