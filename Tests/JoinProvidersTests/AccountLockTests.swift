@@ -20,8 +20,10 @@ struct AccountLockTests {
       guard let url = options[url] else {
         throw DiscoveryError(.denied, in: "directory", "refused", remedy: "check it")
       }
-      let request = CloudRequest(method: "POST", url: url, secrets: [try options.require(password)])
+      let secrets = url.hasSuffix("encoded") ? [] : [try options.require(password)]
+      let request = CloudRequest(method: "POST", url: url, secrets: secrets)
       _ = try await CloudClient(context, provider: "directory").json([String].self, from: request, authorizedBy: nil)
+      throw DiscoveryError(.denied, in: "directory", "the answer is a refusal", remedy: "check it")
     }
   }
 
@@ -66,6 +68,7 @@ struct AccountLockTests {
     arguments: [
       (http, true), (FakeVCenter.entry, true), (kubernetes, true), ("provider=os cloud=a tag.a=b", true),
       ("provider=os cloud=b tag.a=b", true), (form, true), ("provider=directory passphrase=p", true),
+      ("provider=directory url=https://a.example/encoded passphrase=p", true),
       ("provider=http url=https://a.example/ token=t", false), ("provider=consul service=a token=t", false),
       ("provider=os cloud=c tag.a=b", false), (FakeAzure.entryWithSecret, false),
       ("provider=softlayer tag_value=a username=me api_key=k", false),
@@ -75,6 +78,11 @@ struct AccountLockTests {
     let error = try await failure(of: entry) { _ in .text(401) }
     #expect(error.code == .denied, "\(error)")
     #expect(error.mayLockAccount == mayLockAccount)
+  }
+
+  @Test("A server may refuse a password with status 403, or in its body", arguments: [(http, 403), (form, 200)])
+  func unusualRefusal(entry: String, status: Int) async throws {
+    #expect(try await failure(of: entry) { _ in .text(status, "[]") }.mayLockAccount)
   }
 
   @Test("The key of Azure Arc is no password")
@@ -89,7 +97,7 @@ struct AccountLockTests {
   /// With status 407, a proxy that no variable names asks for a password.
   @Test(
     "Other answers to a password lock no account", arguments: [http, kubernetes, FakeOpenStack.entry, form],
-    [403, 404, 407, 501])
+    [404, 407, 501])
   func otherStatus(entry: String, status: Int) async throws {
     #expect(try await failure(of: entry) { _ in .text(status) }.mayLockAccount == false)
   }

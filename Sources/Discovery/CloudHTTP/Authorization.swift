@@ -10,7 +10,7 @@ public struct Authorization: Sendable {
   fileprivate let value: Secret
   /// The secrets to mask in error messages: the credentials as the header contains them, and a password in plain text.
   fileprivate let secrets: [Secret]
-  fileprivate var isPassword = false
+  fileprivate var isBasicKey: Bool = false
 
   private init(_ name: String, _ value: String, secrets: [Secret]) {
     self.name = name
@@ -27,20 +27,22 @@ public struct Authorization: Sendable {
   ///
   /// If the service refuses them, a node pauses the entry, so that the account is not locked.
   public static func basic(user: String, password: Secret) -> Self {
-    var authorization = basic(id: user, key: password)
-    authorization.isPassword = true
-    return authorization
+    let credentials = Base64.encode(Array("\(user):\(password.reveal())".utf8))
+    return Self("Authorization", "Basic \(credentials)", secrets: [Secret(credentials), password])
   }
 
   /// Creates the header `Authorization: Basic CREDENTIALS` for an API key or client secret, which locks no account.
   package static func basic(id: String, key: Secret) -> Self {
-    let credentials = Base64.encode(Array("\(id):\(key.reveal())".utf8))
-    return Self("Authorization", "Basic \(credentials)", secrets: [Secret(credentials), key])
+    var authorization = basic(user: id, password: key)
+    authorization.isBasicKey = true
+    return authorization
   }
 
   /// Creates the header `Authorization: Basic CREDENTIALS` for a key that is already encoded.
   package static func basic(credentials: Secret) -> Self {
-    Self("Authorization", "Basic \(credentials.reveal())", secrets: [credentials])
+    var authorization = Self("Authorization", "Basic \(credentials.reveal())", secrets: [credentials])
+    authorization.isBasicKey = true
+    return authorization
   }
 
   /// Creates a header that contains only a token, such as `X-Auth-Token: TOKEN`.
@@ -71,7 +73,7 @@ extension CloudRequest {
     var request = self
     request.headers.append((authorization.name, text))
     request.secrets += authorization.secrets
-    if authorization.isPassword { request.hasPassword = true }
+    if authorization.isBasicKey { request.hasBasicKey = true }
     return request
   }
 }

@@ -64,6 +64,9 @@ public struct CloudClient: Sendable {
       if let tls = context.tls, prepared.tls == TLSOptions() { prepared.tls = tls }
       prepared.socketPath = context.socketPath
       context.secrets.add(prepared.secrets)
+      if prepared.header("Authorization")?.hasPrefix("Basic ") == true, !prepared.hasBasicKey {
+        prepared.hasPassword = true
+      }
       if prepared.secrets.contains(where: context.secrets.passwords.contains) { prepared.hasPassword = true }
       if prepared.hasPassword { context.secrets.noteSentPassword() }
       switch await send(prepared, classify: classify, remedy: remedy, read: read) {
@@ -141,8 +144,8 @@ public struct CloudClient: Sendable {
         classification.remedy += "; the answer may also be that of the proxy \(proxy.address)"
       }
       var error = DiscoveryError(classification, for: errorResponse, in: provider)
-      // Other denials, such as status 403, are about a permission. They follow a successful login.
-      let refusesLogin = error.refusesCredentials || error.code == .denied && [400, 401].contains(response.status)
+      // Some servers answer a wrong password with status 403.
+      let refusesLogin = error.refusesCredentials || error.code == .denied && [400, 401, 403].contains(response.status)
       error.mayLockAccount = request.hasPassword && refusesLogin
       return .failure(error, isTransient: classification.isTransient && !error.mayLockAccount)
     } catch var error as DiscoveryError {

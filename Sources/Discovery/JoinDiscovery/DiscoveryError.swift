@@ -13,8 +13,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
     /// again as after any other failure, but waits at least five minutes if a password was refused. A password is that
     /// of Basic authentication, or a secret option with `pass` in its key.
     case denied
-    /// The service received too many requests. The next attempt follows after `retryAfter`, or after a random delay
-    /// if the service did not ask for one.
+    /// The service received too many requests. The next attempt follows after a random delay of up to a minute, but
+    /// not before `retryAfter`.
     case throttled
     /// A name cannot be resolved, a connection fails, or an `@env:` or `@file:` reference cannot be read. If the
     /// reference is for a secret option, the code is `noCredentials`.
@@ -50,6 +50,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   /// Whether a service or proxy has refused a password, so that more attempts could lock an account. The code can be
   /// any. To add to the message of an error, change a copy, which keeps this.
   package var mayLockAccount = false
+  /// Whether the service had accepted the password before this error.
+  package var followsLogin: Bool = false
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false
 

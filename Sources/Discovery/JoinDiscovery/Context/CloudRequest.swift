@@ -28,7 +28,9 @@ public struct CloudRequest: HTTPMessage, Sendable {
   /// The Unix socket to connect to instead of the host of the URL.
   package var socketPath: String?
   /// Whether the request contains the password of an account, which repeated refusals may lock.
-  package var hasPassword = false
+  package var hasPassword: Bool = false
+  /// Whether its Basic authentication has an API key or a client secret, and so no password.
+  package var hasBasicKey: Bool = false
 
   /// Creates a request.
   ///

@@ -138,8 +138,14 @@ package final class UsedSecrets: Sendable {
   /// Records that `CloudClient` has sent a password. It then also recognizes a refusal.
   package func noteSentPassword() { isPasswordSent.store(true, ordering: .relaxed) }
 
-  /// Whether the entry has a password that `CloudClient` has not sent.
-  var hasUnsentPassword: Bool { !passwords.isEmpty && !isPasswordSent.load(ordering: .relaxed) }
+  /// Returns whether an error may be a refusal of a password that `CloudClient` could not recognize.
+  ///
+  /// A provider of a library user may log in with a client of its own, word the refusal itself, or encode the password.
+  func mayRefusePassword(_ error: DiscoveryError) -> Bool {
+    guard error.code == .denied, !error.followsLogin else { return false }
+    if isPasswordSent.load(ordering: .relaxed) { return error.response == nil }
+    return !passwords.isEmpty && (error.response == nil || error.response?.status == 401)
+  }
 
   /// Returns the error with the secrets masked in its message and remedy.
   package func mask(_ error: DiscoveryError) -> DiscoveryError {

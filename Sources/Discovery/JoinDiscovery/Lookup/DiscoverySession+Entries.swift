@@ -65,8 +65,7 @@ extension DiscoverySession {
           }
         } catch {
           var error = secrets.mask(error)
-          // A provider of a library user may log in with a client of its own.
-          if error.code == .denied, error.response == nil, secrets.hasUnsentPassword { error.mayLockAccount = true }
+          if secrets.mayRefusePassword(error) { error.mayLockAccount = true }
           let edges: [Character?] = secrets.passwords.flatMap { [$0.reveal().first, $0.reveal().last] }
           if error.code == .denied, edges.contains(where: { $0?.isWhitespace == true }) {
             error.remedy = "the password begins or ends with a space: remove it, or \(error.remedy)"

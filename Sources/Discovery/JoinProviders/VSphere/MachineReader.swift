@@ -118,8 +118,10 @@ final class MachineReader: XMLEventConsumer {
     }
     // Some servers report an ended session for each machine instead of failing.
     if !page.machines.isEmpty, page.machines.allSatisfy({ $0.errors.contains("NotAuthenticated") }) {
-      throw VSphere.error(
+      var error = VSphere.error(
         .denied, "the vCenter has ended the session (NotAuthenticated)", remedy: VCenter.endedSessionRemedy)
+      error.followsLogin = true
+      throw error
     }
     return page
   }
