@@ -4,7 +4,7 @@
 /// slowest draw. Nothing that an agent says is an excuse.
 package struct Comparison: Sendable {
   /// A known way in which we are worse than the own join. The referee knows it from the facts of the story.
-  package enum Exception: Sendable, CaseIterable {
+  package enum Exception: Sendable {
     /// A worker has lost its servers and followed others. Then the old ones have returned.
     case oldServersReturn
     /// A new node finds two clusters with the same number of servers, and joins neither.
@@ -16,17 +16,6 @@ package struct Comparison: Sendable {
     case takenWorker
     /// A partition has cut new servers off before the end of their start, and they have elected their own leader.
     case cutOffAtStart
-
-    /// How many of the first 10,000 seeds end so.
-    package var recordedCount: Int {
-      switch self {
-      case .oldServersReturn: 3
-      case .equalClusters: 22
-      case .abandonedChoice: 13
-      case .takenWorker: 5
-      case .cutOffAtStart: 1
-      }
-    }
   }
 
   package enum Result: Sendable, Hashable {
@@ -35,6 +24,15 @@ package struct Comparison: Sendable {
     case bothWrong
     case exception(Exception)
     case failure(String)
+
+    package var name: String {
+      switch self {
+      case .right: "right"
+      case .bothWrong: "bothWrong"
+      case .exception(let exception): "\(exception)"
+      case .failure: "failure"
+      }
+    }
   }
 
   /// The own join is played for each seventh seed even if we are right.
@@ -44,8 +42,6 @@ package struct Comparison: Sendable {
   private static let ownLimit: Int = 180
   /// The seconds by which we may be slower.
   private static let margin: Int = 60
-  /// How many of the first 10,000 seeds end wrong with both. More would mean that less heals.
-  package static let recordedBothWrong: Int = 917
 
   package let result: Result
   /// Whether the first draw of the own join has ended right; nil unless the seed is in the sample for that figure.
