@@ -18,11 +18,13 @@ package final class ScriptedMembership: MembershipDriver {
     /// The answer for all seeds that are not in `answers`.
     var defaultAnswer = Answer.result(.timedOut)
     var dials: [[Seed]] = []
-    var openJoinCount = 0
   }
 
   package let capabilities: DriverCapabilities
   private let state: AwaitableValue<State>
+  /// It has a lock of its own. A cancellation changes it while holding the lock of the cancelled task, and `dial`
+  /// resumes that task while holding the lock of `state`.
+  private let openJoinCount: AwaitableValue<Int> = .init(0)
   /// An event for each change of the members.
   package let events: AsyncStream<MembershipEvent>
   private let eventInput: AsyncStream<MembershipEvent>.Continuation
@@ -44,7 +46,7 @@ package final class ScriptedMembership: MembershipDriver {
 
   /// Waits until exactly `count` joins are running.
   package func waitForOpenJoins(count: Int) async throws {
-    try await state.waitUntil { $0.openJoinCount == count }
+    try await openJoinCount.waitUntil { $0 == count }
   }
 
   /// Sets the answer for a seed.
@@ -77,7 +79,7 @@ package final class ScriptedMembership: MembershipDriver {
   /// Records the seeds, and reports the results that the test has defined.
   package func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     let (stream, continuation) = AsyncStream.makeStream(of: SeedOutcome.self)
-    state.change { $0.openJoinCount += 1 }
+    openJoinCount.change { $0 += 1 }
     let task = Task {
       var isHanging = false
       for await seeds in seeds {
@@ -86,9 +88,9 @@ package final class ScriptedMembership: MembershipDriver {
       }
       if !isHanging { continuation.finish() }
     }
-    continuation.onTermination = { [state] _ in
+    continuation.onTermination = { [openJoinCount] _ in
       task.cancel()
-      state.change { $0.openJoinCount -= 1 }
+      openJoinCount.change { $0 -= 1 }
     }
     return stream
   }
