@@ -99,7 +99,7 @@ struct NetworkNamespaces: Sendable {
   private var removal: String {
     (hosts.map(\.namespace) + [bridge]).map { name in
       """
-      for id in $(ip netns pids \(name) 2>/dev/null); do kill -KILL $id; done
+      for id in $(ip netns pids \(name) 2>/dev/null); do kill -KILL $id 2>/dev/null || :; done
       ip netns delete \(name) 2>/dev/null || :
       """
     }.joined(separator: "\n")
