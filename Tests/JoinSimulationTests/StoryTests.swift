@@ -51,6 +51,13 @@ struct StoryTests {
     #expect(story.world.referee.exception == nil)
   }
 
+  @Test("The clusters also count as mixed if the servers that chose wrongly have moved since")
+  func movedAfterChoice() {
+    let story = Story(seed: 9723, joiner: .agents)
+    #expect(story.play(limit: 10) == nil)
+    #expect(story.world.referee.exception == .abandonedChoice)
+  }
+
   @Test("A seed gives the same story each time")
   func repeatable() {
     let lines = Comparison(seed: 612).lines

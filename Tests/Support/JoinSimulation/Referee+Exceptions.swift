@@ -6,8 +6,8 @@ import JoinPrimitives
 extension Referee {
   /// A join that may make the play end wrong.
   enum WrongJoin {
-    /// A node without a cluster has joined a seed of another one, when it had this entry.
-    case otherCluster(Host, seed: Host, entry: World.Entry?)
+    /// A node without a cluster has joined a seed of another one, when it had this address and entry.
+    case otherCluster(Host, at: HostPort, seed: Host, entry: World.Entry?)
     /// A new server has met servers that run with the file of the package.
     case packageCluster(Host, servers: [Host])
     case oldServersReturn
@@ -24,9 +24,11 @@ extension Referee {
   /// A choice counts only if the story has given it up, and if the ending has a fault that the choice can cause.
   private func exception(for join: WrongJoin) -> Comparison.Exception? {
     switch join {
-    case .otherCluster(let host, let seed, let entry):
+    case .otherCluster(let host, let address, let seed, let entry):
       let isAbandoned = entry?.covers(seed) == true && !world.entries[host.home].covers(seed)
-      return isAbandoned && (areClustersMixed || isMissed(host)) ? .abandonedChoice : nil
+      // The host may have moved since, while the other cluster still counts it as one of its own.
+      let isKept = judged.contains { $0.home != host.home && keptMembers(of: $0).contains(address) }
+      return isAbandoned && (areClustersMixed || isKept || isMissed(host)) ? .abandonedChoice : nil
     case .packageCluster(let host, let servers):
       let isAbandoned = !servers.contains(where: \.hasPackageFile)
       return isAbandoned && (lastingFault == twoLeaders(in: host.home) || isMissed(host)) ? .abandonedChoice : nil
@@ -38,11 +40,16 @@ extension Referee {
   /// Whether a host lists one that does not belong to its cluster, or will reconnect to one.
   private var areClustersMixed: Bool {
     judged.contains { host in
-      let members = world.node(of: host).members.filter { $0.isLive || $0.status == .failed }.map(\.endpoint)
+      let members = keptMembers(of: host)
       return world.running.contains { other in
         (other.home != host.home || other.role == .foreign) && members.contains(other.address.endpoint)
       }
     }
+  }
+
+  /// Returns the members that a host lists as alive, or will reconnect to.
+  private func keptMembers(of host: Host) -> [HostPort] {
+    world.node(of: host).members.filter { $0.isLive || $0.status == .failed }.map(\.endpoint)
   }
 
   /// Returns whether a host runs, and another one of its cluster does not list it.
@@ -82,7 +89,8 @@ extension Referee {
     if isStarting || host.past.servers.allSatisfy({ world.connect(from: host, to: $0.endpoint).host?.name != $0.name })
     {
       let mayReturn = !isStarting && host.past.servers.contains { world.host(at: $0.endpoint)?.name == $0.name }
-      wrongJoins.append(mayReturn ? .oldServersReturn : .otherCluster(host, seed: seed, entry: host.past.entry))
+      let choice = WrongJoin.otherCluster(host, at: host.address.endpoint, seed: seed, entry: host.past.entry)
+      wrongJoins.append(mayReturn ? .oldServersReturn : choice)
     } else if !listed(by: seed).contains(where: { $0.isServer && $0.zone == seed.zone }) {
       wrongJoins.append(.takenWorker)
     }
