@@ -50,6 +50,7 @@ struct UpdateTests {
     #expect(await network.sidecar.programStarts == 2)
     #expect(adoptions.current == 1)
     #expect(reads.current == 1)
+    #expect(!network.log.texts(.warning).contains { $0.contains("it encrypts") })
   }
 
   @Test("Settings with which it does not answer change nothing, and cause no further warning")

@@ -46,7 +46,10 @@ extension SidecarMembership {
     configuration = new
     update.onAdoption()
     // After a quick restart, nothing else may show that the program needs another join.
-    if machine.failure == nil { await handle(.readFailed(failure)) }
+    if machine.failure == nil {
+      let restart = MembershipError(failure.code, "it has restarted with other settings", remedy: "no action needed")
+      await handle(.readFailed(restart))
+    }
     return state
   }
 
