@@ -363,6 +363,9 @@ if tools != nil {
       path: "Benchmarks/SimulateClusters",
       swiftSettings: strict),
     .executableTarget(
+      name: "digest-loops", dependencies: ["JoinPrimitives", "JoinSimulation"], path: "Benchmarks/DigestLoops",
+      swiftSettings: strict),
+    .executableTarget(
       name: "count-lookups", dependencies: ["JoinSimulation"], path: "Benchmarks/CountLookups", swiftSettings: strict),
     .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
     .executableTarget(

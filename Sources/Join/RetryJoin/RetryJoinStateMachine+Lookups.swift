@@ -1,4 +1,4 @@
-import JoinDiscovery
+package import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
@@ -47,7 +47,7 @@ extension RetryJoinStateMachine {
 
   /// Whether the running lookups need further pages. A node can do without them only if later rejoin checks read them,
   /// and if its servers are complete. A server must meet all others before an election.
-  var pageDemand: PageDemand {
+  package var pageDemand: PageDemand {
     guard configuration.rejoinInterval > .zero, !configuration.isOneShot, memory.census.local?.isServer != true else {
       return .read
     }

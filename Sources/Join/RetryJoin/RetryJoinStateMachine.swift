@@ -146,7 +146,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   package var isDialing: Bool { seeds.isDialing || held.isDialing }
 
   /// Whether more seeds may be dialed soon.
-  var expectsSeeds: Bool {
+  package var expectsSeeds: Bool {
     entries.contains(where: \.isRunning) || seeds.hasQueuedSeeds || attempt.savedPeers == .requested
   }
 

@@ -42,6 +42,8 @@ package struct Comparison: Sendable {
   private static let ownLimit: Int = 180
   /// The seconds by which we may be slower.
   private static let margin: Int = 60
+  /// The seconds of calm in which our agents must end right.
+  static let limit: Int = ownLimit + margin
 
   package let result: Result
   /// Whether the first draw of the own join has ended right; nil unless the seed is in the sample for that figure.
@@ -51,7 +53,7 @@ package struct Comparison: Sendable {
 
   package init(seed: UInt64) {
     let story = Story(seed: seed, joiner: .agents)
-    let seconds: Int? = story.play(limit: Self.ownLimit + Self.margin)
+    let seconds: Int? = story.play(limit: Self.limit)
     // A draw matters only while we may be worse than all of them.
     let isSample: Bool = seed.isMultiple(of: Self.sampleStep)
     var ownSeconds: [Int] = []

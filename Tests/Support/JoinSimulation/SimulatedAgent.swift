@@ -105,6 +105,7 @@ final class SimulatedAgent {
   func handle(_ event: RetryJoinEvent) {
     let wasJoined: Bool = loop.isJoined
     let actions: [RetryJoinAction] = loop.handle(event, now: world.now)
+    if !actions.isEmpty { world.digest?.add((host.number, world.now, actions)) }
     if loop.isJoined, !wasJoined { world.referee.checkJoined(host) }
     if !loop.isDialing { endJoin() }
     actions.forEach(perform)

@@ -40,6 +40,8 @@ final class World {
   var entries: [Entry] = []
   private(set) lazy var referee: Referee = .init(of: self)
   private(set) var lines: [String] = []
+  /// The digest of the actions of all loops; nil unless one is wanted.
+  var digest: Digest?
   private var events: EventQueue<GossipInstant, () -> Void> = .init()
   /// The host of each machine.
   private var owners: [Host] = []
