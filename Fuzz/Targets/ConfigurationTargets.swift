@@ -66,7 +66,7 @@ enum ConfigurationTargets {
 
   /// Reads the settings in a file.
   private static func load(_ bytes: [UInt8], from path: String) {
-    let files: InMemoryFiles = InMemoryFiles([path: String(decoding: bytes, as: UTF8.self)])
+    let files = InMemoryFiles([path: String(decoding: bytes, as: UTF8.self)])
     do {
       _ = try ConfigurationLoader(environment: Environment([:], hostName: "host"), files: files, registry: registry)
         .load(configFile: path)

@@ -7,7 +7,7 @@ import JoinTestKit
 /// Tests the parser for responses of DescribeInstances, which arrive in two parts.
 enum EC2Target {
   private static let filters: [MachineFilter] = ["private_v4", "public_v6"].compactMap { type in
-    let validator: EntryValidator = EntryValidator(
+    let validator = EntryValidator(
       registry: BuiltinProviders.registry, environment: [:], files: InMemoryFiles())
     let entry: String = "provider=aws tag.dkron=server addr_type=\(type)"
     return try? MachineFilter(validator.resolve(JoinEntry.parse(entry)).options, addressType: AWS.addressType)

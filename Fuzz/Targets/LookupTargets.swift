@@ -17,7 +17,7 @@ enum LookupTargets {
     }
     let all: Int = DNSMessage(bytes, includesZeroTTL: true)?.records.count ?? 0
     require(message.records.count <= all && all * 11 <= bytes.count, "there are more records than the message holds")
-    var results: MulticastResults = MulticastResults(
+    var results = MulticastResults(
       of: DNSName(labels: ["_dkron", "_udp", "local"]), families: [.v4, .v6], isSuitable: { _ in true })
     results.add(message.records)
     _ = results.takeNewSeeds()
@@ -29,7 +29,7 @@ enum LookupTargets {
       try? HostList(bytes, isYAML: isYAML, source: "hosts", path: path, provider: "file")
     }
     // libFuzzer calls a synchronous function.
-    let end: DispatchSemaphore = DispatchSemaphore(value: 0)
+    let end = DispatchSemaphore(value: 0)
     Task.immediate {
       for list in lists { try? await list.report(to: check) }
       end.signal()

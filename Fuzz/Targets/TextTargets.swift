@@ -29,7 +29,7 @@ enum TextTargets {
   }
 
   static func testValues(_ bytes: [UInt8]) {
-    let text: String = String(decoding: bytes, as: UTF8.self)
+    let text = String(decoding: bytes, as: UTF8.self)
     if let host = try? HostPort(parsing: text) {
       require((try? HostPort(parsing: "\(host)")) == host, "a printed host is parsed differently")
     }

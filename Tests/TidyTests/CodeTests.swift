@@ -84,6 +84,19 @@ struct CodeTests {
     expectNone(files.flatMap { $0.linesOfCode.dropFirst(401).prefix(1) }, "the file has more than 400 lines")
   }
 
+  @Test("No declaration names its type twice")
+  func repeatedTypes() {
+    // The programs of earlier releases stay as they were written.
+    let files = Repository.files.filter { $0.path.hasSuffix(".swift") && !$0.isInside(["Tests/Releases"]) }
+    let lines = files.flatMap { $0.lines(with: " = ") }.filter { line in
+      let sides = line.code.split(separator: "=", maxSplits: 1)
+      guard sides.count == 2, let colon = sides[0].firstIndex(of: ":") else { return false }
+      let type = sides[0][colon...].dropFirst().dropLast()
+      return sides[1].trimmingPrefix(" try").trimmingPrefix(" await").hasPrefix(type + "(")
+    }
+    expectNone(lines, "leave out the type of a local value, and write .init for a stored property")
+  }
+
   @Test("No type has a name that ends with a vague word such as Manager or Helper")
   func typeNames() {
     let endings = ["Manager", "Helper", "Helpers", "Util", "Utils", "Utilities", "Data", "Info", "Handler"]

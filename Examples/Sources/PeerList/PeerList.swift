@@ -8,7 +8,7 @@ import PeerGossip
 @main
 enum PeerList {
   static func main() async {
-    let logger: Logger = Logger(label: "peer-list")
+    let logger = Logger(label: "peer-list")
     do {
       try await run(logger: logger)
     } catch {

@@ -15,8 +15,8 @@ internal import StubMembership
 extension NodeService {
   /// Creates the driver that the setting `membership` names. One that listens itself first waits for an address.
   func makeDriver() async throws -> any AgentDriver {
-    let configuration: AgentConfiguration = configuration
-    let seeds: KnownSeeds = KnownSeeds(configuration.entries.map(\.entry))
+    let configuration = configuration
+    let seeds = KnownSeeds(configuration.entries.map(\.entry))
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
     switch configuration[Settings.membership] {
     case .gossip: return try await GossipDriver(.init(configuration), seeds: seeds, logger: logger)
@@ -30,8 +30,8 @@ extension NodeService {
       return SerfMembership(serf, dialer: dialer, logger: logger)
     case .sidecar: return try makeSidecar()
     case .stub:
-      let settings: AddressSettings = AddressSettings(configuration)
-      let addresses: NodeAddresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
+      let settings = AddressSettings(configuration)
+      let addresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
       return StubMembership(
         name: configuration[Settings.nodeName], address: addresses.advertisedAddress, port: addresses.advertisedPort,
         tags: configuration[Settings.tags], dialer: dialer,

@@ -160,7 +160,7 @@ final class NodeService: Service {
     let driver: any MembershipDriver = try await cancelWhenGracefulShutdown { try await self.makeDriver() }
     let configuration = configuration
     let peersFile = PeersFile(in: configuration[Settings.dataDirectory], environment) { self.configuration }
-    let node: ClusterNode = ClusterNode(
+    let node = ClusterNode(
       joining: configuration.entries.map(\.entry), driver: driver, discovery: Discovery(logger: logger),
       configuration: ClusterNode.Configuration(configuration), peersFile: peersFile, observer: self,
       joinPort: { ClusterNode.Configuration(self.configuration).joinPort })

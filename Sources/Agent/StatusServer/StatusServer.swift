@@ -90,7 +90,7 @@ package struct StatusServer: Sendable {
     // The caller logs errors, so the log lines of Hummingbird are not needed.
     let quiet = Logger(label: "status") { _ in SwiftLogNoOpLogHandler() }
     let responder: RouterResponder<StatusContext> = routes().buildResponder()
-    let limit: MaximumAvailableConnections = MaximumAvailableConnections(connections.limit, logger: quiet)
+    let limit = MaximumAvailableConnections(connections.limit, logger: quiet)
     do {
       // An `Application` would wake up every second to format the date, which is much of an idle agent's work.
       try await HTTPServerBuilder.http1(
@@ -99,7 +99,7 @@ package struct StatusServer: Sendable {
         configuration: ServerConfiguration(address: bind, availableConnectionsDelegate: limit),
         eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quiet
       ) { (request, writer: consuming ResponseWriter, channel) in
-        let context: StatusContext = StatusContext(source: .init(channel: channel, logger: quiet))
+        let context = StatusContext(source: .init(channel: channel, logger: quiet))
         try await Self.respond(to: request, in: context, with: responder, writer: writer)
       } onServerRunning: { channel in
         try? await channel.eventLoop.submit {

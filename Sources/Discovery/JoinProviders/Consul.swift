@@ -63,7 +63,7 @@ enum Consul: DiscoveryProvider {
         return instance.service.result(
           name: instance.node.name, nodeAddress: instance.node.address, isReady: instance.isPassing)
       }
-      var page: SeedPage = SeedPage(others, origin: "agent \(agent)", result: result)
+      var page = SeedPage(others, origin: "agent \(agent)", result: result)
       page.rowCount += failing.count
       page.warnings += agent.endpoint.warnings(forSending: token)
       if response.header("X-Consul-Results-Filtered-By-ACLs") == "true" {
@@ -72,7 +72,7 @@ enum Consul: DiscoveryProvider {
       }
       try await report(page)
       // The host names of a page are resolved before the next one counts towards `max`.
-      var failingPage: SeedPage = SeedPage()
+      var failingPage = SeedPage()
       for instance in failing { failingPage.add(result(for: instance)) }
       if !failing.isEmpty { try await report(failingPage) }
       return nil

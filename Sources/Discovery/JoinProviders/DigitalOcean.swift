@@ -22,7 +22,7 @@ enum DigitalOcean: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.digitalocean.com/")
     .apiPath("v2").environment("DIGITALOCEAN_API_URL")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

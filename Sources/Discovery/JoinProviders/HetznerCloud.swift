@@ -27,7 +27,7 @@ enum HetznerCloud: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.hetzner.cloud/v1/")
     .environment("HCLOUD_ENDPOINT")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
@@ -70,7 +70,7 @@ enum HetznerCloud: DiscoveryProvider {
 
   /// Classifies an error response.
   static func classify(_ response: ErrorResponse) -> ErrorClassification {
-    var classification: ErrorClassification = ErrorClassification(
+    var classification = ErrorClassification(
       statusOf: response, credentialsRemedy: "check that api_token is complete and valid")
     switch response.status {
     // A resource has changed during the request.

@@ -32,7 +32,7 @@ enum Linode: DiscoveryProvider {
     "vpc", "Whether to prefer addresses in VPCs to other private ones. Then the token also needs ips:read_only.")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.linode.com/")
     .apiPath("v4").apiPath("v4beta").environment("LINODE_URL")
-  static let tls: TLSSettings = TLSSettings(additionalRoots: "LINODE_CA")
+  static let tls: TLSSettings = .init(additionalRoots: "LINODE_CA")
 
   /// The `addr_type` for private IPv4 addresses in VPCs only.
   private static let vpcAddressType: String = "vpc_v4"

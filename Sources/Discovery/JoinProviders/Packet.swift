@@ -30,7 +30,7 @@ enum Packet: DiscoveryProvider {
     "tag", "Finds only devices with at least one of these tags. Default: any device.")
   static let facilities = ProviderOption<[String]>.list("facility", "Facilities, for example ams1. Default: all.")
   static let metros = ProviderOption<[String]>.list("metro", "Metros, for example am. Default: all.")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   private static let shutdownRemedy =
     "Equinix Metal was shut down on 2026-06-30: set url= to another service, or remove the entry"

@@ -33,7 +33,7 @@ enum SoftLayer: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.softlayer.com/rest/v3.1/")
     .environment("SL_ENDPOINT_URL", "SOFTLAYER_ENDPOINT_URL")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   private static let pageSize = 100
   /// The properties of a virtual server that the response must contain.

@@ -25,7 +25,7 @@ enum Vultr: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://api.vultr.com/v2/")
     .environment("VULTR_API_ENDPOINT")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   private static let credentialsRemedy =
     "check that api_key is valid, and allow the address of this machine in the access control of the key"
@@ -34,7 +34,7 @@ enum Vultr: DiscoveryProvider {
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
-    let search: Search = try Search(options, client: CloudClient(context, provider: declaration.name))
+    let search = try Search(options, client: CloudClient(context, provider: declaration.name))
     try await options.require(endpoint).trying(apiPath: "v2") { endpoint throws(DiscoveryError) in
       try await search.run(at: endpoint, report: report)
     }
@@ -99,7 +99,7 @@ extension Vultr {
     private func vpcAddresses(of id: String, at endpoint: ServiceEndpoint) async throws(DiscoveryError) -> [String?] {
       // An instance can be in far fewer VPCs than a page has.
       let url: String = endpoint.url("instances/\(PercentEncoding.encode(id))/vpcs", query: [("per_page", "500")])
-      let request: CloudRequest = CloudRequest(url: url, headers: [("Accept", "application/json")])
+      let request = CloudRequest(url: url, headers: [("Accept", "application/json")])
       return try await client.json(VPCList.self, from: request, authorizedBy: authorization, classify: classify)
         .vpcs?.map(\.address) ?? []
     }

@@ -10,8 +10,8 @@ internal import Synchronization
 final class MembershipSnapshot: Sendable {
   private struct State {
     var local: Member?
-    var members: MemberDirectory = MemberDirectory()
-    var live: LiveMembers = LiveMembers()
+    var members: MemberDirectory = .init()
+    var live: LiveMembers = .init()
     var isAccepted = false
     var statistics: GossipStatistics?
   }

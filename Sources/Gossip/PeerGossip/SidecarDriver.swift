@@ -72,7 +72,7 @@ public final class SidecarDriver: MembershipDriver {
   /// - Throws: `MembershipError` if the configuration is invalid.
   public init(configuration: Configuration = Configuration(), logger: Logger) throws {
     let limit: Duration = configuration.profile.connectTimeout
-    let clock: ContinuousClock = ContinuousClock()
+    let clock = ContinuousClock()
     let jitterSeed: UInt64 = .random(in: .min ... .max)
     sidecar = SidecarMembership(
       try configuration.program(), updates: configuration.updates, dialer: SeedDialer(connectTimeout: limit),

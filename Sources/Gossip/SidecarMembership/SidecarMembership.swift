@@ -25,8 +25,8 @@ package actor SidecarMembership {
   nonisolated let transport: any RequestTransport
   nonisolated let stopwatch: Stopwatch
   /// Reads of the program take turns, so that an older state never replaces a newer one.
-  nonisolated let reads: Turns = Turns()
-  private nonisolated let introductions: Turns = Turns()
+  nonisolated let reads: Turns = .init()
+  private nonisolated let introductions: Turns = .init()
   private nonisolated let duplicates: Atomic<Int> = Atomic(0)
   /// The product that the program was when it was last found.
   nonisolated let product: Mutex<Product?> = Mutex(nil)

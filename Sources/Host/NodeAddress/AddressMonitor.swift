@@ -40,7 +40,7 @@ package final class AddressMonitor: Sendable {
   private static let shortestLoss = Duration.seconds(2)
 
   private let settings: AddressSettings
-  private let resolver: SystemResolver = SystemResolver()
+  private let resolver: SystemResolver = .init()
   private let advertisedName: AdvertisedName?
   private let node: (any MovableNode)?
   private let logger: Logger

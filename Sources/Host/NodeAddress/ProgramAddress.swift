@@ -22,7 +22,7 @@ package struct ProgramAddress: Sendable {
     let resolved: String? = try await AddressSettings.resolve(Self.key, setting, by: SystemResolver(), on: interfaces) {
       $0.filter { $0.isOnMachine(with: own) } + $0
     }
-    let value: EvaluatedSetting = try EvaluatedSetting(Self.key, resolved, interfaces: interfaces)
+    let value = try EvaluatedSetting(Self.key, resolved, interfaces: interfaces)
     let port: UInt16 = value.port ?? NodeAddresses.defaultPort
     let chosen: IPAddress? = value.address.flatMap { $0.isUnspecified ? nil : $0 }
     if let chosen, resolved?.contains("{{") != true { return (chosen, port) }

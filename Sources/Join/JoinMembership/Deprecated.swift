@@ -14,7 +14,7 @@ extension MembershipDriver {
   /// Passes each batch of seeds to the deprecated method, as soon as it arrives.
   @available(*, deprecated, message: "implement the join(_:) that takes an AsyncStream<[Seed]>")
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
-    let driver: ObjectIdentifier = ObjectIdentifier(Self.self)
+    let driver = ObjectIdentifier(Self.self)
     let isImplemented: Bool = DefaultImplementation.caller != driver
     let reason: String = "the driver \(Self.self) cannot join; implement its method join(_ seeds: AsyncStream<[Seed]>)"
     return AsyncStream { outcomes in

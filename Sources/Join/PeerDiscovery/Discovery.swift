@@ -35,7 +35,7 @@ public struct Discovery: Sendable {
     let names = providers.map { $0.declaration.name }
     let others = Builtins.registry.providers.filter { !names.contains($0.declaration.name) }
     let process = Environment.process
-    let variables: Environment = Environment(environment ?? process.variables, hostName: process.hostName)
+    let variables = Environment(environment ?? process.variables, hostName: process.hostName)
     self.init(
       ProviderRegistry(others + providers, needingTrait: Builtins.registry.needingTrait), environment: variables,
       builtins: Builtins(environment: variables, logger: logger), logger: logger)

@@ -297,7 +297,7 @@ struct SeedQueue: Sendable {
     if repeated.contains(record.seed.endpoint) {
       guard case .joined = result else { return }
       // The earlier results count this seed as failed, so only those that are open or joined stay.
-      var counts: SeedCounts = SeedCounts()
+      var counts = SeedCounts()
       (counts.open, counts.joined) = ((results[origin]?.open ?? 0) + 1, results[origin]?.joined ?? 0)
       results[origin] = counts
     }

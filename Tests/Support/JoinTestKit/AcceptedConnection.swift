@@ -6,7 +6,7 @@ extension NIOAsyncChannel {
   /// A server that stops drops the connections that it has not served yet, and NIO ends the process if the last
   /// reference to an open connection is released. So the result lives until the channel is closed.
   package static func accepting(_ channel: any Channel) throws -> Self {
-    let connection: Self = try Self(wrappingChannelSynchronously: channel)
+    let connection = try Self(wrappingChannelSynchronously: channel)
     channel.closeFuture.whenComplete { _ in withExtendedLifetime(connection) {} }
     return connection
   }

@@ -85,9 +85,9 @@ package func withChildProcess<Result: Sendable>(
   _ program: String, arguments: [String] = [], environment: [String: String] = [:],
   _ body: (ChildProcess) async throws -> Result
 ) async throws -> Result {
-  var options: PlatformOptions = PlatformOptions()
+  var options = PlatformOptions()
   options.processGroupID = 0
-  let configuration: Configuration = Configuration(
+  let configuration = Configuration(
     executable: program.contains("/") ? .path(FilePath(program)) : .name(program), arguments: Arguments(arguments),
     environment: .custom(
       Dictionary(uniqueKeysWithValues: environment.map { (.init(stringLiteral: $0.key), $0.value) })),
@@ -97,7 +97,7 @@ package func withChildProcess<Result: Sendable>(
     group.addTask {
       do {
         let result = try await run(configuration, input: .none, output: .sequence, error: .sequence) { execution in
-          let child: ChildProcess = ChildProcess(id: execution.processIdentifier.value)
+          let child = ChildProcess(id: execution.processIdentifier.value)
           started.yield(child)
           async let errors: Void = child.read(execution.standardError, into: \.errors)
           _ = try await (child.read(execution.standardOutput, into: \.output), errors)

@@ -56,7 +56,7 @@ package struct RealTimeTrait: SuiteTrait, TestTrait, TestScoping {
   }
 
   private static var processorTime: Duration {
-    var time: timespec = timespec()
+    var time = timespec()
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
     return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
   }

@@ -24,7 +24,7 @@ extension NodeService {
     }
     let name: String? = await node.driver.localMember?.name
     let own: [MetricFamily] = (node.agentDriver?.metrics ?? []) + VoteMetrics.families(of: votes, node: name)
-    let isAvailable: MetricFamily = MetricFamily(
+    let isAvailable = MetricFamily(
       "dkron_membership_available", "Whether the agent can read the members: 1 or 0.", members == nil ? 0 : 1)
     return general + [driver, isAvailable] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status)
       + own

@@ -67,7 +67,7 @@ struct Discover: AsyncParsableCommand {
     let probePort = flagPort ?? configuration.flatMap(NodeAddresses.joinPort) ?? NodeAddresses.defaultPort
     // The default port is for gossip, so it is not a target for Prometheus.
     let targetPort = outputFormat == .fileSD ? flagPort : nil
-    let discovery: Discovery = Discovery(logger: logger)
+    let discovery = Discovery(logger: logger)
     let run = DiscoverRun(
       parsedEntries, session: discovery.session.with { probePort }, timeout: limit,
       port: probe ? probePort : targetPort, isProbing: probe,

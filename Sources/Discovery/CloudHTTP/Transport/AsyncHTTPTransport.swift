@@ -43,7 +43,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }
-    var settings: ClientSettings = try ClientSettings(request, url: url, rules: rules)
+    var settings = try ClientSettings(request, url: url, rules: rules)
     // A login must not be repeated, so it does not risk a kept connection. As in Go, a GET request is always safe.
     let isLogin = request.hasPassword && request.method != "GET"
     settings.keepsConnections = !isLogin && kept.keeps(request.socketPath ?? url.authority)

@@ -43,7 +43,7 @@ package struct CertificateFolder {
     var pem: String = ""
     for index in 0..<Self.countLimit where index < paths.count {
       do {
-        let text: String = String(
+        let text = String(
           decoding: try files.readUTF8(paths[index], limit: Self.sizeLimit - pem.utf8.count), as: UTF8.self)
         if text.contains("CERTIFICATE-----") { pem += text + "\n" }
       } catch {

@@ -17,7 +17,7 @@ enum SRV: DiscoveryProvider {
   ) async throws(DiscoveryError) {
     let labels: [String] = try options.require(service) + options.require(transport)
     let domain: DNSName = try options.require(domain)
-    let name: DNSName = DNSName(labels: labels + domain.labels, isAbsolute: domain.isAbsolute)
+    let name = DNSName(labels: labels + domain.labels, isAbsolute: domain.isAbsolute)
     try await NameLookup(options, provider: declaration.name, in: context).reportServices(of: name, to: report)
   }
 

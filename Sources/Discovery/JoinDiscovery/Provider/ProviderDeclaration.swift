@@ -67,7 +67,7 @@ public struct ProviderDeclaration: Sendable {
   }
 
   /// The options for one tag. With `tag_key`, a provider's own `tag_value` also has this meaning.
-  static let tagKey: OptionSpec = OptionSpec(
+  static let tagKey: OptionSpec = .init(
     key: "tag_key", summary: "With tag_value, another way to write tag.NAME=VALUE: the NAME.")
   static let tagValue: OptionSpec = ProviderOption.text("tag_value", "The exact VALUE for tag_key.").allowingEmpty.spec
   /// The option for the kind of the seeds' addresses.

@@ -81,7 +81,7 @@ enum AWS: DiscoveryProvider {
         + "the URL in the profile, or the URL of the region.",
       placeholder: "URL", expecting: "an http or https URL without a user name or query"),
     parse: AWSEndpoint.init(custom:))
-  static let tls: TLSSettings = TLSSettings(additionalRoots: "AWS_CA_BUNDLE")
+  static let tls: TLSSettings = .init(additionalRoots: "AWS_CA_BUNDLE")
 
   /// ECS lists a task only while its containers run. EC2 lists an instance, with the tag of its Auto Scaling group,
   /// also while a lifecycle hook or a health check waits for it.

@@ -16,7 +16,7 @@ struct EC2Metadata: Sendable {
       let variable: String = "AWS_\(key.uppercased())"
       variables[variable] = variables[variable] ?? profile[key]
     }
-    let environment: Environment = Environment(variables)
+    let environment = Environment(variables)
     if environment.isTrue("AWS_EC2_METADATA_DISABLED") { return nil }
     // Version 1 of the service works without a token.
     let v1DisabledVariable = "AWS_EC2_METADATA_V1_DISABLED"

@@ -92,7 +92,7 @@ enum SavedLogin: Sendable, Equatable {
     return try await CloudClient(aws.context, provider: AWS.declaration.name).json(
       PortalResponse.self, from: CloudRequest(url: url), authorizedBy: .token(token, in: "x-amz-sso_bearer_token")
     ) { response in
-      var classification: ErrorClassification = ErrorClassification(
+      var classification = ErrorClassification(
         statusOf: response, credentialsRemedy: "check sso_account_id and sso_role_name in \(origin)")
       if response.status == 401 { (classification.code, classification.remedy) = (.noCredentials, remedy(origin)) }
       return classification

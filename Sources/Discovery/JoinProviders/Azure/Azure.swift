@@ -65,7 +65,7 @@ enum Azure: DiscoveryProvider {
     "endpoint", "The base URL of the Azure Resource Manager. Default: that of the cloud.")
   static let telemetry = ProviderOption.text(
     "msft_telemetry_opt_in", "Has no effect, because no telemetry is sent. Entries for go-discover may contain it.")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   /// The misspelling of `secret_access_key` in an example of Dkron's documentation. Users copy it, so it is valid.
   private static let misspelledKey = "secret_acccess_key"

@@ -60,7 +60,7 @@ enum GCE: DiscoveryProvider {
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
     default: "https://compute.\(GoogleCredentials.defaultUniverseDomain)/"
   ).apiPath("compute/v1")
-  static let tls: TLSSettings = TLSSettings(additionalRoots: "CLOUDSDK_CORE_CUSTOM_CA_CERTS_FILE")
+  static let tls: TLSSettings = .init(additionalRoots: "CLOUDSDK_CORE_CUSTOM_CA_CERTS_FILE")
 
   private static func emptyResult(_ options: ResolvedOptions) -> EmptyResult {
     let kind: String =

@@ -46,7 +46,7 @@ enum Kubernetes: DiscoveryProvider {
   static let hostNetwork = ProviderOption.flag(
     "host_network", "Whether to use the address and ports of the pod's host.")
   static let addressType = ProviderOption<AddressType>.addressType(default: "the primary address of the pod")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

@@ -23,7 +23,7 @@ enum HTTPList: DiscoveryProvider {
   static let token = ProviderOption.secret("token", "A bearer token for the web server.")
   static let user = ProviderOption.text("user", "The user name for the web server.")
   static let password = ProviderOption.secret("password", "The password of the user.")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

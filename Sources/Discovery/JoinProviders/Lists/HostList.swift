@@ -55,7 +55,7 @@ struct HostList: Sendable {
     if String(decoding: SavedText.utf8(bytes), as: UTF8.self).unicodeScalars.allSatisfy(\.separatesWords) {
       throw error("\(source) is empty", remedy: "write [] if there are no hosts")
     }
-    let text: String = String(decoding: SavedText.withoutComments(bytes, isPlainText: true), as: UTF8.self)
+    let text = String(decoding: SavedText.withoutComments(bytes, isPlainText: true), as: UTF8.self)
     let start: [Substring] = TextLine.Reader(text).prefix(2).map { $0.content.prefix(300) }
     if start.first?.hasPrefix("<") == true {
       throw error("\(source) is a web page or XML", remedy: "use a list of hosts as plain text or JSON")
@@ -92,7 +92,7 @@ struct HostList: Sendable {
     var page = SeedPage(rowCount: 0, origin: source)
     switch content {
     case .text(let text):
-      let reader: HostsInText = HostsInText(text)
+      let reader = HostsInText(text)
       (hosts, page.warnings) = (reader, reader.warnings.map { "\(source), \($0)" })
     case .document(let value): hosts = HostsInDocument(value, path: path ?? [])
     case .hosts(let list): hosts = list.makeIterator()

@@ -78,7 +78,7 @@ struct HostTable: Sendable {
       if cell == nil, index != name { isComplete = false }
       return cell.map { $0 == "<none>" ? "" : String($0.prefix { $0 != "#" }) }
     }
-    var result: ListedHost = ListedHost(
+    var result = ListedHost(
       host: cell(host), port: port.flatMap(cell), name: name.flatMap(cell), line: line.number)
     if !isComplete {
       result.mistake = ListedHost.Mistake(

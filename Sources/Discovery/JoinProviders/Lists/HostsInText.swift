@@ -110,7 +110,7 @@ struct HostsInText: IteratorProtocol {
     guard line.content.hasSuffix(":") || words.contains(where: isWord) else { return hosts }
     if line.content.hasSuffix(":"), isWord(words.last.map { String($0.dropLast()) }), !hasAddress(line) { return [] }
     if line.content.contains(where: { $0 == ";" }), let comment = line.content.firstRange(of: " ;") {
-      var host: ListedHost = ListedHost(host: nil, line: line.number)
+      var host = ListedHost(host: nil, line: line.number)
       host.mistake = ListedHost.Mistake(
         message: "';' may begin a comment or separate hosts", remedy: "write # for a comment, or a comma")
       return Self.hosts(in: TextLine(number: line.number, whole: line.whole[..<comment.lowerBound])) + [host]

@@ -48,7 +48,7 @@ enum OCI: DiscoveryProvider {
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
     "endpoint", "The base URL of the Core Services API. Default: that of the region."
   ).apiPath("20160918")
-  static let tls: TLSSettings = TLSSettings(additionalRoots: "OCI_CLI_CERT_BUNDLE")
+  static let tls: TLSSettings = .init(additionalRoots: "OCI_CLI_CERT_BUNDLE")
 
   /// Creates an option for an Oracle Cloud ID.
   private static func ocid(_ key: String, _ summary: String) -> ProviderOption<String> {

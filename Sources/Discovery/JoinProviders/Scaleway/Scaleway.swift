@@ -35,7 +35,7 @@ enum Scaleway: DiscoveryProvider {
   static let addressType = ProviderOption<AddressType>.addressType
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", default: "https://api.scaleway.com/")
     .apiPath("instance/v1").environment("SCW_API_URL")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

@@ -118,7 +118,7 @@ struct TLSSettings: Sendable {
       return file
     }
     let setting: String = Self.setting(rootsFolder, options)
-    let folder: NamedFile = try NamedFile(path, setting: setting, provider: options.provider, in: context)
+    let folder = try NamedFile(path, setting: setting, provider: options.provider, in: context)
     let pem: String = CertificateFolder(folder.path).pem(in: context.files, withSubfolders: true)
     if pem.isEmpty {
       throw options.error(

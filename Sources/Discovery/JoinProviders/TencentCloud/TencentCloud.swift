@@ -31,7 +31,7 @@ enum TencentCloud: DiscoveryProvider {
   static let accessKeySecret = ProviderOption.secret("access_key_secret", "The SecretKey of the API key.")
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(default: "https://cvm.tencentcloudapi.com/")
-  static let tls: TLSSettings = TLSSettings()
+  static let tls: TLSSettings = .init()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

@@ -52,7 +52,7 @@ struct BroadcastQueue: Sendable {
     lastID += 1
     messages[lastID] = Message(subject: subject, bytes: bytes)
     if let subject { idsBySubject[subject] = lastID }
-    let rank: Rank = Rank(size: bytes.count, id: lastID, minimumTransmits: minimumTransmits)
+    let rank = Rank(size: bytes.count, id: lastID, minimumTransmits: minimumTransmits)
     ranks.insert(rank, at: ranks.firstIndex { rank < $0 } ?? ranks.count)
     return (lastID, isFull ? 1 : 0)
   }

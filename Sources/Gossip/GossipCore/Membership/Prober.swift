@@ -40,7 +40,7 @@ struct Prober: Sendable {
 
   mutating func begin(with target: Peer, at now: GossipInstant, interval: Duration) -> Probe {
     lastSequence &+= 1
-    let new: Probe = Probe(
+    let new = Probe(
       sequence: lastSequence, target: target.name, incarnation: target.incarnation, startedAt: now,
       endsAt: now + interval * (awareness + 1))
     probe = new

@@ -11,7 +11,7 @@ package struct GossipNode: Sendable {
   var random: SeededGenerator
   var timers = TimerQueue()
   var counters = GossipStatistics()
-  var logLimiter: LogLimiter = LogLimiter()
+  var logLimiter: LogLimiter = .init()
   /// The effects of the current step.
   private var effects: [GossipEffect] = []
 
@@ -25,23 +25,23 @@ package struct GossipNode: Sendable {
   var lastStreamOnlyProbe: GossipInstant?
   var lastNameConflict: NameConflict?
   var coordinateEstimate = CoordinateEstimate()
-  var broadcasts: BroadcastQueues = BroadcastQueues()
-  var streams: OpenStreams = OpenStreams()
+  var broadcasts: BroadcastQueues = .init()
+  var streams: OpenStreams = .init()
 
   // Joining and leaving.
   var joins: [JoinID: JoinProgress] = [:]
-  var acceptance: Acceptance = Acceptance()
+  var acceptance: Acceptance = .init()
   /// The number of known nodes when the timer `catchUp` was set, and the length of its wait.
   var lastCatchUp: (size: Int, wait: Duration) = (0, .zero)
   var lastJoinIntent: (id: BroadcastQueue.MessageID, time: UInt64) = (BroadcastQueue.notQueued, 0)
-  var departure: Departure = Departure()
+  var departure: Departure = .init()
 
   // The Serf layer.
   var roster: MemberTable
   /// Since when each running member may be listed as leaving somewhere.
   var doubts: [String: GossipInstant] = [:]
-  var userEvents: UserEvents = UserEvents()
-  var queries: Queries = Queries()
+  var userEvents: UserEvents = .init()
+  var queries: Queries = .init()
   /// Whether the cluster has Dkron members, or this node joins one that has.
   var isBesideDkron = false
 

@@ -16,7 +16,7 @@ struct LogLimiter: Sendable {
 
   /// Records a claim. At most once a minute, returns whether it has lasted since an earlier time; otherwise nil.
   mutating func noteClaim(of name: String, by address: PeerAddress, now: GossipInstant) -> Bool? {
-    let claim: NameClaim = NameClaim(name: name, address: address)
+    let claim = NameClaim(name: name, address: address)
     // In a large cluster, several minutes pass between the state exchanges that repeat a claim.
     claims = claims.filter { now - $0.value < .seconds(600) }
     guard claims[claim].map({ now - $0 >= .seconds(60) }) ?? (claims.count < Self.limit) else { return nil }

@@ -54,7 +54,7 @@ struct OpenStreams: Sendable {
   {
     guard outgoing.count < GossipLimits.outgoingStreams else { return nil }
     lastNumber += 1
-    let id: StreamID = StreamID(.outgoing, number: lastNumber)
+    let id = StreamID(.outgoing, number: lastNumber)
     outgoing[id] = OutgoingStream(purpose: purpose, address: address, origin: random.next())
     return id
   }

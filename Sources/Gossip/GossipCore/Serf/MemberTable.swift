@@ -34,8 +34,8 @@ package struct MemberDirectory: Sendable {
 struct MemberTable: Sendable {
   /// The members by name. Failed and left ones stay here longer than in the failure detector.
   private(set) var records: TreeDictionary<String, MemberRecord>
-  private(set) var intents: IntentBuffer = IntentBuffer(limit: GossipLimits.intents)
-  private(set) var clock: LamportClock = LamportClock()
+  private(set) var intents: IntentBuffer = .init(limit: GossipLimits.intents)
+  private(set) var clock: LamportClock = .init()
   /// The changes since `takeChanges`.
   private(set) var changes: [MemberChange] = []
   private let localName: String
@@ -48,7 +48,7 @@ struct MemberTable: Sendable {
   subscript(name: String) -> MemberRecord? { records[name] }
 
   var directory: MemberDirectory {
-    var directory: MemberDirectory = MemberDirectory()
+    var directory = MemberDirectory()
     directory.records = records
     return directory
   }

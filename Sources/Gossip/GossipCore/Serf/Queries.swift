@@ -26,7 +26,7 @@ struct NameQuery: Sendable {
 
 /// The queries that a node has seen, those that it must answer, and its own.
 struct Queries: Sendable {
-  private(set) var clock: LamportClock = LamportClock()
+  private(set) var clock: LamportClock = .init()
   /// The unanswered queries of other members about encryption keys.
   private(set) var keyRingQueries: [QueryID: QueryMessage] = [:]
   var sentKeyRequest: SentKeyRequest?
@@ -57,7 +57,7 @@ struct Queries: Sendable {
   /// Stores a query until it is answered. Returns nil if there are too many.
   mutating func addKeyRingQuery(_ query: QueryMessage) -> QueryID? {
     guard keyRingQueries.count < GossipLimits.keyRingQueries else { return nil }
-    let id: QueryID = QueryID(time: query.time, number: query.id)
+    let id = QueryID(time: query.time, number: query.id)
     keyRingQueries[id] = query
     return id
   }

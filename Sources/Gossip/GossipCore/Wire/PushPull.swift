@@ -35,7 +35,7 @@ package struct PushPull: Sendable, Hashable {
 
 extension PushPull {
   /// An empty state, which only asks for the state of the receiver.
-  package static let empty: PushPull = PushPull(isJoin: false)
+  package static let empty: PushPull = .init(isJoin: false)
 
   /// Returns a state from which the receiver learns of a member that has left. Only a live node can leave.
   package static func leave(of record: NodeState) -> PushPull {
