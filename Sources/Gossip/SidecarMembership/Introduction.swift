@@ -89,7 +89,8 @@ package struct Introduction: Sendable {
       return joinProgram(with: answer)
     case .programJoin: return request(.readProgram, ending: .programCheck)
     case .programCheck: return confirm()
-    // A program that restarts before the next read shows this only by having forgotten the intent.
+    // The program is read once more, so that the sidecar knows that it has the intent. If a later read lacks the
+    // intent, the program has restarted.
     case .intent: return request(.readProgram, ending: .lastRead)
     case .lastRead: return .finish(ExchangeResult(.joined(name: name), verdict))
     }

@@ -10,8 +10,8 @@ public struct LocalCommandRunner: CommandRunner {
 
   /// Runs a program until it ends; see `CommandRunner`. If many programs run, it waits for its turn first.
   public func run(_ command: Command) async throws(CommandError) -> [UInt8] {
-    let run = ProgramRun(command)
-    let result: Result<[UInt8], ProgramRun.Failure>?
+    let run = CommandRun(command)
+    let result: Result<[UInt8], CommandRun.Failure>?
     do {
       result = try await withTimeLimit(command.timeout, clock: ContinuousClock()) {
         guard let turn = await Self.turns.take() else { throw CancellationError() }
@@ -45,7 +45,7 @@ public struct LocalCommandRunner: CommandRunner {
 
   /// Kills all programs with their process groups, and starts no further ones. A process calls this before it ends,
   /// since the signals of a terminal do not reach these groups. From then on, no run returns.
-  package static func killAll() { ProgramRun.killAll() }
+  package static func killAll() { CommandRun.killAll() }
 
   /// Returns the last lines of standard error, without secrets.
   private static func tail(of errors: [UInt8], for command: Command) -> String {

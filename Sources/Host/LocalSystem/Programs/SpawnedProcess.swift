@@ -18,7 +18,7 @@ struct SpawnedProcess: ~Copyable {
   private let pipes: [Int32]
 
   /// Starts a program. It gets an empty standard input, no other descriptors, and the default action for each signal.
-  init(_ command: Command) throws(ProgramRun.Failure) {
+  init(_ command: Command) throws(CommandRun.Failure) {
     var ends: (read: [Int32], write: [Int32]) = ([], [])
     defer { for descriptor in ends.read + ends.write { close(descriptor) } }
     for _ in 1...2 {
@@ -130,7 +130,7 @@ struct SpawnedProcess: ~Copyable {
 
   // MARK: - The start
 
-  private static func spawn(_ command: Command, output: Int32, errors: Int32) throws(ProgramRun.Failure) -> (
+  private static func spawn(_ command: Command, output: Int32, errors: Int32) throws(CommandRun.Failure) -> (
     id: pid_t, path: String
   ) {
     let arguments: [String] = [command.program] + command.arguments
@@ -164,7 +164,7 @@ struct SpawnedProcess: ~Copyable {
     if let code = codes.first(where: { $0 != 0 }) { throw failure(code == EBADF ? EMFILE : code) }
 
     // The new process touches each file first, because it can be killed if a mount hangs. A thread cannot.
-    var result: ProgramRun.Failure = .program(.notFound)
+    var result: CommandRun.Failure = .program(.notFound)
     for path in paths(of: command) {
       var id: pid_t = 0
       switch posix_spawn(&id, path, &actions, &attributes, lists[0], lists[1]) {
@@ -187,7 +187,7 @@ struct SpawnedProcess: ~Copyable {
       .filter { $0.hasPrefix("/") }.map { "\($0)/\(command.program)" }
   }
 
-  private static func failure(_ code: Int32) -> ProgramRun.Failure {
+  private static func failure(_ code: Int32) -> CommandRun.Failure {
     Shortage(errno: code).map { .shortage($0) } ?? .program(.notStarted("\(Errno(rawValue: code))"))
   }
 }

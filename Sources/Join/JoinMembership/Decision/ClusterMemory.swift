@@ -146,7 +146,8 @@ package struct ClusterMemory: Sendable, Equatable {
   /// The gossip protocols allow no longer name.
   private static func isValidName(_ name: String) -> Bool { name.utf8.count <= 512 }
 
-  /// If none of them is known, they have replaced the others.
+  /// Remembers the live servers of a group. If all their names are new, they have replaced the remembered servers,
+  /// which are then forgotten.
   private mutating func addServers(_ live: [KnownNode], to group: RaftGroup, at now: Int64) {
     let areNew: Bool = !live.contains { hasServer(named: $0.name, in: group) }
     servers.remove { node, _ in node.group == group && (areNew || live.contains { $0.name == node.name }) }

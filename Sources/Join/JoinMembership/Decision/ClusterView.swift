@@ -79,8 +79,9 @@ package struct ClusterView: Sendable {
       + lost.filter { $0.group == group && !leavers.contains($0.name) }
   }
 
-  /// Returns whether this side has had all its servers. Members of which only the name is left may have been some.
-  func isCluster(_ group: RaftGroup) -> Bool {
+  /// Returns whether the list shows that this side has had all its servers. A member of which only the name is left
+  /// counts as a possible server.
+  func showsCluster(_ group: RaftGroup) -> Bool {
     let lost: Int = names.count - live.count - gone.values.count { RaftGroup(of: $0) != group }
     return voters(in: group).formCluster(withLost: lost, hasOtherMember: !isFresh)
   }
@@ -113,7 +114,7 @@ package struct ClusterView: Sendable {
     if !needsServers, min(live.count, other.live.count) >= Self.smallestCluster {
       return Array(other.live.values.map(KnownNode.init).sorted().prefix(Self.smallestCluster))
     }
-    return servers.keys.filter { isCluster($0) && other.isCluster($0) }.flatMap(other.voters).map(KnownNode.init)
+    return servers.keys.filter { showsCluster($0) && other.showsCluster($0) }.flatMap(other.voters).map(KnownNode.init)
   }
 
   /// Returns the first names with their addresses, and the number of the others.

@@ -13,7 +13,7 @@ extension JoinDecision {
   func start(_ facts: JoinFacts, as rule: JoinRule = .start) -> JoinVerdict {
     if facts.isConnected { return JoinVerdict(.join, by: rule) }
     if hasChosen(facts), facts.seed.isCluster || facts.seed.isStranger { return running(facts) }
-    return facts.isCluster ? JoinVerdict(.join, by: rule) : choose(facts, by: rule)
+    return facts.isInLiveCluster ? JoinVerdict(.join, by: rule) : choose(facts, by: rule)
   }
 
   private func onlyStranger(_ facts: JoinFacts) -> JoinVerdict.Answer {
@@ -40,8 +40,8 @@ extension JoinDecision {
   func selfElected(_ facts: JoinFacts) -> JoinVerdict {
     if facts.isConnected || facts.missesSeed { return JoinVerdict(.join, by: .selfElected) }
     let expectsOthers: Bool = seed.voters(in: facts.group).expectedServers ?? 1 > 1
-    let isCluster: Bool = facts.seed.isCluster && !facts.isSeedUnattached
-    let isBarred: Bool = facts.seed.isStranger || isCluster && (expectsOthers || meeting.remembersMembers)
+    let isSeedInCluster = facts.seed.isCluster && !facts.isSeedUnattached
+    let isBarred = facts.seed.isStranger || isSeedInCluster && (expectsOthers || meeting.remembersMembers)
     if !isBarred || facts.seed.listsThisNode {
       let choice: JoinVerdict = choose(facts, by: .selfElected)
       // The better seed may be barred, so there is nothing to wait for.
@@ -112,10 +112,10 @@ extension JoinDecision {
 
   /// Returns whether it is too late for this node to take another cluster, although its own may not be complete.
   ///
-  /// A worker leaves that to its server. A restarted server that has members, or finds one of its servers down, has
-  /// only its first attempt for it.
+  /// A worker has chosen as soon as one of its servers answers. A restarted server may choose during its first attempt.
+  /// After that, it has chosen if it has members, or if the entries find one of its former servers down.
   private func hasChosen(_ facts: JoinFacts) -> Bool {
-    if facts.isCluster { return true }
+    if facts.isInLiveCluster { return true }
     guard isServer(facts) else { return !facts.answeringServers.isEmpty }
     if terms.run.isFirstAttempt || facts.seed.listsThisNode { return false }
     return facts.rememberedServers.contains { !own.isFresh || terms.survey.down.contains($0.endpoint) }
@@ -145,7 +145,10 @@ extension JoinDecision {
     return verdict
   }
 
-  /// Lets a new node tell of a seed before the pings, which may take so long that a worse seed is joined meanwhile.
+  /// Returns a verdict that needs no pings, and only postpones the seed; nil unless this node is new.
+  ///
+  /// Pings may take seconds. The verdict tells the loop of the seed's side at once, so that it does not join a worse
+  /// seed meanwhile.
   func firstImpression() -> JoinVerdict? {
     guard terms.mayPostpone, terms.source == .entry, own.isFresh, let group = meeting.groups.first else { return nil }
     var hasty: Meeting = meeting

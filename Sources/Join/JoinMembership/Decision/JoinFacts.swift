@@ -14,7 +14,7 @@ struct JoinFacts {
   let group: RaftGroup
   let stage: Stage
   /// Whether this side has had all its servers, and one of them answers.
-  let isCluster: Bool
+  let isInLiveCluster: Bool
   /// The live and the failed servers that the program has met since its start.
   let servers: [KnownNode]
   /// Those that are known to answer.
@@ -40,7 +40,9 @@ struct JoinFacts {
     seed.isFamiliar && (seed.listsThisNode || seed.servers.count == 1 || !areBothComplete)
   }
 
-  var areTwoClusters: Bool { isCluster && seed.isCluster && !missesSeed && !seedListsServers && !isSeedUnattached }
+  var areTwoClusters: Bool {
+    isInLiveCluster && seed.isCluster && !missesSeed && !seedListsServers && !isSeedUnattached
+  }
 
   init(of group: RaftGroup, in meeting: Meeting) throws(RollCall) {
     let own: ClusterView = meeting.own
@@ -58,9 +60,10 @@ struct JoinFacts {
 
     let needsNoPing: [KnownNode] = servers.filter { $0 == local || isConnected }
     answeringServers = needsNoPing.isEmpty ? try meeting.answering(servers.prefix(Meeting.pingLimit)) : needsNoPing
-    isCluster = !answeringServers.isEmpty && meeting.terms.run.isCluster(group, in: own)
+    isInLiveCluster = !answeringServers.isEmpty && meeting.terms.run.hasFormedCluster(group, in: own)
     let hasMetServers: Bool = !servers.isEmpty || remembered.contains { own.leavers.contains($0.name) }
-    stage = meeting.stage(in: group, isCluster: isCluster, hasLostServers: hasMetServers && answeringServers.isEmpty)
+    stage = meeting.stage(
+      in: group, isInLiveCluster: isInLiveCluster, hasLostServers: hasMetServers && answeringServers.isEmpty)
 
     // Servers that a complete cluster has not met since its start may have been split off.
     let lost: Int = remembered.count { own.names.contains($0.name) && own.live[$0.name] == nil }
@@ -74,8 +77,9 @@ struct JoinFacts {
     // A stranger keeps the name of its own member after that has stopped answering.
     let hasNamesake: Bool = isStranger && local.map { meeting.terms.memory.hasStranger(named: $0.name) } == true
     seed = SeedSide(
-      group: group, servers: theirs, size: max(theirs.count, other.isCluster(group) ? voters.expectedServers ?? 0 : 0),
-      isCluster: other.isCluster(group), isToldByServer: other.node.map(KnownNode.init)?.group == group,
+      group: group, servers: theirs,
+      size: max(theirs.count, other.showsCluster(group) ? voters.expectedServers ?? 0 : 0),
+      isCluster: other.showsCluster(group), isToldByServer: other.node.map(KnownNode.init)?.group == group,
       listsThisNode: try meeting.seedLists(local) && !hasNamesake, isStranger: isStranger, isFamiliar: isFamiliar)
     areBothComplete = own.voters(in: group).formCluster && voters.formCluster
     seedHasKnownServer = known > 0
@@ -88,8 +92,8 @@ struct JoinFacts {
 }
 
 extension Meeting {
-  fileprivate func stage(in group: RaftGroup, isCluster: Bool, hasLostServers: Bool) -> JoinFacts.Stage {
-    guard isCluster else { return hasLostServers || terms.run.hasHadServers(group) ? .hasLostServers : .starts }
+  fileprivate func stage(in group: RaftGroup, isInLiveCluster: Bool, hasLostServers: Bool) -> JoinFacts.Stage {
+    guard isInLiveCluster else { return hasLostServers || terms.run.hasHadServers(group) ? .hasLostServers : .starts }
     guard terms.run.isFirstAttempt else { return .runs }
     return own.hasLoneLeader(group) && own.node?.electsItself == true ? .hasElectedItself : .starts
   }

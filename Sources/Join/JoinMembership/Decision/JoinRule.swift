@@ -2,6 +2,25 @@
 ///
 /// In doubt, they do what the program's own join would do: at a start, it joins what the entries find, and later nobody
 /// new. There are at most twelve. A rare story that would need a further one is a limit, which the manual states.
+///
+/// The rules use these terms:
+///
+/// | term | meaning |
+/// |---|---|
+/// | program | the member whose cluster is meant: this process, or the Dkron, Consul or Nomad beside a sidecar |
+/// | run | the time from one start of the program to the next (`ProgramRun`) |
+/// | side | a node with all members that it lists; this node has one, and so has the seed (`ClusterView`) |
+/// | group | the servers that elect one leader, such as those of a Dkron region (`RaftGroup`) |
+/// | cluster | a side that has had all the servers that it expects, even if it has lost some since |
+/// | stranger | a node of a cluster that has run beside this node's own (`ClusterMemory`) |
+/// | familiar | a side of whose servers this node knows at least half as its own |
+/// | connected | two sides that share the seed or a server, so that gossip merges them anyway |
+/// | unattached | a worker for which no server answers |
+/// | fresh | a side that has never listed another member |
+/// | first attempt | the start of a run, until a seed has answered; the program's own join would last as long |
+/// | survey | what the other seeds have shown (`SeedSurvey`) |
+/// | postponed | a seed that was only read, and is decided on after the others |
+/// | blocked | a seed whose verdict is `wait`; the loop dials it again until the obstacle has gone |
 package enum JoinRule: String, Sendable, CaseIterable {
   /// A node that starts joins the best of what its entries find.
   case start

@@ -1,6 +1,9 @@
 import JoinPrimitives
 
 /// The nodes that must be pinged, by name, before a decision is possible.
+///
+/// It is thrown, so that a rule can ask for pings at any depth, but it is no failure. The caller pings the nodes, and
+/// asks for the decision again with their answers.
 package struct RollCall: Error, Sendable {
   /// The number of answers after which an exchange gives up, since a seed could list new servers each time.
   package static let answerLimit: Int = 256

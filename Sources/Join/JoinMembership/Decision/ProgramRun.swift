@@ -26,9 +26,10 @@ package struct ProgramRun: Sendable, Equatable {
 
   func hasHadServers(_ group: RaftGroup) -> Bool { isComplete(group) || groups[group] == .lost }
 
-  /// Returns whether the program's side has had all its servers. Its view tells only what the agent has not watched.
-  func isCluster(_ group: RaftGroup, in view: ClusterView) -> Bool {
-    if number == 0, groups[group] == nil { return view.isCluster(group) }
+  /// Returns whether the program's side has had all its servers during this run. If the program is older than its
+  /// sidecar, nobody has watched that happen, and the lost members in its view count too.
+  func hasFormedCluster(_ group: RaftGroup, in view: ClusterView) -> Bool {
+    if number == 0, groups[group] == nil { return view.showsCluster(group) }
     return isComplete(group) || view.voters(in: group).formCluster
   }
 

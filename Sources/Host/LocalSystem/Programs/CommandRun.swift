@@ -3,8 +3,8 @@ internal import Dispatch
 internal import Glibc
 internal import Synchronization
 
-/// One run of a program. It has a thread of its own, because the start can hang on a mount.
-final class ProgramRun: Sendable {
+/// One run of a command. It has a thread of its own, because the start can hang on a mount.
+final class CommandRun: Sendable {
   enum Failure: Error {
     case program(CommandError.Reason)
     case fault(ProgramFault)
@@ -31,7 +31,7 @@ final class ProgramRun: Sendable {
   /// How many such runs of one program may remain. More would in time use up the turns of all programs.
   private static var stuckLimit: Int { min(4, Share.programs.limit / 2) }
   /// The runs that have a thread; nil after `killAll`.
-  private static let active = Mutex<[ProgramRun]?>([])
+  private static let active = Mutex<[CommandRun]?>([])
 
   private let command: Command
   private let state = Mutex(State())
