@@ -5,7 +5,7 @@ import Testing
 struct ModuleTests {
   /// Path prefixes of files whose results must depend only on their arguments, and not on clocks, files or threads.
   private static let purePaths = [
-    "Sources/Support/JoinPrimitives/", "Sources/Gossip/GossipCore/", "Sources/Join/RetryJoin/RetryJoinStateMachine",
+    "Sources/Support/JoinPrimitives/", "Sources/Gossip/GossipCore/", "Sources/Join/RetryJoin/Machine/",
   ]
   private static let systemModules: Set<String> = [
     "Dispatch", "FoundationEssentials", "Glibc", "Logging", "Synchronization",

@@ -108,7 +108,7 @@ public final class RetryJoinService: Service {
   }
 
   private func run(on clock: some Clock<Duration>) async throws {
-    let loop = RetryJoinLoop(self, clock: clock)
+    let loop = RetryJoinRunner(self, clock: clock)
     currentStatus.withLock { $0 = StatusReader(read: { loop.status }, terms: { loop.terms }) }
     let failure = await withGracefulShutdownHandler {
       await loop.run()

@@ -103,7 +103,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   var downSeeds: DownSeeds?
   /// The results of seeds that rejoin checks do not dial again before a certain time.
   var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
-  var held: HeldSeeds<Instant> = .init()
+  var held: BlockedSeeds<Instant> = .init()
   /// Since when seeds have been postponed; nil if none is.
   var postponedAt: Instant?
 

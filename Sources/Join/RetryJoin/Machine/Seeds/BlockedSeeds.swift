@@ -2,7 +2,7 @@ import JoinMembership
 import JoinPrimitives
 
 /// The seeds that wait, and those of other clusters, for as long as an entry finds them.
-struct HeldSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
+struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// A seed that is dialed again until its obstacle has gone.
   struct Wait: Sendable {
     /// The name of the node that waits; nil if it is unknown.

@@ -6,7 +6,7 @@ import LocalSystem
 import Synchronization
 
 /// Runs a `RetryJoinStateMachine`: passes events to it, and performs its actions.
-actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
+actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
   /// The longest time that one probe of a driver may take.
   private static var probeTimeout: Duration { .seconds(10) }
 
@@ -133,7 +133,7 @@ actor RetryJoinLoop<C: Clock> where C.Duration == Duration {
 
 // MARK: - Tasks
 
-extension RetryJoinLoop {
+extension RetryJoinRunner {
   /// Starts a task that ends with the loop, or is cancelled by a reload.
   @discardableResult
   private func start(_ work: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
