@@ -163,8 +163,8 @@ let package = Package(
     Folder.join.library(
       "RetryJoin",
       [
-        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", hashTree, lifecycle,
-        logging,
+        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", hashTree, heap,
+        lifecycle, logging,
       ]),
     Folder.join.library("JoinMembership", ["JoinPrimitives", hashTree]),
     Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", "LocalSystem", nioCore, nioPosix]),

@@ -123,7 +123,7 @@ struct AttemptTests {
     #expect(loop.send(.timerFired(.wait)) == [], "the timer is not due")
     loop.fire(.wait)
     #expect(loop.send(.timerFired(.wait)) == [])
-    #expect(loop.machine.attempt.number == 2)
+    #expect(loop.status.attempt == 2)
   }
 
   /// Each bit of `failing` selects an entry whose lookup fails.
@@ -161,7 +161,7 @@ struct AttemptTests {
     loop.answer(0, [.host(2)])
     loop.finish([.host(2, port: 8946)], .joined(name: "b"))
     #expect(loop.phase == .joined)
-    #expect(loop.machine.attempt.number == failures + 1)
+    #expect(loop.status.attempt == failures + 1)
     #expect(loop.warnings.isEmpty)
   }
 

@@ -118,7 +118,7 @@ struct DialingTests {
     }
     #expect(dialed.count == 100_000)
     #expect(loop.reports.map(\.seeds.timedOut.count) == [100_000])
-    #expect(loop.machine.seeds.counts == SeedCounts())
+    #expect(loop.machine.search.seeds.counts == SeedCounts())
   }
 
   @Test("A new seed is dialed before the many seeds that were found earlier")
@@ -141,7 +141,7 @@ struct DialingTests {
     loop.clearActions()
     loop.finish(Array(dials.dropFirst()), .notNeeded)
     #expect(loop.dials.isEmpty)
-    #expect(!loop.machine.seeds.hasUnfinishedSeeds)
+    #expect(!loop.machine.search.hasUnfinishedSeeds)
   }
 
   @Test("Seeds that were not needed are dialed again if no member was joined through their entry")
@@ -156,7 +156,7 @@ struct DialingTests {
     #expect(loop.dials.map(Set.init) == [[.host(3, port: 8946), .host(4, port: 8946)]])
     loop.finish([.host(4, port: 8946)], .joined(name: "n4"))
     loop.finish([.host(3, port: 8946)], .notNeeded)
-    #expect(!loop.machine.seeds.hasUnfinishedSeeds)
+    #expect(!loop.machine.search.hasUnfinishedSeeds)
   }
 
   @Test("After a join, only seeds of entries without a joined member are dialed")

@@ -11,7 +11,7 @@ struct LimitTests {
     var loop = TestLoop.started(["a"], RetryJoinConfiguration(maxAttempts: limit))
     for attempt in 1...limit {
       #expect(loop.exhaustion == nil)
-      #expect(loop.machine.attempt.number == attempt)
+      #expect(loop.status.attempt == attempt)
       loop.fail(0)
       loop.fire(.wait)
     }
@@ -35,7 +35,7 @@ struct LimitTests {
       loop.fire(.wait)
     }
     #expect(loop.exhaustion == nil)
-    #expect(loop.machine.attempt.number == 501)
+    #expect(loop.status.attempt == 501)
   }
 
   @Test("With retry-max, each wait is the interval, plus or minus a tenth")
@@ -43,7 +43,8 @@ struct LimitTests {
     var loop = TestLoop.started(["a"], RetryJoinConfiguration(interval: .seconds(10), maxAttempts: 3))
     loop.fail(0)
     let wait = try #require(loop.remaining(.wait))
-    #expect(wait >= .seconds(9) && wait <= .seconds(11))
+    #expect(wait >= .seconds(9))
+    #expect(wait <= .seconds(11))
   }
 
   @Test("retry-exhausted continue: the loop goes on at ten times the interval, and can still join")
@@ -53,7 +54,8 @@ struct LimitTests {
     for _ in 0..<3 {
       loop.fail(0)
       let wait = try #require(loop.remaining(.wait))
-      #expect(wait >= .seconds(90) && wait <= .seconds(110))
+      #expect(wait >= .seconds(90))
+      #expect(wait <= .seconds(110))
       #expect(loop.status.hasGivenUp)
       loop.fire(.wait)
     }

@@ -37,7 +37,7 @@ struct MembershipTests {
     #expect(delay <= .seconds(1))
     #expect(loop.lookups(in: loop.fire(.isolation)) == [0])
     #expect(loop.warnings == ["all other members lost | joining again"])
-    #expect(loop.machine.attempt.number == 2)
+    #expect(loop.status.attempt == 2)
   }
 
   @Test("Even in a very large cluster, the delay before the attempt is at most 30 seconds", arguments: UInt64(0)..<20)
@@ -102,7 +102,7 @@ struct MembershipTests {
     for attempt in 2...4 {
       loop.send(.members(live: 0))
       loop.fire(.isolation)
-      #expect(loop.machine.attempt.number == attempt)
+      #expect(loop.status.attempt == attempt)
       loop.answer(0, [.host(3)])
       loop.finish([.host(3, port: 8946)], .joined(name: "c"))
       loop.send(.members(live: 1))

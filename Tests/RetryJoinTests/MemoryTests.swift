@@ -39,20 +39,22 @@ struct MemoryTests {
     loop.fire(.isolation)
     loop.answer(0, [.host(1)])
     loop.fire(.gather)
-    if let obstacle { loop.hold(seed, obstacle) } else { loop.finish([seed], .otherCluster(reason: "another key")) }
-    #expect(loop.dials == [[seed]] && loop.phase == .alone)
+    if let obstacle { loop.block(seed, obstacle) } else { loop.finish([seed], .otherCluster(reason: "another key")) }
+    #expect(loop.dials == [[seed]])
+    #expect(loop.phase == .alone)
   }
 
   @Test("Strangers are saved within a second, members within ten, and everything every ten minutes")
   mutating func saves() {
     loop.list([.worker(2)])
-    #expect(loop.remaining(.save) == .zero && loop.fire(.save).count == 1 && loop.remaining(.save) == .seconds(600))
+    #expect(loop.remaining(.save) == .zero)
+    #expect(loop.fire(.save).count == 1)
+    #expect(loop.remaining(.save) == .seconds(600))
     loop.list([.worker(2), .worker(3)])
     #expect(loop.remaining(.save) == .seconds(10))
     refuse([.server(11)])
-    #expect(
-      loop.fire(.save) == [.save(loop.machine.memory.clusters, at: 1)]
-        && loop.machine.memory.clusters.strangers.all.count == 1)
+    #expect(loop.fire(.save) == [.save(loop.machine.terms.memory, at: 1)])
+    #expect(loop.machine.terms.memory.strangers.all.count == 1)
   }
 
   @Test("A stop saves what has changed, and a failed save is repeated", arguments: [true, false])
@@ -63,7 +65,7 @@ struct MemoryTests {
     #expect(unchanged.send(.stopRequested) == [])
     if hasFailed { loop.send(.saveFailed) } else { loop.list([.worker(3)]) }
     #expect(loop.remaining(.save) == .seconds(10))
-    #expect(loop.send(.stopRequested) == [.save(loop.machine.memory.clusters, at: 0)])
+    #expect(loop.send(.stopRequested) == [.save(loop.machine.terms.memory, at: 0)])
   }
 
   @Test("Saved peers are dialed by their names, and not because the program is down", arguments: [true, false])
@@ -113,12 +115,12 @@ struct MemoryTests {
     refuse([.server(11)])
     loop.list([.server(2)])
     for _ in 0...432 { loop.fire(.save) }
-    #expect(
-      loop.machine.memory.clusters.servers.all.count == 3 && loop.machine.memory.clusters.strangers.all.count == 1)
+    #expect(loop.machine.terms.memory.servers.all.count == 3)
+    #expect(loop.machine.terms.memory.strangers.all.count == 1)
     loop.fire(.save)
-    #expect(
-      loop.machine.memory.clusters.names.all == ["n1", "n2"] && loop.machine.memory.clusters.servers.all.count == 2)
-    #expect(loop.machine.memory.clusters.strangers.all.isEmpty)
+    #expect(loop.machine.terms.memory.names.all == ["n1", "n2"])
+    #expect(loop.machine.terms.memory.servers.all.count == 2)
+    #expect(loop.machine.terms.memory.strangers.all.isEmpty)
   }
 
   @Test("A merge ends the memory of strangers, with one warning")
@@ -128,8 +130,7 @@ struct MemoryTests {
     refuse(green + [.server(21)])
     for count in [1, 3, 3] { loop.list(blue + green.prefix(count)) }
     #expect(loop.warnings.count { $0.hasPrefix("clusters merged | ") } == 1)
-    #expect(
-      loop.machine.memory.clusters.strangers.all.map(\.name) == ["n21"]
-        && loop.machine.memory.clusters.servers.all.count == 6)
+    #expect(loop.machine.terms.memory.strangers.all.map(\.name) == ["n21"])
+    #expect(loop.machine.terms.memory.servers.all.count == 6)
   }
 }

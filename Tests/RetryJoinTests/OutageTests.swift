@@ -18,7 +18,7 @@ struct OutageTests {
     let tags = ["role": "dkron", "port": "6868", "server": "\(isServer)"]
     loop.send(.census(Census(local: Member(name: "me", address: .loopbackV4, port: 8946, tags: tags))))
     loop.send(.members(live: 1_000_000_000))
-    loop.machine.timers[.rejoinCheck]? = loop.now.advanced(by: .seconds(86400))
+    loop.mutedTime = loop.machine.timers[.rejoinCheck]
     loop.answer(1)
     loop.fail(0, error)
     loop.clearActions()
@@ -29,7 +29,8 @@ struct OutageTests {
   func outage(seconds: Int) {
     var loop = joined()
     loop.run(for: seconds, failingWith: .unreachable)
-    #expect(loop.hasProblem == (seconds > 60) && !loop.lookups(in: loop.actions).contains(1))
+    #expect(loop.hasProblem == (seconds > 60))
+    #expect(!loop.lookups(in: loop.actions).contains(1))
     #expect(loop.status.problems.allSatisfy { $0.message.hasSuffix("x is not resolvable yet; check the name") })
     loop.run(for: 17, failingWith: nil)
     #expect(!loop.hasProblem && loop.remaining(.lookupRetry) == nil && loop.warnings == [])
@@ -45,14 +46,16 @@ struct OutageTests {
   func hour(error: DiscoveryError, interval: Int, retries: ClosedRange<Int>) {
     var loop = joined(error, interval: interval)
     loop.run(for: 3600, failingWith: error)
-    #expect(retries.contains(loop.lookups(in: loop.actions).count) && loop.hasProblem == !retries.contains(0))
+    #expect(retries.contains(loop.lookups(in: loop.actions).count))
+    #expect(loop.hasProblem == !retries.contains(0))
   }
 
   @Test("Other nodes retry only a new entry, twice, but a reload makes them look up once", arguments: [1, 2])
   func otherNode(reloads: Int) {
     var loop = joined(isServer: false)
     loop.run(for: 3600, failingWith: .unreachable)
-    #expect(loop.lookups(in: loop.actions) == [0, 0] && !loop.hasProblem)
+    #expect(loop.lookups(in: loop.actions) == [0, 0])
+    #expect(!loop.hasProblem)
     loop.clearActions()
     for _ in 1...reloads { loop.send(.reloaded(["a", "b"])) }
     for seconds in [30, 3600] {
@@ -78,7 +81,8 @@ struct OutageTests {
     var loop = joined(isServer: false)
     loop.send(.reloaded(["a", "b"]))
     loop.fire(.lookupRetry)
-    #expect(loop.machine.pageDemand == .read && loop.findSeeds(0, [.host(2)]) == [])
+    #expect(loop.machine.pageDemand == .read)
+    #expect(loop.findSeeds(0, [.host(2)]) == [])
   }
 
   @Test("A reload keeps the problem of an entry that stays, and retries it soon", arguments: [true, false])
@@ -120,7 +124,7 @@ extension TestLoop {
   /// Fires all timers within a time, and ends each lookup at once.
   fileprivate mutating func run(for seconds: Int, failingWith error: DiscoveryError?) {
     let end = now.advanced(by: .seconds(seconds))
-    while let next = machine.nextTimer, next.at <= end {
+    while let next = nextTimer, next.at <= end {
       let actions = fire(next.timer)
       for index in lookups(in: actions) { if let error { fail(index, error) } else { answer(index) } }
     }

@@ -127,7 +127,7 @@ struct PhaseDiagram {
 
 extension TestLoop {
   fileprivate var phaseName: String {
-    switch machine.phase {
+    switch machine.loop.phase {
     case .idle: "idle"
     case .attempting: "attempting"
     case .waiting: "waiting"
@@ -139,29 +139,19 @@ extension TestLoop {
 
   /// Everything that decides about the next phase, without times and numbers.
   fileprivate var state: String {
-    let lookups = machine.entries.map { entry in
-      switch entry.lookup {
-      case .pending: "pending"
-      case .running: "running"
-      case .ended(let report): report.error == nil ? "answered" : "failed"
-      case .held: "held"
-      }
-    }
-    let states = [
-      "\(machine.limits)", "\(phase)", "\(machine.seeds.hasUnfinishedSeeds)", "\(machine.seeds.local == nil)",
-      "\(machine.liveMembers > 0)", "\(machine.seeds.counts.possibleMembers > 0)", "\(isPassive)", "\(isChecking)",
-      "\((machine.lastReport?.seeds.unfinished ?? 0) > 0)",
+    let search = machine.search
+    let lookups = search.entries.all.map { "\($0.isRunning) \($0.hasAnswered) \($0.hasFailed)" }
+    let facts = [
+      status.hasGivenUp, status.counters.isolations > 0, search.hasUnfinishedSeeds, search.seeds.joinPort == nil,
+      status.liveMembers > 0, search.seeds.counts.possibleMembers > 0, machine.loop.phase == .joined(isPassive: true),
+      machine.joined?.isChecking == true, search.hasReportedTooEarly,
     ]
-    return "\(phaseName) \(lookups) \(states) \(machine.timers.keys.sorted { $0.rawValue < $1.rawValue })"
-  }
-
-  private var isPassive: Bool { if case .joined(let joined) = machine.phase { joined.isPassive } else { false } }
-  private var isChecking: Bool {
-    if case .joined(let joined) = machine.phase { joined.check.isActive } else { false }
+    let timers = RetryJoinTimer.allCases.filter { machine.timers[$0] != nil }
+    return "\(phaseName) \(phase) \(lookups) \(facts) \(timers)"
   }
 
   /// The first entry whose lookup runs.
-  fileprivate var runningLookup: Int? { machine.entries.firstIndex(where: \.isRunning) }
+  fileprivate var runningLookup: Int? { machine.search.entries.running.min() }
 
   /// Ends the dial of the seed, if there is one.
   fileprivate mutating func finishDial(_ result: SeedOutcome.Result) {

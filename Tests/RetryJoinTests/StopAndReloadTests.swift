@@ -72,7 +72,6 @@ struct StopAndReloadTests {
     #expect((loop.phase == .joined) == isJoined)
     #expect(status.attempt == (isJoined ? 0 : 1))
     #expect(!status.hasGivenUp)
-    #expect(loop.machine.failures == 0)
     // A joined node looks up the new entries soon.
     if isJoined { #expect(loop.remaining(.rejoinCheck).map { $0 < .seconds(6) } == true) }
     // A node that has lost all other members joins again through the new entries.

@@ -10,6 +10,8 @@ struct TestLoop {
   var machine: RetryJoinStateMachine<ManualClock.Instant>
   private(set) var now = ManualClock.Instant()
   private(set) var actions: [RetryJoinAction] = []
+  /// A timer that is set to this time does not count as the next one.
+  var mutedTime: ManualClock.Instant?
 
   init(
     _ entries: [String] = ["a"], _ configuration: RetryJoinConfiguration = RetryJoinConfiguration(), seed: UInt64 = 1
@@ -55,6 +57,11 @@ struct TestLoop {
     actions = []
   }
 
+  var nextTimer: (timer: RetryJoinTimer, at: ManualClock.Instant)? {
+    let timers = RetryJoinTimer.allCases.compactMap { timer in machine.timers[timer].map { (timer: timer, at: $0) } }
+    return timers.filter { $0.at != mutedTime }.min { $0.at < $1.at }
+  }
+
   /// Returns the time until a timer fires; nil if it is not set.
   func remaining(_ timer: RetryJoinTimer) -> Duration? {
     machine.timers[timer].map { now.duration(to: $0) }
@@ -85,8 +92,8 @@ struct TestLoop {
     for seed in seeds { send(.seedOutcome(SeedOutcome(seed: seed, result: result))) }
   }
 
-  /// Ends the dial of a seed that has to wait.
-  mutating func hold(_ seed: Seed, _ obstacle: JoinObstacle, side: SeedSide? = nil, run: Int? = nil) {
+  /// Ends the dial of a seed with an obstacle.
+  mutating func block(_ seed: Seed, _ obstacle: JoinObstacle, side: SeedSide? = nil, run: Int? = nil) {
     var verdict = JoinVerdict(.join, name: "seed")
     verdict.wait(for: obstacle)
     verdict.side = side

@@ -39,6 +39,8 @@ extension SeedOutcome.Result {
   /// The reason for `EHOSTUNREACH`, which has no case of its own. firewalld rejects connections in this way.
   package static let noRouteReason: String = "no route to the host"
 
+  package var isJoined: Bool { if case .joined = self { true } else { false } }
+
   /// The cause and the remedy of a failure; empty for other results.
   package var explanation: String {
     switch self {

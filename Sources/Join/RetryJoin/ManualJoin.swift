@@ -29,7 +29,7 @@ package struct ManualJoin: Sendable {
   }
 
   /// Joins until all lookups and dials have ended, or the time is over. Returns the outcomes of the entries in their
-  /// order. `loop` lends its memory, and takes over the seeds that wait.
+  /// order. `loop` lends its memory, and takes over the seeds that are blocked.
   package func run(within limit: Duration, beside loop: RetryJoinService? = nil) async -> [EntryOutcome] {
     let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
     let join = RunningJoin(sources, queue, seed: seed, clock: clock)
@@ -61,7 +61,7 @@ private actor RunningJoin {
       let result = queue.result(of: .entry(index))
       var entry = entry
       entry.seeds = result ?? SeedCounts()
-      entry.seeds.withoutPort = queue.countWaitingSeeds(of: .entry(index))
+      entry.seeds.withoutPort = queue.countPortlessSeeds(of: .entry(index))
       entry.assumedPort = AssumedPort(entry.source, result, queue.local)
       return entry
     }
@@ -108,7 +108,7 @@ private actor RunningJoin {
       if entries[index].peers.isEmpty { entries[index].elapsed = stopwatch.elapsed }
       entries[index].peers.append(AttemptReport.Peer(name: name, endpoint: outcome.seed.endpoint))
     }
-    queue.removeUndialedSeeds(except: queue.lacksPeer)
+    queue.removeUndialedSeeds(except: .ofEntriesWithoutPeer)
   }
 
   /// Dials the next seeds, or ends the join after the last one.

@@ -49,3 +49,9 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
     return parts.joined(separator: " | ") + " | \(remedy)"
   }
 }
+
+extension RetryJoinExhausted.Reason {
+  init(_ entry: AttemptReport.Entry) {
+    self.init(entry: entry.entry.label, reason: AttemptLine.describe(entry.result), kind: entry.entry.kind)
+  }
+}

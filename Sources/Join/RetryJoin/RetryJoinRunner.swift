@@ -119,7 +119,7 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
     case .save(let memory, let time): peersFile?.save(memory, at: time)
     case .warn(let text): log.warn(text)
     case .giveUp(let error):
-      let policy = machine.withLock { $0.configuration.onExhausted }
+      let policy = machine.withLock { $0.loop.configuration.onExhausted }
       log.write(error, policy: policy)
       service.onResult()
       if policy == .exit {
@@ -201,7 +201,7 @@ extension RetryJoinRunner {
   private func closeJoin() {
     if Task.isCancelled { return }
     join = nil
-    for seed in machine.withLock({ Set($0.seeds.dialedSeeds + $0.held.dialedSeeds) }) {
+    for seed in machine.withLock({ $0.search.dialedSeeds }) {
       report(.seedOutcome(SeedOutcome(seed: seed, result: .failed(reason: "the driver reported no outcome"))))
     }
   }

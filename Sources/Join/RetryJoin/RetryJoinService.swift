@@ -97,7 +97,7 @@ public final class RetryJoinService: Service {
   /// What the node remembers at this moment.
   package var terms: JoinTerms { currentStatus.withLock { $0 }?.terms() ?? JoinTerms() }
 
-  /// Takes over the outcome of a manual join, and dials its seed again if that waits.
+  /// Takes over the outcome of a manual join, and dials its seed again if that is blocked.
   @Sendable package func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict) {
     requestInput.yield(.manualOutcome(outcome, verdict))
   }

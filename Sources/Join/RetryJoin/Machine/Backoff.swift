@@ -47,4 +47,10 @@ package struct Backoff: Sendable, Equatable {
   package static func spread(_ wait: Duration, using random: inout SeededGenerator) -> Duration {
     random.duration(from: wait * 0.9, to: wait * 1.1)
   }
+
+  /// Returns a random delay for something that all members of a cluster do for the same reason. Without it, they would
+  /// all ask the same cloud at once.
+  static func stagger(among members: Int, using random: inout SeededGenerator) -> Duration {
+    random.duration(from: .zero, to: min(.seconds(30), .milliseconds(10) * members))
+  }
 }

@@ -11,10 +11,10 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
 
   private let createdAt: Instant
   private(set) var clusters: ClusterMemory = .init()
-  var run: ProgramRun = .init()
+  private(set) var run: ProgramRun = .init()
   private(set) var census: Census = .init()
   /// The warning of a merge, until the loop has taken it.
-  var mergeWarning: String?
+  private var mergeWarning: String?
   private var hasFile: Bool = false
   private var lastSave: Instant?
   /// When the latest changes are saved; nil if there are none.
@@ -40,17 +40,22 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     refresh(at: now)
   }
 
+  /// Records that the driver lists no members at the moment.
+  mutating func loseTrackOfMembers(at now: Instant) {
+    observe(Census(local: census.local, programStarts: run.number), at: now)
+  }
+
   /// Records that the last census still holds, and what an exchange has shown.
   mutating func refresh(after exchange: ExchangeResult? = nil, at now: Instant) {
-    let old: ClusterMemory = clusters
-    let second: Int64 = seconds(at: now)
+    let old = clusters
+    let second = seconds(at: now)
     if let exchange { clusters.learn(from: exchange, during: &run, at: second) }
     mergeWarning = clusters.observe(census, during: &run, at: second) ?? mergeWarning
 
-    let hasNewServers: Bool =
+    let hasNewServers =
       old.servers.times.keys != clusters.servers.times.keys || old.strangers.times.keys != clusters.strangers.times.keys
       || old.strangeWorkers.times.keys != clusters.strangeWorkers.times.keys
-    let hasNewMembers: Bool = old.peers != clusters.peers || old.names.times.keys != clusters.names.times.keys
+    let hasNewMembers = old.peers != clusters.peers || old.names.times.keys != clusters.names.times.keys
     if hasNewServers || (lastSave == nil || old.peers.isEmpty) && census.others.count > 0 {
       planSave(after: Self.shortPause, now)
     } else if hasNewMembers, !clusters.peers.isEmpty {
@@ -59,6 +64,8 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   }
 
   mutating func forgetPeers() { clusters.forgetPeers() }
+  mutating func endFirstAttempt() { run.isFirstAttempt = false }
+  mutating func takeMergeWarning() -> String? { mergeWarning.take() }
 
   mutating func save(at now: Instant) -> RetryJoinAction {
     refresh(at: now)
@@ -71,7 +78,7 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
 
   private mutating func planSave(after pause: Duration, _ now: Instant) {
     guard hasFile else { return }
-    let due: Instant = max(lastSave?.advanced(by: pause) ?? now, now)
+    let due = max(lastSave?.advanced(by: pause) ?? now, now)
     pendingSave = min(pendingSave ?? due, due)
   }
 

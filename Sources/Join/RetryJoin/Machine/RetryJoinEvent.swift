@@ -59,38 +59,6 @@ struct RecoveryFilter {
   }
 }
 
-/// A timer of the retry loop.
-package enum RetryJoinTimer: Int, Sendable, CaseIterable {
-  /// Seeds that were found at the same time are dialed together, in one random order.
-  case gather
-  /// The attempt does not wait longer for slow entries.
-  case attemptEnd
-  /// The next attempt begins.
-  case wait
-  /// The report of a join does not wait longer for further peers.
-  case joinReport
-  /// `askLocal` is repeated, since seeds still wait for the join port.
-  case localPoll
-  /// `retry-deadline` has passed.
-  case deadline
-  /// No other live member has been listed for some time.
-  case isolation
-  /// The next rejoin check is due.
-  case rejoinCheck
-  /// Seeds that were down in the last attempt or rejoin check are probed.
-  case probe
-  /// Postponed seeds do not wait longer for others.
-  case patience
-  /// Waiting seeds are dialed again.
-  case redial
-  /// The memory is written to the peers file.
-  case save
-  /// A joined node looks up the entries again that have failed.
-  case lookupRetry
-  /// A member is probed, since all were lost repeatedly.
-  case memberProbe
-}
-
 /// An action that the retry loop takes.
 package enum RetryJoinAction: Sendable, Equatable {
   /// Find out the addresses and the join port of this node.
@@ -105,7 +73,7 @@ package enum RetryJoinAction: Sendable, Equatable {
   case probe([Seed])
   /// Log the result of an attempt.
   case report(AttemptReport)
-  /// Log that a waiting seed was joined.
+  /// Log that a blocked seed was joined.
   case reportAwaited(AttemptReport.Peer)
   /// Write the peers file. The number is the present time on the clock of the memory.
   case save(ClusterMemory, at: Int64)

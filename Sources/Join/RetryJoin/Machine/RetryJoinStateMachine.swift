@@ -2,288 +2,238 @@ import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
-/// Decides when the retry loop looks up entries, dials seeds, waits and gives up.
+/// Takes an event and the time, and returns the actions that `RetryJoinRunner` performs.
 ///
-/// It takes an event and the time, and returns actions. Its random numbers come from a `SeededGenerator`, so a test can
-/// replay every schedule. Lookups and dials do not belong to a phase: one that outlasts its attempt continues, and is
-/// not started a second time meanwhile.
+/// It connects four parts, which do not know each other. Begin with `RetryLoop`. All random numbers come from one
+/// `SeededGenerator`, so a test can replay every schedule.
 package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// The phase of the loop. A diagram in `docs/internals/architecture.md` shows all transitions, and a test checks it.
-  enum Phase: Sendable {
-    /// There is no entry, or the loop has not started.
-    case idle
-    /// Entries are looked up, and seeds are dialed. With `isLastChance`, the last attempt was extended to dial the
-    /// saved peers before the loop gives up.
-    case attempting(isLastChance: Bool)
-    /// The last attempt has joined no member. Its slow lookups and dials continue.
-    case waiting(until: Instant)
-    /// Another live member has accepted this node.
-    case joined(Joined)
-    /// Nothing is looked up until a reload or a manual join. With `hasGivenUp`, a limit was reached. Without it, the
-    /// only attempt found no other node, or a node that makes no more attempts lost its cluster.
-    case exhausted(hasGivenUp: Bool)
-    /// The agent stops. This phase does not end.
-    case stopped
-  }
-
-  /// The state of a node that is part of a cluster.
-  struct Joined: Sendable {
-    let since: Instant
-    /// Whether the loop was exhausted when another member joined this node. If so, it makes no rejoin checks.
-    var isPassive: Bool
-    /// The number of other live members before all were lost; 0 if none was ever listed.
-    var formerMembers: Int
-    var schedule: RejoinSchedule
-    var check: RejoinCheck = .idle
-  }
-
-  /// What a joined node does to find the members that it misses.
-  enum RejoinCheck: Sendable {
-    case idle
-    /// Entries are looked up, and seeds are dialed. After the loss of a member, those that are down are then probed.
-    case running(since: Instant, probeEnd: Instant?)
-    case probing(until: Instant)
-    /// A probed seed is up, and is dialed.
-    case dialing(probeEnd: Instant)
-
-    /// Whether seeds are dialed, and a report follows.
-    var isActive: Bool {
-      switch self {
-      case .running, .dialing: true
-      case .idle, .probing: false
-      }
-    }
-
-    var probeEnd: Instant? {
-      switch self {
-      case .idle: nil
-      case .running(_, let end): end
-      case .probing(let end), .dialing(let end): end
-      }
-    }
-  }
-
-  /// Whether `retry-max` and `retry-deadline` apply.
-  enum Limits: Sendable {
-    case active
-    /// A limit is reached, and the loop continues at ten times the interval.
-    case exceeded
-    /// This node has joined once, so they no longer apply.
-    case lifted
-  }
-
-  /// The current or last attempt or rejoin check.
-  struct Attempt: Sendable {
-    /// The use of the peers file in an attempt.
-    enum SavedPeers: Sendable { case unused, requested, read }
-
-    var number = 0
-    var startedAt: Instant
-    var savedPeers = SavedPeers.unused
-    /// Whether the driver has recovered during the attempt, so that the next one should follow soon.
-    var isOutdated: Bool = false
-  }
-
-  private(set) var configuration: RetryJoinConfiguration
-  var phase = Phase.idle {
-    didSet { for timer in timers.keys where !isValid(timer) { timers[timer] = nil } }
-  }
-  var limits = Limits.active
-  /// The time from which failed attempts count.
-  var startedAt: Instant
-  var failures = 0
-  var attempt: Attempt
-  var lastReport: AttemptReport?
-  var history = AttemptHistory<Instant>()
-  var entries: [EntryState<Instant>]
-  /// Holds for throttling at the last reload, by identity. An entry that is removed and comes back is still held.
-  private var throttled: [String: Hold<Instant>] = [:]
-  var seeds = SeedQueue()
-  /// The seeds to probe until the next attempt or rejoin check; nil if the driver cannot probe.
-  var downSeeds: DownSeeds?
-  /// The results of seeds that rejoin checks do not dial again before a certain time.
-  var recentResults: [HostPort: (until: Instant, result: SeedOutcome.Result)] = [:]
-  var held: BlockedSeeds<Instant> = .init()
-  /// Since when seeds have been postponed; nil if none is.
-  var postponedAt: Instant?
-
-  /// Whether the driver notices a stranger at the address of a former member.
-  let checksSeeds: Bool
-  var memory: LoopMemory<Instant>
-  var losses: RepeatedLosses<Instant> = .init()
-  var liveMembers = 0
-  var memberEndpoints: TreeSet<HostPort> = []
-  /// Whether the membership layer lists members at the moment.
-  var knowsMembers = true
-
-  let budget: LookupBudget
-  var random: SeededGenerator
-  var backoff: Backoff
-  var counters = RetryJoinCounters()
-  var timers: [RetryJoinTimer: Instant] = [:]
+  /// Decides when attempts begin and end.
+  private(set) var loop: RetryLoop<Instant>
+  /// Looks up the entries and dials the seeds, for an attempt or a rejoin check.
+  private(set) var search: Search<Instant>
+  /// Knows the other members.
+  private(set) var members: MemberWatch<Instant>
+  /// Decides on rejoin checks and isolation; nil unless this node has joined.
+  private(set) var joined: JoinedNode<Instant>?
+  private(set) var history: AttemptHistory<Instant> = .init()
+  private var random: SeededGenerator
+  /// The actions of the event that is being handled.
   private var actions: [RetryJoinAction] = []
 
-  /// Creates a loop that has not started.
+  /// Creates a machine that has not started.
+  ///
+  /// With `checksSeeds`, the driver notices a stranger at the address of a former member.
   package init(
     entries: [LoopEntry], configuration: RetryJoinConfiguration, canProbe: Bool = false, checksSeeds: Bool = false,
     seed: UInt64, now: Instant
   ) {
-    downSeeds = canProbe ? DownSeeds() : nil
-    self.configuration = configuration
-    self.entries = entries.map(EntryState.init)
-    budget = LookupBudget(seed: seed)
+    loop = RetryLoop(configuration, hasEntries: !entries.isEmpty, at: now)
+    search = Search(entries, canProbe: canProbe, checksSeeds: checksSeeds, at: now)
+    members = MemberWatch(budget: LookupBudget(seed: seed), canProbe: canProbe)
     random = SeededGenerator(seed: seed)
-    backoff = Backoff(configuration)
-    self.checksSeeds = checksSeeds
-    memory = LoopMemory(at: now)
-    startedAt = now
-    attempt = Attempt(startedAt: now)
-  }
-
-  /// Whether another live member has accepted this node.
-  package var isJoined: Bool { if case .joined = phase { true } else { false } }
-  /// Whether a dialed seed has no result yet.
-  package var isDialing: Bool { seeds.isDialing || held.isDialing }
-
-  /// Whether more seeds may be dialed soon.
-  package var expectsSeeds: Bool {
-    entries.contains(where: \.isRunning) || seeds.hasQueuedSeeds || attempt.savedPeers == .requested
-  }
-
-  /// The timer that fires next.
-  package var nextTimer: (timer: RetryJoinTimer, at: Instant)? {
-    timers.min { ($0.value, $0.key.rawValue) < ($1.value, $1.key.rawValue) }.map { ($0.key, $0.value) }
   }
 
   /// Handles an event, and returns the actions to take, in their order.
   package mutating func handle(_ event: RetryJoinEvent, now: Instant) -> [RetryJoinAction] {
-    if case .stopped = phase { return [] }
+    if loop.phase == .stopped { return [] }
     switch event {
-    case .remembered(let saved): memory.restore(saved)
-    case .saveFailed: memory.retrySave(at: now)
-    case .started: start(now)
-    case .local(let local): update(local, now)
-    case .page(let index, let page): receive(page, from: index, now)
-    case .pageRequested(let index): if entries.indices.contains(index) { entries[index].expectsPage = true }
-    case .lookupFinished(let index, let report): finishLookup(of: index, with: report, now)
-    case .savedPeers(let peers): dialSavedPeers(peers, now)
-    case .seedOutcome(let outcome, let verdict): handle(outcome, verdict, now)
-    case .manualOutcome(let outcome, let verdict): hold(outcome, verdict, from: [.command], now)
-    case .census(let census): memory.observe(census, at: now)
-    case .probeOutcome(let seed, let isUp): handleProbe(of: seed, isUp: isUp, now)
-    case .members(let live, let endpoints): updateMembers(live, at: endpoints, now)
-    case .membersUnknown:
-      knowsMembers = false
-      memory.observe(Census(local: memory.census.local, programStarts: memory.run.number), at: now)
-      timers[.isolation] = nil
-    case .driverRecovered: handleRecovery(now)
-    case .timerFired(let timer): fire(timer, now)
-    case .reloaded(let entries, let configuration): reload(entries, configuration ?? self.configuration, now)
-    case .manualJoin: resume(now)
+    case .started: take(loop.start(hold: search.remainingHold(at: now), at: now), at: now)
+    case .manualJoin: take(loop.resume(hold: search.remainingHold(at: now), at: now), at: now)
+    case .reloaded(let entries, let configuration): reload(entries, configuration ?? loop.configuration, at: now)
+    case .driverRecovered: recover(at: now)
+    case .timerFired(let timer): fire(timer, at: now)
     case .stopRequested:
-      phase = .stopped
-      return memory.hasUnsavedChanges ? [memory.save(at: now)] : []
+      loop.stop()
+      joined = nil
+      return search.saveChanges(at: now)
+
+    case .remembered(let memory): search.restore(memory)
+    case .saveFailed: search.retrySave(at: now)
+    case .pageRequested(let index): search.expectPage(from: index)
+    case .page(let index, let page): search.receive(page, from: index, for: goal, at: now)
+    case .lookupFinished(let index, let report):
+      guard search.isLookingUp(index) else { break }
+      actions += search.finishLookup(of: index, with: report, for: goal, at: now, using: &random)
+      if search.hasEndedOutage(of: index) { joined?.bringCheckForward(to: now) }
+      endSearchIfDone(at: now)
+    case .local(let local):
+      search.update(local, for: goal, at: now)
+      endSearchIfDone(at: now)
+    case .savedPeers(let peers):
+      search.receiveSavedPeers(peers, for: goal, at: now)
+      endSearchIfDone(at: now)
+
+    case .seedOutcome(let outcome, let verdict):
+      actions += search.finishDial(outcome, verdict, for: goal, at: now, using: &random)
+      if case .joined = outcome.result { join(at: now) }
+      actions += search.dialQueuedSeeds(using: &random)
+      endSearchIfDone(at: now)
+    case .manualOutcome(let outcome, let verdict): actions += search.adopt(outcome, verdict, for: goal, at: now)
+    case .probeOutcome(let seed, let isUp):
+      members.finishProbe(of: seed, isUp: isUp)
+      if search.finishProbe(of: seed, isUp: isUp, for: goal, at: now) { joined?.resumeCheck() }
+
+    case .census(let census): search.observe(census, at: now)
+    case .members(let count, let endpoints): updateMembers(count, endpoints, at: now)
+    case .membersUnknown:
+      members.loseTrack()
+      search.loseTrackOfMembers(at: now)
+      joined?.loseTrackOfMembers()
     }
-    releasePostponedSeeds(now)
-    if let warning = memory.mergeWarning.take() { send(.warn(warning)) }
-    if endsFirstAttempt(now) { memory.run.isFirstAttempt = false }
-    timers[.lookupRetry] = planRetries(now)
-    timers[.save] = memory.nextSave
-    timers[.redial] = held.nextDial
-    defer { actions = [] }
-    return actions
+    settle(at: now)
+    return exchange(&actions, with: [])
   }
 
-  private mutating func start(_ now: Instant) {
-    guard case .idle = phase, !entries.isEmpty else { return }
-    resetLimits(now)
-    beginAttempt(now)
-  }
-
-  private mutating func fire(_ timer: RetryJoinTimer, _ now: Instant) {
+  private mutating func fire(_ timer: RetryJoinTimer, at now: Instant) {
     // The timer may have been changed in the meantime.
     guard let time = timers[timer], time <= now else { return }
-    timers[timer] = nil
     switch timer {
-    case .gather: dialSeeds()
-    case .attemptEnd: endAttempt(now)
-    case .wait: beginAttempt(now)
-    case .joinReport: reportJoin(now)
-    case .localPoll: send(.askLocal)
-    case .deadline: handleDeadline(now)
-    case .isolation: loseCluster(now)
-    case .rejoinCheck: beginRejoinCheck(now)
-    case .probe: probeSeeds(now)
-    case .patience: break
-    case .redial: dialWaitingSeeds(now)
-    case .save: send(memory.save(at: now))
-    case .lookupRetry: retryLookups(now)
-    case .memberProbe: probeMember(now)
+    case .wait: take(loop.beginAttempt(hold: search.remainingHold(at: now), at: now), at: now)
+    case .attemptEnd: take(loop.endAttempt(progress(at: now), at: now, using: &random), at: now)
+    case .deadline: take(loop.reachDeadline(progress(at: now), at: now, using: &random), at: now)
+    case .joinReport: reportJoin(at: now)
+    case .rejoinCheck: beginRejoinCheck(at: now)
+    case .isolation: loseAllMembers(at: now)
+    case .memberProbe: actions += members.probeAgain(at: now)
+    case .gather, .localPoll, .probe, .patience, .redial, .save, .lookupRetry:
+      actions += search.fire(timer, for: goal, at: now, using: &random)
     }
+  }
+
+  /// Does what any event may have made possible.
+  private mutating func settle(at now: Instant) {
+    // A check skips the members, so it cannot choose a cluster for a restarted program. The next lookup does that.
+    if joined?.isChecking == true, !isSearchReliable, search.dropPostponedSeeds() { endSearchIfDone(at: now) }
+    actions += search.settle(for: goal, at: now)
+    if isSearchReliable || search.hasNoEntries { search.endFirstAttemptIfDone(hasMembers: members.count > 0, at: now) }
+    guard goal != .attempt, goal != .betweenAttempts else { return }
+    if joined?.hasChecks == true {
+      search.planRetries(isSentinel: members.isSentinel(search.census), at: now, using: &random)
+    } else {
+      search.forgetOutages()
+    }
+  }
+
+  // MARK: - Attempts
+
+  private mutating func take(_ steps: [RetryLoop<Instant>.Step], at now: Instant) {
+    for step in steps {
+      switch step {
+      case .search: actions += search.beginAttempt(at: now)
+      case .searchSavedPeers: actions += search.beginWithoutLookups(at: now)
+      case .addSavedPeers: actions += search.readSavedPeers(for: goal)
+      case .probeSeeds: search.beginProbes(at: now, using: &random)
+      case .stopDialing: search.stopDialing()
+      case .beginRejoinChecks:
+        search.restart(at: now)
+        joined?.restartChecks(every: loop.rejoinInterval, at: now, using: &random)
+      case .report(let conclusion, let nextAttempt): report(conclusion, nextAttempt: nextAttempt, at: now)
+      case .warn(let text): actions.append(.warn(text))
+      case .giveUp(let failures, let elapsed):
+        let isOneShot = loop.configuration.isOneShot
+        actions.append(search.giveUp(failures: failures, elapsed: elapsed, isOneShot: isOneShot, at: now))
+      }
+    }
+  }
+
+  /// Ends or reports the current attempt or rejoin check, if its lookups and dials are done.
+  private mutating func endSearchIfDone(at now: Instant) {
+    if search.hasUnfinishedSeeds { return }
+    switch loop.phase {
+    case .attempting(_, let isLastChance):
+      if isSearchReliable { actions += search.fallBackOnSavedPeers() }
+      guard !search.isReadingSavedPeers, isLastChance || search.hasFinishedLookups else { return }
+      take(loop.endAttempt(progress(at: now), at: now, using: &random), at: now)
+    case .waiting(let end):
+      guard search.hasFinishedLookups, search.hasReportedTooEarly else { return }
+      report(.finishedLate, nextAttempt: max(now.duration(to: end), .zero), at: now)
+    case .joined:
+      guard search.hasFinishedLookups else { return }
+      if joined?.isReported == false {
+        reportJoin(at: now)
+      } else if joined?.isChecking == true {
+        joined?.endCheck()
+        report(.rejoinChecked, nextAttempt: nil, at: now)
+      }
+    case .idle, .exhausted, .stopped: break
+    }
+  }
+
+  private mutating func report(_ conclusion: AttemptReport.Conclusion, nextAttempt: Duration?, at now: Instant) {
+    var report = AttemptReport(
+      number: loop.attempt, conclusion: conclusion, liveMembers: members.count, nextAttempt: nextAttempt)
+    let warnings = search.complete(&report, for: goal, at: now)
+    history.append(report, at: now)
+    actions += [.report(report)] + warnings
   }
 
   /// Replaces the entries and the configuration. The membership stays, and so do holds for throttling.
-  private mutating func reload(_ newEntries: [LoopEntry], _ new: RetryJoinConfiguration, _ now: Instant) {
-    configuration = new
-    // Entries that differ only in a secret have the same identity. The longest hold counts for all of them.
-    let holds = Dictionary(entries.map { ($0.entry.identity, $0.hold.afterReload()) }) { $0.later(of: $1) }
-    throttled.merge(holds) { $1 }
-    let hasNewEntries = Set(newEntries.map(\.identity)) != Set(entries.map(\.entry.identity))
-    let indices: [Int?] = entries.map { old in newEntries.firstIndex { $0.identity == old.entry.identity } }
-    held.reload(at: now) { origin in
-      switch origin {
-      case .entry(let index): indices[index].map(SeedOrigin.entry)
-      case .savedPeers: hasNewEntries ? nil : origin
-      case .command: origin
-      }
-    }
-    // A removed entry may have brought the members that have gone since.
-    if hasNewEntries { memory.forgetPeers() }
-    memory.refresh(at: now)
-    let former: [EntryState<Instant>] = exchange(&entries, with: newEntries.map(EntryState.init))
-    for case (let entry, let index?) in zip(former, indices) {
-      entries[index].retry = entry.retry.reloaded(retryingAt: now.advanced(by: randomDelay(for: liveMembers)))
-    }
-    for index in entries.indices { entries[index].hold = throttled[entries[index].entry.identity] ?? Hold() }
-    throttled = throttled.filter { $0.value.remaining(at: now) != nil }
-    seeds = SeedQueue(local: seeds.local)
-    downSeeds? = DownSeeds()
-    lastReport = nil
-    recentResults = [:]
-    resetLimits(now)
-    guard case .joined(var joined) = phase else {
-      phase = .idle
-      if !entries.isEmpty { beginAttempt(now) }
-      return
-    }
-    joined.isPassive = false
-    joined.check = .idle
-    joined.schedule = RejoinSchedule(
-      interval: configuration.rejoinInterval, hasNewEntries: hasNewEntries || joined.schedule.hasNewEntries)
-    phase = .joined(joined)
-    timers[.rejoinCheck] = nil
+  private mutating func reload(_ entries: [LoopEntry], _ configuration: RetryJoinConfiguration, at now: Instant) {
+    let hasNewEntries = search.reload(entries, among: members.count, for: goal, at: now, using: &random)
+    let hold = search.remainingHold(at: now)
+    take(loop.reload(configuration, hasEntries: !entries.isEmpty, hold: hold, at: now), at: now)
+    guard joined != nil else { return }
     // The members of a cluster are often reloaded together.
-    scheduleRejoinCheck(now, after: randomDelay(for: liveMembers))
-  }
-}
-
-// MARK: - Actions and timers
-
-extension RetryJoinStateMachine {
-  mutating func send(_ action: RetryJoinAction) {
-    actions.append(action)
+    let delay = Backoff.stagger(among: members.count, using: &random)
+    joined?.endCheck()
+    joined?.restartChecks(
+      every: loop.rejoinInterval, hasNewEntries: hasNewEntries, after: delay, at: now, using: &random)
   }
 
-  /// Whether a timer belongs to the current phase. If not, it is removed.
-  private func isValid(_ timer: RetryJoinTimer) -> Bool {
-    switch (timer, phase) {
-    case (_, .stopped): false
-    case (.gather, _), (.localPoll, _), (.patience, _), (.redial, _), (.save, _), (.memberProbe, _): true
-    case (.attemptEnd, .attempting), (.wait, .waiting), (.probe, .waiting): true
-    case (.deadline, .idle), (.deadline, .attempting), (.deadline, .waiting): true
-    case (.joinReport, .joined), (.isolation, .joined), (.rejoinCheck, .joined), (.probe, .joined): true
-    case (.lookupRetry, .joined): true
-    default: false
+  /// Tries again soon, since earlier joins may have failed only because of the driver. A joined node repeats the early
+  /// rejoin checks, since its membership layer may have restarted and know only a part of the cluster.
+  private mutating func recover(at now: Instant) {
+    if goal != .nothing { search.outdate() }
+    take(loop.recover(hold: search.remainingHold(at: now), at: now), at: now)
+    joined?.restartChecks(every: loop.rejoinInterval, hasNewEntries: true, at: now, using: &random)
+  }
+
+  // MARK: - A joined node
+
+  private mutating func updateMembers(_ count: Int, _ endpoints: TreeSet<HostPort>, at now: Instant) {
+    let hasLostMember = members.update(count: count, endpoints: endpoints)
+    if hasLostMember, joined?.hasChecks == true {
+      joined?.recordLoss(at: now, using: &random)
+      search.forgetRecentResults()
     }
+    search.update(members: endpoints)
+    joined?.update(liveMembers: count, at: now, using: &random)
+    guard count > 0 else { return }
+    join(at: now)
+    actions += members.probe(at: now)
+  }
+
+  /// Handles that another live member has accepted this node.
+  private mutating func join(at now: Instant) {
+    if joined == nil {
+      search.recordJoin(for: goal)
+      loop.join()
+      joined = JoinedNode(liveMembers: members.areKnown ? members.count : nil, at: now)
+      joined?.restartChecks(every: loop.rejoinInterval, hasNewEntries: search.isOutdated, at: now, using: &random)
+    }
+    endSearchIfDone(at: now)
+  }
+
+  private mutating func reportJoin(at now: Instant) {
+    guard let time = joined?.takeUnreportedJoin() else { return }
+    report(.joined(after: max(search.startedAt.duration(to: time), .zero)), nextAttempt: nil, at: now)
+  }
+
+  private mutating func beginRejoinCheck(at now: Instant) {
+    guard let check = joined?.takeDueCheck(at: now, using: &random) else { return }
+    let isNeeded = search.takeNeedForCheck() || check.hasNewEntries
+    guard members.takesPartInCheck(search.census, using: &random) || isNeeded else { return search.skipCheck() }
+    joined?.beginCheck()
+    actions += search.beginCheck(probingUntil: check.probeEnd, for: goal, at: now)
+    endSearchIfDone(at: now)
+  }
+
+  private mutating func loseAllMembers(at now: Instant) {
+    reportJoin(at: now)
+    members.recordIsolation(at: now)
+    // The lookups of a check have skipped the former members, which the attempt needs.
+    if joined?.isChecking == true { search.repeatRunningLookups() }
+    joined = nil
+    take(loop.loseAllMembers(hold: search.remainingHold(at: now), at: now), at: now)
   }
 }

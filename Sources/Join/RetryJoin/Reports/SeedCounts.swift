@@ -15,7 +15,7 @@ package struct SeedCounts: Sendable, Equatable {
   package var thisNode = 0
   /// Seeds that failed for other reasons, by reason.
   package var failed: [String: SeedGroup] = [:]
-  /// Seeds that wait until the join port is known.
+  /// Seeds that cannot be dialed until the join port is known.
   package var withoutPort = 0
   /// Seeds that are being dialed, or are about to be.
   package var open = 0

@@ -3,13 +3,16 @@ import JoinPrimitives
 
 /// The state of one entry.
 struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// The lookup of the current attempt.
-  enum Lookup: Sendable, Equatable {
+  /// What has become of the wish for a lookup.
+  enum Start: Sendable { case started, stillRunning, held }
+
+  /// The lookup of the current search.
+  private enum Lookup: Sendable, Equatable {
     case pending
-    /// The lookup runs, and has found this many seeds. It may have begun in an earlier attempt.
+    /// The lookup runs, and has found this many seeds. It may have begun in an earlier search.
     case running(found: Int)
     case ended(EntryReport)
-    /// The entry is not looked up in this attempt.
+    /// The entry is not looked up in this search.
     case held
   }
 
@@ -17,48 +20,42 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   private static var warningLimit: Int { 16 }
 
   let entry: LoopEntry
-  var lookup = Lookup.pending
-  var hold = Hold<Instant>()
-  /// The end of the last lookup.
-  var lookedUpAt: Instant?
-  /// The error of the last lookup.
-  var lastError: DiscoveryError?
-  /// `lastError` in words, created once because the status is read often.
-  var lastErrorText: String?
-  /// The result of the last successful lookup.
-  var lastAnswer: (found: Int, summary: String, hasSkippedPages: Bool)?
-  /// Whether the lookup found seeds while they were not wanted.
-  var hasDroppedSeeds = false
-  /// Whether the lookup may have asked for a further page, whose seeds have not come yet.
-  var expectsPage: Bool = false
-  /// Whether a lookup has skipped pages, and no rejoin check was due since.
-  var hasUnreadPages: Bool = false
+  private(set) var hold: Hold<Instant>
   var retry: LookupRetry<Instant> = .init()
-  /// Whether the log has said that this query finds no machine.
-  var hasWarnedOfNoMachine: Bool = false
+  private var lookup: Lookup = .pending
+  /// Whether the lookup found seeds while they were not wanted.
+  private(set) var hasDroppedSeeds: Bool = false
+  /// Whether the lookup may have asked for a further page, whose seeds have not come yet.
+  private var expectsPage: Bool = false
+  /// Whether a lookup has skipped pages, and no rejoin check was due since.
+  private(set) var hasUnreadPages: Bool = false
+  /// The end of the last lookup.
+  private var lookedUpAt: Instant?
+  /// The error of the last lookup. Its words are created once, because the status is read often.
+  private var lastFailure: (error: DiscoveryError, text: String)?
+  /// The result of the last successful lookup.
+  private var lastAnswer: (found: Int, summary: String, hasSkippedPages: Bool)?
+  private var hasWarnedOfNoMachine: Bool = false
   private var warnings: Set<String> = []
 
-  init(_ entry: LoopEntry) {
+  init(_ entry: LoopEntry, hold: Hold<Instant> = Hold()) {
     self.entry = entry
+    self.hold = hold
   }
 
   var label: String { entry.label }
-
+  var isRunning: Bool { if case .running = lookup { true } else { false } }
   /// Whether the running lookup only tests if an outage has ended.
   var isRetry: Bool { retry.state == .running }
   /// Whether a retry has succeeded, and no rejoin check has followed yet.
-  var needsCheck: Bool { retry.state == .succeeded }
-
-  var isRunning: Bool {
-    if case .running = lookup { true } else { false }
-  }
-
+  var hasEndedOutage: Bool { retry.state == .succeeded }
+  /// Whether the lookup of the current search has succeeded.
+  var hasAnswered: Bool { if case .ended(let report) = lookup { report.error == nil } else { false } }
+  /// Whether the last lookup has failed, or was not made because of a hold.
+  var hasFailed: Bool { lastFailure != nil || lookup == .held }
   /// Whether the last lookup has succeeded, and has found seeds.
-  var hasSeeds: Bool { lastError == nil && lastAnswer?.found ?? 0 > 0 }
-
-  var hasSuccessfulLookup: Bool {
-    if case .ended(let report) = lookup { report.error == nil } else { false }
-  }
+  var hasSeeds: Bool { lastFailure == nil && lastAnswer?.found ?? 0 > 0 }
+  var needsWarningOfNoMachine: Bool { findsNoMachine && !hasWarnedOfNoMachine }
 
   /// Whether the entry is a query for a cloud's machines, and has found none.
   var findsNoMachine: Bool {
@@ -77,9 +74,70 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     }
   }
 
-  /// Records a warning. Returns true if it must be logged: it is new, and the limit is not reached.
-  mutating func record(_ warning: String) -> Bool {
-    warnings.count < Self.warningLimit && warnings.insert(warning).inserted
+  // MARK: - A lookup
+
+  /// A retry that still runs becomes an ordinary lookup.
+  mutating func startLookup(isRetry: Bool, at now: Instant) -> Start {
+    retry.state = .idle
+    if isRunning { return .stillRunning }
+    hasDroppedSeeds = false
+    expectsPage = false
+    if hold.remaining(at: now) != nil {
+      lookup = .held
+      retry.state = .failed
+      return .held
+    }
+    lookup = .running(found: 0)
+    if isRetry { retry.state = .running }
+    return .started
+  }
+
+  mutating func expectPage() { expectsPage = true }
+  mutating func recordDroppedSeeds() { hasDroppedSeeds = true }
+  mutating func forgetUnreadPages() { hasUnreadPages = false }
+
+  /// Returns whether the page has seeds that the lookup has asked for with a further request.
+  mutating func receivePage(of count: Int) -> Bool {
+    guard case .running(let found) = lookup, count > 0 else { return false }
+    lookup = .running(found: found + count)
+    return exchange(&expectsPage, with: false)
+  }
+
+  /// Returns a warning if a password is refused for the first time. With `hasOtherSeeds`, another entry finds seeds.
+  mutating func finishLookup(
+    with report: EntryReport, hasOtherSeeds: Bool, at now: Instant, using random: inout SeededGenerator
+  ) -> String? {
+    lookup = .ended(report)
+    lookedUpAt = now
+    hasUnreadPages = report.hasSkippedPages
+    lastFailure = report.error.map { ($0, "\($0.message); \($0.remedy)") }
+    let isFirstRefusal = hold.record(report.error, at: now, using: &random)
+    guard let (error, text) = lastFailure else {
+      lastAnswer = (report.found, report.summary, report.hasSkippedPages)
+      retry.recordSuccess()
+      return nil
+    }
+    // The name of a node that has not started, or is down, is no fault of the lookup.
+    if error.isMissingName, !retry.hasEverAnswered || report.found > 0 || hasOtherSeeds {
+      retry.forgetOutage()
+    } else {
+      retry.recordFailure(text, at: now)
+    }
+    guard isFirstRefusal else { return nil }
+    return "lookups paused next_lookup=\(AttemptLine.format(hold.remaining(at: now) ?? .zero)) | \(label): \(error)"
+  }
+
+  // MARK: - What operators see
+
+  /// Returns the line for a warning of a lookup; nil if it was logged before, or the limit is reached.
+  mutating func warn(of warning: String) -> String? {
+    guard warnings.count < Self.warningLimit, warnings.insert(warning).inserted else { return nil }
+    return "lookup warning | \(label): \(warning)"
+  }
+
+  mutating func warnOfNoMachine() -> String {
+    hasWarnedOfNoMachine = true
+    return "lookup warning | \(label): \(lastAnswer?.summary ?? "")"
   }
 
   /// Returns the entry with the result that a report shows.
@@ -88,7 +146,16 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     case .pending: .init(entry, .running(found: 0))
     case .running(let found): .init(entry, .running(found: found))
     case .ended(let report): .init(entry, .answered(report))
-    case .held: .init(entry, .held(for: hold.remaining(at: now) ?? .zero, because: lastError))
+    case .held: .init(entry, .held(for: hold.remaining(at: now) ?? .zero, because: lastFailure?.error))
     }
+  }
+
+  /// With `isMember`, the entry is the address of a live member, so its result does not age.
+  func status(seeds: SeedCounts?, isMember: Bool, at now: Instant) -> RetryJoinStatus.Entry {
+    RetryJoinStatus.Entry(
+      entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.found,
+      hasSkippedPages: lastAnswer?.hasSkippedPages ?? false, error: lastFailure?.text, heldFor: hold.remaining(at: now),
+      summary: lastAnswer?.summary, seeds: seeds, age: lookedUpAt.map { isMember ? .zero : $0.duration(to: now) },
+      hasOutage: retry.explainsMissingJoin(at: now))
   }
 }

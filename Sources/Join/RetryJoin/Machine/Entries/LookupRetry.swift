@@ -9,7 +9,7 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
     case idle
     /// The last lookup has failed or was held. Without an outage, only a reload causes a retry.
     case failed
-    case planned(Instant)
+    case planned
     case running
     /// The outage has ended, and a rejoin check must make up for the one that has failed.
     case succeeded
@@ -33,6 +33,13 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
   /// How often a new entry may still fail before it is left to the sentinels, which may not have it.
   private var firstTries: Int = 3
 
+  var isPlanned: Bool { state == .planned }
+  var needsPlan: Bool { outage != nil && !isPlanned }
+  /// Whether `forgetOutage` would change anything.
+  var remembersFailure: Bool { outage != nil || state != .idle }
+  /// Whether there is an outage that only a sentinel follows.
+  var isForSentinels: Bool { outage != nil && (hasEverAnswered || firstTries == 0) }
+
   /// The cause of an outage that is a problem. Time alone makes none: a further lookup must have failed.
   var lastingCause: String? { outage.flatMap { $0.length >= .seconds(60) ? $0.cause : nil } }
 
@@ -42,7 +49,7 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
   }
 
   mutating func recordFailure(_ cause: String, at now: Instant) {
-    let start: Instant = outage?.start ?? now
+    let start = outage?.start ?? now
     outage = Outage(start: start, length: start.duration(to: now), cause: cause)
     firstTries = max(firstTries - 1, 0)
     state = .failed
@@ -59,24 +66,19 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
     state = .idle
   }
 
-  /// Forgets an outage whose end this node would not notice.
-  mutating func leaveToOthers() {
-    if hasEverAnswered || firstTries == 0 { outage = nil }
-  }
+  /// Forgets an outage whose end this node would not notice. A retry that is already planned still follows.
+  mutating func leaveToOthers() { outage = nil }
 
-  /// Returns the time of the next retry, which follows after the entry's `hold`; nil if none is needed.
-  mutating func plan(after hold: Duration, at now: Instant, using random: inout SeededGenerator) -> Instant? {
-    if case .planned(let time) = state { return time }
-    guard let outage else { return nil }
-    let time: Instant = now.advanced(by: hold + Backoff.spread(outage.pause, using: &random))
-    state = .planned(time)
-    return time
+  /// Returns the time until the next retry.
+  mutating func plan(using random: inout SeededGenerator) -> Duration {
+    state = .planned
+    return Backoff.spread(outage?.pause ?? .zero, using: &random)
   }
 
   /// Returns the value for the same entry after a reload. That may bring new secrets, so an outage is retried early.
-  func reloaded(retryingAt time: @autoclosure () -> Instant) -> LookupRetry {
-    var copy: LookupRetry = self
-    copy.state = outage == nil && [.idle, .succeeded].contains(state) ? .idle : .planned(time())
+  func afterReload() -> LookupRetry {
+    var copy = self
+    copy.state = outage == nil && [.idle, .succeeded].contains(state) ? .idle : .planned
     return copy
   }
 }

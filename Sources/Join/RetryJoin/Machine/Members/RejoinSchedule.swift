@@ -18,7 +18,7 @@ struct RejoinSchedule: Sendable {
 
   private static let firstWait = Duration.seconds(5)
   /// The shortest wait between later checks, as a part of the interval. The longest is the interval.
-  static let shortestWait = 0.9
+  private static let shortestWait: Double = 0.9
   /// The time from a loss to the first round. A member that has left still answers for a moment.
   private static let lossDelay: Duration = .seconds(2)
   private static let shortestRound: Duration = .seconds(5)
@@ -49,6 +49,10 @@ struct RejoinSchedule: Sendable {
 
   /// Whether the next check belongs to a round after the loss of a member.
   var followsLoss: Bool { loss != nil }
+
+  /// How long the results of a check stand in for a dial. Checks that follow soon reuse them, but not one that follows
+  /// an interval later. Nil after a loss, since the replacement of a member may be found before it has started.
+  var resultLifetime: Duration? { followsLoss ? nil : interval * Self.shortestWait }
 
   /// Begins the rounds again, at a time since the join. They replace the early checks.
   mutating func recordLoss(at age: Duration) {

@@ -8,8 +8,6 @@ import JoinPrimitives
 struct RepeatedLosses<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// Longer than any profile needs to declare a member failed.
   private static var lifetime: Duration { .seconds(300) }
-  /// Longer than a probe may take.
-  static var probeInterval: Duration { .seconds(11) }
 
   private var count: Int = 0
   /// They are forgotten at this time, unless another one follows.

@@ -4,28 +4,30 @@ import Testing
 @testable import JoinMembership
 @testable import RetryJoin
 
-@Suite("The loop owns the seeds that wait")
-struct WaitingSeedTests {
+@Suite("The loop dials blocked seeds again")
+struct BlockedSeedTests {
   private let seeds = (2...5).map { Seed.host($0, port: 8946) }
   private var loop = TestLoop.started(["a", "b"], RetryJoinConfiguration(rejoinInterval: .zero))
 
   private mutating func wait(for obstacle: JoinObstacle = .startingDkron, side: SeedSide? = nil) {
     loop.answer(0)
     loop.answer(1, [seeds[0]])
-    loop.hold(seeds[0], obstacle, side: side)
+    loop.block(seeds[0], obstacle, side: side)
   }
 
   @Test("A seed is dialed every second, without a lookup and with one warning, until it is joined")
   mutating func joined() {
     wait()
     for _ in 1...5 {
-      #expect(loop.remaining(.redial) == .seconds(1) && loop.fire(.redial) == [.dial([seeds[0]])])
+      #expect(loop.remaining(.redial) == .seconds(1))
+      #expect(loop.fire(.redial) == [.dial([seeds[0]])])
       #expect(loop.terms(seeds[0]).name == "seed")
-      loop.hold(seeds[0], .startingDkron)
+      loop.block(seeds[0], .startingDkron)
     }
     loop.fire(.redial)
     loop.finish([seeds[0]], .joined(name: "seed"))
-    #expect(loop.phase == .joined && loop.remaining(.redial) == nil)
+    #expect(loop.phase == .joined)
+    #expect(loop.remaining(.redial) == nil)
     #expect(loop.status.counters.seeds == ["failed": 1, "joined": 1])
     #expect(loop.warnings.map { $0.hasPrefix("waiting for a seed | 10.0.0.2:8946: ") } == [true])
     #expect(loop.actions.contains(.reportAwaited(.init(name: "seed", endpoint: seeds[0].endpoint))))
@@ -55,27 +57,29 @@ struct WaitingSeedTests {
     loop.send(.manualOutcome(outcome, JoinVerdict(.wait(.startingDkron), name: "seed")))
     loop.send(.reloaded([]))
     #expect(loop.fire(.redial) == [.dial([seeds[0]])])
-    #expect(loop.terms(seeds[0]).source == .command && loop.terms(seeds[0]).name == "seed")
+    #expect(loop.terms(seeds[0]).source == .command)
+    #expect(loop.terms(seeds[0]).name == "seed")
   }
 
-  @Test("At most 16 seeds wait, for 15 minutes, also while they are down")
+  @Test("At most 16 seeds are dialed again, for 15 minutes, also while they are down")
   mutating func limits() {
     let many = (2...40).map { Seed.host($0, port: 8946) }
     loop.answer(0, many)
-    for seed in many { loop.hold(seed, .startingDkron) }
+    for seed in many { loop.block(seed, .startingDkron) }
     loop.clearActions()
     for _ in 0..<200 { if case .dial(let due) = loop.fire(.redial).first { loop.finish(due, .refused) } }
-    #expect(loop.dials.map(\.count) == Array(repeating: 16, count: 180) && !loop.machine.isDialing)
+    #expect(loop.dials.map(\.count) == Array(repeating: 16, count: 180))
+    #expect(!loop.machine.isDialing)
   }
 
-  @Test("The terms say how long a seed has waited")
+  @Test("The terms say how long a seed has been blocked")
   mutating func silentServer() {
     let obstacle = JoinObstacle.silentServer(KnownNode(.server(9)))
     wait(for: obstacle)
     for second in 1...121 {
       loop.fire(.redial)
       #expect(loop.terms(seeds[0]).hasWaited(.seconds(120), for: .silentServer) == (second >= 120))
-      loop.hold(seeds[0], obstacle)
+      loop.block(seeds[0], obstacle)
     }
   }
 
@@ -85,7 +89,7 @@ struct WaitingSeedTests {
     #expect(loop.status.problems.map(\.kind) == (bothAnswer ? [.nameConflict] : []))
   }
 
-  @Test("The other seeds know of a waiting one, until it is down or no longer found", arguments: [true, false])
+  @Test("The other seeds know of a blocked one, until it is down or no longer found", arguments: [true, false])
   mutating func survey(isDown: Bool) {
     wait(side: .of(servers: 3))
     #expect(Array(loop.terms(seeds[1]).survey.sides.keys) == [seeds[0].endpoint])
@@ -97,7 +101,8 @@ struct WaitingSeedTests {
       for entry in 0...1 { loop.answer(entry) }
     }
     let survey = loop.terms(seeds[1]).survey
-    #expect(survey.sides.isEmpty && survey.down == (isDown ? [seeds[0].endpoint] : []))
+    #expect(survey.sides.isEmpty)
+    #expect(survey.down == (isDown ? [seeds[0].endpoint] : []))
   }
 
   @Test("The terms have the own servers that the last lookup has found, also if it has skipped them as members")
@@ -128,10 +133,10 @@ struct WaitingSeedTests {
     #expect(loop.terms(seeds[3]).survey.foundServers.map(\.name) == ["n2"])
   }
 
-  @Test("A waiting seed that was down does not overtake the seeds of an attempt")
+  @Test("A blocked seed that was down does not overtake the seeds of an attempt")
   mutating func wasDown() {
     loop.answer(0, [seeds[0], seeds[1]])
-    loop.hold(seeds[0], .startingDkron)
+    loop.block(seeds[0], .startingDkron)
     loop.fire(.redial)
     loop.finish([seeds[0]], .refused)
     #expect(loop.fire(.redial) == [])
@@ -139,15 +144,16 @@ struct WaitingSeedTests {
     #expect(loop.fire(.redial) == [.dial([seeds[0]])])
   }
 
-  @Test("Postponed seeds wait for lookups, at most 10 s, and take turns until one is joined", arguments: [true, false])
+  @Test("Postponed seeds follow the lookups, within 10 s, and take turns until one joins", arguments: [true, false])
   mutating func postponed(endsInTime: Bool) {
     loop.answer(0, seeds)
     loop.clearActions()
     for (seed, servers) in zip(seeds, [1, 1, 1, 2]).reversed() {
       #expect(loop.terms(seed).mayPostpone)
-      loop.hold(seed, .unreadSeeds, side: .of(servers: servers))
+      loop.block(seed, .unreadSeeds, side: .of(servers: servers))
     }
-    #expect(loop.actions == [] && loop.remaining(.patience) == .seconds(10))
+    #expect(loop.actions == [])
+    #expect(loop.remaining(.patience) == .seconds(10))
     if endsInTime { loop.answer(1) } else { loop.fire(.patience) }
     #expect(!loop.terms(seeds[3]).mayPostpone)
     loop.finish([seeds[3]], .refused)
@@ -166,7 +172,7 @@ struct WaitingSeedTests {
     loop.beginRejoinCheck()
     loop.answer(0, [member, stranger])
     if let event { loop.send(event) }
-    loop.hold(stranger, .unreadSeeds, side: .of(servers: 1))
+    loop.block(stranger, .unreadSeeds, side: .of(servers: 1))
     #expect(loop.dials == (event == nil ? [[stranger], [stranger]] : [[stranger]]))
     guard event != nil else { return }
 
@@ -185,7 +191,7 @@ struct WaitingSeedTests {
     loop.list([.server(2)])
     loop.beginRejoinCheck()
     loop.answer(0, [member, stranger])
-    loop.hold(stranger, .unreadSeeds, side: .of(servers: 1), run: run)
+    loop.block(stranger, .unreadSeeds, side: .of(servers: 1), run: run)
     #expect(loop.dials == (run == 1 ? [[stranger], [stranger]] : [[stranger]]))
   }
 
@@ -211,7 +217,7 @@ struct WaitingSeedTests {
     loop.list([])
     loop.fire(.isolation)
     loop.findSeeds(0, [stranger])
-    loop.hold(stranger, .unreadSeeds, side: .of(servers: 1))
+    loop.block(stranger, .unreadSeeds, side: .of(servers: 1))
     #expect(loop.answer(0) == [.startLookup(0)])
     loop.answer(0, [member, stranger])
     #expect(loop.dials == [[stranger], [member]])

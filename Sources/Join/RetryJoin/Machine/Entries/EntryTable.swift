@@ -1,0 +1,53 @@
+/// The states of the entries, with an index for each question that an event may ask about all of them.
+struct EntryTable<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
+  enum Condition: Int, Sendable, CaseIterable {
+    case isRunning, isRetry, hasAnswered, hasFailed, hasSeeds, hasUnreadPages, needsWarningOfNoMachine
+    // These hold only while no lookup runs, since that may end the outage.
+    case remembersFailure, hasOutageForSentinels, needsRetry
+
+    fileprivate func isMet(by state: EntryState<Instant>) -> Bool {
+      switch self {
+      case .isRunning: state.isRunning
+      case .isRetry: state.isRetry
+      case .hasAnswered: state.hasAnswered
+      case .hasFailed: state.hasFailed
+      case .hasSeeds: state.hasSeeds
+      case .hasUnreadPages: state.hasUnreadPages
+      case .needsWarningOfNoMachine: state.needsWarningOfNoMachine
+      case .remembersFailure: !state.isRunning && state.retry.remembersFailure
+      case .hasOutageForSentinels: !state.isRunning && state.retry.isForSentinels
+      case .needsRetry: !state.isRunning && state.retry.needsPlan
+      }
+    }
+  }
+
+  private(set) var states: [EntryState<Instant>]
+  /// The entries that meet each condition, by its raw value.
+  private var matches: [Set<Int>] = Condition.allCases.map { _ in [] }
+
+  init(_ states: [EntryState<Instant>]) {
+    self.states = states
+    for index in states.indices { updateMatches(of: index) }
+  }
+
+  subscript(index: Int) -> EntryState<Instant> {
+    get { states[index] }
+    set {
+      states[index] = newValue
+      updateMatches(of: index)
+    }
+  }
+
+  func indices(where condition: Condition) -> Set<Int> { matches[condition.rawValue] }
+
+  private mutating func updateMatches(of index: Int) {
+    let state = states[index]
+    for condition in Condition.allCases {
+      if condition.isMet(by: state) {
+        matches[condition.rawValue].insert(index)
+      } else {
+        matches[condition.rawValue].remove(index)
+      }
+    }
+  }
+}
