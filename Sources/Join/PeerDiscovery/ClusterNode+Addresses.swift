@@ -14,6 +14,11 @@ extension KnownSeeds {
   }
 }
 
+extension FoundSeeds {
+  /// Creates a record whose sample is as large as the choice of an address needs.
+  convenience init() { self.init(sampleLimit: KnownSeeds.limit) }
+}
+
 extension LocalNode {
   /// Creates the description of a node whose driver knows its addresses.
   init(_ member: Member?, at addresses: LocalAddresses, _ configuration: ClusterNode.Configuration) {

@@ -208,12 +208,12 @@ extension ClusterNode {
   /// Returns the first seeds of each entry's latest lookup and those on this machine, each with a port.
   package func foundSeeds() async -> [Seed] {
     guard let port = await localNode().joinPort else { return [] }
-    return found.withLock { $0 }.all.map { $0.withPort(ifMissing: port) }
+    return found.withLock { $0 }.sample.map { $0.withPort(ifMissing: port) }
   }
 
   /// Returns all addresses that the entries find, if the loop has just looked them up completely.
   package func takeLookupResult() async -> Set<HostPort>? {
-    guard let seeds = found.withLock({ $0 }).shared.take() else { return nil }
+    guard let seeds = found.withLock({ $0 }).takeWholeResults() else { return nil }
     let port: UInt16? = await localNode().joinPort
     return Set(seeds.map { HostPort($0.address, port: $0.port ?? port) })
   }

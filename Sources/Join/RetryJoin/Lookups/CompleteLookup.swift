@@ -1,7 +1,6 @@
 import JoinDiscovery
 package import JoinPrimitives
 import LocalSystem
-import Synchronization
 
 /// Finds all addresses of some entries, for decisions that depend on what they do not find.
 package actor CompleteLookup {
@@ -24,31 +23,22 @@ package actor CompleteLookup {
   /// error for as long as the retry loop would hold the entry.
   package func run(_ sources: [any LoopSource], joinPort: UInt16?) async throws(Failure) -> Set<HostPort> {
     if let failure, hold.remaining(at: .now) != nil { throw failure }
-    let found = Found()
+    var pages = CollectedPages(keepingAll: true)
     for source in sources {
-      let report: EntryReport = await source.lookUp(demand: nil) { page in
-        found.state.withLock { state in
-          state.endpoints.formUnion(page.seeds.map { HostPort($0.address, port: $0.port ?? joinPort) })
-          if page.isPartial { (state.isPartial, state.cause) = (true, state.cause ?? page.partialCause) }
-        }
-      }
+      let report = await source.lookUp(into: &pages)
       if let error = report.error {
         let failure = Failure(description: "\(source.entry.label): \(report.summary)")
         _ = hold.record(error, at: .now, using: &random)
         self.failure = failure
         throw failure
       }
-      if case (_, true, let cause) = found.state.withLock({ $0 }) {
+      if pages.isPartial {
         let advice = "remove max=, or see what '\(ProgramName.current) discover' skips"
-        let remedy = cause ?? report.warnings.first ?? advice
+        let remedy = pages.partialCause ?? report.warnings.first ?? advice
         throw Failure(description: "\(source.entry.label): the results may be incomplete; \(remedy)")
       }
     }
     hold = Hold()
-    return found.state.withLock { $0.endpoints }
-  }
-
-  private final class Found: Sendable {
-    let state: Mutex<(endpoints: Set<HostPort>, isPartial: Bool, cause: String?)> = Mutex(([], false, nil))
+    return Set(pages.all?.map { HostPort($0.address, port: $0.port ?? joinPort) } ?? [])
   }
 }
