@@ -90,7 +90,9 @@ struct CodeTests {
     let files = Repository.files.filter { $0.path.hasSuffix(".swift") && !$0.isInside(["Tests/Releases"]) }
     let lines = files.flatMap { $0.lines(with: " = ") }.filter { line in
       let sides = line.code.split(separator: "=", maxSplits: 1)
-      guard sides.count == 2, let colon = sides[0].firstIndex(of: ":") else { return false }
+      guard sides.count == 2, sides[0].contains("let ") || sides[0].contains("var "),
+        let colon = sides[0].firstIndex(of: ":")
+      else { return false }
       let type = sides[0][colon...].dropFirst().dropLast()
       return sides[1].trimmingPrefix(" try").trimmingPrefix(" await").hasPrefix(type + "(")
     }

@@ -19,7 +19,7 @@ enum PeerList {
 
   private static func run(logger: Logger) async throws {
     let environment = Environment()
-    guard let port: UInt16 = UInt16(environment.get("HTTP_PORT") ?? "8080") else {
+    guard let port = UInt16(environment.get("HTTP_PORT") ?? "8080") else {
       logger.error("cannot read HTTP_PORT: it is not a port; give a number up to 65535")
       exit(1)
     }

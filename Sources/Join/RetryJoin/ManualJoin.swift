@@ -44,6 +44,7 @@ private actor RunningJoin {
   private var queue: SeedQueue
   private var random: SeededGenerator
   private var entries: [EntryOutcome]
+  private var answerCount: Int = 0
   private let seeds: AsyncStream<[Seed]>
   private let input: AsyncStream<[Seed]>.Continuation
 
@@ -96,6 +97,7 @@ private actor RunningJoin {
 
   private func finishLookup(of index: Int, with report: EntryReport) {
     entries[index].lookup = .answered(report)
+    answerCount += 1
     dialSeeds()
   }
 
@@ -115,8 +117,7 @@ private actor RunningJoin {
   private func dialSeeds() {
     let next = queue.next(using: &random)
     if !next.isEmpty { input.yield(next) }
-    let isAnswered = entries.allSatisfy { if case .answered = $0.lookup { true } else { false } }
-    if isAnswered, !queue.isDialing { input.finish() }
+    if answerCount == entries.count, !queue.isDialing { input.finish() }
   }
 }
 

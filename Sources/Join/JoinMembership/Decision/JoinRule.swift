@@ -17,10 +17,10 @@
 /// | connected | two sides that share the seed or a server, so that gossip merges them anyway |
 /// | unattached | a worker for which no server answers |
 /// | fresh | a side that has never listed another member |
-/// | first attempt | the start of a run, until a seed has answered; the program's own join would last as long |
+/// | first attempt | the start of a run, until a whole search has led to a member, this node or another cluster |
 /// | survey | what the other seeds have shown (`SeedSurvey`) |
 /// | postponed | a seed that was only read, and is decided on after the others |
-/// | blocked | a seed whose verdict is `wait`; the loop dials it again until the obstacle has gone |
+/// | blocked | a seed that a rule keeps this node from joining; if the obstacle may go, the loop dials it again |
 package enum JoinRule: String, Sendable, CaseIterable {
   /// A node that starts joins the best of what its entries find.
   case start
@@ -37,11 +37,11 @@ package enum JoinRule: String, Sendable, CaseIterable {
   case noServers = "no-servers"
   /// A saved address is joined only if its node still belongs to this cluster.
   case savedPeer = "saved-peer"
-  /// A seed waits until its program can work.
+  /// A seed is blocked until its program can work.
   case unfinishedStart = "unfinished-start"
-  /// A seed waits while a dead server is listed as alive.
+  /// A seed is blocked while a dead server is listed as alive.
   case silentServer = "silent-server"
-  /// A seed waits while one name is listed at two addresses.
+  /// A seed is blocked while one name is listed at two addresses.
   case nameConflict = "name-conflict"
   /// Dkron, Consul and Nomad are never joined to each other.
   case otherProduct = "other-product"

@@ -47,7 +47,8 @@ extension LoopSource {
     into pages: inout CollectedPages, demand: PageDemand.Source? = nil,
     report: @escaping @Sendable (SeedPage) async throws -> Void = { _ in }
   ) async -> EntryReport {
-    let shared = SharedPages(pages)
+    // With a second reference, the first new seed would copy all earlier ones.
+    let shared = SharedPages(exchange(&pages, with: CollectedPages(keepingAll: false)))
     let result = await lookUp(demand: demand) { page in
       shared.pages.withLock { $0.add(page) }
       try await report(page)

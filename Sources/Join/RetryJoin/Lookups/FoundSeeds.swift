@@ -6,7 +6,7 @@ import Synchronization
 /// What the loop's lookups of one configuration's entries find at present, for readers outside the loop.
 ///
 /// The choice of this node's address reads a sample. The removal of dead servers reads whole results, and so saves a
-/// `CompleteLookup`. Those are kept only for a moment, and only after the first request for them.
+/// `CompleteLookup`. Those are kept only after the first request for them, and count for 30 s.
 package final class FoundSeeds: Sendable {
   private struct Record {
     var sample: Set<Seed> = []

@@ -22,7 +22,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
 
   /// Creates a machine that has not started.
   ///
-  /// With `checksSeeds`, the driver notices a stranger at the address of a former member.
+  /// With `checksSeeds`, the driver notices another node at the address of a former member.
   package init(
     entries: [LoopEntry], configuration: RetryJoinConfiguration, canProbe: Bool = false, checksSeeds: Bool = false,
     seed: UInt64, now: Instant

@@ -2,20 +2,21 @@ import JoinPrimitives
 
 /// Decides when a node makes an attempt to join, how long it waits after a failed one, and when it gives up.
 ///
-/// An attempt looks up all entries, and dials the seeds that they find. It ends in one of three ways:
+/// An attempt looks up the *entries* of `retry-join`, and dials the addresses that they find, the *seeds*. If that
+/// takes too long, it adds the *saved peers*, the members of the node's last cluster. It ends in one of three ways:
 ///
-/// - A member accepts this node. The attempts stop, and the limits never apply again.
-/// - The entries lead to no other node. This one is alone, which is no failure: it may be the first of its cluster.
-/// - Otherwise, it has failed: when all lookups and dials have ended, or at the latest after `retry-interval`.
+/// - Joined: a member accepts this node. The attempts stop until all members are lost, and limits never apply again.
+/// - Alone: all lookups answer, but find no other node. That is no failure, since one node of a cluster is the first.
+/// - Failed: in any other case, once all lookups and dials have ended, or when the attempt's time is up.
 ///
-/// Unless the node has joined, the next attempt follows after a wait that `Backoff` draws. The loop gives up after
-/// `retry-max` failures, or at `retry-deadline`. Lookups and dials that outlast their attempt continue, and may still
-/// join the node during the wait.
+/// Unless the node has joined, a wait follows. It grows from a second to `retry-interval` (see `Backoff`). Slow lookups
+/// and dials continue meanwhile, and may still join the node. After `retry-max` failures, or at `retry-deadline`, the
+/// loop gives up, and does what `retry-exhausted` says.
 ///
-/// An entry is held while more lookups would do harm, for example after throttling. Each parameter `hold` is the time
-/// until the first entry may be looked up again; nil unless all are held. No attempt begins before that.
+/// An entry is *held* while more lookups would do harm, for example after throttling. If all are held, no attempt
+/// begins, and each parameter `hold` is the time until the earliest hold ends. Otherwise, it is nil.
 ///
-/// The loop only decides. Each function returns the steps that `RetryJoinStateMachine` then takes.
+/// The loop only decides. `RetryJoinStateMachine` takes the steps that it returns, and calls nothing after `stop`.
 struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// A diagram in `docs/internals/architecture.md` shows all transitions, and a test checks it.
   enum Phase: Sendable, Equatable {
@@ -24,9 +25,10 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     /// With `isLastChance`, the attempt was extended to dial the saved peers before the loop gives up.
     case attempting(until: Instant, isLastChance: Bool)
     case waiting(until: Instant)
-    /// A passive node was exhausted when a member joined it. It still looks nothing up.
+    /// If the loop was already exhausted at the join, the node is passive: it still looks nothing up.
     case joined(isPassive: Bool)
-    /// Nothing is looked up until a reload or a manual join. With `hasGivenUp`, a limit is the reason.
+    /// Nothing is looked up until a reload or a manual join. Without `hasGivenUp`, no limit was reached, but the node
+    /// may not try again.
     case exhausted(hasGivenUp: Bool)
     /// The agent stops. This phase does not end.
     case stopped
@@ -35,14 +37,14 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   enum Step: Sendable, Equatable {
     /// Look up the entries, and dial their seeds.
     case search
-    /// Dial only the saved peers, which are the members of this node's last cluster, since all entries are held.
+    /// Dial only the saved peers, since all entries are held.
     case searchSavedPeers
     /// Add the saved peers to the seeds of the attempt.
     case addSavedPeers
-    /// Watch the seeds that were down during the wait, and dial one as soon as it is up.
+    /// During the wait, watch the seeds that were down, and dial one as soon as it is up.
     case probeSeeds
     case stopDialing
-    /// Let a passive node look for the members that it misses.
+    /// Let a node that was passive look up its entries now and then, to find further members.
     case beginRejoinChecks
     case report(AttemptReport.Conclusion, nextAttempt: Duration?)
     case warn(String)
@@ -52,11 +54,11 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   /// How far the lookups and dials of an attempt have come.
   struct Progress: Sendable {
-    /// Whether all lookups have ended, and lead to no other node.
+    /// Whether all lookups have answered, and find no other node. A lookup that has failed is no answer.
     var isAlone: Bool = false
-    /// Whether a lookup still runs, and the saved peers were not tried instead.
+    /// Whether a lookup still runs, and this attempt has not added the saved peers yet.
     var needsSavedPeers: Bool = false
-    /// Whether the membership driver has recovered meanwhile, so that dials may have failed only because of it.
+    /// Whether the membership driver, which makes the dials, was not available for a part of the attempt.
     var isOutdated: Bool = false
     var hold: Duration?
   }
@@ -101,7 +103,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   var hasGivenUp: Bool { phase == .exhausted(hasGivenUp: true) || limits == .exceeded }
 
-  /// The interval at which a joined node looks for the members that it misses; zero for never.
+  /// The interval at which a joined node looks up its entries, to find further members; zero for never.
   var rejoinInterval: Duration { hasEntries && mayTryAgain ? configuration.rejoinInterval : .zero }
 
   /// False for a passive node, and for the option `join`, which allows only one attempt.
@@ -115,14 +117,14 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return beginAttempt(hold: hold, at: now)
   }
 
-  /// Begins the next attempt, for example when the timer `wait` fires.
+  /// Begins the next attempt, for example when the timer `wait` fires. With a hold, it waits for that instead.
   mutating func beginAttempt(hold: Duration?, at now: Instant) -> [Step] {
     if let hold {
       phase = .waiting(until: now.advanced(by: hold))
       return [.warn("all lookups paused next_attempt=\(AttemptLine.format(hold))"), .searchSavedPeers]
     }
     attempt += 1
-    // A seed needs some time to answer, however short the interval is.
+    // The interval is also the time of an attempt. A seed needs a second to answer, however short that is.
     phase = .attempting(until: now.advanced(by: max(configuration.interval, .seconds(1))), isLastChance: false)
     return [.search]
   }
@@ -130,30 +132,37 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// Ends an attempt that has joined no member, because all its work is done, or the timer `attemptEnd` fires.
   mutating func endAttempt(_ progress: Progress, at now: Instant, using random: inout SeededGenerator) -> [Step] {
     guard case .attempting(_, let isLastChance) = phase else { return [] }
-    let isLast = configuration.isOneShot || limits == .active && failures + 1 == configuration.maxAttempts
-    if isLast, progress.needsSavedPeers { return takeLastChance(at: now) }
+    if progress.isAlone { return endAlone(progress, at: now, using: &random) }
+    if isLastAttempt, progress.needsSavedPeers { return takeLastChance(at: now) }
 
-    isAlone = progress.isAlone
-    if !isAlone {
-      failures += 1
-      if isLast || isLastChance { return giveUp(at: now, using: &random) }
-    } else if configuration.isOneShot {
-      phase = .exhausted(hasGivenUp: false)
-      return [.report(.alone, nextAttempt: nil), .stopDialing]
-    } else if deadline == nil {
-      startDeadline(at: now)
-    }
-
-    let wait = nextWait(after: progress, using: &random)
-    phase = .waiting(until: now.advanced(by: wait))
-    let steps: [Step] = [.report(isAlone ? .alone : .failed, nextAttempt: wait), .probeSeeds]
-    return progress.needsSavedPeers ? [.addSavedPeers] + steps : steps
+    let givesUp = isLastAttempt || isLastChance
+    isAlone = false
+    failures += 1
+    if givesUp { return giveUp(at: now, using: &random) }
+    // The saved peers are dialed during the wait, while the slow lookup goes on.
+    let steps: [Step] = progress.needsSavedPeers ? [.addSavedPeers] : []
+    return steps + beginWait(after: progress, at: now, using: &random)
   }
 
-  private mutating func nextWait(after progress: Progress, using random: inout SeededGenerator) -> Duration {
+  private mutating func endAlone(_ progress: Progress, at now: Instant, using random: inout SeededGenerator) -> [Step] {
+    isAlone = true
+    if configuration.isOneShot {
+      phase = .exhausted(hasGivenUp: false)
+      return [.report(.alone, nextAttempt: nil), .stopDialing]
+    }
+    // A last chance may have used up the deadline.
+    if deadline == nil { startDeadline(at: now) }
+    return beginWait(after: progress, at: now, using: &random)
+  }
+
+  private mutating func beginWait(after progress: Progress, at now: Instant, using random: inout SeededGenerator)
+    -> [Step]
+  {
     var wait = limits == .exceeded ? slowWait(using: &random) : backoff.next(using: &random)
     if progress.isOutdated { wait = min(wait, .seconds(1)) }
-    return max(wait, progress.hold ?? .zero)
+    if let hold = progress.hold { wait = max(wait, hold) }
+    phase = .waiting(until: now.advanced(by: wait))
+    return [.report(isAlone ? .alone : .failed, nextAttempt: wait), .probeSeeds]
   }
 
   /// Ends the wait early, since the last attempt may have failed only because the membership driver was not available.
@@ -164,6 +173,11 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   }
 
   // MARK: - Limits
+
+  /// Whether a failure of the current attempt is the last that is allowed. A `retry-max` of 0 allows any number.
+  private var isLastAttempt: Bool {
+    configuration.isOneShot || (limits == .active && failures + 1 == configuration.maxAttempts)
+  }
 
   private mutating func resetLimits(at now: Instant) {
     attempt = 0
@@ -178,7 +192,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     deadline = limits == .active && configuration.deadline > .zero ? now.advanced(by: configuration.deadline) : nil
   }
 
-  /// Gives up when the timer `deadline` fires. A node that is alone gets the whole time again instead.
+  /// Gives up when the timer `deadline` fires. If the last attempt has ended alone, the time begins again instead.
   mutating func reachDeadline(_ progress: Progress, at now: Instant, using random: inout SeededGenerator) -> [Step] {
     if isAlone {
       startDeadline(at: now)
@@ -220,7 +234,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   // MARK: - Members
 
-  /// Records that a seed has accepted this node, or that another member has joined it.
+  /// Records that a node without a cluster has one now, through a seed or because another member has joined it.
   mutating func join() {
     let wasExhausted = if case .exhausted = phase { true } else { false }
     phase = .joined(isPassive: wasExhausted)
@@ -230,7 +244,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     backoff.reset()
   }
 
-  /// Makes attempts again, at once and without limits, when a joined node has lost all other members.
+  /// Makes attempts again, at once and without limits, unless the node has no entries or may not try again.
   mutating func loseAllMembers(hold: Duration?, at now: Instant) -> [Step] {
     guard hasEntries, mayTryAgain else {
       phase = hasEntries ? .exhausted(hasGivenUp: false) : .idle
@@ -242,8 +256,10 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   // MARK: - What an operator does
 
-  /// Starts over with new entries and a new configuration, even after the loop has given up: attempts, backoff and
-  /// limits count from zero, and the first attempt begins at once. A joined node stays joined, and makes no attempt.
+  /// Starts over with new entries and a new configuration, after the running lookups and dials were cancelled.
+  ///
+  /// Attempts, backoff and limits count from zero, and an attempt begins at once, even if the loop had given up. A
+  /// joined node stays joined and makes no attempt; it looks up the new entries in a rejoin check a moment later.
   mutating func reload(_ new: RetryJoinConfiguration, hasEntries: Bool, hold: Duration?, at now: Instant) -> [Step] {
     configuration = new
     self.hasEntries = hasEntries

@@ -10,7 +10,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   /// The use of the peers file, which is read at most once in each search.
   enum SavedPeers: Sendable { case unused, requested, read }
 
-  /// Whether the driver notices a stranger at the address of a former member.
+  /// Whether the driver notices another node at the address of a former member.
   private let checksSeeds: Bool
   private(set) var entries: Entries<Instant>
   private(set) var seeds: Seeds<Instant>
@@ -278,7 +278,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
 
   // MARK: - The memory
 
-  /// Ends the program's first attempt. Like the program's own join, that lasts until a seed has answered.
+  /// Ends the program's first attempt. Like the program's own join, that lasts until a search has found somebody.
   mutating func endFirstAttemptIfDone(hasMembers: Bool, at now: Instant) {
     guard memory.run.isFirstAttempt else { return }
     if hasNoEntries || hasFoundAnswer(hasMembers: hasMembers, at: now) { memory.endFirstAttempt() }

@@ -30,7 +30,7 @@ package enum RetryJoinTimer: Int, Sendable, CaseIterable {
   case memberProbe
 }
 
-/// The timers that are set. Each part of the state machine derives them from its state, so none outlives its reason.
+/// The timers that are set. Each part of the state machine derives its own from its state.
 struct Timers<Instant: InstantProtocol>: ExpressibleByDictionaryLiteral {
   private var times: [(timer: RetryJoinTimer, at: Instant)]
 

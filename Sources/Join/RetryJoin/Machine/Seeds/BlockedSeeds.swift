@@ -39,12 +39,13 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
 
   subscript(_ seed: Seed) -> Record? { records[seed.endpoint] }
 
-  private var redials: [Redial] { records.values.compactMap(\.redial) }
+  // Each event asks for these. In a generic type, a key path would be built anew for each call.
+  private var redials: [Redial] { records.values.compactMap { $0.redial } }
 
   var hasRedials: Bool { !redials.isEmpty }
   var isDialing: Bool { redials.contains { $0.due == nil } }
   var dialedSeeds: [Seed] { records.values.filter { $0.redial != nil && $0.redial?.due == nil }.map(\.seed) }
-  var nextDial: Instant? { redials.compactMap(\.due).min() }
+  var nextDial: Instant? { redials.compactMap { $0.due }.min() }
 
   /// Whether a seed of an entry answers, and is about to be joined.
   var awaitsEntry: Bool {
@@ -155,7 +156,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
   // MARK: - What the entries still find
 
   mutating func beginLookup(of entry: Int) {
-    for seed in records.keys { records[seed]?.unconfirmed.insert(.entry(entry)) }
+    // A loop over the dictionary itself would copy the set of each record.
+    for seed in Array(records.keys) { records[seed]?.unconfirmed.insert(.entry(entry)) }
   }
 
   mutating func confirm(_ page: [Seed], from entry: Int, joinPort: UInt16?) {
@@ -165,7 +167,7 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
 
   /// Removes the seeds that a successful lookup no longer finds.
   mutating func completeLookup(of entry: Int) {
-    for (seed, record) in records where record.unconfirmed.contains(.entry(entry)) {
+    for seed in Array(records.keys) where records[seed]?.unconfirmed.contains(.entry(entry)) == true {
       records[seed]?.origins.remove(.entry(entry))
     }
     records = records.filter { !$0.value.origins.isEmpty }

@@ -8,9 +8,9 @@ import JoinPrimitives
 ///
 /// | a seed is | in | until |
 /// |---|---|---|
-/// | queued, being dialed, postponed or finished | `queue` | the report of its search |
+/// | queued, being dialed, postponed or finished | `queue` | the first report after it is finished |
 /// | down | `down` | the next search |
-/// | blocked by a rule | `blocked` | its obstacle has gone, or no entry finds it |
+/// | blocked by a rule | `blocked` | its obstacle has gone, or lookups no longer find it |
 /// | tried lately by a rejoin check | `recentResults` | the rejoin interval is over, or a member is lost |
 ///
 /// A lookup may queue a seed that is blocked. It is then dialed only once.
