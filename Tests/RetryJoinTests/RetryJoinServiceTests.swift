@@ -139,6 +139,8 @@ struct RetryJoinServiceTests {
     let service = fixture.service([source], driver)
     try await fixture.run(service) { [log, clock] in
       try await log.waitForEntry(containing: "other_live_members=1")
+      // The member may be listed before the outcome of its dial, which would then count as a second join.
+      try await log.waitForEntry(containing: "peers=n2@10.0.0.2:8946")
       driver.setMembers([])
       try await log.waitForEntry(containing: "other_live_members=0")
       clock.advance(by: .seconds(1))
