@@ -2,16 +2,16 @@ import JoinPrimitives
 
 /// Decides when a node makes an attempt to join, how long it waits after a failed one, and when it gives up.
 ///
-/// An attempt looks up the *entries* of `retry-join`, and dials the addresses that they find, the *seeds*. If that
-/// takes too long, it adds the *saved peers*, the members of the node's last cluster. It ends in one of three ways:
+/// An attempt looks up the *entries* of `retry-join`, and dials the addresses that they find, the *seeds*. It may also
+/// dial the *saved peers*, the members of the node's last cluster. It ends in one of three ways:
 ///
 /// - Joined: a member accepts this node. The attempts stop until all members are lost, and limits never apply again.
 /// - Alone: all lookups answer, but find no other node. That is no failure, since one node of a cluster is the first.
 /// - Failed: in any other case, once all lookups and dials have ended, or when the attempt's time is up.
 ///
-/// Unless the node has joined, a wait follows. It grows from a second to `retry-interval` (see `Backoff`). Slow lookups
-/// and dials continue meanwhile, and may still join the node. After `retry-max` failures, or at `retry-deadline`, the
-/// loop gives up, and does what `retry-exhausted` says.
+/// Unless the node has joined, a wait of about `retry-interval` follows. Without `retry-max`, the waits of the first
+/// minute are shorter (see `Backoff`). Slow lookups and dials continue meanwhile, and may still join the node. After
+/// `retry-max` failures, or at `retry-deadline`, the loop gives up, and does what `retry-exhausted` says.
 ///
 /// An entry is *held* while more lookups would do harm, for example after throttling. If all are held, no attempt
 /// begins, and each parameter `hold` is the time until the earliest hold ends. Otherwise, it is nil.
