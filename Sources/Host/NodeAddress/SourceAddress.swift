@@ -31,7 +31,7 @@ package enum SourceAddress {
   /// Returns whether a program listens at an address of this machine. It binds a socket that does not listen, and so
   /// is in the way of no server that starts at the same time.
   package static func isInUse(_ address: IPAddress, port: UInt16) -> Bool {
-    let type: Int32 = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
+    let type = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
     let descriptor: Int32 = socket(address.family == .v6 ? AF_INET6 : AF_INET, type, 0)
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }

@@ -1,6 +1,6 @@
 /// Removes from a text what editors, shells and web pages add to it. Lines and columns keep their numbers.
 package enum SavedText {
-  private static let space: UInt8 = UInt8(ascii: " ")
+  private static let space: UInt8 = .init(ascii: " ")
 
   /// Returns the text in UTF-8 without a byte order mark. Converts UTF-16, which PowerShell writes. Does not validate
   /// UTF-8.
