@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
-/// The work of an attempt or a rejoin check: it passes what the entries find to the seeds, and remembers what they show.
+/// The work of an attempt or a rejoin check. It passes what the entries find to the seeds, and remembers the results.
 ///
 /// Lookups and dials outlast the search that began them, and are not started a second time meanwhile.
 struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
