@@ -130,7 +130,7 @@ let package = Package(
     Folder.agent.library(
       "DkronAgent",
       [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "DkronRPC", "GossipCore", "GossipMembership",
+        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CGlibc", "DkronRPC", "GossipCore", "GossipMembership",
         "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem",
         "NameResolution", "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
         "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, nioCore, unixSignals,
@@ -326,7 +326,7 @@ let package = Package(
       "Dkron",
       [
         "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "JoinProviders", "JoinTestKit", "dkron", argumentParser,
+        "JoinProviders", "JoinTestKit", "RetryJoin", "StatusServer", "dkron", argumentParser,
       ]),
     tests("DkronRPC", ["DkronRPC", "JoinMembership", "JoinPrimitives", "JoinTestKit"]),
     tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),

@@ -35,4 +35,19 @@ struct MonitoringFilesTests {
       #expect(matcher.2.split(separator: "|").filter { !known.contains(String($0)) } == [])
     }
   }
+
+  @Test("Each kind of problem has an alert")
+  func kinds() throws {
+    let alerts = try text(Self.files[0])
+    // The alerts for these use a metric of their own, which earlier releases have too.
+    let others: [Finding.Kind] = [.program, .reloadFailed]
+    #expect(Finding.Kind.raisedByAgent.filter { !alerts.contains("kind=\"\($0.rawValue)\"") } == others)
+  }
+
+  @Test("The dashboard counts the nodes that have not joined as the alert does")
+  func notJoined() throws {
+    let alert = try #require(try text(Self.files[0]).firstMatch(of: /(?s)DkronNotJoined\n +expr: >-(.*?)for:/)?.1)
+    let dashboard = try text(Self.files[1]).replacing(/\{job=\\"\$job\\"\}|job=\\"\$job\\",|[\\ ]/, with: "")
+    #expect(dashboard.contains("count(\(alert.filter { !$0.isWhitespace }))"))
+  }
 }

@@ -13,10 +13,10 @@ struct SystemdStatusTests {
 
   static let lines: [(JoinStatus, String)] = [
     (status("join failed", number: 1), "join failed details"),
-    (status("rejoin check", number: nil), "a: trying, attempt 1, 0 other live members"),
+    (status("rejoin check", number: nil), "a: trying, attempt 1, 0 other live members; this node has not joined"),
     (
-      status("joined", number: 1, error: "no answer"),
-      "a: trying, attempt 1, 0 other live members (last known) | no answer"
+      status("joined", number: 1, error: "no answer; start it"),
+      "a: trying, attempt 1, 0 other live members (last known); no answer | start it"
     ),
   ]
 

@@ -1,3 +1,4 @@
+import AgentAPI
 import JoinMembership
 import JoinPrimitives
 import Testing
@@ -17,5 +18,17 @@ struct ForceLeaveTests {
     let member = Member(name: example.name, address: .loopbackV4, port: 9000, tags: tags)
     let warning = ForceLeave.warning(about: member, prune: prune)
     #expect(warning?.contains("WAN pool, where its name is n2.dc1,") == (example.warns ? true : nil))
+  }
+
+  @Test(
+    "Without a leader, the vote of a server stays, and so may that of a member whose role is unknown",
+    arguments: [(["role": "dkron", "server": "true"], true), (["role": "dkron"], false), (nil, true)]
+      as [([String: String]?, Bool)], [Finding.Kind.noServers, .noLeader, .deadVoter])
+  func vote(example: (tags: [String: String]?, mayVote: Bool), kind: Finding.Kind) {
+    let diagnosis = Diagnosis([Finding(kind, "", severity: .pending)], calmHeadline: "")
+    let status = JoinStatus(
+      node: "a", membership: "sidecar", phase: .joined, attempt: 1, peers: 1, entries: [], diagnosis: diagnosis)
+    let member = example.tags.map { Member(name: "b", address: .loopbackV4, port: 1, tags: $0) }
+    #expect(ForceLeave.keepsVote(member, in: status) == (example.mayVote && kind != .deadVoter))
   }
 }

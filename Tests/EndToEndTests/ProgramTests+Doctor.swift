@@ -105,7 +105,7 @@ extension ProgramTests {
             let flags = ["--membership", "sidecar", "--sidecar-addr", ":7946", "\(host.address)"]
             // While the server's own port is closed too, the tags may be wrong.
             let doubt = try await DoctorResult.of(flags, in: program, on: host)
-            #expect(doubt.problems.isEmpty && doubt.warnings.contains { $0.contains("RPC port is closed") })
+            #expect(doubt.problems.isEmpty && doubt.warnings.contains { $0.contains("cannot connect to the RPC port") })
             try await withProcess("python3", ["-um", "http.server", "6868"], on: host) { web in
               try await web.waitForLine(containing: "Serving HTTP")
               let problems = try await DoctorResult.of(flags, in: program, on: host).problems
@@ -153,7 +153,7 @@ extension ProgramTests {
         ([], "there are no entries"), ([], "--config"), (["--encrypt", "made-up"], "the key is not base64"),
         (["provider=aws secret_access_key=made-up"], "tag_key is missing"),
         (["provider=file file=./empty"], "nothing found"), (["provider=file file=./missing"], "does not exist"),
-        (["--membership", "sidecar", "provider=file file=./empty"], "cannot read the program"),
+        (["--membership", "sidecar", "provider=file file=./empty"], "cannot read Dkron"),
       ] as [([String], String)])
     func mistakes(arguments: [String], cause: String) async throws {
       try await NetworkNamespaces.with("me") { network in
@@ -162,7 +162,7 @@ extension ProgramTests {
           let result = try await program.run(["doctor"] + arguments, on: network["me"])
           #expect(result.status == .code(1) && !(result.output + result.errors).contains("made-up"))
           #expect(
-            result.output.replacing("\n  ", with: " ").split(separator: "\n").contains {
+            result.output.replacing(/\n +/, with: " ").split(separator: "\n").contains {
               $0.hasPrefix("problem: ") && $0.contains(cause)
             }, "\(result)")
         }
@@ -184,8 +184,7 @@ extension ProgramTests {
               process.send(SIGKILL)
             }
             try await eventually("the problem", within: Program.convergence, seen: { agent.process.errors }) {
-              try await agent.ask("join-status").output.contains(
-                "\nproblem: Dkron has no live server (failed or left: server@")
+              try await agent.ask("join-status").output.contains("\nproblem: this node sees no live server of Dkron")
             }
             #expect(try await agent.ask("join-status").status == .code(0))
             #expect(try await agent.get("/ready").status == 200)

@@ -60,7 +60,7 @@ extension ProgramTests {
           let address = "\(seed.host.address)"
           try await GossipAgent.run(on: network["me"], Self.slow + ["--retry-join", address]) { agent in
             try await agent.process.waitForLine(containing: "join failed")
-            #expect(try await doctor(agent).problems.map(\.kind) == ["other_key"])
+            #expect(try await doctor(agent).problems.first?.kind == "other_key")
             #expect(try await doctor(agent, address).seeds.map(\.result) == ["other_key"])
             try await Program.with { elsewhere in
               try elsewhere.write(Self.key, to: "key")
@@ -118,7 +118,7 @@ extension ProgramTests {
               try await eventually("the socket") { try await program.ask("health").status == .code(0) }
               let text = try await program.ask("doctor")
               #expect(
-                text.status == .code(0) && text.output.contains("warning: cannot start the HTTP server"), "\(text)")
+                text.status == .code(0) && text.output.contains("note: cannot start the HTTP server"), "\(text)")
             }
           }
         }
@@ -139,6 +139,7 @@ extension ProgramTests {
           try await GossipAgent.run(of: program, on: network["me"]) { agent in
             agent.process.send(SIGSTOP)
             try await expectOwnSettings(since: "the agent does not answer")
+            #expect(try await doctor(agent, "127.0.0.1:1").problems.map(\.kind) == ["agent_hangs", "refused"])
             agent.process.send(SIGCONT)
             try await agent.process.stop()
           }

@@ -14,7 +14,7 @@ extension ProgramTests {
       let silent = try LoopbackListener(isFull: true)
       let lines = [
         "\(serf.seed.endpoint): joined", "\(ownAddress):\(closed): refused", "127.0.0.1:\(silent.port): timed out",
-        "\(ownAddress):\(port): this node", "nobody.invalid: lookup failed: ",
+        "\(ownAddress):\(port): this node", "nobody.invalid: lookup failed",
       ]
       let entries = lines.map { $0.components(separatedBy: ": ")[0] }
       let flags = ["--membership", "gossip", "--bind-addr", "\(ownAddress):\(port)"]
@@ -48,7 +48,7 @@ extension ProgramTests {
         ) { program, agent in
           try await agent.waitForLine(containing: "1 failed (\(ownAddress):\(httpPort)): \(hint)")
           let status = try await program.ask("join-status")
-          #expect(status.output.contains("\(ownAddress):\(httpPort): failed: \(hint) ("))
+          #expect(status.output.contains("\(ownAddress):\(httpPort): \(hint)\n"))
           try await agent.stop()
         }
         try await server.stop()
@@ -65,7 +65,7 @@ extension ProgramTests {
         let line = try await agent.waitForLine(containing: "alone attempt=1 ")
         #expect(line.contains(hint))
         let status = try await program.ask("join-status")
-        #expect(status.output.contains("\n  \(ownAddress): this node (") && status.output.contains(" ago)\n  hint: "))
+        #expect(status.output.contains("\n  \(ownAddress): this node (") && status.output.contains(" ago)\nnote: "))
         #expect(status.output.contains("\(hint); if members listen at another port, add it, as in \(ownAddress):8946"))
         try await agent.stop()
       }

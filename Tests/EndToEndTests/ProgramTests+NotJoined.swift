@@ -39,7 +39,7 @@ extension ProgramTests {
             }
             #expect(process.errors.split(separator: "\n").map { $0.contains(cause) } == [true])
             let status = try await agent.ask("join-status").output.split(separator: "\n")
-            #expect(status.contains { $0.hasPrefix("problem: ") && $0.contains(cause) })
+            #expect(status.drop { !$0.hasPrefix("problem: ") }.prefix(2).last?.contains(cause) == true)
             #expect(try await agent.ask("doctor").status == .code(1))
             #expect(try await agent.get("/ready").status == readiness)
             #expect(try await agent.get("/metrics").text.contains("dkron_problems{kind=\"not_joined\"} 1\n"))

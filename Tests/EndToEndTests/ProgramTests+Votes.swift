@@ -57,7 +57,7 @@ extension ProgramTests {
                 agent.errors.contains("problem began kind=different_voters")
               }
               let doctor = try await program.run(["doctor", "--json", "--data-dir", "without-agent"] + flags)
-              #expect(doctor.status == .code(1) && doctor.output.contains("(two) that list other voters"))
+              #expect(doctor.status == .code(1) && doctor.output.contains("two: it lists other voters"))
             }
           }
         }

@@ -12,12 +12,33 @@ struct ProblemTests {
     for incarnation in UInt32(1)...7 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
       test.advance(by: .seconds(30))
-      #expect(test.node.problems.map(\.kind) == (incarnation < 3 ? [] : [.unreachable]))
+      #expect(test.node.findings.map(\.kind) == (incarnation < 3 ? [] : [.unreachable]))
     }
-    #expect(test.node.problems.first?.message.contains("advertised address 10.0.0.1:8946") == true)
+    #expect(test.node.findings.first?.message.contains("10.0.0.1:8946: no member has reached") == true)
     #expect(test.logEvents.count { $0 == .refutedOften(at: TestNode.address) } == 1)
     test.advance(by: .seconds(121))
-    #expect(test.node.problems == [])
+    #expect(test.node.findings == [])
+  }
+
+  @Test(
+    "The suspicions of a member that loses its network do not count, as long as the pings of others arrive",
+    arguments: [(true, true, false), (true, false, true), (false, true, true)], [true, false])
+  func memberWithoutNetwork(example: (isPinged: Bool, isMemberInTrouble: Bool, counts: Bool), accusesFirst: Bool) {
+    var test = TestNode()
+    test.addMembers(2, 3)
+    for round in UInt32(1)...3 {
+      test.now = test.now.advanced(by: .seconds(20))
+      test.node.timers = TimerQueue()
+      if example.isPinged { test.receive(.ping(Ping(sequence: round, node: "local", source: nil, sourceName: "n2"))) }
+      let accusation = PacketMessage.suspect(Accusation(incarnation: round, node: "local", from: "n3"))
+      let trouble = PacketMessage.suspect(Accusation(incarnation: round, node: "n3", from: "n2"))
+      let messages = example.isMemberInTrouble ? [accusation, trouble] : [accusation]
+      for message in accusesFirst ? messages : messages.reversed() { test.receive(message) }
+      test.receive(.alive(TestNode.alive(3, incarnation: round + 1)))
+    }
+    #expect(test.node.findings.map(\.kind) == (example.counts ? [.unreachable] : []))
+    // An address at which a member has reached this node is not blamed.
+    #expect(test.node.findings.allSatisfy { $0.details.isEmpty == example.isPinged })
   }
 
   @Test("A suspicion before this node has met a member means an earlier run, and does not count")
@@ -27,7 +48,7 @@ struct ProblemTests {
     test.addMembers(2)
     for incarnation in UInt32(2)...4 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
-      #expect(test.node.problems.map(\.kind) == (incarnation < 4 ? [] : [.unreachable]))
+      #expect(test.node.findings.map(\.kind) == (incarnation < 4 ? [] : [.unreachable]))
     }
   }
 
@@ -40,9 +61,9 @@ struct ProblemTests {
     for host in 2...members + 1 { test.addMembers(host) }
     for host in 2..<2 + streamOnly { _ = test.node.prober.noteStreamOnly("n\(host)", among: test.node.peers) }
     test.node.lastStreamOnlyProbe = test.now
-    #expect(test.node.problems.map(\.kind) == (isBlocked ? [.udpBlocked] : []))
+    #expect(test.node.findings.map(\.kind) == (isBlocked ? [.udpBlocked] : []))
     test.node.lastStreamOnlyProbe = test.now.advanced(by: .seconds(-15))
-    #expect(test.node.problems == [])
+    #expect(test.node.findings == [])
   }
 
   @Test(
@@ -51,11 +72,11 @@ struct ProblemTests {
   func nameConflict(end: String) {
     var test = TestNode()
     test.addMembers(2)
-    for expected in [[], [Problem.Kind.nameConflict]] {
+    for expected in [[], [Finding.Kind.nameConflict]] {
       test.now = test.now.advanced(by: .seconds(60))
       test.node.timers = TimerQueue()
       test.receive(.alive(TestNode.alive(9, name: "n2")))
-      #expect(test.node.problems.map(\.kind) == expected)
+      #expect(test.node.findings.map(\.kind) == expected)
     }
     switch end {
     case "dies": test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n3")))
@@ -64,6 +85,6 @@ struct ProblemTests {
       test.now = test.now.advanced(by: .seconds(600))
       test.addMembers(2)
     }
-    #expect(test.node.problems == [])
+    #expect(test.node.findings == [])
   }
 }

@@ -73,7 +73,7 @@ struct BusyNodeTests {
         try await introduce("new", at: socket.address, to: port)
         _ = try await socket.first("the next probe") { Packet(decoding: $0).isProbe }
         // The statistics follow each round of inputs.
-        for _ in 1...2 { _ = await node.driver.problems() }
+        for _ in 1...2 { _ = await node.driver.findings() }
         #expect(isAnswered.current)
         #expect(node.driver.statistics?.probes == 2)
         #expect(node.driver.statistics?.probesFailed == 0)

@@ -86,7 +86,7 @@ struct BlockedSeedTests {
   @Test("A name is a problem only while both of its nodes answer", arguments: [true, false])
   mutating func nameConflict(bothAnswer: Bool) {
     wait(for: .duplicateName(own: KnownNode(.worker(8)), seed: KnownNode(.worker(9)), bothAnswer: bothAnswer))
-    #expect(loop.status.problems.map(\.kind) == (bothAnswer ? [.nameConflict] : []))
+    #expect(loop.status.faults.map(\.kind) == (bothAnswer ? [.nameConflict] : []))
   }
 
   @Test("The other seeds know of a blocked one, until it is down or no longer found", arguments: [true, false])
@@ -231,6 +231,6 @@ struct BlockedSeedTests {
     loop.send(.seedOutcome(SeedOutcome(seed: seeds[0], result: refusal.result), refusal.verdict))
     #expect(loop.warnings.isEmpty == endsFirst)
     if !endsFirst { loop.list([.server(2), .server(3)]) }
-    #expect(loop.status.problems == [])
+    #expect(loop.status.faults == [])
   }
 }

@@ -38,7 +38,7 @@ struct EmptyResultTests {
     }
   }
 
-  static let results: [([Answer], RetryJoinStatus.Phase, Problem.Kind?)] = [
+  static let results: [([Answer], RetryJoinStatus.Phase, Finding.Kind?)] = [
     ([.noMachine], .waiting, .notJoined), ([.noMachine, .noMachine], .waiting, .notJoined),
     ([.emptyList], .alone, .notJoined), ([.noMachine, .emptyList], .alone, .notJoined),
     ([.thisNode], .alone, nil), ([.noMachine, .thisNode], .alone, nil), ([.missingName, .thisNode], .alone, nil),
@@ -47,7 +47,7 @@ struct EmptyResultTests {
   ]
 
   @Test("Only a cloud must list a machine, and only a node that finds itself has no problem", arguments: results)
-  func result(_ answers: [Answer], _ phase: RetryJoinStatus.Phase, _ kind: Problem.Kind?) {
+  func result(_ answers: [Answer], _ phase: RetryJoinStatus.Phase, _ kind: Finding.Kind?) {
     var loop = Self.loop(answers)
     loop.advance(by: .seconds(60))
     let status = loop.status
@@ -99,7 +99,7 @@ struct EmptyResultTests {
     loop.advance(by: .seconds(60))
     loop.fire(.wait)
     Self.end(&loop, with: [.failure, .refused])
-    #expect(loop.status.problems(adding: []).map { $0.message.contains("10.0.0.3") } == [true])
+    #expect(loop.status.findings().map { $0.message.contains("10.0.0.3") } == [true])
   }
 
   @Test("A query that finds no machine warns once if another entry hides that", arguments: [true, false])
@@ -123,16 +123,16 @@ struct EmptyResultTests {
     var loop = TestLoop.started(["a"])
     loop.answer(0, [.host(2)])
     loop.finish([.host(2, port: 8946)], .otherCluster(reason: "it has another key"))
-    #expect(loop.status.problems(adding: []).map(\.kind) == [.otherCluster])
+    #expect(loop.status.findings().map(\.kind) == [.otherCluster])
   }
 
   @Test("So is a name conflict that the driver reports")
   func nameConflict() {
-    let conflict = Problem(.nameConflict, "")
-    #expect(Self.loop([.refused]).status.problems(adding: [conflict]) == [conflict])
+    let conflict = Finding(.nameConflict, "")
+    #expect(Self.loop([.refused]).status.findings(beside: [conflict]) == [])
   }
 }
 
 extension RetryJoinStatus {
-  fileprivate var firstProblem: Problem? { problems(adding: []).first }
+  fileprivate var firstProblem: Finding? { findings().first { $0.severity == .problem } }
 }

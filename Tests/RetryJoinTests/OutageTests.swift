@@ -31,7 +31,7 @@ struct OutageTests {
     loop.run(for: seconds, failingWith: .unreachable)
     #expect(loop.hasProblem == (seconds > 60))
     #expect(!loop.lookups(in: loop.actions).contains(1))
-    #expect(loop.status.problems.allSatisfy { $0.message.hasSuffix("x is not resolvable yet; check the name") })
+    #expect(loop.status.faults.allSatisfy { $0.message.hasSuffix("x is not resolvable yet; check the name") })
     loop.run(for: 17, failingWith: nil)
     #expect(!loop.hasProblem && loop.remaining(.lookupRetry) == nil && loop.warnings == [])
     #expect(loop.reports.map(\.conclusion) == [.rejoinChecked])
@@ -119,7 +119,7 @@ struct OutageTests {
 }
 
 extension TestLoop {
-  fileprivate var hasProblem: Bool { status.problems.map(\.kind) == [.lookupFailed] }
+  fileprivate var hasProblem: Bool { status.faults.filter { $0.severity == .problem }.map(\.kind) == [.lookupFailed] }
 
   /// Fires all timers within a time, and ends each lookup at once.
   fileprivate mutating func run(for seconds: Int, failingWith error: DiscoveryError?) {

@@ -49,9 +49,9 @@ struct PeersFileStoreTests {
       try "{".write(toFile: store.file.path, atomically: false, encoding: .utf8)
       _ = store.recall()
       clock.advance(by: .seconds(seconds))
-      #expect(store.problem?.message.hasPrefix("cannot read \(store.file.path): the file is invalid") == true)
+      #expect(store.fault?.message.hasPrefix("cannot read \(store.file.path): the file is invalid") == true)
       await stop(store)
-      #expect(store.problem?.kind == (seconds < 60 ? .peersFile : nil))
+      #expect(store.fault?.kind == (seconds < 60 ? .peersFile : nil))
     }
   }
 
@@ -63,12 +63,12 @@ struct PeersFileStoreTests {
       var message = ""
       store.save(ClusterMemory(), at: 0)
       await store.run {
-        message = store.problem?.message ?? ""
+        message = store.fault?.message ?? ""
         try? FileManager.default.removeItem(atPath: "\(folder)/join")
         store.save(ClusterMemory(), at: 0)
         store.finish()
       }
-      #expect(message.hasSuffix("its folder join writable") && store.problem == nil)
+      #expect(message.hasSuffix("its folder join writable") && store.fault == nil)
     }
   }
 }

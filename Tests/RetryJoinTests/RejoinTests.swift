@@ -144,19 +144,19 @@ struct RejoinTests {
     let seed = Seed.host(8, port: Self.port)
     loop.beginRejoinCheck()
     loop.answer(0, [.host(8)])
-    #expect(loop.status.problems.first == nil)
+    #expect(loop.status.faults.first == nil)
     loop.finish([seed], .otherCluster(reason: "green"))
-    #expect(loop.status.problems.first?.message == "an entry finds another cluster at 10.0.0.8:8946: green")
+    #expect(loop.status.faults.first?.message == "an entry finds another cluster | 10.0.0.8:8946: green")
     if next == "member" || next == "old" {
       if next == "member" { loop.send(.members(live: 1, at: [seed.endpoint])) }
-      #expect(loop.machine.status(at: loop.now.advanced(by: .seconds(next == "old" ? 1800 : 0))).problems.first == nil)
+      #expect(loop.machine.status(at: loop.now.advanced(by: .seconds(next == "old" ? 1800 : 0))).faults.first == nil)
       return
     }
     if next == "down" { loop.advance(by: .seconds(1000)) }
     loop.beginRejoinCheck()
     if next == "lookup fails" { loop.fail(0) } else { loop.answer(0, [.host(next == "gone" ? 2 : 8)]) }
     if next == "down" { loop.finish([seed], .refused) }
-    #expect((loop.status.problems.first != nil) == ["same", "lookup fails"].contains(next))
+    #expect((loop.status.faults.first != nil) == ["same", "lookup fails"].contains(next))
   }
 
   @Test("A seed of another cluster is dialed again within seconds after a member has failed")

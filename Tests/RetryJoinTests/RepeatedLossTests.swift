@@ -16,7 +16,7 @@ struct RepeatedLossTests {
   }
 
   private var hasProblem: Bool {
-    loop.status.problems.contains { $0.kind == .membersLost && $0.message.contains("advertises 10.0.0.9:8946;") }
+    loop.status.faults.contains { $0.kind == .membersLost && $0.message.contains("10.0.0.9:8946: a member advertises") }
   }
 
   private mutating func endProbes(isUp: Bool) {

@@ -11,7 +11,7 @@ struct StatedCausesTests {
   private static let denied = "the key was refused; check the key"
   private static let empty = "nothing found: no machine matched; region eu-west-1"
 
-  private func results(problems: [String] = [], errors: [String] = []) -> [String] {
+  private func results(stated: [String] = []) -> [String] {
     var loop = TestLoop.started(["10.0.0.2", "10.0.0.3", "db.example", "denied", "empty"])
     for (index, host) in zip(0..<3, UInt8(2)...) { loop.answer(index, [.host(host)]) }
     loop.finish((2...4).map { .host($0, port: 8946) }, .failed(reason: Self.key))
@@ -19,7 +19,7 @@ struct StatedCausesTests {
     loop.send(.lookupFinished(4, EntryReport(entry: "", found: 0, rowCount: 0, origin: "region eu-west-1")))
     // The hold after the refusal ends.
     loop.advance(by: .seconds(3600))
-    var causes = StatedCauses(problems: problems, errors: errors)
+    var causes = StatedCauses(in: Diagnosis(stated.map { Finding(.notJoined, $0) }, calmHeadline: ""))
     return loop.status.entries.map { causes.describe($0) }
   }
 
@@ -32,26 +32,24 @@ struct StatedCausesTests {
       ])
   }
 
-  @Test("An entry refers to a problem or an error that states its cause")
+  @Test("An entry leaves out a cause that a finding states")
   func stated() {
     #expect(
-      results(problems: ["not joined: denied: \(Self.denied) | empty: \(Self.empty)"], errors: [Self.key]) == [
-        "failed: see the error above", "failed: see the error above",
-        "1 found: 1 failed (10.0.0.4:8946): see the error above", "lookup failed: see the problem",
-        "nothing found: see the problem",
+      results(stated: ["denied: \(Self.denied) | empty: \(Self.empty)", Self.key]) == [
+        "failed", "failed", "1 found: 1 failed (10.0.0.4:8946)", "lookup failed", "nothing found",
       ])
   }
 
-  @Test("A cause that a problem has cut off is stated in full")
+  @Test("A cause that a finding has cut off is stated in full")
   func cutOff() {
-    #expect(results(problems: ["not joined: \(Self.key.prefix(40))…"]) == results())
+    #expect(results(stated: ["not joined: \(Self.key.prefix(40))…"]) == results())
   }
 
   @Test("A cause that is shorter than a reference to it stays")
   func short() {
     var loop = TestLoop.started(["a", "b"])
     for index in 0..<2 { loop.answer(index) }
-    var causes = StatedCauses(problems: ["a: nothing found"], errors: [])
+    var causes = StatedCauses(in: Diagnosis([], calmHeadline: ""))
     #expect(loop.status.entries.map { causes.describe($0) } == ["nothing found", "nothing found"])
   }
 }

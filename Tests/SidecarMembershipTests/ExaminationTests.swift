@@ -34,11 +34,11 @@ struct ExaminationTests {
   }
 
   struct Fault: Sendable, CustomTestStringConvertible {
-    let kind: SeedFault.Kind?
+    let kind: Finding.Kind?
     let testDescription: String
     let change: @Sendable (inout FakeNode?) -> Void
 
-    init(_ kind: SeedFault.Kind?, _ text: String, _ change: @escaping @Sendable (inout FakeNode?) -> Void) {
+    init(_ kind: Finding.Kind?, _ text: String, _ change: @escaping @Sendable (inout FakeNode?) -> Void) {
       (self.kind, testDescription, self.change) = (kind, text, change)
     }
   }
@@ -68,18 +68,18 @@ struct ExaminationTests {
   func fault(_ fault: Fault) async throws {
     let network = FakeNetwork(clusters: members(2...2, [:]))
     network.hosts.change { fault.change(&$0[2]) }
-    let finding = try #require(try await examine([2], in: network).findings.first)
-    #expect(finding.isComplete && finding.faults.map(\.kind) == [fault.kind].compactMap(\.self))
-    #expect(finding.faults.allSatisfy { $0.message.contains(fault.testDescription) }, "\(finding.faults)")
+    let result = try #require(try await examine([2], in: network).seeds.first)
+    #expect(result.isComplete && result.faults.map(\.kind) == [fault.kind].compactMap(\.self))
+    #expect(result.faults.allSatisfy { $0.message.contains(fault.testDescription) }, "\(result.faults)")
   }
 
   @Test("All seeds are pinged, but only some of a large cluster are read")
   func largeCluster() async throws {
     let network = FakeNetwork(clusters: members(2...200, Tags.worker), members(201...203, Tags.nomad()))
     let result = try await examine(2...203, in: network)
-    #expect(result.findings.map(result.cluster) == (2...203).map { $0 <= 200 ? 0 : 1 })
-    #expect(result.findings.map { $0.node?.name } == (2...203).map { "n\($0)" })
-    #expect(result.findings.map(\.product) == (2...203).map { $0 <= 200 ? .dkron : .nomad })
+    #expect(result.seeds.map(result.cluster) == (2...203).map { $0 <= 200 ? 0 : 1 })
+    #expect(result.seeds.map { $0.node?.name } == (2...203).map { "n\($0)" })
+    #expect(result.seeds.map(\.product) == (2...203).map { $0 <= 200 ? .dkron : .nomad })
     #expect(network.hosts.current.values.allSatisfy { $0.pings == 2 })
     #expect(network.hosts.current.values.count { $0.requests > 1 } == 32 + 3)
   }
@@ -91,7 +91,7 @@ struct ExaminationTests {
       2: FakeNode(.init("n2", at: 2)), 3: FakeNode(.init("n3", at: 3)), 4: FakeNode(.init("n4", at: 4), shared),
     ])
     let result = try await examine(2...4, in: network)
-    #expect(result.findings.map(result.cluster) == (areLinked ? [0, 0, 0] : [0, 1, 2]))
+    #expect(result.seeds.map(result.cluster) == (areLinked ? [0, 0, 0] : [0, 1, 2]))
   }
 
   @Test(
@@ -103,9 +103,9 @@ struct ExaminationTests {
     ] as [([NodeState], String?)])
   func sidecar(other: [NodeState], fault: String?) async throws {
     let network = FakeNetwork(clusters: members(1...1, Tags.dkron(expect: 1)), other)
-    let findings = try await examine([1, 2], in: network, asSidecar: true).findings
-    #expect(findings[0].faults == [])
-    #expect(findings[1].faults.map { $0.message.contains(fault ?? "") } == (fault == nil ? [] : [true]))
+    let results = try await examine([1, 2], in: network, asSidecar: true).seeds
+    #expect(results[0].faults == [])
+    #expect(results[1].faults.map { $0.message.contains(fault ?? "") } == (fault == nil ? [] : [true]))
   }
 
   @Test(
@@ -114,7 +114,7 @@ struct ExaminationTests {
     [[], ["n11", "n12", "n13"]] as [Set<String>])
   func prediction(sides: StrangerTests.Sides, names: Set<String>) async throws {
     let (network, terms) = (FakeNetwork(clusters: sides.own, sides.other), JoinTerms(savedNames: names))
-    let faults = try await examine([11], in: network, asSidecar: true, on: terms).findings[0].faults
+    let faults = try await examine([11], in: network, asSidecar: true, on: terms).seeds[0].faults
     #expect(await network.join(11, on: terms).reasons == faults.map(\.message).joined())
   }
 
@@ -122,13 +122,13 @@ struct ExaminationTests {
   func twoCandidates() async throws {
     let network = FakeNetwork(
       clusters: members(1...1, Tags.worker), members(2...4, Tags.dkron()), members(5...7, Tags.dkron()))
-    let findings = try await examine([2, 5], in: network, asSidecar: true).findings
-    #expect(findings.flatMap(\.faults).map(\.kind) == [.otherCluster, .otherCluster])
+    let results = try await examine([2, 5], in: network, asSidecar: true).seeds
+    #expect(results.flatMap(\.faults).map(\.kind) == [.otherCluster, .otherCluster])
   }
 
   @Test("A later state can show that two clusters are one")
   func link() {
-    var result = Examination(findings: [])
+    var result = Examination(seeds: [])
     for hosts: ClosedRange<UInt8> in [2...2, 9...9, 3...3, 2...4] {
       result.add(PushPull(isJoin: false, nodes: members(hosts, [:])).view(of: nil))
     }
@@ -139,7 +139,7 @@ struct ExaminationTests {
   func datacenter() async throws {
     let network = FakeNetwork(clusters: members(1...1, Tags.consul()), members(2...2, Tags.consul(dc: "west")))
     #expect(
-      try await examine([2], in: network, asSidecar: true).findings[0].faults
+      try await examine([2], in: network, asSidecar: true).seeds[0].faults
         == [
           SeedFault(
             .otherCluster,
@@ -148,15 +148,15 @@ struct ExaminationTests {
   }
 
   /// Returns the faults of the tested members by name, beside the program at host 1. No RPC port is open.
-  private func memberFaults(in network: FakeNetwork, seed: UInt8 = 1) async throws -> [String: SeedFault.Kind?] {
+  private func memberFaults(in network: FakeNetwork, seed: UInt8 = 1) async throws -> [String: Finding.Kind?] {
     let examiner = try await SeedExaminer(beside: Self.configuration(), transport: FakeTransport(hosts: network.hosts))
     let seeds = try await examine([seed], in: network, asSidecar: true)
-    #expect(seeds.findings[0].faults == [])
-    let findings = try await examiner.examineMembers(
+    #expect(seeds.seeds[0].faults == [])
+    let results = try await examiner.examineMembers(
       of: #require(examiner.homeCluster(in: seeds)), after: seeds, clock: ImmediateClock()
     ) { _ in "refused" }
     return Dictionary(
-      uniqueKeysWithValues: findings.filter { !$0.isSuspected }.map { ($0.member.name, $0.fault?.kind) })
+      uniqueKeysWithValues: results.filter { !$0.isSuspected }.map { ($0.member.name, $0.fault?.kind) })
   }
 
   @Test("A load balancer needs no UDP, but the members behind it do, and they must answer where they say")
@@ -197,6 +197,6 @@ struct ExaminationTests {
     let result = try await examiner.examine(seeds, limit: 1, clock: network.clock) { _ in
       network.clock.advance(by: .seconds(30))
     }
-    #expect(result.findings.map(\.isComplete) == [true, true, false, false, false])
+    #expect(result.seeds.map(\.isComplete) == [true, true, false, false, false])
   }
 }

@@ -92,7 +92,7 @@ struct IntroductionTests {
       2: FakeNode(.init("seed", at: 2, tags: tags(2))).withSerf(),
     ])
     let reason = await network.join(2).reasons
-    #expect(reason.hasPrefix(host == 1 ? "the program at 10.0.0.1:8946 is a Dkron that" : "the seed is a Dkron that"))
+    #expect(reason.hasPrefix(host == 1 ? "the node at 10.0.0.1:8946 is a Dkron that" : "the seed is a Dkron that"))
     #expect(reason.contains("remove Dkron's own retry-join"))
     #expect(network[1]?.received == [] && network[2]?.received == [])
   }

@@ -62,15 +62,15 @@ struct KeyTests {
   func origin(origin: KeyOrigin, missing: String?, failure: StreamRequest.Failure, step: String, place: String) throws {
     let ring = failure == .encrypted ? nil : KeyRing(primary: try GossipKey(Secret(Self.keys[0])))
     let keys = ProgramKeys(ring: ring, origin: origin, missingFile: missing)
-    let remedy = failure.error(ofProgramAt: .host(1), keys: keys).remedy
+    let remedy = failure.error(of: .dkron, at: .host(1), keys: keys).remedy
     #expect(remedy.contains(step) && remedy.contains(place), "\(remedy)")
-    #expect([failure.seedResult(keys: keys, sendsPlain: false)].reasons.contains(place))
+    #expect([failure.seedResult(keys: keys, beside: nil)].reasons.contains(place))
   }
 
   @Test("The remedy for a missing key offers Dkron's file")
   func missingKeyRemedy() {
     let keys = ProgramKeys(ring: nil, origin: .setting("default"))
-    let remedy = StreamRequest.Failure.encrypted.error(ofProgramAt: .host(1), keys: keys).remedy
+    let remedy = StreamRequest.Failure.encrypted.error(of: .dkron, at: .host(1), keys: keys).remedy
     #expect(remedy.contains("or sidecar-dkron-config to Dkron's file"))
   }
 
@@ -78,8 +78,8 @@ struct KeyTests {
   func silentPort() {
     let (failure, keys) = (StreamRequest.Failure.silent, ProgramKeys(ring: nil, origin: .setting("")))
     for text in [
-      failure.error(ofProgramAt: .host(1), keys: keys).remedy,
-      [failure.seedResult(keys: keys, sendsPlain: false)].reasons,
+      failure.error(of: .dkron, at: .host(1), keys: keys).remedy,
+      [failure.seedResult(keys: keys, beside: nil)].reasons,
     ] {
       #expect(text.contains("gossip over TLS") && text.contains("9094 for Alertmanager"))
     }

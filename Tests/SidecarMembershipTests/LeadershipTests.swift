@@ -23,9 +23,9 @@ struct LeadershipTests {
   struct Case: Sendable, CustomTestStringConvertible {
     let nodes: [NodeState]
     let answers: VoteAnswers
-    /// A part of the summary, the problem or the warning.
+    /// A part of the summary, the problem or another finding.
     let testDescription: String
-    /// The kind of the problem with its delay, or `warning`.
+    /// The kind of the problem with its delay, or `warning` for any other finding.
     let result: String?
 
     init(_ nodes: [NodeState], _ answers: VoteAnswers..., says text: String, _ result: String? = nil) {
@@ -45,47 +45,54 @@ struct LeadershipTests {
 
   private static let cases = [
     Case(three, led, says: "leader n1, 3 votes (n1, n2, n3)"),
-    Case(members(1...4, Tags.dkron()), led, answers(of: [4], voters: []), says: "without a vote: n4"),
+    Case(
+      members(1...4, Tags.dkron()), led, answers(of: [4], voters: []), says: "without a vote: n4", "not_following 120"),
     // The leader listens at 0.0.0.0, or has a new address.
     Case(three, led, answers(of: [1], voters: [1, 2, 3]), says: "leader n1, 3"),
     Case([.init("n1", at: 9, tags: Tags.dkron(expect: 1))], answers(of: [1], voters: [1]), says: "leader n1, 1 vote"),
     Case([moved] + members(2...2, Tags.dkron(expect: 2)), answers(of: [1, 2], voters: [1, 2]), says: "leader n1, 2"),
     Case(oneMoved, unmarked, says: "leader n1 (presumed), 3 votes", "warning"),
     Case(oneMoved, unmarked, answers(of: [3], voters: []), says: "leader n1 (presumed)", "warning"),
-    Case(oneMoved, unmarked, answers(of: [2], voters: [1, 2, 3], leader: 2), says: "leader n2, 3"),
-    Case(oneMoved, unmarked, answers(of: [2, 3], voters: []), says: "no job runs: most voters", "no_leader 30"),
-    Case(oneMoved[..<2] + [.init("n3", at: 8, tags: Tags.dkron())], unmarked, says: "no job runs:", "no_leader 30"),
-    Case(Array(three[..<2]), unmarked, says: "no job runs, unless a voter leads", "no_leader 30"),
+    Case(oneMoved, unmarked, answers(of: [2], voters: [1, 2, 3], leader: 2), says: "leader n2, 3", "not_following 30"),
+    Case(oneMoved, unmarked, answers(of: [2, 3], voters: []), says: "alive, but no leader is elected", "no_leader 30"),
+    Case(
+      oneMoved[..<2] + [.init("n3", at: 8, tags: Tags.dkron())], unmarked, says: "has no leader, so no job runs",
+      "no_leader 30"),
+    Case(Array(three[..<2]), unmarked, says: "no job runs, unless a server leads", "no_leader 30"),
     // Servers are back with their data, but under new names.
     Case([alone[0]], answers(of: [1], voters: [7]), says: "if it ran as 'n7' before", "no_leader 30"),
     Case([three[0]], answers(of: [1], voters: [7, 8, 9]), says: "dead voters (n7, n8, n9) before", "no_leader 30"),
-    Case(three, answers(of: [1, 2, 3], voters: [1, 7, 8]), says: "the data of n2, n3 has", "no_leader 30"),
+    Case(three, answers(of: [1, 2, 3], voters: [1, 7, 8]), says: "n2, n3: its data has", "no_leader 30"),
     Case([alone[0]], answers(of: [1], voters: [7]), says: "restart it with that node-name", "no_leader 30"),
     // One whose vote was removed while it ran looks the same.
     Case(Array(three[..<2]), answers(of: [1, 2], voters: [1, 3]), says: "otherwise start the dead", "no_leader 30"),
     // Two clusters were merged.
     Case(
       members(1...6, Tags.dkron()), merged, answers(of: [4, 5, 6], voters: [4, 5, 6]),
-      says: "(n4, n5, n6) that list other voters than the leader n1", "different_voters 30"),
+      says: "n4: it lists other voters than the leader n1", "different_voters 30"),
     Case(
       members(1...5, Tags.dkron()), merged, answers(of: [4], voters: [1, 4, 5, 6], leader: 1),
       says: "a dead server with a vote (n6)", "different_voters 30"),
-    Case(three, led, answers(of: [3], voters: []), silent, says: "leader n1, 3 votes"),
+    Case(three, led, answers(of: [3], voters: []), silent, says: "n3: it lists no voters", "not_following 30"),
+    Case(three, led, silent, says: "leader n1, 3 votes"),
+    Case(three, led, answers(of: [3], voters: [1, 2, 3]), says: "n3: it knows no leader", "not_following 30"),
     // A server whose vote was removed while it was down still lists itself.
-    Case(three, answers(of: [1], voters: [1, 2, 3, 4]), answers(of: [2], voters: [2, 3], leader: 2), says: "2 votes"),
+    Case(
+      three, answers(of: [1], voters: [1, 2, 3, 4]), answers(of: [2], voters: [2, 3], leader: 2), says: "2 votes",
+      "not_following 120"),
     Case(Array(three[..<2]), led, says: "with a vote (n3), so the next failure", "dead_voter 60"),
     Case(three[..<2] + members(3...3, Tags.dkron(), .left), led, says: "within a minute", "dead_voter 120"),
     Case(
       three, answers(of: [1], voters: [1, 7, 8]), answers(of: [2, 3], voters: []),
-      says: "2 of 3 voters are dead or cut off (n7, n8)", "no_leader 30"),
-    Case(three, answers(of: [1, 2, 3], voters: [1, 2, 3]), says: "most voters are alive", "no_leader 30"),
+      says: "n7, n8: dead or cut off, with 2 of 3 votes", "no_leader 30"),
+    Case(three, answers(of: [1, 2, 3], voters: [1, 2, 3]), says: "no leader is elected", "no_leader 30"),
     Case([three[0]], led, says: "still run; open the gossip port", "dead_voter 60"),
     Case(Array(three[..<2]), answers(of: [1], voters: [1, 2], leader: 1), says: "only 2 of 3", "warning"),
-    Case(three, new, silent, says: "'n2' cannot be asked (refused)", "no_leader 30"),
+    Case(three, new, silent, says: "n2: it cannot be asked (refused)", "no_leader 30"),
     Case(three, new, says: "began no election", "no_leader 30"),
     Case(Array(three[..<2]), new, says: "bootstrap-expect is 3, but only 2", "no_leader 180"),
     Case([three[0]], new, says: "only 1 of 3", "no_servers 180"),
-    Case(three, led, answers(of: [3], voters: [3], leader: 3), says: "the leaders n1, n3", "several_leaders 30"),
+    Case(three, led, answers(of: [3], voters: [3], leader: 3), says: "n1, n3: a leader", "several_leaders 30"),
     Case(
       alone, answers(of: [1], voters: [1]), answers(of: [2], voters: [2]), says: "2 leaders", "bootstrap_expect 30"),
     Case(
@@ -105,12 +112,14 @@ struct LeadershipTests {
   @Test("Each state has its words, and its first problem", arguments: cases)
   func decision(_ state: Case) {
     let leadership = Leadership(ServerGroup.all(in: Self.view(state.nodes))[0], answers: state.answers)
-    let problems = leadership.problems(program: "dkron")
-    let results = problems.prefix(1).map { "\($0.kind.rawValue) \($0.delay.components.seconds)" }
-    #expect(
-      (problems.isEmpty ? leadership.warnings.map { _ in "warning" } : results) == [state.result].compactMap(\.self))
-    let text = (problems.map(\.message) + leadership.warnings + [leadership.summary(program: "dkron")]).joined()
-    #expect(text.contains(state.testDescription) && !text.contains("dkron join"))
+    let findings = leadership.findings(program: "dkron")
+    let result = findings.first.map {
+      $0.severity == .problem ? "\($0.kind.rawValue) \($0.delay.components.seconds)" : "warning"
+    }
+    #expect(result == state.result)
+    let text = (findings.map(\.message) + [leadership.summary(program: "dkron")]).joined()
+    #expect(text.contains(state.testDescription))
+    #expect(!text.contains("dkron join"))
   }
 
   @Test("A presumed leader that has not corrected its address after a minute is none")
@@ -122,7 +131,7 @@ struct LeadershipTests {
       (920, false, true),
     ] {
       watch.record(isMarked ? Self.led : Self.unmarked, of: watch.leaderships[0].servers.id, at: .seconds(second))
-      #expect(watch.leaderships[0].problems(program: "").map(\.kind) == (hasLeader ? [] : [.noLeader]), "\(second)")
+      #expect(watch.leaderships[0].problemKinds == (hasLeader ? [] : [.noLeader]), "\(second)")
       // Nobody is removed on a presumption.
       #expect(watch.leaderships[0].hasLeadersList == isMarked)
     }
@@ -162,6 +171,10 @@ struct LeadershipTests {
       watch.update(Self.view(servers + members(20...20, Tags.worker), of: "n20"), memory: ClusterMemory())
       _ = watch.advance(to: .seconds(second))
     }
-    #expect(watch.leaderships[0].problems(program: "").map(\.kind) == (hasProblem ? [.noLeader] : []))
+    #expect(watch.leaderships[0].problemKinds == (hasProblem ? [.noLeader] : []))
   }
+}
+
+extension Leadership {
+  fileprivate var problemKinds: [Finding.Kind] { findings(program: "").filter { $0.severity == .problem }.map(\.kind) }
 }

@@ -17,13 +17,21 @@ struct ProblemTests {
     (members(1...3, [:]), nil),
     (members(1...2, Tags.nomad()) + members(3...3, Tags.nomad(region: "far")), nil),
     (members(1...1, Tags.dkron(expect: 1)) + members(2...5, Tags.dkron(expect: 5), .left), nil),
-    (members(1...1, Tags.dkron()) + members(2...3, Tags.dkron(), .dead), ("only 1 of 3 expected servers alive", 30)),
-    (members(1...2, Tags.nomad(expect: 4)), ("Nomad in 'global' has only 2 of 4", 180)),
-    (members(1...2, Tags.worker), ("Dkron in 'global' has no live server, so", 180)),
-    (members(1...1, client) + members(2...2, Tags.consul(), .left), ("no live server (failed or left: n2@", 30)),
-    (members(1...1, Tags.worker) + members(2...4, Tags.dkron(region: "far")), ("'global' has no live server", 180)),
-    (members(1...1, [:]) + members(2...2, Tags.consul(), .dead), ("Consul in 'east' has no live server", 30)),
+    (members(1...1, Tags.dkron()) + members(2...3, Tags.dkron(), .dead), ("only 1 of 3 expected servers of Dkron", 30)),
+    (members(1...2, Tags.nomad(expect: 4)), ("only 2 of 4 expected servers of Nomad in 'global'", 180)),
+    (members(1...2, Tags.worker), ("sees no live server of Dkron in 'global'", 180)),
+    (members(1...1, client) + members(2...2, Tags.consul(), .left), ("n2@10.0.0.2:8946: left", 30)),
+    (
+      members(1...1, Tags.worker) + members(2...4, Tags.dkron(region: "far")),
+      ("its region is 'far', not 'global'", 180)
+    ),
+    (members(1...1, [:]) + members(2...2, Tags.consul(), .dead), ("no live server of Consul in 'east'", 30)),
     (members(1...1, [:]) + members(2...2, Tags.consul(), .left), nil),
+    (members(1...1, Tags.nomad()) + members(2...3, Tags.nomad(), .left), nil),
+    (
+      members(1...1, Tags.nomad()) + members(2...3, Tags.nomad(), .dead) + members(4...6, Tags.nomad(), .left),
+      ("1 of 3", 30)
+    ),
     (members(1...1, ["role": "dkron", "port": "1", "rpc_addr": "none"]) + members(2...4, Tags.dkron()), nil),
   ]
 
@@ -33,7 +41,7 @@ struct ProblemTests {
     let network = FakeNetwork([1: FakeNode(cluster[0], Array(cluster[1...])).withSerf(left: left)])
     try await network.pass(seconds: 1)
     let problem = ServerGroup.all(in: try #require(await network.sidecar.view))
-      .flatMap { Leadership($0).problems(program: "dkron") }.first
+      .flatMap { Leadership($0).findings(program: "dkron") }.first { $0.severity == .problem }
     #expect(problem?.delay == expected.map { .seconds($0.seconds) })
     #expect(problem?.message.contains(expected?.text ?? "") != false, "\(String(describing: problem))")
   }
@@ -41,9 +49,9 @@ struct ProblemTests {
   /// Changes the programs, lets the sidecar read and check once for each second, and returns the kinds of problems.
   private func problems(
     _ network: FakeNetwork, after seconds: Int, _ change: (inout [UInt8: FakeNode]) -> Void = { _ in }
-  ) async throws -> [Problem.Kind] {
+  ) async throws -> [Finding.Kind] {
     try await network.pass(seconds: seconds, after: change)
-    return await network.sidecar.problems().map(\.kind)
+    return await network.sidecar.findings().map(\.kind)
   }
 
   @Test("In a healthy cluster, the program pings one member every 30 s, and members are read only at the start")
@@ -89,7 +97,7 @@ struct ProblemTests {
       for host: UInt8 in [2, 3] { hosts[host]?.nodes["n1"] = isDropped ? nil : NodeState("n1", at: 1, .suspect) }
     }
     #expect(found == [.unreachable])
-    #expect(await network.sidecar.problems().first?.message.contains("advertised address 10.0.0.1:8946") == true)
+    #expect(await network.sidecar.findings().first?.message.contains("10.0.0.1:8946: no member has reached") == true)
     #expect(try await problems(network, after: 150) { $0[1]?.largestPacket = 1500 } == [])
   }
 
@@ -98,13 +106,25 @@ struct ProblemTests {
     arguments: ["same", "reloads", "tags", "restart"])
   func refutations(change: String) async throws {
     let network = FakeNetwork(clusters: members(1...2, [:]))
-    var found: [Problem.Kind] = []
+    var found: [Finding.Kind] = []
     for step: UInt32 in change == "restart" ? [1, 2, 3, 4, 5, 1, 2, 3] : Array(1...(change == "reloads" ? 6 : 7)) {
       found = try await problems(network, after: 1) {
         $0[1]?.nodes["n1"] = NodeState("n1", at: 1, incarnation: step, tags: change == "tags" ? ["a": "\(step)"] : [:])
       }
     }
     #expect(found == (change == "same" ? [.unreachable] : []))
+  }
+
+  @Test("Refutations do not count while another member is suspected again and again")
+  func memberWithoutNetwork() async throws {
+    let network = FakeNetwork(clusters: members(1...3, [:]))
+    for step in UInt32(1)...9 {
+      let found = try await problems(network, after: 1) { hosts in
+        hosts[1]?.nodes["n1"] = NodeState("n1", at: 1, incarnation: step)
+        hosts[1]?.nodes["n3"] = NodeState("n3", at: 3, step.isMultiple(of: 2) ? .suspect : .alive)
+      }
+      #expect(found == [])
+    }
   }
 
   @Test("A name is in conflict only while both nodes answer to it")
@@ -122,9 +142,9 @@ struct ProblemTests {
   @Test("A Dkron without the tag port has not finished its start, unlike one that does not run")
   func starting() async throws {
     let network = FakeNetwork(clusters: members(1...1, ["role": "dkron"]))
-    for expected in [[Problem.Kind.programStarting], []] {
+    for expected in [[Finding.Kind.programStarting], []] {
       await #expect(throws: MembershipError.self) { try await network.sidecar.readProgram() }
-      #expect(await network.sidecar.problems().map(\.kind) == expected)
+      #expect(await network.sidecar.findings().map(\.kind) == expected)
       network.hosts.change { $0[1] = nil }
     }
   }

@@ -18,7 +18,7 @@ struct WatchingTests {
   @Test("While the program is down, the sidecar says so once, and tries every second")
   func down() async throws {
     let network = FakeNetwork([2: FakeNode(.init("seed", at: 2))])
-    let reason = "cannot read the program at 10.0.0.1:8946: connection refused; start it, or set sidecar-addr to its"
+    let reason = "cannot read Dkron at 10.0.0.1:8946: connection refused; start it, or set sidecar-addr to its"
     try await network.watch { events in
       #expect(try await network.readAgain() == .seconds(1))
       #expect(await network.join(2).reasons.hasPrefix(reason))

@@ -39,7 +39,7 @@ struct StatusServerTests {
   ) -> JoinStatus {
     JoinStatus(
       node: "a", membership: membership, phase: phase, attempt: attempt, gaveUp: gaveUp, peers: peers, entries: [],
-      membershipError: membershipError)
+      membershipError: membershipError, diagnosis: Diagnosis([], calmHeadline: ""))
   }
 
   @Test("The headline contains the state, and the setting membership if it is not gossip", arguments: headlines)
@@ -51,6 +51,7 @@ struct StatusServerTests {
   func entryLines() {
     func lines(_ entries: [JoinStatus.Entry]) -> [String] {
       JoinStatus(node: "a", membership: "gossip", phase: .trying, attempt: 1, peers: 0, entries: entries).entryLines
+        .map(\.text)
     }
     let addresses = (1...1000).map { JoinStatus.Entry(entry: "10.0.0.\($0)", result: "an address") }
     let cloud = JoinStatus.Entry(entry: "provider=aws", result: "2 found")
@@ -72,7 +73,7 @@ struct StatusServerTests {
   func ages(seconds: [Int], line: String) {
     var status = Self.status(.joined)
     status.entries = seconds.map { JoinStatus.Entry(entry: "a", result: "x", secondsAgo: $0) }
-    #expect(status.entryLines == [line])
+    #expect(status.entryLines.map(\.text) == [line])
   }
 
   @Test("The response of an older agent, which has fewer fields, can be decoded")
@@ -82,7 +83,7 @@ struct StatusServerTests {
       "node":"a","peers":0,"phase":"trying","seeds":"1 refused (10.0.0.5:8946)"}
       """#
     let status = try JSONDecoder().decode(JoinStatus.self, from: Data(text.utf8))
-    #expect(status.entryLines == ["10.0.0.5: an address"])
+    #expect(status.entryLines.map(\.text) == ["10.0.0.5: an address"])
     #expect(status.attempts == nil)
   }
 

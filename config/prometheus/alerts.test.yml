@@ -213,6 +213,11 @@ tests:
       # A data-dir is read-only.
       - { series: 'dkron_problems{job="dkron-disk", instance="a", kind="peers_file"}', values: "0x5 1x30" }
 
+      # A node advertises the address of another one, a worker's RPC port is closed, and a server knows no leader.
+      - { series: 'dkron_problems{job="dkron-copied", instance="a", kind="address"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-rpc", instance="a", kind="rpc_blocked"}', values: "0x5 1x30" }
+      - { series: 'dkron_problems{job="dkron-stray", instance="a", kind="not_following"}', values: "0x5 1x30" }
+
       # Agents report a problem with both metrics.
       - { series: 'dkron_problems{job="dkron-udp-both", instance="a", kind="udp_blocked"}', values: "0x5 1x30" }
       - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp-both", instance="a"}', values: "0x5 2x30" }
@@ -235,6 +240,9 @@ tests:
           - { labels: '{alertname="DkronNodeUnreachable", job="dkron-closed"}', value: 1 }
           - { labels: '{alertname="DkronPeersFileUnusable", job="dkron-disk"}', value: 1 }
           - { labels: '{alertname="DkronNodeNotListening", job="dkron-first"}', value: 1 }
+          - { labels: '{alertname="DkronAddressUnusable", job="dkron-copied"}', value: 1 }
+          - { labels: '{alertname="DkronRPCBlocked", job="dkron-rpc"}', value: 1 }
+          - { labels: '{alertname="DkronServerNotFollowing", job="dkron-stray"}', value: 1 }
           - { labels: '{alertname="DkronOtherClusterFound", job="dkron-other"}', value: 1 }
           - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp"}', value: 1 }
           - { labels: '{alertname="DkronNameConflict", job="dkron-name"}', value: 1 }

@@ -89,10 +89,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The agent on {{ $labels.instance }} cannot read the program that it joins
+          summary: The agent on {{ $labels.instance }} cannot read the Dkron, Consul or Nomad beside it
           description: >-
-            Run `dkron join-status` on {{ $labels.instance }}. It shows the cause, such as a program that does not run,
-            or a Dkron that does not finish its start.
+            Run `dkron join-status` on {{ $labels.instance }}. It shows the cause, such as a Dkron that does not run,
+            or does not finish its start.
 
       # A node that is cut off sees no servers either. So agents that see less than half of all agents are left to
       # DkronNotJoined and DkronClusterSplit, except those without a node to join, which raise neither.
@@ -177,6 +177,30 @@ groups:
             {{ . | first | label "instance" }}{{ end }}.
             It names the servers. Two clusters were merged, or the leader cannot reach their RPC port.
 
+      - alert: DkronServerNotFollowing
+        expr: count by (job) (dkron_problems{kind="not_following"} == 1)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A server in the cluster {{ $labels.job }} does not follow the leader
+          description: >-
+            Run `dkron join-status` on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='not_following'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            It names the server, which would not help if another one failed.
+
+      # Only the sidecar of the leader tests the ports.
+      - alert: DkronRPCBlocked
+        expr: dkron_problems{kind="rpc_blocked"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader {{ $labels.instance }} cannot send jobs to some members
+          description: >-
+            Run `dkron join-status` on {{ $labels.instance }}. It names the members. Open their RPC port for TCP.
+
       # If the setting has already led to no leader or to several, the critical alert is enough.
       - alert: DkronBootstrapExpect
         expr: >-
@@ -244,7 +268,7 @@ groups:
           summary: "Failed members in the cluster {{ $labels.job }}: {{ $value }}"
           description: >-
             `dkron members` shows their names. Start their agents again, or check their network.
-            If a member will not return, run `dkron force-leave NAME`.
+            If a member will not return, run `dkron force-leave NAME`. A server loses its vote only under a leader.
 
       # This alert and the next two wait longer than the critical alerts that the same fault can raise.
       - alert: DkronNodeUnreachable
@@ -275,6 +299,17 @@ groups:
           description: >-
             Run `dkron join-status` on {{ $labels.instance }}. It names both addresses.
             Change bind-addr or retry-join, so that other nodes can join through this one.
+
+      - alert: DkronAddressUnusable
+        expr: dkron_problems{kind="address"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} advertises an address at which members cannot reach it"
+          description: >-
+            Run `dkron join-status` on {{ $labels.instance }}. It says whether the machine has lost that address,
+            or another node has it.
 
       - alert: DkronPeersFileUnusable
         expr: dkron_problems{kind="peers_file"} == 1

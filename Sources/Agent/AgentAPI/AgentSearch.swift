@@ -52,6 +52,33 @@ package enum AgentSearch {
     }
   }
 
+  /// Returns whether the agent of a data folder belongs to another user, so that this one may not ask it.
+  package static func isDenied(in folder: String) async -> Bool {
+    await BlockingExecutor.run {
+      listeners(for: folder).enumerated().contains { index, listener in
+        // Any user can listen at the abstract socket, so only this one and root are trusted there.
+        if case .process(_, let owner) = listener { return index > 0 && owner != 0 && owner != geteuid() }
+        return listener == .denied
+      }
+    }
+  }
+
+  /// Returns whether another user runs an agent on this machine, which this user may not ask.
+  ///
+  /// Every user can read the command lines of all processes, and the paths of all sockets. Dkron itself is started with
+  /// the same words, but has no such socket.
+  package static func hasAgentOfOtherUser() async -> Bool {
+    await BlockingExecutor.run {
+      guard geteuid() != 0, text(of: "/proc/net/unix").contains("/\(LocalAgent.socketName)\n") else { return false }
+      return names(in: "/proc").compactMap { Int32($0) }.contains { id in
+        guard let owner = owner(of: id), owner != geteuid(), isAgent(id) else { return false }
+        let isDkron = strings(in: "/proc/\(id)/cmdline").first?.split(separator: "/").last?.hasPrefix("dkron") == true
+        // The processes of a network namespace share this file.
+        return isDkron && isSameFile("/proc/\(id)/net/unix", "/proc/self/net/unix")
+      }
+    }
+  }
+
   private static func listeners(for folder: String) -> [SocketListener] {
     [LocalAgent.socketPath(in: folder), AbstractSocket(folder: folder).path].map(SocketListener.init)
   }
@@ -61,11 +88,19 @@ package enum AgentSearch {
 
   /// Returns whether a process is this program as an agent, with the user and the namespaces of this process.
   private static func isOwnAgent(_ id: Int32) -> Bool {
-    var status = stat()
-    guard stat("/proc/\(id)", &status) == 0, status.st_uid == geteuid() else { return false }
+    guard owner(of: id) == geteuid() else { return false }
     guard ["net", "mnt"].allSatisfy({ target(of: "/proc/\(id)/ns/\($0)") == target(of: "/proc/self/ns/\($0)") }) else {
       return false
     }
+    return isAgent(id)
+  }
+
+  private static func owner(of id: Int32) -> uid_t? {
+    var status = stat()
+    return stat("/proc/\(id)", &status) == 0 ? status.st_uid : nil
+  }
+
+  private static func isAgent(_ id: Int32) -> Bool {
     let arguments = strings(in: "/proc/\(id)/cmdline")
     return arguments.contains("agent") && ProgramName.isSidecar(path: arguments[0]) == ProgramName.isSidecar
   }

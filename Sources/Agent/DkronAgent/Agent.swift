@@ -36,7 +36,7 @@ package enum Agent {
       signals: reloadSignals, node: node, systemd: systemd, threshold: threshold, load: load, logger: logger)
     let status = StatusListeners(
       configuration: configuration, source: node, reload: reload.reload, logger: logger, recordStart: node.recordStart,
-      recordHTTPError: { error in node.state.withLock { $0.httpError = error } })
+      recordHTTPError: { error in node.state.withLock { $0.seen.httpError = error } })
     let serveHTTP = { @Sendable () async throws in
       do {
         try await status.serveHTTP()

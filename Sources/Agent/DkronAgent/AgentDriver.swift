@@ -1,6 +1,7 @@
 internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
+internal import JoinPrimitives
 internal import NodeAddress
 internal import PeerDiscovery
 internal import PeerGossip
@@ -27,8 +28,10 @@ protocol AgentDriver: MembershipDriver {
   func latencies() async -> [String: MemberLatency]
   /// Returns the protocol versions by name.
   func memberVersions() async -> [String: MemberVersions]
-  /// Returns the problems that the list of members does not show.
-  func problems() async -> [Problem]
+  /// Returns what the list of members does not show.
+  func findings() async -> [Finding]
+  /// Returns whether gossip is encrypted; nil if that is unknown.
+  func isEncrypted() async -> Bool?
   /// Returns all that is known about the members; nil while they cannot be read.
   func view() async -> ClusterView?
 }
@@ -42,7 +45,8 @@ extension AgentDriver {
   func adopt(configured key: GossipKey) async -> Bool { false }
   func latencies() async -> [String: MemberLatency] { [:] }
   func memberVersions() async -> [String: MemberVersions] { [:] }
-  func problems() async -> [Problem] { [] }
+  func findings() async -> [Finding] { [] }
+  func isEncrypted() async -> Bool? { nil }
   func view() async -> ClusterView? { try? await ClusterView(members(), of: localMember?.name) }
 }
 
@@ -64,13 +68,27 @@ extension GossipDriver: AgentDriver {
   func adopt(configured key: GossipKey) async -> Bool { node.adopt(configured: key) }
   func latencies() async -> [String: MemberLatency] { await node.latencies() }
   func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
+  func isEncrypted() async -> Bool? { node.hasKey }
 
-  func problems() async -> [Problem] {
-    await node.problems().map { problem in
-      // The node knows only its address, not the host name that it came from.
-      guard problem.kind == .unreachable, let address = localMember?.endpoint else { return problem }
-      return .unreachable("this node", at: address, setting: monitor.advertisedSource)
+  func findings() async -> [Finding] {
+    let addresses = monitor.addresses
+    let isForeign = !addresses.advertisedAddress.isOnMachine(with: addresses.interfaceAddresses)
+    // The node knows only its address, not the settings that it came from.
+    let unproven = Finding.Detail.unprovenAddress(addresses.advertised, of: "this node")
+    let doubt =
+      if isForeign {
+        ", and this machine does not have it"
+      } else if !addresses.boundAddress.isUnspecified, addresses.boundAddress != addresses.advertisedAddress {
+        ", and this node does not listen there"
+      } else { "" }
+    let advice = Finding.Detail(
+      unproven.subject, cause: unproven.cause + doubt, remedy: "check \(monitor.advertisedSource)")
+    let faults = await node.findings().map { finding in
+      var finding = finding
+      finding.details = finding.details.map { $0 == unproven ? advice : $0 }
+      return finding
     }
+    return faults + (isForeign ? [.foreignAddress(addresses.advertisedAddress)] : [])
   }
 }
 
@@ -79,6 +97,7 @@ extension SidecarDriver: AgentDriver {
   var metrics: [MetricFamily] { [GossipMetrics.nameConflicts(nameConflicts)] }
   func adopt(configured key: GossipKey) async -> Bool { await sidecar.primaryKey == key }
   func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
-  func problems() async -> [Problem] { await sidecar.problems() }
+  func findings() async -> [Finding] { await sidecar.findings() }
+  func isEncrypted() async -> Bool? { await sidecar.isEncrypted }
   func view() async -> ClusterView? { await sidecar.view }
 }

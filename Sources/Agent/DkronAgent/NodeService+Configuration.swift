@@ -44,7 +44,8 @@ extension NodeService {
   func removeDeadServers(of node: ClusterNode) async {
     let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
     guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
-    let sources = SidecarMembership.RemovalSources(ask: voteClient.ask, takeFound: node.takeLookupResult) {
+    let client = VoteClient(connectTimeout: connectTimeout)
+    let sources = SidecarMembership.RemovalSources(ask: client.ask, takeFound: node.takeLookupResult) {
       try await node.findAll(self.configuration.entries.map(\.entry), with: self.deadServerLookup)
     }
     await driver.sidecar.removeDeadServers(after: delay, using: sources)

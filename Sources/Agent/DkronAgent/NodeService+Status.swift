@@ -3,6 +3,7 @@ internal import AgentConfiguration
 internal import GossipCore
 internal import JoinDiscovery
 internal import JoinMembership
+internal import JoinPrimitives
 internal import Logging
 internal import NodeAddress
 internal import PeerDiscovery
@@ -84,30 +85,13 @@ extension NodeService: StatusSource {
   }
 
   func joinStatus() async -> JoinStatus {
-    let (node, membershipError, reported) = state.withLock { ($0.node, $0.membershipError, $0.problems) }
-    let status = node?.status
-    // The list of problems lags behind a join by some seconds.
-    let problems: [JoinStatus.Problem] =
-      if let status, status.phase == .joined {
-        reported.current(afterJoinWith: status.problems)
-      } else {
-        reported.current
-      }
-    // These problems say better than the hint why this node is alone.
-    let kinds: [String] = [Problem.Kind.notListening, .notJoined].map(\.rawValue)
-    let isExplained: Bool = status?.phase == .alone && problems.contains { kinds.contains($0.kind) }
-    let addressError: String? = node?.addressMonitor?.fault
-    var causes = StatedCauses(
-      problems: problems.map(\.message), errors: [membershipError, addressError].compactMap(\.self))
-    let entries: [JoinStatus.Entry] = status?.entries.map { .init($0, shortResult: causes.describe($0)) } ?? []
-    return JoinStatus(
-      node: await name, membership: configuration[Settings.membership].rawValue, phase: phase(of: status),
-      attempt: status?.attempt ?? 0,
-      gaveUp: status.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
-      peers: status?.liveMembers ?? 0, entries: entries, seeds: status?.seeds ?? "",
-      hint: isExplained ? nil : status?.hint,
-      membershipError: membershipError, addressError: addressError,
-      attempts: status?.attempts.map(JoinStatus.Attempt.init) ?? [], problems: problems, votes: votes)
+    let (name, isEncrypted) = (await name, await runningNode?.agentDriver?.isEncrypted())
+    let seen = observations
+    var status = JoinStatus(
+      node: name, membership: configuration[Settings.membership].rawValue, phase: phase(of: seen.loop), seen: seen,
+      watch: state.withLock { $0.watch }, at: stopwatch.elapsed)
+    status.encrypted = isEncrypted
+    return status
   }
 
   /// This node; nil while it has no address.
@@ -120,7 +104,7 @@ extension NodeService: StatusSource {
   private func phase(of status: RetryJoinStatus?) -> JoinStatus.Phase {
     guard let status else { return .trying }
     // A sidecar's result counts only while its program runs.
-    let hasNoMembers: Bool = state.withLock { $0.membershipError != nil || $0.startingParts.contains(.membership) }
+    let hasNoMembers = state.withLock { $0.seen.membershipError != nil || $0.startingParts.contains(.membership) }
     if configuration.isSidecar, hasNoMembers { return status.hasGivenUp ? .exhausted : .trying }
     switch status.phase {
     case .joined: return .joined
@@ -144,24 +128,6 @@ extension MemberStatus {
     self.init(
       member, versions: versions, roundTrip: latency?.roundTrip,
       coordinate: latency.map { Coordinate(position: $0.coordinate.position, height: $0.coordinate.height) })
-  }
-}
-
-extension JoinStatus.Attempt {
-  fileprivate init(_ attempt: RetryJoinStatus.Attempt) {
-    self.init(
-      secondsAgo: Int(attempt.age.components.seconds), number: attempt.number, event: attempt.event,
-      details: attempt.details, summary: attempt.summary)
-  }
-}
-
-extension JoinStatus.Entry {
-  fileprivate init(_ entry: RetryJoinStatus.Entry, shortResult: String) {
-    let result: String = AttemptLine.describe(entry)
-    self.init(
-      entry: entry.entry, result: result, shortResult: shortResult == result ? nil : shortResult, found: entry.found,
-      seeds: entry.seeds?.counts, error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil,
-      secondsAgo: entry.age.map { Int($0.components.seconds) })
   }
 }
 

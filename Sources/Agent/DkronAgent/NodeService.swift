@@ -3,6 +3,7 @@ internal import AgentConfiguration
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinMembership
+internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import NodeAddress
@@ -22,8 +23,6 @@ final class NodeService: Service {
     var configuration: AgentConfiguration
     /// The Unix time in seconds when the configuration was last loaded, at the start or by a reload.
     var loadTime = time(nil)
-    /// Whether the last reload failed, so that the earlier configuration is still in use.
-    var hasReloadFailed = false
     /// Nil while this node has no address.
     var node: ClusterNode?
     var manualJoins = 0
@@ -33,14 +32,11 @@ final class NodeService: Service {
     var startingParts = Set(AgentPart.allCases)
     /// Whether the agent has begun to stop.
     var isStopping = false
-    /// Why the membership layer is unavailable, with the remedy.
-    var membershipError: String?
-    /// Why the agent runs without its HTTP server, with the remedy.
-    var httpError: String?
     /// Whether the warning about Dkron members was logged.
     var hasWarnedOfDkron = false
-    var problems: ProblemList = .init()
-    var leaderships: [Leadership] = []
+    /// The part of `observations` that must be stored.
+    var seen: Observations = .init()
+    var watch: FindingWatch = .init()
     /// Whether the driver has sent an event since the servers were last counted.
     var haveMembersChanged: Bool = true
   }
@@ -49,6 +45,7 @@ final class NodeService: Service {
   let feed: LogFeed
   let logger: Logger
   let state: Mutex<State>
+  let stopwatch: Stopwatch = .start(ContinuousClock())
   let deadServerLookup: CompleteLookup = .init()
   /// An element for each change of the state that systemd needs soon. If the reader is slow, it receives only one.
   let changes = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -91,7 +88,7 @@ final class NodeService: Service {
       try await withGracefulShutdownHandler {
         let node: ClusterNode = try await start()
         async let _: Void = removeDeadServers(of: node)
-        async let _: Void = watchProblems(of: node)
+        async let _: Void = watchFindings(of: node)
         try await node.run()
       } onGracefulShutdown: {
         self.state.withLock { $0.isStopping = true }
@@ -129,8 +126,10 @@ final class NodeService: Service {
       let new = new.withDkronValues(of: state.configuration)
       defer { state.configuration = state.configuration.reloading(new, inEffect: inEffect) }
       state.loadTime = time(nil)
-      state.hasReloadFailed = false
-      return (state.configuration.changes(to: new, inEffect: inEffect), state.node)
+      let changes = state.configuration.changes(to: new, inEffect: inEffect)
+      state.seen.hasReloadFailed = false
+      state.seen.keysForRestart = changes.filter(\.needsRestart).map(\.key)
+      return (changes, state.node)
     }
     await deadServerLookup.reload()
     var warnings = [new.warningAboutDkronValues(unusedBy: configuration)].compactMap(\.self)
@@ -188,8 +187,8 @@ extension NodeService: NodeObserver {
   func driverDidSend(_ event: MembershipEvent) {
     state.withLock { $0.haveMembersChanged = true }
     switch event {
-    case .available: state.withLock { $0.membershipError = nil }
-    case .unavailable(let reason): state.withLock { $0.membershipError = reason }
+    case .available: state.withLock { $0.seen.membershipError = nil }
+    case .unavailable(let reason): state.withLock { $0.seen.membershipError = reason }
     case .changed(let members): if !configuration.isSidecar, members.contains(where: \.isDkron) { warnOfDkron() }
     }
     recordStart(of: .membership)

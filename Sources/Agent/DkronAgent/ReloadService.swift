@@ -63,7 +63,7 @@ struct ReloadService: Service {
       try NodeAddresses.checkLoopback(new)
       return await apply(new)
     } catch {
-      if !Task.isCancelled { node.state.withLock { $0.hasReloadFailed = true } }
+      if !Task.isCancelled { node.state.withLock { $0.seen.hasReloadFailed = true } }
       var response = ReloadResponse(isAccepted: false, file: node.configuration.file)
       response.errors = error.problems
       return response

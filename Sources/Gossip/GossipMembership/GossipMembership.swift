@@ -73,7 +73,7 @@ package final class GossipMembership: MembershipDriver {
   package func memberVersions() async -> [String: MemberVersions] { await ask { .versions($0) } ?? [:] }
 
   /// Returns what is wrong with the node; empty like `latencies`.
-  package func problems() async -> [Problem] { await ask { .problems($0) } ?? [] }
+  package func findings() async -> [Finding] { await ask { .findings($0) } ?? [] }
 
   private func ask<Value: Sendable>(_ input: (AsyncStream<Value>.Continuation) -> GossipLoopInput) async -> Value? {
     let (answers, answer) = AsyncStream.makeStream(of: Value.self)

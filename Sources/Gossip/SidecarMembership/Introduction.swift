@@ -105,7 +105,8 @@ package struct Introduction: Sendable {
     let earlier: ProgramState = exchange(&program, with: state)
     // The terms are those of its earlier run.
     if state.hasRestarted(since: earlier) {
-      return .finish(ExchangeResult(.failed(reason: "the program has restarted; wait for the next attempt")))
+      let reason = "\(state.product.subject) has restarted; wait for the next attempt"
+      return .finish(ExchangeResult(.failed(reason: reason)))
     }
     if terms.source != .command, let joinedSeed, hearsOfJoin(through: joinedSeed),
       earlier.otherMembers.allSatisfy(remote.lists)
@@ -172,7 +173,7 @@ package struct Introduction: Sendable {
     // A node that gets a record of its last run outranks it with a new one. A second round passes that on.
     if rounds == 1, !(isListedBySeed && isListedByProgram) { return interruption(by: remote) ?? joinSeed() }
     guard recordAtSeed?.state.isDeadOrLeft == false else { return refusal(by: "the seed") }
-    guard isListedByProgram else { return refusal(by: "the program") }
+    guard isListedByProgram else { return refusal(by: program.product.subject) }
     // Serf passes on an intent that is new to it. Only this cancels an earlier intent to leave at all members.
     guard let intent = program.state.message.joinIntent(of: program.record.name) else {
       return .finish(ExchangeResult(.joined(name: name), verdict))
@@ -212,6 +213,6 @@ package struct Introduction: Sendable {
   }
 
   private func finish(with obstacle: JoinObstacle) -> Request {
-    .finish(ExchangeResult(obstacle.result(program: ProgramName.current, side: "the program"), verdict))
+    .finish(ExchangeResult(obstacle.result(program: ProgramName.current, side: program.product.subject), verdict))
   }
 }

@@ -37,9 +37,9 @@ struct ProgramKeys: Sendable {
   /// What to do if the program has no key.
   var remedyForNoKey: String {
     switch origin {
-    case .setting: "remove encrypt, or give the program the same key"
+    case .setting: "remove encrypt, or give it the same key"
     case .dkronFile: "restart Dkron if its file has changed, or correct sidecar-dkron-config"
-    case .keyRingFile: "remove sidecar-keyring-file, or give the program the same key"
+    case .keyRingFile: "remove sidecar-keyring-file, or give it the same key"
     }
   }
 

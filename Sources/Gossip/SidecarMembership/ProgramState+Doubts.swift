@@ -3,16 +3,18 @@ internal import GossipMembership
 internal import JoinPrimitives
 
 extension ProgramState {
-  /// Lets the program ping some members, and returns the doubts about those that do not answer, by name.
+  /// Lets the program ping some members, and examines those that do not answer.
   ///
   /// A ping of the sidecar itself would take another way: its answer goes neither to the gossip port nor to the address
   /// that the program advertises.
-  func doubts(about targets: [NodeState]) async -> [String: Reachability.Doubt] {
+  func ping(_ targets: [NodeState]) async -> Reachability.Round {
     var silent: [NodeState] = []
+    var hasAnswer = false
     await targets.concurrently {
       try? await client.ping($0, through: address)
     } receive: {
       if $1 == false { silent.append($0) }
+      if $1 == true { hasAnswer = true }
     }
     // A state is large, and members can only fail to reach the program if none of them answers it.
     let readsStates: Bool = silent.count == targets.count && silent.count >= min(2, otherMembers.count)
@@ -22,7 +24,7 @@ extension ProgramState {
     } receive: {
       doubts[$0.name] = $1
     }
-    return doubts
+    return Reachability.Round(count: targets.count, hasAnswer: hasAnswer, doubts: doubts)
   }
 
   /// Asks a member over TCP. Returns nil or throws if it does not answer there either.
@@ -45,5 +47,15 @@ extension ProgramState {
   /// its incarnation.
   func hasRefuted(since earlier: ProgramState) -> Bool {
     record.incarnation > earlier.record.incarnation && record.meta == earlier.record.meta && state.nodes.count > 1
+  }
+
+  /// Returns whether another member has been suspected, has failed, or has refuted that since an earlier moment.
+  func hasTroubledMember(since earlier: ProgramState) -> Bool {
+    state.message.nodes.contains { node in
+      guard node.name != record.name, node.state != .left, let old = earlier.state.nodes[node.name] else {
+        return false
+      }
+      return node.state != old.state || node.incarnation > old.incarnation && node.meta == old.meta
+    }
   }
 }

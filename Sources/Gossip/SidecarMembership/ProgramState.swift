@@ -27,6 +27,7 @@ package struct ProgramState: Sendable {
     self.address = address
     // A program that answers without encryption still needs the key to read the requests.
     client = MemberlistClient(label: label, keys: keys, acceptsPlain: true, transport: transport)
+    let expected = last?.product ?? Product(usuallyAt: address.port)
     var name: String?
     do {
       state = try await client.read(address, last: last?.state)
@@ -37,16 +38,16 @@ package struct ProgramState: Sendable {
         name = try await client.identify(address, among: names)
       }
     } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: address, keys: keys)
+      throw failure.error(of: expected, at: address, keys: keys)
     }
     guard let name else {
       throw MembershipError(
-        .rejected, "the program at \(address) is not among its own members",
+        .rejected, "\(expected.subject) at \(address) is not among its own members",
         remedy: "restart it if it has left its cluster, or set sidecar-addr to a single program")
     }
     guard let record = state.nodes[name], !state.showsLeave(ofSender: name) else {
       throw MembershipError(
-        .unavailable, "the program at \(address) has left its cluster", remedy: "to join it again, restart it")
+        .unavailable, "\(expected.subject) at \(address) has left its cluster", remedy: "to join it again, restart it")
     }
     self.record = record
   }
@@ -55,12 +56,12 @@ package struct ProgramState: Sendable {
   var startError: MembershipError? {
     if !state.message.userState.isEmpty, state.message.silences == .missing {
       return MembershipError(
-        .unavailable, "the program at \(address) is an Alertmanager that still loads its silences",
+        .unavailable, "Alertmanager at \(address) still loads its silences",
         remedy: "if this lasts, see its log")
     }
     guard DkronTags.markStart(state.tags(of: record.name)) else { return nil }
     return MembershipError(
-      .unavailable, "the program at \(address) \(JoinObstacle.startingDkronCause)",
+      .unavailable, "the node at \(address) \(JoinObstacle.startingDkronCause)",
       remedy: JoinObstacle.startingDkronRemedy)
   }
 
@@ -101,7 +102,7 @@ package struct ProgramState: Sendable {
       guard case .pushPull(let state) = message else { return try await client.send(message, to: address) }
       _ = try await client.pushPull(state, address)
     } catch let failure as StreamRequest.Failure {
-      throw failure.error(ofProgramAt: address, keys: client.keys)
+      throw failure.error(of: product, at: address, keys: client.keys)
     }
   }
 

@@ -12,6 +12,21 @@ package struct Reachability: Sendable {
     case suspectsProgram
   }
 
+  /// The result of pinging some members.
+  package struct Round: Sendable {
+    let count: Int
+    /// Whether one has answered. It sends that to the address that the program advertises.
+    let hasAnswer: Bool
+    /// The doubts about the others, by name.
+    let doubts: [String: Doubt]
+
+    package init(count: Int, hasAnswer: Bool, doubts: [String: Doubt] = [:]) {
+      self.count = count
+      self.hasAnswer = hasAnswer
+      self.doubts = doubts
+    }
+  }
+
   /// The wait after a join, in which its gossip spreads. An ack to the sidecar uses up one transmit of that.
   private static let firstWait: Duration = .seconds(5)
   private static let usualWait: Duration = .seconds(30)
@@ -22,6 +37,7 @@ package struct Reachability: Sendable {
   private var suspicions: RecentSuspicions = .init()
   private var hasSkippedRefutation: Bool = false
   private var doubts: [String: Doubt] = [:]
+  private var hasAddressWorked: Bool = false
   /// Nil while the program has no other member.
   private var nextCheck: Duration?
 
@@ -42,27 +58,28 @@ package struct Reachability: Sendable {
   /// only every second one counts.
   mutating func noteRefutation(at now: Duration) {
     hasSkippedRefutation = doubts.isEmpty && !hasSkippedRefutation
-    if !hasSkippedRefutation { suspicions.note(at: now) }
+    if !hasSkippedRefutation { suspicions.note(at: now, isReached: doubts.isEmpty) }
   }
 
-  /// Stores the doubts about some of the pinged members, by name. `minimumWait` is the pause after a state.
-  mutating func record(_ found: [String: Doubt], among pinged: Int, at now: Duration, minimumWait: Duration) {
+  mutating func noteTroubleOfMember(at now: Duration) { suspicions.noteTroubleOfMember(at: now) }
+
+  /// Stores the result of some pings. `minimumWait` is the pause after a state.
+  mutating func record(_ round: Round, at now: Duration, minimumWait: Duration) {
+    if round.hasAnswer { hasAddressWorked = true }
     // If all others answer, that member has a problem of its own. The sidecars of a cluster must not all watch it.
-    let found: [String: Doubt] = found.count == 1 && pinged == Self.targetLimit ? [:] : found
+    let found = round.doubts.count == 1 && round.count == Self.targetLimit ? [:] : round.doubts
     let wait: Duration = found.isEmpty ? Self.usualWait : doubts.isEmpty ? .zero : Self.waitInDoubt
     nextCheck = now + max(wait, minimumWait)
     doubts = found
-    for doubt in found.values where doubt == .suspectsProgram { suspicions.note(at: now) }
+    for doubt in found.values where doubt == .suspectsProgram { suspicions.note(at: now, isReached: false) }
   }
 
-  func problem(of program: ProgramState, at now: Duration) -> Problem? {
-    let address: HostPort = program.record.address.endpoint
-    if suspicions.areFrequent(at: now) {
-      return .unreachable("the program", at: address, setting: "the address that the program advertises")
-    }
+  func fault(of program: ProgramState, at now: Duration) -> Finding? {
+    let (address, name) = (program.record.address.endpoint, program.product.subject)
+    if suspicions.areFrequent(at: now) { return .unreachable(name, at: address, hasWorked: hasAddressWorked) }
     if doubts.isEmpty { return nil }
     return .udpBlocked(
-      to: doubts.filter { $0.value == .onlyTCP }.map(\.key), of: program.otherMembers.count, from: address,
-      delay: .seconds(10))
+      to: doubts.filter { $0.value == .onlyTCP }.map(\.key), of: program.otherMembers.count,
+      unproven: hasAddressWorked ? nil : .unprovenAddress(address, of: name), delay: .seconds(10))
   }
 }

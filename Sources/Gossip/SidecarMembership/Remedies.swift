@@ -5,7 +5,7 @@ internal import JoinMembership
 // The words for a request that has failed.
 extension StreamRequest.Failure {
   /// Returns the error for the program at an address.
-  func error(ofProgramAt address: PeerAddress, keys: ProgramKeys) -> MembershipError {
+  func error(of product: Product, at address: PeerAddress, keys: ProgramKeys) -> MembershipError {
     let remedy: String =
       switch self {
       case .refused, .timedOut, .unreachable: "start it, or set sidecar-addr to its gossip address"
@@ -21,12 +21,13 @@ extension StreamRequest.Failure {
       case .notEncrypted: keys.withOrigin(keys.remedyForNoKey)
       case .tooLong: Self.sizeRemedy
       }
-    return MembershipError(code, "cannot read the program at \(address): \(cause)", remedy: remedy)
+    return MembershipError(code, "cannot read \(product.subject) at \(address): \(cause)", remedy: remedy)
   }
 
-  /// Returns the result for a seed. `sendsPlain` says whether the program sends without encryption.
-  func seedResult(keys: ProgramKeys, sendsPlain: Bool) -> SeedOutcome.Result {
-    switch self {
+  /// Returns the result for a seed. Without a program, it is this node that would join.
+  func seedResult(keys: ProgramKeys, beside program: ProgramState?) -> SeedOutcome.Result {
+    let side = program?.product.subject ?? "this node"
+    return switch self {
     case .refused: .refused
     case .timedOut: .timedOut
     case .unreachable: .failed(reason: cause)
@@ -38,13 +39,13 @@ extension StreamRequest.Failure {
     case .closed:
       .failed(
         reason: "\(cause); use the seed's gossip port, and the same cluster label on all members, or check the MTU")
-    case .rejected where sendsPlain && keys.ring != nil:
+    case .rejected where program?.state.isEncrypted == false && keys.ring != nil:
       .otherCluster(
-        reason: "\(cause); the program has a key, but does not encrypt yet: for Consul, turn on encrypt_verify_outgoing"
+        reason: "\(cause); \(side) has a key, but does not encrypt yet: for Consul, turn on encrypt_verify_outgoing"
       )
     case .notEncrypted:
       .otherCluster(
-        reason: "it does not encrypt, but the program does; "
+        reason: "it does not encrypt, but \(side) does; "
           + keys.withOrigin("give the seed the same key, or turn encryption on in steps on all members"))
     case .otherKey, .encrypted, .rejected:
       .otherCluster(

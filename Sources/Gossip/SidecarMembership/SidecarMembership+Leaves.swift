@@ -40,7 +40,7 @@ extension SidecarMembership {
     let after: ProgramState = try await readProgram()
     guard after.state.serfMembers?.times[name] == nil || after.state.serfMembers?.left.contains(name) == true else {
       throw MembershipError(
-        .rejected, "the program has not marked '\(name)' as left",
+        .rejected, "\(program.product.subject) has not marked '\(name)' as left",
         remedy: "check whether it has returned, and try again")
     }
     if let record { await tellLaterServers(about: record, intent, through: after) }

@@ -50,7 +50,7 @@ extension SidecarMembership {
     if exchange(&hasNewEvidence, with: false), let product = machine.program?.product {
       state.evidence = product == .dkron ? evidence() : nil
       if product != .dkron, !exchange(&state.hasWarnedOfProduct, with: true) {
-        logger.warning("sidecar-remove-dead-servers has no effect | the program is no Dkron; remove the setting")
+        logger.warning("sidecar-remove-dead-servers has no effect | it is only for Dkron; remove the setting")
       }
     }
     var event: DeadServerRemoval.Event? = .tick(state.evidence, found: found)

@@ -41,7 +41,7 @@ extension SidecarMembership {
     case .readMember(let member, let program): await handle(.memberRead(try? program.read(seed: member.address).state))
     case .introduce(let member, let terms): _ = await introduce(member, on: terms)
     case .pingMembers(let members, let program):
-      await handle(.membersPinged(program.doubts(about: members), count: members.count, by: program))
+      await handle(.membersPinged(program.ping(members), by: program))
     case .emit(let event):
       hasNewEvidence = true
       eventInput.yield(event)

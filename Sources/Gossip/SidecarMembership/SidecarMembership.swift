@@ -69,7 +69,16 @@ package actor SidecarMembership {
   package var programStarts: Int { machine.programStarts }
 
   /// Returns what is wrong with the program and its connections.
-  package func problems() -> [Problem] { [machine.problem(at: stopwatch.elapsed)].compactMap(\.self) }
+  package func findings() -> [Finding] { [machine.fault(at: stopwatch.elapsed)].compactMap(\.self) }
+
+  /// Whether the program encrypts its gossip; nil while it cannot be read.
+  package var isEncrypted: Bool? { machine.failure == nil ? machine.program?.state.isEncrypted : nil }
+
+  /// Returns whether a member answers a ping over TCP.
+  package func answersGossip(_ member: Member) async -> Bool {
+    let address = PeerAddress(member.address, port: member.port)
+    return (try? await machine.program?.withSeedClient { try await $0.identify(address, among: [member.name]) }) != nil
+  }
 
   /// Returns the members of the last read, sorted by name. Throws its error if it has failed.
   package func members() throws(MembershipError) -> [Member] {
@@ -137,7 +146,7 @@ package actor SidecarMembership {
     do {
       exchange = try await introduce(program, to: seed, on: terms)
     } catch let failure as StreamRequest.Failure {
-      exchange = ExchangeResult(failure.seedResult(keys: program.client.keys, sendsPlain: !program.state.isEncrypted))
+      exchange = ExchangeResult(failure.seedResult(keys: program.client.keys, beside: program))
     } catch {
       exchange = ExchangeResult(.failed(reason: "\(error)"))
     }

@@ -20,7 +20,7 @@ package struct SidecarStateMachine: Sendable {
     case introductionEnded(ExchangeResult)
     /// The state of the member of `readMember`; nil if it has sent none.
     case memberRead(RemoteState?)
-    case membersPinged([String: Reachability.Doubt], count: Int, by: ProgramState)
+    case membersPinged(Reachability.Round, by: ProgramState)
   }
 
   package enum Action: Sendable {
@@ -100,9 +100,9 @@ package struct SidecarStateMachine: Sendable {
   }
 
   /// Returns what is wrong with the program and its connections. Nothing else is known while it cannot be read.
-  func problem(at now: Duration) -> Problem? {
-    guard let failure else { return program.flatMap { reachability.problem(of: $0, at: now) } }
-    return isStarting ? Problem(.programStarting, failure.description, delay: .seconds(60)) : nil
+  func fault(at now: Duration) -> Finding? {
+    guard let failure else { return program.flatMap { reachability.fault(of: $0, at: now) } }
+    return isStarting ? Finding(.programStarting, failure.message, remedy: failure.remedy, delay: .seconds(60)) : nil
   }
 
   /// The name of the seed that was joined last, unless something has happened that needs another join.
@@ -155,11 +155,11 @@ package struct SidecarStateMachine: Sendable {
       let pause: Duration = memberReads > 45 ? .seconds(min(memberReads - 45, 30)) : .zero
       nextMemberRead = now + (state?.readInterval ?? Self.tick) - Self.tick + pause
       if let program, state?.lists(program.record) == true { return accept() }
-    case .membersPinged(let doubts, let count, let earlier):
+    case .membersPinged(let round, let earlier):
       isPingingMembers = false
       // A program that has stopped meanwhile has pinged nobody.
       guard failure == nil, program?.hasRestarted(since: earlier) == false else { break }
-      reachability.record(doubts, among: count, at: now, minimumWait: earlier.state.readInterval)
+      reachability.record(round, at: now, minimumWait: earlier.state.readInterval)
     }
     return []
   }
@@ -183,6 +183,7 @@ package struct SidecarStateMachine: Sendable {
     // Members of which only the names are known can leave too.
     let hasSameNames: Bool = program?.state.hasSameNames(as: state.state) ?? true
     let hasSameRecords: Bool = program?.state.message.nodes == state.state.message.nodes
+    if !hasSameRecords, program.map(state.hasTroubledMember) == true { reachability.noteTroubleOfMember(at: now) }
     (program, failure, nextRead) = (state, nil, now + state.state.readInterval)
     if !isNew, hasSameNames, hasSameRecords { return [] }
     // The former owner of its address may still be listed, but only the program itself would answer there.
@@ -218,8 +219,8 @@ package struct SidecarStateMachine: Sendable {
       actions.append(
         .warn(
           """
-          join incomplete | the program has members, but cannot be introduced to them, for example to \
-          \(member.address); they may list it as leaving; to see the cause, join that address by hand
+          join incomplete | \(program.product.subject) has members, but cannot be introduced to them, for example \
+          to \(member.address); they may list it as leaving; to see the cause, join that address by hand
           """))
     }
     return actions + [.introduce(member.address, JoinTerms(source: .memory, name: member.name))]

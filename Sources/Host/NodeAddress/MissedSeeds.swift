@@ -28,11 +28,11 @@ package struct MissedSeeds: Sendable, Equatable {
     listener = open.map { HostPort($0, port: port) }.first { $0 == advertised } ?? HostPort(first, port: port)
   }
 
-  /// Returns the cause and the remedy. `isOwnNode` is false if the node is another program.
-  package func message(isOwnNode: Bool) -> String {
+  /// Returns the cause and the remedy. `program` is the name of a sidecar's program; nil for this node itself.
+  package func message(program: String?) -> String {
     let remedy: String =
-      isOwnNode ? "set bind-addr to \(endpoints[0]) and restart the agent" : "let it listen at \(endpoints[0])"
-    return "the entries find this machine at \(endpoints[0]), but \(isOwnNode ? "this node" : "the program") listens "
-      + "at \(listener), so other nodes cannot join through it; \(remedy), or correct the entries"
+      program == nil ? "set bind-addr to \(endpoints[0]) and restart the agent" : "let it listen at \(endpoints[0])"
+    return "the entries find this machine at \(endpoints[0]), but \(program ?? "this node") listens at \(listener), so "
+      + "other nodes cannot join through it; \(remedy), or correct the entries"
   }
 }

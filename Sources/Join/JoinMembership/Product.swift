@@ -37,6 +37,9 @@ package enum Product: String, Sendable, Codable {
     case .serf, .memberlist: nil
     }
   }
+
+  /// The words for the program of a sidecar in a message.
+  package var subject: String { name ?? "the program" }
 }
 
 /// Identifies the servers that elect one leader: those of a region of Dkron or Nomad, or of a datacenter of Consul.

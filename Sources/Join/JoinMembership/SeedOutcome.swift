@@ -41,13 +41,31 @@ extension SeedOutcome.Result {
 
   package var isJoined: Bool { if case .joined = self { true } else { false } }
 
+  /// The remedy for a failure whose words contain none.
+  package var remedy: String? {
+    switch self {
+    case .refused: "start the node there, correct the port, or open it in firewalls"
+    case .timedOut: "check the address, and open the port in firewalls for TCP and UDP"
+    case .failed(Self.noRouteReason):
+      "start that machine, open the port in its firewall, or check the address and the routes"
+    case .joined, .thisNode, .notNeeded, .otherCluster, .failed: nil
+    }
+  }
+
   /// The cause and the remedy of a failure; empty for other results.
   package var explanation: String {
     switch self {
-    case .refused: "refused: start the node there, correct the port, or open it in firewalls"
-    case .timedOut: "timed out: check the address, and open the port in firewalls for TCP and UDP"
+    case .refused: "refused: \(remedy ?? "")"
+    case .timedOut: "timed out: \(remedy ?? "")"
     case .otherCluster(let reason), .failed(let reason): reason
     case .joined, .thisNode, .notNeeded: ""
     }
+  }
+
+  /// Returns the cause and the remedy of a failure, as a detail about a seed or an entry.
+  package func detail(about subject: String) -> Finding.Detail {
+    guard let remedy else { return Finding.Detail(subject, explanation: explanation) }
+    let cause = self == .refused ? "refused" : self == .timedOut ? "timed out" : explanation
+    return Finding.Detail(subject, cause: cause, remedy: remedy)
   }
 }

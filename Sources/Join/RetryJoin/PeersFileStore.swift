@@ -32,17 +32,17 @@ final class PeersFileStore: Sendable {
     self.logger = logger
   }
 
-  var problem: Problem? {
+  var fault: Finding? {
     let state: State = state.withLock { $0 }
-    if let failure = state.writeFailure { return Problem(.peersFile, failure, delay: .zero) }
+    if let failure = state.writeFailure { return Finding(.peersFile, explanation: failure) }
     guard let failure = state.readFailure, !state.isReadable || file.now - failure.time < Self.noticeTime else {
       return nil
     }
-    return Problem(
+    return Finding(
       .peersFile,
       "cannot read \(file.path): \(failure.reason); this node has started without its saved peers and its memory of "
-        + "other clusters; " + (state.isReadable ? "nothing more is needed" : "make the file readable, or delete it"),
-      delay: .zero)
+        + "other clusters", remedy: state.isReadable ? "nothing more is needed" : "make the file readable, or delete it"
+    )
   }
 
   /// Reads the memory at the start, and logs if all of it is lost.

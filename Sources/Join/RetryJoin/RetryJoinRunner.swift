@@ -41,7 +41,7 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
   /// The current state of the loop.
   nonisolated var status: RetryJoinStatus {
     var status: RetryJoinStatus = machine.withLock { $0.status(at: clock.now) }
-    if let problem = peersFile?.problem { status.problems.append(problem) }
+    if let fault = peersFile?.fault { status.faults.append(fault) }
     return status
   }
 

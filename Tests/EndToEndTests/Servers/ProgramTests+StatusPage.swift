@@ -23,7 +23,8 @@ extension ProgramTests {
           try await agent.expectFirstAttempt(joins: "other")
           let page = try await load(from: agent)
           let parts = [
-            ">me has joined</h1>", "2 live members", ">other<", "\(ownAddress):\(otherPort)</small>",
+            ">me has joined</h1>", "2 live members", "gossip is not encrypted", ">other<",
+            "\(ownAddress):\(otherPort)</small>",
             "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined<small>", "<span class=\"good\">Joined other (",
             "note=&lt;img src=x class=injected&gt;", " s ago</small></dd>", "aria-labelledby=\"votes-title\" hidden",
           ]
@@ -34,15 +35,16 @@ extension ProgramTests {
           other.send(SIGKILL)
           try await agent.waitForLine(containing: "member failed name=other", within: Program.convergence)
           let later = try await load(from: agent)
-          #expect(later.contains(" 1 member has failed</h1>") && !later.contains("--state: var(--good)"), "\(later)")
+          #expect(later.contains(">This node has lost all other members</h1>"), "\(later)")
+          #expect(!later.contains("--state: var(--good)"))
           try await agent.stop()
         }
       }
     }
 
-    @Test("The page has a cause once, even if two entries have it")
+    @Test("The page lists the cause of each entry")
     func cause() async throws {
-      let (httpPort, cause) = (try FreePort.find(), "it answers HTTP; use the gossip port")
+      let (httpPort, cause) = (try FreePort.find(), "it answers HTTP")
       try await Program.withAgent(["--http-addr", "\(ownAddress):\(httpPort)"]) { program, server in
         try await server.waitForLine(containing: "HTTP server started")
         try program.write("\(ownAddress):\(httpPort)\n", to: "list")
@@ -53,8 +55,8 @@ extension ProgramTests {
         try await Program.withAgent(flags) { _, agent in
           try await agent.waitForLine(containing: "join failed attempt=2 ")
           let page = try await load(from: agent)
-          #expect(page.contains(">me has not joined</h1>") && page.ranges(of: cause).count == 1, "\(page)")
-          #expect(page.contains("same cause as for \(ownAddress):\(httpPort)"), "\(page)")
+          #expect(page.contains(">This node has not joined</h1>"), "\(page)")
+          #expect(page.matches(of: /<li>.*?<\/li>/).map { $0.output.contains(cause) } == [true, true], "\(page)")
         }
       }
     }
@@ -64,8 +66,7 @@ extension ProgramTests {
       try await Program.withAgent(["--membership", "sidecar", "--sidecar-addr", "\(ownAddress)"]) { _, agent in
         try await agent.waitForLine(containing: "waiting for the program")
         let page = try await load(from: agent)
-        #expect(
-          page.contains(">me has not joined</h1>") && page.contains("Error</strong>: cannot read the program"))
+        #expect(page.contains(">Cannot read Dkron at \(ownAddress):8946: connection refused</h1>"), "\(page)")
       }
     }
 
@@ -81,7 +82,9 @@ extension ProgramTests {
         try await Program.withAgent(flags + join) { _, agent in
           try await agent.waitForLine(containing: "problem began kind=name_conflict")
           let page = try await load(from: agent)
-          #expect(page.contains("has not joined and has 1 problem</h1>") && page.contains("both named 'twin'"))
+          #expect(page.contains("both named 'twin'</h1>"), "\(page)")
+          #expect(page.contains("--state: var(--bad)"))
+          #expect(page.contains("gossip is encrypted"))
         }
       }
     }
@@ -91,6 +94,8 @@ extension ProgramTests {
       try await FakeDkronServer.withSidecar { _, _, agent, _ in
         let page = try await load(from: agent)
         #expect(page.contains(">gone") && !page.contains("aria-labelledby=\"votes-title\" hidden"), "\(page)")
+        #expect(page.contains("<div class=\"role\">Dkron server</div>"), "\(page)")
+        #expect(!page.contains("--state: var(--good)"))
         #expect(page.contains(">Status</th>") && !page.contains(">Round trip</th>"), "\(page)")
       }
     }

@@ -87,7 +87,9 @@ package struct LookupCount {
         send([.timerFired(next.timer)], to: &loop, of: member, at: next.at)
       }
       if minute == 0 { send(Self.events(for: after, of: member), to: &loop, of: member, at: end) }
-      problemCounts[minute]? += loop.status(at: end).problems.count { $0.kind == .lookupFailed }
+      problemCounts[minute]? += loop.status(at: end).faults.count {
+        $0.kind == .lookupFailed && $0.severity == .problem
+      }
     }
     return lookups[first...].map(\.time)
   }

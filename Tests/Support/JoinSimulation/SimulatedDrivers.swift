@@ -130,7 +130,8 @@ final class SimulatedSidecar: SimulatedDriver {
       case .readMember(let member, _): handle(.memberRead(send(.pushPull(.empty), to: member.address.endpoint)))
       case .introduce(let member, let terms):
         begin(Dial(Seed(member.address, port: member.port), on: terms, at: world.now) { _ in })
-      case .pingMembers(let members, let program): handle(.membersPinged([:], count: members.count, by: program))
+      case .pingMembers(let members, let program):
+        handle(.membersPinged(.init(count: members.count, hasAnswer: true), by: program))
       case .emit(let event): agent.after(.zero) { [unowned self] _ in emit(event) }
       case .reportProgram, .warn: break
       }

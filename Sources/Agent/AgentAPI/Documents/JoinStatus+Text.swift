@@ -1,41 +1,22 @@
+internal import JoinMembership
 internal import JoinPrimitives
 
 // The lines of `dkron join-status`.
 extension JoinStatus {
-  /// The state in one line, with the setting `membership` if it is not `gossip`, and the number of problems.
+  /// The state in one line, with the setting `membership` if it is not `gossip`, and the worst fault.
   package var headline: String {
     let others = peers == 1 ? "1 other live member" : "\(peers) other live members"
     let kind = membership == "gossip" ? "" : ", membership \(membership)"
     let age = membershipError == nil ? "" : " (last known)"
-    let count: Int = problems?.count ?? 0
-    let warning: String = count == 0 ? fruitlessEntries : "; \(count) \(count == 1 ? "problem" : "problems")"
-    return "\(node): \(progress), \(others)\(age)\(kind)\(warning)"
+    let diagnosis = shownDiagnosis
+    return "\(node): \(progress), \(others)\(age)\(kind)" + (diagnosis.severity == nil ? "" : "; \(diagnosis.headline)")
   }
 
-  /// The end of the headline if this node has joined although some entries lead to no member.
-  private var fruitlessEntries: String {
-    let count: Int = entries.count { entry in
-      let results: Set<String> = Set((entry.seeds ?? [:]).keys)
-      let allFail: Bool = !results.isEmpty && results.isSubset(of: ["failed", "refused", "timed_out"])
-      return entry.error != nil || entry.found == 0 || allFail
-    }
-    guard phase == .joined, count > 0 else { return "" }
-    return "; \(count) \(count == 1 ? "entry leads" : "entries lead") to no member"
-  }
-
-  /// The errors, the results and the hint, without what a problem states.
-  package var detailLines: [String] {
-    var lines: [String] = [membershipError, addressError].compactMap(\.self).filter(isNew) + entryLines
-    // The lines of the entries do not show saved peers or seeds that wait for the join port.
-    if !seeds.isEmpty, isNew(seeds), entries.allSatisfy({ $0.seeds == nil }) { lines.append("seeds: \(seeds)") }
-    if let hint, isNew(hint) { lines.append("hint: \(hint)") }
-    return lines
-  }
-
-  private func isNew(_ text: String) -> Bool { problems?.contains { $0.message.contains(text) } != true }
+  /// The results of the seeds, if the lines of the entries do not show them: saved peers, or seeds without a port.
+  package var seedLine: String? { !seeds.isEmpty && entries.allSatisfy { $0.seeds == nil } ? "seeds: \(seeds)" : nil }
 
   /// The results of the entries, at most 41 lines. Many entries with the same result share a line.
-  package var entryLines: [String] {
+  package var entryLines: [(text: String, hasFailed: Bool)] {
     let groups = Dictionary(grouping: entries.indices) { entries[$0].result }
     let lines = groups.values.flatMap { indices in
       guard indices.count > Self.maximumGroup else {
@@ -45,9 +26,12 @@ extension JoinStatus {
       let names: String = "\(examples) and \(indices.count - Self.exampleCount) more"
       return [(indices[0], "\(names): \(result(at: indices[0]))\(age(of: indices))")]
     }
-    let shown = lines.sorted { $0.index < $1.index }.map(\.text)
+    let shown = lines.sorted { $0.index < $1.index }.map {
+      (text: $0.text, hasFailed: entries[$0.index].hasFailed == true)
+    }
     guard shown.count > Self.maximumLines else { return shown }
-    return shown.prefix(Self.maximumLines) + ["\(shown.count - Self.maximumLines) more lines; use --json to see all"]
+    let rest = "\(shown.count - Self.maximumLines) more lines; use --json to see all"
+    return shown.prefix(Self.maximumLines) + [(text: rest, hasFailed: false)]
   }
 
   private func result(at index: Int) -> String { entries[index].shortResult ?? entries[index].result }

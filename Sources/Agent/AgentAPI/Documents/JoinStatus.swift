@@ -1,3 +1,5 @@
+package import JoinMembership
+
 /// The response to `GET /v1/join`: whether this node has joined a cluster, and the result of each entry.
 package struct JoinStatus: Codable, Sendable {
   /// The phase of joining.
@@ -20,7 +22,7 @@ package struct JoinStatus: Codable, Sendable {
     package var entry: String
     /// The result in one line.
     package var result: String
-    /// The result without the causes that a problem, an error or an earlier entry states; nil if it has none of those.
+    /// The result without the causes that a finding or an earlier entry states; nil if it has none of those.
     package var shortResult: String?
     /// The number of seeds that the last successful lookup found; nil before the first one.
     package var found: Int?
@@ -32,11 +34,13 @@ package struct JoinStatus: Codable, Sendable {
     package var hasSkippedPages: Bool?
     /// The age of the result in whole seconds; nil before the first lookup has ended, and if an older agent responds.
     package var secondsAgo: Int?
+    /// Whether the entry leads to no member: its lookup fails or finds nothing, or none of its seeds can be joined.
+    package var hasFailed: Bool?
 
     /// Creates a result.
     package init(
       entry: String, result: String, shortResult: String? = nil, found: Int? = nil, seeds: [String: Int]? = nil,
-      error: String? = nil, hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil
+      error: String? = nil, hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil, hasFailed: Bool? = nil
     ) {
       self.entry = entry
       self.result = result
@@ -46,6 +50,7 @@ package struct JoinStatus: Codable, Sendable {
       self.error = error
       self.hasSkippedPages = hasSkippedPages
       self.secondsAgo = secondsAgo
+      self.hasFailed = hasFailed
     }
   }
 
@@ -72,7 +77,7 @@ package struct JoinStatus: Codable, Sendable {
     }
   }
 
-  /// Something that is wrong at the moment.
+  /// The problems of one kind, as one text.
   package struct Problem: Codable, Sendable, Equatable {
     /// The kind, such as `no_servers`.
     package var kind: String
@@ -118,12 +123,16 @@ package struct JoinStatus: Codable, Sendable {
   package var problems: [Problem]?
   /// The votes of Dkron, Consul or Nomad; empty in other clusters, and nil if an older agent responds.
   package var votes: [VoteStatus]?
+  /// The problems, the pending findings and the notes; nil if an older agent responds.
+  package var diagnosis: Diagnosis?
+  /// Whether gossip is encrypted; nil if that is unknown.
+  package var encrypted: Bool?
 
   /// Creates a status.
   package init(
     node: String, membership: String, phase: Phase, attempt: Int, gaveUp: Bool = false, peers: Int, entries: [Entry],
     seeds: String = "", hint: String? = nil, membershipError: String? = nil, addressError: String? = nil,
-    attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = []
+    attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = [], diagnosis: Diagnosis? = nil
   ) {
     self.node = node
     self.membership = membership
@@ -139,6 +148,7 @@ package struct JoinStatus: Codable, Sendable {
     self.attempts = attempts
     self.problems = problems
     self.votes = votes
+    self.diagnosis = diagnosis
   }
 
   /// Whether this node can be reached, and has joined or does not have to join.

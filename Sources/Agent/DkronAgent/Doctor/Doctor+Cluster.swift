@@ -3,9 +3,7 @@ internal import DkronRPC
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NIOCore
 internal import NodeAddress
-internal import SeedDialing
 internal import SidecarMembership
 
 // Whether the cluster works: its members, their RPC ports, its leader and its votes.
@@ -19,12 +17,12 @@ extension Doctor {
     _ examiner: SeedExaminer, _ examination: Examination, from local: LocalNode, connectTimeout: Duration
   ) async throws {
     guard let cluster = examiner.homeCluster(in: examination) else {
-      return examination.clusters.isEmpty ? () : diagnosis.skip(["the members and their votes"])
+      return examination.clusters.isEmpty ? () : report.skip(["the members and their votes"])
     }
-    let connect: @Sendable (HostPort) async -> String? = { await Self.connect(to: $0, within: connectTimeout * 2) }
+    let connect: @Sendable (HostPort) async -> String? = { await $0.connectFailure(within: connectTimeout * 2) }
     async let leaderships: [Leadership] = Self.leaderships(
       of: ServerGroup.all(in: cluster, memory: examiner.terms.memory), VoteClient(connectTimeout: connectTimeout))
-    let members: [MemberFinding] = try await examiner.examineMembers(
+    let members: [MemberResult] = try await examiner.examineMembers(
       of: cluster, after: examination, clock: ContinuousClock(), connect: connect)
     let votes: [Leadership] = try await leaderships
     var isRPCInDoubt: Bool = false
@@ -32,36 +30,23 @@ extension Doctor {
     if let own = examiner.programNode?.member.rpcEndpoint, case .address(let address) = own.host,
       address.isOnMachine(with: local.interfaces), let cause = await connect(own)
     {
-      let message: String =
-        "the program advertises the RPC address \(own), but does not answer there: \(cause); advertise the port at "
-        + "which it listens, or open that in the firewall"
+      let message =
+        "\(examiner.subject) advertises the RPC address \(own), but does not answer there: \(cause); advertise the "
+        + "port at which it listens, or open that in the firewall"
       // Without any answer of a server, the members may only have the tags of the product.
       isRPCInDoubt = !votes.contains(where: \.isChecked)
-      if isRPCInDoubt {
-        diagnosis.warnings.append(message)
-      } else {
-        report(SeedFault.Kind.rpcBlocked.rawValue, message)
-      }
+      report.findings.append(Finding(.rpcBlocked, explanation: message, severity: isRPCInDoubt ? .note : .problem))
     }
-    diagnosis.add(members, isRPCInDoubt: isRPCInDoubt)
+    report.add(members, isRPCInDoubt: isRPCInDoubt)
     let isMember: Bool = cluster.node.map(cluster.lists) == true
     let status: JoinStatus? = isMember ? await agent?.status() : nil
-    for leadership in votes { diagnosis.add(leadership, of: cluster, agent: status) }
-    diagnosis.skipUntested(in: cluster)
-  }
-
-  private static func connect(to endpoint: HostPort, within timeout: Duration) async -> String? {
-    do {
-      try await TCPConnector.connect(to: endpoint.host, port: endpoint.port ?? 0, timeout: timeout).close(promise: nil)
-      return nil
-    } catch {
-      return SocketFailure.reason(of: error)
-    }
+    for leadership in votes { report.add(leadership, of: cluster, agent: status) }
+    report.skipUntested(in: cluster)
   }
 
   /// Returns for how long a healthy cluster can give such answers.
   private static func settlingTime(of leadership: Leadership) -> Duration {
-    if !leadership.divergedVoters.isEmpty { return catchUpTime }
+    if !leadership.divergedVoters.isEmpty || !leadership.strayServers.isEmpty { return catchUpTime }
     return leadership.isChecked && leadership.leaders.count != 1 && !leadership.isFirstStart ? electionTime : .zero
   }
 

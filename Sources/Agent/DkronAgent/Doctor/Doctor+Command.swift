@@ -20,40 +20,45 @@ extension Doctor {
   /// Returns the results for what the user has given.
   ///
   /// - Parameter progress: receives a few words about the current step.
-  package static func diagnose(_ request: DoctorRequest, progress: @escaping (String) -> Void) async throws -> Diagnosis
+  package static func diagnose(_ request: DoctorRequest, progress: @escaping (String) -> Void) async throws
+    -> DoctorReport
   {
     let environment = CommandEnvironment()
     func testHere(since reason: String, in folder: String, beside agent: LocalAgent? = nil) async throws
-      -> Diagnosis
+      -> DoctorReport
     {
-      var diagnosis: Diagnosis = try await test(request, environment, in: folder, beside: agent, progress: progress)
-      diagnosis.settings = "this command's own, since \(reason)"
-      return diagnosis
+      var report = try await test(request, environment, in: folder, beside: agent, progress: progress)
+      report.settings = "this command's own, since \(reason)"
+      return report
     }
 
     let location: AgentLocation
     do {
       location = try await findAgent(for: request, in: environment)
     } catch {
-      var diagnosis: Diagnosis = try await testHere(
+      var report = try await testHere(
         since: "it cannot find the agent that you mean", in: Settings.dataDirectory.defaultValue)
       // Any other error is in the configuration, and already among the problems.
-      guard error.code == .unavailable else { return diagnosis }
-      if diagnosis.entries.isEmpty {
-        diagnosis.problems.insert(Diagnosis.Problem(kind: "configuration", message: error.message), at: 0)
-      } else {
-        diagnosis.warnings.insert("no running agent was examined: \(error.message)", at: 0)
+      if error.code == .unavailable, report.entries.isEmpty {
+        report.findings.insert(Finding(configuration: error.message), at: 0)
+      } else if error.code == .unavailable {
+        report.note(.agent, "no running agent was examined: \(error.message)")
       }
-      return diagnosis
+      if await AgentSearch.hasAgentOfOtherUser() { report.isAgentDenied = true }
+      return report.concluded()
     }
     let folder: String = location.dataDirectory
     guard await AgentSearch.hasAgent(in: folder) else {
-      var diagnosis: Diagnosis = try await testHere(since: "no agent runs with the data-dir \(folder)", in: folder)
-      // The service has another user and other variables, so it can fail although these tests pass.
-      if folder == LocalAgent.serviceDirectory {
-        diagnosis.warnings.insert("the service does not run; \(LocalAgent.serviceRemedy)", at: 0)
+      let isDenied = describesNewNode(request) ? false : await AgentSearch.hasAgentOfOtherUser()
+      var report = try await testHere(
+        since: isDenied ? "the agent runs as another user" : "no agent runs with the data-dir \(folder)", in: folder)
+      if isDenied {
+        report.isAgentDenied = true
+      } else if folder == LocalAgent.serviceDirectory {
+        // The service has another user and other variables, so it can fail although these tests pass.
+        report.note(.agent, "the service does not run; \(LocalAgent.serviceRemedy)")
       }
-      return diagnosis
+      return report.concluded()
     }
 
     let agent = LocalAgent(dataDirectory: folder, timeout: answerTime)
@@ -63,27 +68,36 @@ extension Doctor {
     case .success(let answer): response = answer
     case .failure(let failure):
       // An agent that cannot write to its data-dir takes no commands, but tells its status.
-      let isAnswering: Bool = await agent.status() != nil
-      var diagnosis: Diagnosis = try await testHere(
-        since: isAnswering ? "the agent takes no commands" : "the agent does not answer", in: folder,
-        beside: isAnswering ? agent : nil)
-      diagnosis.warnings.insert(failure.message, at: 0)
-      return diagnosis
+      let isAnswering = await agent.status() != nil
+      let isDenied = isAnswering ? false : await AgentSearch.isDenied(in: folder)
+      let reason = isAnswering ? "takes no commands" : isDenied ? "runs as another user" : "does not answer"
+      var report = try await testHere(since: "the agent \(reason)", in: folder, beside: isAnswering ? agent : nil)
+      if isDenied { report.isAgentDenied = true }
+      if isAnswering || isDenied {
+        report.note(.agent, failure.message)
+      } else {
+        report.fail(.agentHangs, failure.message)
+      }
+      return report.concluded()
     }
-    if response.status == 200, var diagnosis = try? JSONDecoder().decode(Diagnosis.self, from: Data(response.body)) {
-      if location.wasSearched { diagnosis.settings += " (\(location.flag))" }
-      return diagnosis
+    if response.status == 200, var report = try? JSONDecoder().decode(DoctorReport.self, from: Data(response.body)) {
+      if location.wasSearched { report.settings += " (\(location.flag))" }
+      return report
     }
     let reason: String = [200, 404].contains(response.status) ? "the agent is another release" : response.errorMessage
-    return try await testHere(since: reason, in: folder, beside: agent)
+    return try await testHere(since: reason, in: folder, beside: agent).concluded()
   }
 
-  /// Finds the agent as other commands do. But `--node-name` describes a node of its own, for example one that is yet
-  /// to start, so an agent in another folder is not taken for it.
+  /// `--node-name` describes a node of its own, for example one that is yet to start.
+  private static func describesNewNode(_ request: DoctorRequest) -> Bool {
+    request.flags.contains { $0.key == Settings.nodeName.key }
+  }
+
+  /// Finds the agent as other commands do. But an agent in another folder is not taken for a new node.
   private static func findAgent(for request: DoctorRequest, in environment: CommandEnvironment)
     async throws(CommandFailure) -> AgentLocation
   {
-    guard request.flags.contains(where: { $0.key == Settings.nodeName.key }) else {
+    guard describesNewNode(request) else {
       return try await environment.findAgent(flags: request.flags, configFile: request.configFile)
     }
     let folder: String = try await environment.findDataDirectory(flags: request.flags, configFile: request.configFile)
@@ -94,16 +108,16 @@ extension Doctor {
   private static func test(
     _ request: DoctorRequest, _ environment: CommandEnvironment, in folder: String, beside agent: LocalAgent?,
     progress: @escaping (String) -> Void
-  ) async throws -> Diagnosis {
+  ) async throws -> DoctorReport {
     var doctor = Doctor(environment: environment, dataDirectory: folder, agent: agent, progress: progress)
     do {
       let configuration = try await environment.load(flags: request.flags, configFile: request.configFile)
       try await doctor.run(request.entries, with: configuration)
     } catch let failure as CommandFailure {
-      for problem in failure.problems { doctor.report("configuration", problem) }
+      doctor.report.findings += failure.problems.map { Finding(configuration: $0) }
     }
-    if let status = await agent?.status() { doctor.diagnosis.add(status, isTrial: true) }
-    return doctor.diagnosis
+    if let status = await agent?.status() { doctor.report.add(status, isTrial: true) }
+    return doctor.report
   }
 
   /// Adds the folder, and those variables that the agent needs to understand a request. It gets no others.

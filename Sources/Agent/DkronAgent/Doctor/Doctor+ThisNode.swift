@@ -40,50 +40,50 @@ extension Doctor {
     guard configuration.isSidecar, examiner.programNode == nil, needsInterface,
       await NetworkLoss.Event.current(for: configuration) == .nothingFound
     else { return }
-    diagnosis.problems.insert(Diagnosis.Problem(kind: "no_network", message: NetworkLoss.message), at: 0)
+    report.findings.insert(Finding(.noNetwork, explanation: NetworkLoss.message), at: 0)
   }
 
   /// Finds the address that this node or the sidecar's program advertises, and checks it.
   mutating func checkAddress(
     _ configuration: AgentConfiguration, _ examiner: SeedExaminer, entries: [JoinEntry], seeds: [Seed],
-    findings: [Examination.Finding]
+    results: [Examination.SeedResult]
   ) async -> LocalNode {
     let interfaces: [NetworkInterface] = await BlockingExecutor.run { NetworkInterface.all() }
     var local = LocalNode(interfaces: interfaces.flatMap(\.assignedAddresses).map(\.ip))
     let remote: Seed? = seeds.first { !$0.address.isOnMachine(with: local.interfaces) }
     if let (member, product) = examiner.programNode {
-      diagnosis.node = Diagnosis.Node(name: member.name, address: "\(member.endpoint)", product: product.label)
+      report.node = DoctorReport.Node(name: member.name, address: "\(member.endpoint)", product: product.label)
       if member.address.isLoopback, remote != nil {
-        report(
-          "address",
-          "the program advertises \(member.endpoint), which only this machine can reach; give it an address that other "
-            + "members can reach")
+        report.fail(
+          .address,
+          "\(product.subject) advertises \(member.endpoint), which only this machine can reach; give it an address "
+            + "that other members can reach")
       }
-      warnIfForeign(member.address, local)
+      checkOwner(of: member.endpoint, named: member.name, examiner, local, results)
     }
     guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return local }
     do {
       let addresses: NodeAddresses =
         if let addresses = self.addresses { addresses } else {
           try await Self.chooseAddresses(
-            configuration, on: interfaces, entries: entries, seeds: seeds, findings: findings)
+            configuration, on: interfaces, entries: entries, seeds: seeds, results: results)
         }
       if let warning = addresses.publicAddressWarning(isEncrypted: examiner.isEncrypted) {
-        diagnosis.warnings.append(warning)
+        report.note(.address, warning)
       }
       local.own = (configuration[Settings.nodeName], addresses)
-      diagnosis.node = Diagnosis.Node(
+      report.node = DoctorReport.Node(
         name: configuration[Settings.nodeName], address: "\(addresses.advertised)", isRunning: self.addresses != nil)
       if let remote, let error = addresses.loopbackError(for: remote.endpoint, from: "found through the entries") {
-        report("address", error)
+        report.fail(.address, error)
       }
       if addresses.boundAddress.isUnspecified || addresses.boundAddress.isOnMachine(with: local.interfaces) {
-        warnIfForeign(addresses.advertisedAddress, local)
+        checkOwner(of: addresses.advertised, named: configuration[Settings.nodeName], examiner, local, results)
       } else {
-        report("address", "bind-addr: this machine does not have the address \(addresses.boundAddress); correct it")
+        report.fail(.address, "bind-addr: this machine does not have the address \(addresses.boundAddress); correct it")
       }
     } catch {
-      report("address", "\(error)" + (error == .noAddress ? "; connect it to a network, or set bind-addr" : ""))
+      report.fail(.address, "\(error)" + (error == .noAddress ? "; connect it to a network, or set bind-addr" : ""))
     }
     return local
   }
@@ -91,26 +91,32 @@ extension Doctor {
   /// Returns the addresses that the agent would choose at a start.
   private static func chooseAddresses(
     _ configuration: AgentConfiguration, on interfaces: [NetworkInterface], entries: [JoinEntry], seeds: [Seed],
-    findings: [Examination.Finding]
+    results: [Examination.SeedResult]
   ) async throws(NodeAddressError) -> NodeAddresses {
     let known = seeds.isEmpty ? KnownSeeds(entries) : KnownSeeds(literals: seeds.map(\.address))
     // The agent itself may already listen, so only the name tells whether an address is taken.
-    let others: [HostPort] = findings.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.seed)
+    let others: [HostPort] = results.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.address)
     return try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known) {
       others.contains(HostPort($0, port: $1)) && SourceAddress.isInUse($0, port: $1)
     }
   }
 
-  private mutating func warnIfForeign(_ address: IPAddress, _ local: LocalNode) {
-    if address.isOnMachine(with: local.interfaces) { return }
-    diagnosis.warnings.append(
-      "this machine does not have the advertised address \(address); correct it, unless a NAT forwards TCP and UDP from "
-        + "there")
+  /// Checks who answers at an advertised address that this machine does not have.
+  private mutating func checkOwner(
+    of endpoint: HostPort, named name: String, _ examiner: SeedExaminer, _ local: LocalNode,
+    _ results: [Examination.SeedResult]
+  ) {
+    guard case .address(let address) = endpoint.host, !address.isOnMachine(with: local.interfaces) else { return }
+    if let owner = results.first(where: { $0.address == endpoint })?.node, owner.name != name {
+      report.findings.append(.addressInUse(endpoint, by: owner.name, advertiser: examiner.subject))
+    } else {
+      report.findings.append(.foreignAddress(address))
+    }
   }
 
   /// Checks where the gossip port is open, or would be. Returns the seeds on this machine at which it is not.
   mutating func checkPort(of local: LocalNode, _ examiner: SeedExaminer, seeds: [Seed]) async -> [HostPort] {
-    let own: NodeAddresses? = diagnosis.membership == MembershipChoice.gossip.rawValue ? local.own?.addresses : nil
+    let own: NodeAddresses? = report.membership == MembershipChoice.gossip.rawValue ? local.own?.addresses : nil
     guard let advertised = own?.advertised ?? examiner.programNode?.0.endpoint,
       let port = own?.boundPort ?? advertised.port
     else { return [] }
@@ -125,15 +131,16 @@ extension Doctor {
     if let bound = own?.boundAddress, !hasAgent || open.isEmpty {
       listeners.insert(bound)
       if open.contains(where: { $0 == bound || $0.isUnspecified || bound.isUnspecified }) {
-        diagnosis.warnings.append(
+        report.note(
+          .address,
           "a program already listens at \(HostPort(bound, port: port)); unless it is this agent, change bind-addr, or "
             + "join that program with --membership sidecar")
       }
     }
     // One wrong setting is one problem.
-    if diagnosis.problems.contains(where: { $0.kind == "address" }) { return [] }
+    if report.findings.contains(where: { $0.kind == .address && $0.severity == .problem }) { return [] }
     let missed = MissedSeeds(among: seeds, port: port, advertised: advertised, interfaces: interfaces) { listeners }
-    if let missed { report(Problem.Kind.notListening.rawValue, missed.message(isOwnNode: own != nil)) }
+    if let missed { report.fail(.notListening, missed.message(program: own == nil ? examiner.subject : nil)) }
     return missed?.endpoints ?? []
   }
 
@@ -144,8 +151,7 @@ extension Doctor {
         !local.isAt($0.endpoint) && $0.endpoint != agentEndpoint
       })
     else { return }
-    report(
-      "name_conflict",
-      "name '\(name)' is in use by a live member at \(other.endpoint); give this node another node-name")
+    report.fail(
+      .nameConflict, "name '\(name)' is in use by a live member at \(other.endpoint); give this node another node-name")
   }
 }

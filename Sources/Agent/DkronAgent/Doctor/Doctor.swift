@@ -1,6 +1,5 @@
 internal import AgentAPI
 internal import AgentConfiguration
-internal import GossipMembership
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
@@ -41,19 +40,26 @@ package struct Doctor {
   var dialLimit: Int = SeedDialer.defaultLimit
   /// Receives a few words about the current step.
   var progress: (String) -> Void = { _ in }
-  var diagnosis: Diagnosis = .init()
+  var report: DoctorReport = .init()
 
   /// Runs all checks. Without arguments, it takes the entries from the configuration.
   mutating func run(_ arguments: [String], with configuration: AgentConfiguration) async throws {
-    diagnosis.config = configuration.file
-    diagnosis.warnings += configuration.warnings
-    diagnosis.membership = configuration[Settings.membership].rawValue
+    report.config = configuration.file
+    report.findings += configuration.warnings.map { Finding(configuration: $0, severity: .note) }
+    report.membership = configuration[Settings.membership].rawValue
     let entries: [JoinEntry] =
       arguments.isEmpty
       ? configuration.entries.map(\.entry)
-      : try await environment.parseEntries(arguments) { diagnosis.warnings.append($0) }
-    var examiner: SeedExaminer = try await makeExaminer(configuration)
-    diagnosis.encrypted = examiner.hasKeys ? examiner.isEncrypted : nil
+      : try await environment.parseEntries(arguments) { report.note(.configuration, $0) }
+    if configuration.isSidecar { progress("reading the members") }
+    var examiner = try await SeedExaminer(configuration, dataDirectory: dataDirectory)
+    if let error = examiner.error {
+      report.findings.append(
+        configuration.isSidecar
+          ? Finding(.program, error.message, remedy: error.remedy)
+          : Finding(.configuration, error.message, remedy: error.remedy, severity: .note))
+    }
+    report.encrypted = examiner.hasKeys ? examiner.isEncrypted : nil
 
     let usualPort: UInt16 = configuration[Settings.membership] == .serf ? Self.serfPort : NodeAddresses.defaultPort
     let (lookups, found) = await lookUp(entries, port: NodeAddresses.joinPort(in: configuration) ?? usualPort)
@@ -72,31 +78,27 @@ package struct Doctor {
     }
     // The address depends on the seeds, but its problems come first.
     let local: LocalNode = await checkAddress(
-      configuration, examiner, entries: entries, seeds: seeds, findings: examination?.findings ?? [])
+      configuration, examiner, entries: entries, seeds: seeds, results: examination?.seeds ?? [])
     let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds)
     if entries.isEmpty, seeds.isEmpty {
-      let remedy: String = diagnosis.examinesAgent ? "" : " add the agent's flags, such as --config,"
-      report(
-        "configuration", "there are no entries; set retry-join,\(remedy) or run '\(ProgramName.current) doctor ENTRY'")
+      let remedy: String = report.examinesAgent ? "" : " add the agent's flags, such as --config,"
+      report.fail(
+        .configuration, "there are no entries; set retry-join,\(remedy) or run '\(ProgramName.current) doctor ENTRY'")
     }
-    diagnosis.add(lookups)
+    report.add(lookups)
     if isStub { await checkPorts(of: seeds, from: local, configuration) }
     guard let examination else { return }
     checkName(of: local, in: examination.clusters)
     // Whoever names only this machine wants to know whether it answers.
-    diagnosis.add(examination, missed: missed) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
+    report.add(examination, missed: missed) { (arguments.isEmpty || seeds.count > 1) && local.isAt($0) }
     progress("checking the members")
     try await checkCluster(
       examiner, examination, from: local, connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
     if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
-      examination.findings.contains(where: { $0.faults.first?.kind == .otherKey })
+      examination.seeds.contains(where: { $0.faults.first?.kind == .otherKey })
     {
-      diagnosis.warnings.append("the Serf agent's key is not in this configuration; run this again with --encrypt")
+      report.note(.configuration, "the Serf agent's key is not in this configuration; run this again with --encrypt")
     }
-  }
-
-  mutating func report(_ kind: String, _ message: String) {
-    diagnosis.problems.append(Diagnosis.Problem(kind: kind, message: message))
   }
 
   private func terms(_ configuration: AgentConfiguration, run: ProgramRun) async -> JoinTerms {
@@ -105,23 +107,6 @@ package struct Doctor {
     var terms = JoinTerms(memory: await BlockingExecutor.run { file.load().memory })
     terms.run = run
     return terms
-  }
-
-  private mutating func makeExaminer(_ configuration: AgentConfiguration) async throws -> SeedExaminer {
-    let transport = SocketTransport(
-      connectTimeout: configuration[Settings.profile].gossip.connectTimeout, outlastsLoss: true,
-      clock: ContinuousClock())
-    let secrets: SidecarConfiguration = try SidecarDriver.Configuration(configuration).program()
-    guard configuration.isSidecar else {
-      let file: KeyRingFile? = configuration[Settings.membership] == .gossip ? KeyRingFile(folder: dataDirectory) : nil
-      let examiner = await SeedExaminer(for: secrets, file: file, transport: transport)
-      if let error = examiner.error { diagnosis.warnings.append("\(error)") }
-      return examiner
-    }
-    progress("reading the program")
-    let examiner = try await SeedExaminer(beside: secrets, transport: transport)
-    if let error = examiner.error { report("program", "\(error)") }
-    return examiner
   }
 
   /// Returns some other live members of the agent, which they may have joined although it has no entries.
@@ -141,9 +126,10 @@ package struct Doctor {
     for await outcome in dialer.probe(seeds.filter { !local.isAt($0.endpoint) }) {
       results[outcome.seed] = outcome.result
     }
-    diagnosis.warnings.append(
+    report.note(
+      .configuration,
       "membership stub is only for tests: it counts each open TCP port as a member, and forms no cluster")
-    diagnosis.add(seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .thisNode) })
+    report.add(seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .thisNode) })
   }
 
   /// Looks up all entries at the same time. Returns their reports, and the first seeds by address, each with a port.
@@ -170,7 +156,7 @@ package struct Doctor {
     }
     await discovery.closeConnections()
     let (seeds, hasMore) = found.state.withLock { $0 }
-    if hasMore { diagnosis.warnings.append("the entries find more seeds; only \(Self.seedLimit) are checked") }
+    if hasMore { report.note(.lookupWarning, "the entries find more seeds; only \(Self.seedLimit) are checked") }
     return (
       reports.map { (entries[$0.index], $0.report) },
       seeds.values.sorted { ($0.address, $0.port ?? 0) < ($1.address, $1.port ?? 0) }

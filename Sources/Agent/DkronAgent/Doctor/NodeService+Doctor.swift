@@ -1,5 +1,6 @@
 internal import AgentAPI
 internal import AgentConfiguration
+internal import CGlibc
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
@@ -14,6 +15,8 @@ internal import Synchronization
 extension NodeService: ExaminedAgent {
   /// Lets one command run at a time, because its tests share descriptors and memory with gossip.
   private static let doctorTurns: Turns = .init()
+  /// The most seeds that are tested at the same time. Each takes about 24 KB, and some time of the agent's threads.
+  private static let dialLimit: Int = 256
 
   func status() async -> JoinStatus? { await joinStatus() }
   func memberList() async -> [Member]? { try? await runningNode?.driver.members() }
@@ -27,7 +30,7 @@ extension NodeService: ExaminedAgent {
     let given = GivenSettings(request, agent: environment)
     var doctor = Doctor(
       environment: given.environment, dataDirectory: running[Settings.dataDirectory], agent: self,
-      commands: GivenSettings.commands, dialLimit: max(SeedDialer.defaultLimit / 2, 1))
+      commands: GivenSettings.commands, dialLimit: max(min(SeedDialer.defaultLimit / 2, Self.dialLimit), 1))
     let tested: AgentConfiguration = try await doctor.choose(between: running, and: given, in: environment)
     let changed: [String] = running.differences(to: tested)
     let addresses: NodeAddresses? = runningNode?.addressMonitor?.addresses
@@ -36,8 +39,7 @@ extension NodeService: ExaminedAgent {
     if !changed.contains(Settings.bindAddress.key), !changed.contains(Settings.advertiseAddress.key) {
       doctor.addresses = addresses
     }
-    if let error = state.withLock({ $0.httpError }) { doctor.diagnosis.warnings.append(error) }
-    doctor.diagnosis.examinesAgent = true
+    doctor.report.examinesAgent = true
     do {
       try await doctor.run(request.entries, with: tested)
     } catch let failure as CommandFailure {
@@ -46,13 +48,14 @@ extension NodeService: ExaminedAgent {
 
     let status: JoinStatus = await joinStatus()
     let others: [String] = changed + (request.entries.isEmpty ? [] : ["entries"])
-    var diagnosis: Diagnosis = doctor.diagnosis
-    diagnosis.add(status, isTrial: !others.isEmpty)
-    diagnosis.addFailures(among: await memberList() ?? [])
-    diagnosis.settings =
+    var report = doctor.report
+    report.add(status, isTrial: !others.isEmpty)
+    report.settings =
       "those of the running agent '\(status.node)'"
       + (others.isEmpty ? "" : ", except for \(others.joined(separator: ", "))")
-    return diagnosis
+    // The allocator would keep what the tests have freed.
+    await BlockingExecutor.run { _ = malloc_trim(0) }
+    return report.concluded()
   }
 }
 
@@ -79,24 +82,24 @@ extension Doctor {
       if !given.isEmpty { return try await given.applied(to: running).withDkronValues(of: running) }
     } catch {
       if mistakes.isEmpty { throw error }
-      diagnosis.warnings.append("your settings were not tested, since the agent's own have a mistake")
+      report.note(.agent, "your settings were not tested, since the agent's own have a mistake")
     }
-    for mistake in mistakes { report("configuration", mistake) }
+    report.findings += mistakes.map { Finding(configuration: $0) }
     if !mistakes.isEmpty {
-      diagnosis.warnings.append("the agent still uses its earlier settings, and would not start with the present ones")
+      report.note(.agent, "the agent still uses its earlier settings, and would not start with the present ones")
     }
     return running
   }
 
   /// Warns of changes in the files of a running agent that it does not use yet.
   private mutating func warnOfChanges(from running: AgentConfiguration, to stored: AgentConfiguration) {
-    if let warning = stored.warningAboutDkronValues(unusedBy: running) { diagnosis.warnings.append(warning) }
+    if let warning = stored.warningAboutDkronValues(unusedBy: running) {
+      report.findings.append(Finding(.notApplied, explanation: warning, severity: .pending))
+    }
     let changed = running.differences(to: stored.withDkronValues(of: running))
     if changed.isEmpty { return }
     let isReloadable: Bool = changed.allSatisfy { Settings.named($0)?.isReloadable == true }
-    diagnosis.warnings.append(
-      "the agent does not use the new value of \(changed.joined(separator: ", ")) yet; "
-        + (isReloadable ? "run '\(ProgramName.current) reload'" : "restart it"))
+    report.findings.append(.notApplied(changed, needsRestart: !isReloadable))
   }
 }
 

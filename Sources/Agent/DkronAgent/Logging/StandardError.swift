@@ -23,6 +23,8 @@ package enum StandardError {
 
 /// The standard output of this process.
 package enum StandardOutput {
+  package static var isTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
+
   /// Writes all of `text`. Ends the process if this fails, because the output would be incomplete.
   @Sendable package static func write(_ text: String) {
     guard let code = writeAll(text, to: STDOUT_FILENO) else { return }

@@ -12,7 +12,8 @@ extension NodeService {
     let build = MetricFamily(
       "dkron_build_info", "The version of dkron; the value is always 1.", [(["version": Version.current], 1)])
     let process = await BlockingExecutor.run { ProcessMetrics.families() }
-    let general = [build, problemMetric] + configurationMetrics + process
+    let status = await joinStatus()
+    let general = [build, MetricFamily(problems: status.problems ?? [])] + configurationMetrics + process
     guard let node = runningNode else { return general }
     let driver = MetricFamily(
       "dkron_membership_info", "The membership driver; the value is always 1.",
@@ -23,18 +24,11 @@ extension NodeService {
         Member.Status.allCases.map { status in (status.rawValue, members.count { $0.status == status }) })
     }
     let name: String? = await node.driver.localMember?.name
-    let own: [MetricFamily] = (node.agentDriver?.metrics ?? []) + VoteMetrics.families(of: votes, node: name)
+    let own = (node.agentDriver?.metrics ?? []) + VoteMetrics.families(of: status.votes ?? [], node: name)
     let isAvailable = MetricFamily(
       "dkron_membership_available", "Whether the agent can read the members: 1 or 0.", members == nil ? 0 : 1)
     return general + [driver, isAvailable] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status)
       + own
-  }
-
-  private var problemMetric: MetricFamily {
-    let current: [String] = state.withLock { $0.problems.current.map(\.kind) }
-    return MetricFamily(
-      "dkron_problems", "Whether the agent has a problem of this kind: 1 or 0.", by: "kind",
-      Problem.Kind.allCases.map { ($0.rawValue, current.contains($0.rawValue) ? 1 : 0) })
   }
 
   private var configurationMetrics: [MetricFamily] {
@@ -42,10 +36,19 @@ extension NodeService {
     return [
       MetricFamily(
         "dkron_config_last_reload_successful", "Whether the last reload of the configuration succeeded: 1 or 0.",
-        state.hasReloadFailed ? 0 : 1),
+        state.seen.hasReloadFailed ? 0 : 1),
       MetricFamily(
         "dkron_config_last_reload_success_timestamp_seconds",
         "The Unix time in seconds when the configuration was last loaded, at the start or by a reload.", state.loadTime),
     ]
+  }
+}
+
+extension MetricFamily {
+  init(problems: [JoinStatus.Problem]) {
+    let current = problems.map(\.kind)
+    self.init(
+      "dkron_problems", "Whether the agent has a problem of this kind: 1 or 0.", by: "kind",
+      Finding.Kind.raisedByAgent.map { ($0.rawValue, current.contains($0.rawValue) ? 1 : 0) })
   }
 }

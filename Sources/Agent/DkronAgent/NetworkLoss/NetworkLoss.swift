@@ -28,8 +28,8 @@ struct NetworkLoss: Sendable {
   /// The time in which an interface or the program may come back.
   static let gracePeriod: Duration = .seconds(30)
   static let message: String =
-    "cannot reach the program: the sidecar has no network interface except loopback; in a container, restart the "
-    + "sidecar, so that it enters the program's new network"
+    "the sidecar has no network interface except loopback; in a container, restart the sidecar, so that it enters "
+    + "the new network of the container beside it"
 
   private var state: State = .neverConnected
 

@@ -26,7 +26,7 @@ struct NetworkLossService: Service {
     var loss = NetworkLoss()
     _ = loss.handle(firstEvent, now: .zero)
     while (try? await clock.sleep(for: Self.interval)) != nil {
-      let isAnswering: Bool = node.state.withLock { $0.membershipError == nil }
+      let isAnswering: Bool = node.state.withLock { $0.seen.membershipError == nil }
       // Listing the interfaces of a machine with many containers takes time.
       let event: NetworkLoss.Event =
         isAnswering && loss.hasHadInterface

@@ -1,6 +1,7 @@
 internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
+internal import JoinMembership
 internal import PeerDiscovery
 internal import ServiceLifecycle
 internal import Synchronization
@@ -39,8 +40,9 @@ struct SystemdService: Service {
   /// Returns one line: why the members cannot be listed, the last attempt of a node that has not joined, or its state.
   static func describe(_ join: JoinStatus) -> String {
     var text: String = join.headline
-    if let error = join.membershipError {
-      text += " | \(error)"
+    if join.membershipError != nil {
+      let remedy = join.shownDiagnosis.findings.first { [.program, .programStarting].contains($0.kind) }?.remedy
+      text += remedy.map { " | \($0)" } ?? ""
     } else if join.phase != .joined, let attempt = join.attempts?.first, attempt.number != nil {
       text = "\(attempt.event) \(attempt.details)"
     }

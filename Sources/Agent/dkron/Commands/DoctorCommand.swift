@@ -22,17 +22,17 @@ struct DoctorCommand: AsyncParsableCommand {
   func run() async throws {
     let isTerminal: Bool = StandardError.isTerminal
     let request = DoctorRequest(entries: entries, flags: flags.values, configFile: config.path)
-    let diagnosis: Diagnosis = try await Doctor.diagnose(request) {
+    let report = try await Doctor.diagnose(request) {
       if isTerminal { StandardError.write("\(DiscoverOutput.clearLine)\($0) …") }
     }
     if isTerminal { StandardError.write(DiscoverOutput.clearLine) }
     if json {
       let encoder = JSONEncoder()
       encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-      StandardOutput.write(String(decoding: try encoder.encode(diagnosis), as: UTF8.self).escapingControlsInJSON + "\n")
+      StandardOutput.write(String(decoding: try encoder.encode(report), as: UTF8.self).escapingControlsInJSON + "\n")
     } else {
-      StandardOutput.write(DiagnosisText(diagnosis).text)
+      StandardOutput.write(DoctorText(report, palette: .standard).text)
     }
-    if !diagnosis.problems.isEmpty { throw CommandFailure(.notJoined, "") }
+    if !report.problems.isEmpty { throw CommandFailure(.notJoined, "") }
   }
 }

@@ -26,18 +26,32 @@ struct ForceLeave: AsyncParsableCommand {
     let shown = UntrustedText.excerpt(name, limit: 500)
     // If this fails, the next request reports why.
     let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []
+    let status = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document
     let response = try await agent.post(path)
     guard response.status == 204 else {
       throw CommandFailure(.unavailable, "cannot mark \(shown) as left: \(response.errorMessage)")
     }
     StandardOutput.write(prune ? "\(shown) is removed.\n" : "\(shown) is marked as left.\n")
-    if let member = members.first(where: { $0.name == name }), let warning = Self.warning(about: member, prune: prune) {
+    let member = members.first { $0.name == name }
+    if let status, Self.keepsVote(member, in: status) {
+      StandardError.write(
+        "warning: this node finds no leader, and only a leader removes votes; so if \(shown) has one, it stays\n")
+    }
+    if let member, let warning = Self.warning(about: member, prune: prune) {
       StandardError.write("warning: \(shown) \(warning)\n")
-    } else if !members.contains(where: { $0.name == name }), members.contains(where: { Product(of: $0) == .consulLAN })
-    {
+    } else if member == nil, members.contains(where: { Product(of: $0) == .consulLAN }) {
       // A sidecar that has started after the failure knows only the name.
       StandardError.write("warning: if \(shown) is a Consul server, the WAN pool needs its own force-leave\n")
     }
+  }
+
+  /// Returns whether a member may be a server, and no leader is there to remove its vote.
+  static func keepsVote(_ member: Member?, in status: JoinStatus) -> Bool {
+    let lacksLeader =
+      status.shownDiagnosis.findings.contains { [.noServers, .noLeader].contains($0.kind) }
+      || status.votes?.contains { $0.checked && $0.leaders.isEmpty } == true
+    // Some time after a failure, only the name of a member is known.
+    return lacksLeader && member.map { $0.isServer || $0.tags.isEmpty } ?? true
   }
 
   /// Returns what remains to be done for a member, as the words after its name; nil if nothing does.

@@ -1,7 +1,6 @@
 import AgentAPI
 import ArgumentParser
 import DkronAgent
-import JoinDiscovery
 
 struct JoinStatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -17,17 +16,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
 
   func run() async throws {
     let (status, text) = try await local.agent().fetch(JoinStatus.self, from: "/v1/join")
-    if json {
-      StandardOutput.write(text + "\n")
-    } else {
-      // Names and errors come from the network and may contain control characters.
-      StandardOutput.write("\(UntrustedText.excerpt(status.headline, limit: 4000))\n")
-      for line in status.detailLines { StandardOutput.write("  \(UntrustedText.excerpt(line, limit: 4000))\n") }
-      for votes in status.votes ?? [] { StandardOutput.write("\(UntrustedText.excerpt(votes.summary, limit: 4000))\n") }
-      for problem in status.problems ?? [] {
-        StandardOutput.write("problem: \(UntrustedText.excerpt(problem.message, limit: 4000))\n")
-      }
-    }
+    StandardOutput.write(json ? text + "\n" : JoinStatusText(status: status, palette: .standard).text)
     if status.gaveUp { throw CommandFailure(.gaveUp, "") }
     if status.phase == .trying { throw CommandFailure(.notJoined, "") }
   }

@@ -45,6 +45,7 @@ extension GossipNode {
     configuration.address = address
     departure.enter(.running)
     recentSuspicions = RecentSuspicions()
+    lastMemberPing = nil
     peers.local.address = address
     peers.local.state = .alive
     peers.local.since = now

@@ -24,6 +24,7 @@ extension GossipNode {
 
     // The member now has this address, so an earlier claim was no conflict.
     logLimiter.forgetClaim(of: alive.node, by: alive.address)
+    if known?.state == .suspect || known?.state == .dead { recentSuspicions.noteTroubleOfMember(at: now.offset) }
     clearSuspicion(of: alive.node)
     if passesOn { broadcast(.alive(alive), about: alive.node) }
     var peer = Peer(
@@ -117,6 +118,7 @@ extension GossipNode {
     if isConfirmation, suspicions[name]?.confirm(by: accusation.from) != true { return }
 
     broadcast(claim == .suspect ? .suspect(accusation) : .dead(accusation), about: name)
+    if claim != .left { recentSuspicions.noteTroubleOfMember(at: now.offset) }
     if !isConfirmation {
       peers.update(name) { ($0.state, $0.incarnation, $0.since) = (claim, accusation.incarnation, now) }
     }
@@ -167,7 +169,9 @@ extension GossipNode {
     // Until this node has met another one, members can only mean an earlier run.
     let meansThisRun: Bool = reporter != nil && roster.records.count > 1
     // Frequent reports are a sign of a bad connection or a wrong advertised address.
-    if meansThisRun, recentSuspicions.note(at: now.offset) { log(.refutedOften(at: configuration.address)) }
+    if meansThisRun, recentSuspicions.note(at: now.offset, isReached: isReached) {
+      log(.refutedOften(at: configuration.address))
+    }
     if case .announcingAlive = departure.phase { return announceOldAddress() }
     broadcast(.alive(peers.local.alive), about: configuration.name)
   }

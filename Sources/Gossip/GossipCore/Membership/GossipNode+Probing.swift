@@ -78,8 +78,10 @@ extension GossipNode {
 extension GossipNode {
   mutating func handlePing(_ ping: Ping, from sender: PeerAddress, isAnswered: Bool) {
     guard ping.isFor(configuration.name) else { return }
+    let isFromMember = peers.isAliveOrSuspect(ping.sourceName)
+    if isFromMember { lastMemberPing = now }
     // A second ack carries the broadcasts, from which a new member learns that it was accepted.
-    if !isAnswered || !broadcasts.isEmpty && peers.isAliveOrSuspect(ping.sourceName) {
+    if !isAnswered || !broadcasts.isEmpty && isFromMember {
       let ack = Ack(sequence: ping.sequence, payload: coordinatePayload)
       send([.ack(ack)], to: ping.source ?? sender, named: ping.sourceName)
     }

@@ -23,6 +23,8 @@ package struct GossipNode: Sendable {
   var recentSuspicions: RecentSuspicions = .init()
   /// When a member last answered a probe only over a stream.
   var lastStreamOnlyProbe: GossipInstant?
+  /// When the last ping of a member has arrived at the present address.
+  var lastMemberPing: GossipInstant?
   var lastNameConflict: NameConflict?
   var coordinateEstimate = CoordinateEstimate()
   var broadcasts: BroadcastQueues = .init()

@@ -4,8 +4,8 @@ package import JoinPrimitives
 /// What the tests of some seeds have found.
 package struct Examination: Sendable {
   /// The result for one seed.
-  package struct Finding: Sendable {
-    package let seed: HostPort
+  package struct SeedResult: Sendable {
+    package let address: HostPort
     /// The node at the seed, with the address that it advertises; nil if it is unknown.
     package var node: Member?
     package var product: Product?
@@ -17,7 +17,7 @@ package struct Examination: Sendable {
   }
 
   /// The results, in the order of the seeds.
-  package internal(set) var findings: [Finding]
+  package internal(set) var seeds: [SeedResult]
   /// The clusters, which have no live member in common.
   package private(set) var clusters: [ClusterView] = []
 
@@ -35,20 +35,20 @@ package struct Examination: Sendable {
   /// Removes the faults of UDP from seeds that no member advertises, such as a load balancer. A join needs only TCP.
   mutating func excuseGateways() {
     let advertised: Set<HostPort> = Set(clusters.flatMap { $0.live.values.map(\.endpoint) })
-    for index in findings.indices where findings[index].neighbor != nil && !advertised.contains(findings[index].seed) {
-      findings[index].faults.removeAll { $0 == .udpBlocked || $0 == .wrongMTU }
+    for index in seeds.indices where seeds[index].neighbor != nil && !advertised.contains(seeds[index].address) {
+      seeds[index].faults.removeAll { $0 == .udpBlocked || $0 == .wrongMTU }
     }
   }
 
   /// Gives the clusters the order of their first seeds, instead of the order of the answers.
   mutating func sortClusters() {
-    let order: [Int?] = findings.map(cluster)
+    let order: [Int?] = seeds.map(cluster)
     clusters = clusters.indices.sorted { order.firstIndex(of: $0) ?? .max < order.firstIndex(of: $1) ?? .max }
       .map { clusters[$0] }
   }
 
   /// Returns the index of a seed's cluster; nil if it is unknown.
-  package func cluster(of finding: Finding) -> Int? {
-    (finding.node ?? finding.neighbor).flatMap { member in clusters.firstIndex { $0.lists(member) } }
+  package func cluster(of seed: SeedResult) -> Int? {
+    (seed.node ?? seed.neighbor).flatMap { member in clusters.firstIndex { $0.lists(member) } }
   }
 }

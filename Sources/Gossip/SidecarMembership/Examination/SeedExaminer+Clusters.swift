@@ -36,14 +36,14 @@ extension SeedExaminer {
   {
     let stopwatch: Stopwatch = .start(clock)
     let addresses: [PeerAddress] = seeds.map { PeerAddress($0.address, port: $0.port ?? 0) }
-    var result = Examination(findings: seeds.map { Examination.Finding(seed: $0.endpoint) })
+    var result = Examination(seeds: seeds.map { Examination.SeedResult(address: $0.endpoint) })
     var unread: [Int: MemberlistClient] = [:]
     var ended: Int = 0
     try await Self.map(Array(seeds.indices), limit: limit, stopwatch) {
       try await contact(addresses[$0])
     } receive: { index, contact in
-      result.findings[index].faults = [contact.fault].compactMap(\.self)
-      result.findings[index].isComplete = contact.client == nil
+      result.seeds[index].faults = [contact.fault].compactMap(\.self)
+      result.seeds[index].isComplete = contact.client == nil
       unread[index] = contact.client
       ended += 1
       progress(ended)
@@ -56,7 +56,7 @@ extension SeedExaminer {
         for index in unread.keys.sorted().prefix(Self.readLimit) {
           guard let client = unread.removeValue(forKey: index) else { continue }
           // The seed has answered, so silence may be a loss of several packets, unless the MTU explains it.
-          let tries: Int = result.findings[index].faults == [.wrongMTU] ? 1 : 2
+          let tries: Int = result.seeds[index].faults == [.wrongMTU] ? 1 : 2
           group.addTask { (index, try await read(addresses[index], with: client, tries: tries)) }
         }
         for try await (index, outcome) in group {
@@ -69,7 +69,7 @@ extension SeedExaminer {
               continue
             }
             sample.others.append(other)
-            describe(&result.findings[other], by: record, in: reading.state)
+            describe(&result.seeds[other], by: record, in: reading.state)
           }
           if reading.faults.isEmpty { samples.append(sample) }
         }
@@ -88,27 +88,27 @@ extension SeedExaminer {
   private func predictJoins(of samples: [Sample], in result: inout Examination, _ client: MemberlistClient) async {
     guard let own = program?.view ?? ownView else { return }
     var forecast = JoinForecast(own: own, terms: terms)
-    for finding in result.findings where [.refused, .timedOut, .unreachable].contains(finding.faults.first?.kind) {
-      forecast.add(nil, at: finding.seed)
+    for seed in result.seeds where [.refused, .timedOut, .unreachable].contains(seed.faults.first?.kind) {
+      forecast.add(nil, at: seed.address)
     }
     for sample in samples {
       // The agent would read the servers too, and only they count in its choice.
       var view: ClusterView = sample.reading.view
-      let nodes: [Member] = ([sample.index] + sample.others).compactMap { result.findings[$0].node }
+      let nodes: [Member] = ([sample.index] + sample.others).compactMap { result.seeds[$0].node }
       view.node = nodes.first(where: \.isServer) ?? view.node
-      forecast.add(view, at: result.findings[sample.index].seed)
+      forecast.add(view, at: result.seeds[sample.index].address)
     }
     let obstacles: [HostPort: JoinObstacle] = await Self.obstacles(in: forecast, client)
     for sample in samples {
       let formerOwner: JoinObstacle? = program?.formerOwner(
         at: sample.reading.state, named: sample.reading.record?.name)
-      guard let fault = (obstacles[result.findings[sample.index].seed] ?? formerOwner).map(fault) else { continue }
+      guard let fault = (obstacles[result.seeds[sample.index].address] ?? formerOwner).map(fault) else { continue }
       // All other faults hold for the whole cluster.
       for index in [sample.index] + (fault.kind == .starting ? [] : sample.others) {
         if [.starting, .otherCluster].contains(fault.kind) {
-          result.findings[index].faults.removeAll { $0.kind == .starting }
+          result.seeds[index].faults.removeAll { $0.kind == .starting }
         }
-        result.findings[index].faults.append(fault)
+        result.seeds[index].faults.append(fault)
       }
     }
   }
@@ -131,15 +131,15 @@ extension SeedExaminer {
     in result: inout Examination, with clients: [Int: MemberlistClient], limit: Int, _ stopwatch: Stopwatch
   ) async throws {
     let moved: [(index: Int, node: Member, client: MemberlistClient)] = clients.compactMap { index, client in
-      let finding: Examination.Finding = result.findings[index]
-      return finding.node.flatMap { $0.isLive && $0.endpoint != finding.seed ? (index, $0, client) : nil }
+      let seed: Examination.SeedResult = result.seeds[index]
+      return seed.node.flatMap { $0.isLive && $0.endpoint != seed.address ? (index, $0, client) : nil }
     }
-    for seed in moved { result.findings[seed.index].isComplete = false }
+    for seed in moved { result.seeds[seed.index].isComplete = false }
     try await Self.map(moved, limit: limit, stopwatch) { _, node, client in
       (try? await client.identify(PeerAddress(node.address, port: node.port), among: [node.name])) != nil
     } receive: { seed, isAnswered in
-      result.findings[seed.index].isComplete = true
-      if !isAnswered { result.findings[seed.index].faults.append(.wrongAddress(seed.node.endpoint)) }
+      result.seeds[seed.index].isComplete = true
+      if !isAnswered { result.seeds[seed.index].faults.append(.wrongAddress(seed.node.endpoint)) }
     }
   }
 
@@ -170,29 +170,29 @@ extension SeedExaminer {
   }
 
   private func fault(_ obstacle: JoinObstacle) -> SeedFault {
-    SeedFault(obstacle, side: program == nil ? "this node" : "the program")
+    SeedFault(obstacle, side: program?.product.subject ?? "this node")
   }
 
   private func store(_ outcome: Result<Reading, StreamRequest.Failure>, of index: Int, in result: inout Examination) {
-    result.findings[index].isComplete = true
+    result.seeds[index].isComplete = true
     switch outcome {
     case .success(let reading):
       result.add(reading.view)
-      result.findings[index].neighbor = reading.view.live.values.first
-      result.findings[index].faults += reading.faults
-      if let record = reading.record { describe(&result.findings[index], by: record, in: reading.state) }
-    case .failure where result.findings[index].faults == [.wrongMTU]: break
+      result.seeds[index].neighbor = reading.view.live.values.first
+      result.seeds[index].faults += reading.faults
+      if let record = reading.record { describe(&result.seeds[index], by: record, in: reading.state) }
+    case .failure where result.seeds[index].faults == [.wrongMTU]: break
     case .failure(let failure):
       let remedy: String = failure == .tooLong ? StreamRequest.Failure.sizeRemedy : "check the MTU, and see its log"
-      result.findings[index].faults.append(
+      result.seeds[index].faults.append(
         SeedFault(.noState, "it answers a ping, but does not send its members: \(failure.cause); \(remedy)"))
     }
   }
 
-  private func describe(_ finding: inout Examination.Finding, by record: NodeState, in state: RemoteState) {
+  private func describe(_ seed: inout Examination.SeedResult, by record: NodeState, in state: RemoteState) {
     let product = Product(of: record, in: state)
-    (finding.node, finding.product, finding.isComplete) = (Member(record, in: state), product, true)
+    (seed.node, seed.product, seed.isComplete) = (Member(record, in: state), product, true)
     // A Dkron that hangs in its start is a fault even if no join with it is predicted.
-    if DkronTags.markStart(state.tags(of: record.name)) { finding.faults.append(fault(.startingDkron)) }
+    if DkronTags.markStart(state.tags(of: record.name)) { seed.faults.append(fault(.startingDkron)) }
   }
 }

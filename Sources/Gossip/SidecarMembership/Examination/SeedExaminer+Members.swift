@@ -4,7 +4,7 @@ package import JoinMembership
 package import JoinPrimitives
 
 /// The result for a member, at the addresses that it advertises.
-package struct MemberFinding: Sendable {
+package struct MemberResult: Sendable {
   package let member: Member
   package var fault: SeedFault?
   /// Whether its cluster suspects it too, so that it has probably just stopped.
@@ -28,7 +28,7 @@ extension SeedExaminer {
       if let home { own.formUnion(home) }
       home = own
     }
-    let isRefused: Bool = examination.findings.contains { $0.faults.contains { $0.kind == .otherCluster } }
+    let isRefused: Bool = examination.seeds.contains { $0.faults.contains { $0.kind == .otherCluster } }
     if home?.live.count ?? 0 <= 1, others.count == 1, !isRefused { home = others[0] }
     home?.node = node
     return home
@@ -40,10 +40,10 @@ extension SeedExaminer {
   package func examineMembers(
     of cluster: ClusterView, after examination: Examination, clock: any Clock<Duration>,
     connect: @escaping @Sendable (HostPort) async -> String?
-  ) async throws -> [MemberFinding] {
-    let seeds: Set<HostPort> = Set(examination.findings.map(\.seed))
+  ) async throws -> [MemberResult] {
+    let seeds: Set<HostPort> = Set(examination.seeds.map(\.address))
     let faulty: Set<HostPort?> = Set(
-      examination.findings.filter { !$0.faults.isEmpty }.flatMap { [$0.seed, $0.node?.endpoint] })
+      examination.seeds.filter { !$0.faults.isEmpty }.flatMap { [$0.address, $0.node?.endpoint] })
     let members: [Member] = cluster.live.values.filter { member in
       member.name != cluster.node?.name && !faulty.contains(member.endpoint)
         && (!seeds.contains(member.endpoint) || neededRPCEndpoint(of: member) != nil)
@@ -55,37 +55,37 @@ extension SeedExaminer {
       members.filter { $0.isServer || Self.isStarting($0) }.prefix(Self.serverLimit)
       + (0..<count).map { others[$0 * others.count / count] }
 
-    var findings: [MemberFinding] = chosen.map { MemberFinding(member: $0) }
+    var results: [MemberResult] = chosen.map { MemberResult(member: $0) }
     func test(_ indices: [Int]) async throws {
       try await indices.concurrently { index -> SeedFault? in
         if !seeds.contains(chosen[index].endpoint), let fault = try await gossipFault(of: chosen[index]) {
           return fault
         }
         guard let endpoint = neededRPCEndpoint(of: chosen[index]) else { return nil }
-        return await connect(endpoint).map { .rpcBlocked(port: endpoint.port ?? 0, $0) }
+        return await connect(endpoint).map { SeedFault(.rpcBlocked, $0) }
       } receive: {
-        findings[$0].fault = $1
+        results[$0].fault = $1
       }
     }
     try await test(Array(chosen.indices))
-    let absent: [Int] = findings.indices.filter {
-      [.memberUnreachable, .rpcBlocked].contains(findings[$0].fault?.kind) || Self.isStarting(chosen[$0])
+    let absent: [Int] = results.indices.filter {
+      [.memberUnreachable, .rpcBlocked].contains(results[$0].fault?.kind) || Self.isStarting(chosen[$0])
     }
-    if absent.isEmpty { return findings }
+    if absent.isEmpty { return results }
     try await clock.sleep(for: Self.suspicionTime)
     try await test(absent)
-    let witnesses: [Member] = examination.findings.filter(\.faults.isEmpty).compactMap(\.node).filter(cluster.lists)
+    let witnesses: [Member] = examination.seeds.filter(\.faults.isEmpty).compactMap(\.node).filter(cluster.lists)
     guard let witness = witnesses.first.map({ PeerAddress($0.address, port: $0.port) }) ?? program?.address,
       let state = try? await answeredClient(at: witness).read(witness)
-    else { return findings }
+    else { return results }
     for index in absent {
       let record: NodeState? = state.nodes[chosen[index].name]
-      findings[index].isSuspected = record?.state != .alive
+      results[index].isSuspected = record?.state != .alive
       if let record, Self.isStarting(Member(record, in: state)) {
-        findings[index].fault = findings[index].fault ?? .startingMember
+        results[index].fault = results[index].fault ?? .startingMember
       }
     }
-    return findings
+    return results
   }
 
   /// Agents of this program may share Dkron's role, but have no tag for a version.

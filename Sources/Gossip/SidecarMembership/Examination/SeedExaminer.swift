@@ -85,7 +85,7 @@ package struct SeedExaminer: Sendable {
         default: if failure == .silent { return try await contact(seed, isRepeated: true) }
         }
       }
-      return (nil, SeedFault(failure, keys: client.keys, sendsPlain: program?.state.isEncrypted == false))
+      return (nil, SeedFault(failure, keys: client.keys, beside: program))
     } catch {
       try Task.checkCancellation()
       return (nil, SeedFault(.unreachable, "cannot send a packet: \(error); check the limits of this machine"))

@@ -1,38 +1,15 @@
 internal import GossipMembership
-internal import JoinMembership
+package import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 
 /// Something that is wrong with a seed or a member.
 package struct SeedFault: Sendable, Hashable {
-  /// The kinds of faults. Their raw values are in JSON.
-  package enum Kind: String, Sendable {
-    case refused
-    case timedOut = "timed_out"
-    case unreachable
-    case noGossip = "no_gossip"
-    case otherKey = "other_key"
-    case noState = "no_state"
-    case udpBlocked = "udp_blocked"
-    case wrongMTU = "wrong_mtu"
-    case wrongAddress = "wrong_address"
-    case left
-    case starting
-    case otherCluster = "other_cluster"
-    case nameConflict = "name_conflict"
-    case silentServer = "silent_server"
-    case unknownServer = "unknown_server"
-    case memberUnreachable = "member_unreachable"
-    case rpcBlocked = "rpc_blocked"
-  }
-
-  package let kind: Kind
-  /// The cause and the remedy. It may contain text from the network.
+  package let kind: Finding.Kind
+  /// The cause and the remedy; for an RPC port, only the error of the connection. It may contain text from the network.
   package let message: String
-  /// Whether the seed has servers that are not those of this node, or of another seed.
-  package private(set) var isSecondCluster: Bool = false
 
-  init(_ kind: Kind, _ message: String) {
+  init(_ kind: Finding.Kind, _ message: String) {
     self.kind = kind
     self.message = message
   }
@@ -53,16 +30,9 @@ package struct SeedFault: Sendable, Hashable {
     "no answer at the advertised address; open the gossip port between all members, for TCP and UDP, "
       + "let them advertise addresses that all can reach, or add a route")
 
-  static func rpcBlocked(port: UInt16, _ cause: String) -> SeedFault {
-    SeedFault(
-      .rpcBlocked,
-      "cannot connect to the RPC port \(port): \(cause); open it for TCP in firewalls, publish it from the container, "
-        + "or correct the advertised RPC port")
-  }
-
   /// Creates the fault for a seed that `side` would not join.
   init(_ obstacle: JoinObstacle, side: String) {
-    let kind: Kind =
+    let kind: Finding.Kind =
       switch obstacle {
       case .startingDkron, .startingAlertmanager: .starting
       case .duplicateName, .formerOwner: .nameConflict
@@ -73,10 +43,6 @@ package struct SeedFault: Sendable, Hashable {
         .otherCluster
       }
     self.init(kind, obstacle.result(program: ProgramName.current, side: side).explanation)
-    switch obstacle {
-    case .twoClusters, .equalClusters: isSecondCluster = true
-    default: break
-    }
   }
 
   /// The seed advertises another address, at which it does not answer.
@@ -88,9 +54,9 @@ package struct SeedFault: Sendable, Hashable {
   }
 
   /// Creates the fault for a ping over TCP that has failed.
-  init(_ failure: StreamRequest.Failure, keys: ProgramKeys, sendsPlain: Bool) {
+  init(_ failure: StreamRequest.Failure, keys: ProgramKeys, beside program: ProgramState?) {
     let sameKey: String = keys.withOrigin("give all members the same key and cluster label")
-    let usual: String = failure.seedResult(keys: keys, sendsPlain: sendsPlain).explanation
+    let usual = failure.seedResult(keys: keys, beside: program).detail(about: "").explanation
     self =
       switch failure {
       case .refused: SeedFault(.refused, usual)
@@ -98,14 +64,14 @@ package struct SeedFault: Sendable, Hashable {
       case .unreachable:
         SeedFault(
           .unreachable,
-          "\(usual); start that machine, open the port in its firewall, or check the address and the routes")
+          "\(failure.cause); start that machine, open the port in its firewall, or check the address and the routes")
       case .silent, .notGossip, .tooLong: SeedFault(.noGossip, usual)
       case .closed:
         SeedFault(
           .noGossip,
           "\(failure.cause); use the seed's gossip port, \(StreamRequest.Failure.usualPorts), and the same cluster label"
         )
-      case .rejected where sendsPlain && keys.ring != nil: SeedFault(.otherKey, usual)
+      case .rejected where program?.state.isEncrypted == false && keys.ring != nil: SeedFault(.otherKey, usual)
       case .otherKey, .rejected: SeedFault(.otherKey, "\(failure.cause); \(sameKey)")
       case .encrypted: SeedFault(.otherKey, "it encrypts, but this configuration has no key; \(sameKey)")
       case .notEncrypted: SeedFault(.otherKey, "it does not encrypt, but this configuration has a key; \(sameKey)")

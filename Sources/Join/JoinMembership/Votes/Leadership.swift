@@ -93,13 +93,21 @@ package struct Leadership: Sendable, Equatable {
     return names.filter { name in voterNames(listedBy: name).map { $0 != names } ?? false }
   }
 
+  /// The followers that mark no leader, or list no voters, although another server marks one.
+  package var strayServers: [String] {
+    let lists = answers.compactMapValues { try? $0.get() }
+    let unmarked = lists.filter { !$0.value.contains(where: \.isLeader) }.keys
+    guard leaders.count == 1, unmarked.count < lists.count else { return [] }
+    return Set(unmarked).subtracting(leaders + divergedVoters).sorted()
+  }
+
   /// The live servers whose data has voters, but not their own name.
   var selfOmittingServers: [String] {
     servers.live.map(\.name).filter { voterNames(listedBy: $0)?.contains($0) == false }
   }
 
   /// Returns the sorted names in the answer of a server; nil if it has told none.
-  private func voterNames(listedBy server: String) -> [String]? {
+  func voterNames(listedBy server: String) -> [String]? {
     guard let list = try? answers[server]?.get(), !list.isEmpty else { return nil }
     return list.map(\.name).sorted()
   }
@@ -132,7 +140,7 @@ package struct Leadership: Sendable, Equatable {
     let (all, dead): ([String], [String]) = (voters.map(\.name), deadVoters.map(\.name))
     if leaders.count > 1 { return "\(servers.id): \(leaders.count) leaders (\(leaders.abridged))" }
     let head: String =
-      leaders.isEmpty ? "no leader" : "leader \(leaders.abridged)\(presumedLeader == nil ? "" : " (presumed)")"
+      leaders.isEmpty ? "no leader found" : "leader \(leaders.abridged)\(presumedLeader == nil ? "" : " (presumed)")"
     if all.isEmpty { return "\(servers.id): \(head), no votes yet" }
     let lists: [(label: String, names: [String])] = [
       ("", all.filter { !dead.contains($0) }), ("dead: ", dead),
@@ -143,7 +151,7 @@ package struct Leadership: Sendable, Equatable {
   }
 
   private func whyUnchecked(program: String) -> String {
-    if servers.live.isEmpty { return ", since no server is alive" }
+    if servers.live.isEmpty { return ", since this node sees no live server" }
     if let (name, reason) = silentServers.first { return " (\(name.prefix(64)): \(reason)); run \(ownCommand)" }
     return servers.id.product == .dkron
       ? " on this node; run '\(program) doctor', or ask the sidecar of a server" : "; run \(ownCommand)"

@@ -18,6 +18,9 @@ package struct LeadershipWatch: Sendable {
         isMarkOverdue: isMarkOverdue)
     }
 
+    /// Whether only the servers can tell if the missing ones have yet to start, or were retired.
+    var isAmbiguous: Bool { !servers.live.isEmpty && servers.failed.isEmpty && servers.seemsTooSmall }
+
     mutating func trackPresumption(at now: Duration) {
       let leader: String? = Leadership(servers, answers: answers).presumedLeader
       if leader != presumption?.leader { presumption = leader.map { ($0, now) } }
@@ -39,6 +42,8 @@ package struct LeadershipWatch: Sendable {
 
   /// The wait between two calls, unless the servers change or say that they have no single leader.
   private static let interval: Duration = .seconds(15)
+  /// The wait of a node that asks only because the servers seem too few, once it has heard of a leader.
+  private static let longInterval: Duration = .seconds(300)
   /// The time in which a leader corrects its own address. The delay of the problem comes on top of it.
   private static let markTime: Duration = .seconds(70)
 
@@ -55,7 +60,10 @@ package struct LeadershipWatch: Sendable {
     groups = ServerGroup.all(in: view, memory: memory).map { servers in
       var group: Group = groups.first { $0.servers.id == servers.id } ?? Group(servers: servers)
       if exchange(&group.servers, with: servers) != servers { group.nextCall = .zero }
-      if !isCaller { (group.answers, group.nextCall) = ([:], .zero) }
+      if !isCaller, !group.isAmbiguous {
+        group.answers = [:]
+        group.nextCall = .zero
+      }
       return group
     }
   }
@@ -67,7 +75,7 @@ package struct LeadershipWatch: Sendable {
       // A node that does not ask would never learn of a recovery. Those that ask know better.
       if !isCaller, groups[index].servers.id.product == .dkron { groups[index].formerServers = [] }
     }
-    return groups.filter { isCaller && $0.nextCall <= now }.map(\.servers)
+    return groups.filter { (isCaller || $0.isAmbiguous) && $0.nextCall <= now }.map(\.servers)
   }
 
   package mutating func record(_ answers: VoteAnswers, of id: RaftGroup, at now: Duration) {
@@ -75,7 +83,12 @@ package struct LeadershipWatch: Sendable {
     groups[index].answers = answers
     groups[index].trackPresumption(at: now)
     let result: Leadership = groups[index].leadership
-    groups[index].nextCall = result.isChecked && result.leaders.count != 1 ? now : now + Self.interval
+    let isUnsettled = result.isChecked && result.leaders.count != 1
+    if isCaller {
+      groups[index].nextCall = isUnsettled ? now : now + Self.interval
+    } else {
+      groups[index].nextCall = now + (isUnsettled || !result.strayServers.isEmpty ? Self.interval : Self.longInterval)
+    }
     if !result.leaders.isEmpty { (groups[index].formerServers, groups[index].minoritySince) = ([], nil) }
   }
 

@@ -10,6 +10,10 @@ package struct ServerGroup: Sendable, Equatable {
   package let live: [Member]
   package let failed: [KnownNode]
   package let left: [KnownNode]
+  /// Some live servers of the same product in other regions or datacenters, if the node needs only this group.
+  let elsewhere: [Member]
+  /// Whether the node has no other live member.
+  let isAlone: Bool
 
   /// Returns the group that the node of a view needs. If it needs none, returns those of all members.
   package static func all(in view: ClusterView, memory: ClusterMemory = .init()) -> [ServerGroup] {
@@ -26,14 +30,36 @@ package struct ServerGroup: Sendable, Equatable {
     }
     return ids.sorted().prefix(limit).map { id in
       let lost: [KnownNode] = lost.values.filter { $0.group == id }.sorted()
+      let elsewhere = view.servers.filter { $0.key.product == id.product && !ids.contains($0.key) }.values.joined()
       return ServerGroup(
         id: id, live: (view.servers[id] ?? []).sorted { $0.name < $1.name },
-        failed: lost.filter { !view.leavers.contains($0.name) }, left: lost.filter { view.leavers.contains($0.name) })
+        failed: lost.filter { !view.leavers.contains($0.name) }, left: lost.filter { view.leavers.contains($0.name) },
+        elsewhere: Array(elsewhere.sorted { $0.name < $1.name }.prefix(limit)), isAlone: view.live.count <= 1)
     }
   }
 
+  /// The number of servers that should be alive. Those that have left on purpose are not missing.
+  var expectedCount: Int {
+    let configured = live.expectedServers ?? 0
+    return min(configured, max(configured - left.count, live.count + failed.count))
+  }
+
   /// Whether no server is alive, or at most half of the expected ones.
-  var lacksMajority: Bool { live.count * 2 <= live.expectedServers ?? 0 }
+  var lacksMajority: Bool { live.count * 2 <= expectedCount }
+
+  /// Whether at most half as many servers are alive as `bootstrap-expect` says. The others may have been retired.
+  var seemsTooSmall: Bool { live.count * 2 <= live.expectedServers ?? 0 }
+
+  var liveShare: String { "only \(live.count) of \(live.expectedServers ?? 0) expected servers" }
+
+  /// The value of `bootstrap-expect` on each live server.
+  var bootstrapSettings: [Finding.Detail] {
+    live.filter(\.canVote).prefix(Finding.memberLimit).map { server in
+      let value = [server].expectedServers.map { "bootstrap-expect \($0)" } ?? "no bootstrap-expect"
+      return Finding.Detail(
+        server.name, cause: server.electsItself ? "bootstrap-expect 1, with which a server elects itself" : value)
+    }
+  }
 
   /// What keeps the values of `bootstrap-expect` from electing one leader; nil if nothing does.
   package var bootstrapFault: BootstrapFault? {

@@ -64,12 +64,13 @@ extension RetryJoinStateMachine {
     counters.isolations = members.isolations
     // In a large cluster, other nodes make the next checks, so a result that nothing confirms must expire.
     let lifetime: Duration = joined?.hasChecks == true ? max(loop.rejoinInterval * 2, .seconds(120)) : .seconds(3600)
-    let problems = search.problems(at: now, lifetime: lifetime) + [members.problem(at: now)].compactMap(\.self)
+    let faults = search.faults(at: now, lifetime: lifetime) + [members.fault(at: now)].compactMap(\.self)
     return RetryJoinStatus(
       phase: statusPhase, attempt: loop.attempt, hasGivenUp: loop.hasGivenUp, entries: search.entryStatus(at: now),
       nextAttempt: loop.timers[.wait].map { max(now.duration(to: $0), .zero) }, liveMembers: members.count,
       seedCounts: search.lastReport?.seeds ?? SeedCounts(), hint: search.lastReport.flatMap(AttemptLine.hint),
-      attempts: history.attempts(at: now), counters: counters, problems: problems, awaitsCluster: search.awaitsCluster)
+      attempts: history.attempts(at: now), counters: counters, faults: faults, awaitsCluster: search.awaitsCluster,
+      portHint: search.lastReport?.assumedPort?.hint)
   }
 
   private var statusPhase: RetryJoinStatus.Phase {

@@ -81,9 +81,9 @@ extension Search {
 
   // MARK: - The status
 
-  /// Returns the problems. Another cluster counts if it has been dialed within `lifetime`.
-  func problems(at now: Instant, lifetime: Duration) -> [Problem] {
-    seeds.problems(at: now, lifetime: lifetime) + [entries.problem].compactMap(\.self)
+  /// Returns the faults. Another cluster counts if it has been dialed within `lifetime`.
+  func faults(at now: Instant, lifetime: Duration) -> [Finding] {
+    seeds.faults(at: now, lifetime: lifetime) + [entries.fault].compactMap(\.self)
   }
 
   func entryStatus(at now: Instant) -> [RetryJoinStatus.Entry] {

@@ -77,8 +77,9 @@ package enum AttemptLine {
     if !report.hasOtherCluster {
       if seeds.refused.count > 0 { hints.append(SeedOutcome.Result.refused.explanation) }
       if seeds.timedOut.count > 0 { hints.append(SeedOutcome.Result.timedOut.explanation) }
-      if seeds.failed[SeedOutcome.Result.noRouteReason] != nil {
-        hints.append("no route: start that machine, open the port in its firewall, or check the address and the routes")
+      let noRoute = SeedOutcome.Result.noRouteReason
+      if seeds.failed[noRoute] != nil, let remedy = SeedOutcome.Result.failed(reason: noRoute).remedy {
+        hints.append("no route: \(remedy)")
       }
     }
     if !hints.isEmpty || !seeds.failed.isEmpty { hints.append("'\(ProgramName.current) doctor' tests all seeds") }
@@ -143,7 +144,7 @@ extension AttemptLine {
   /// Describes the results of seeds; empty if there were none.
   package static func describe(_ counts: SeedCounts) -> String { describe(counts) { $0 } }
 
-  private static func describe(_ counts: SeedCounts, wordsForCause: (String) -> String) -> String {
+  private static func describe(_ counts: SeedCounts, wordsForCause: (String) -> String?) -> String {
     var texts = [
       counted(counts.joined, "joined"), counted(counts.notNeeded, "not needed"), named(counts.timedOut, "timed out"),
       named(counts.refused, "refused"),
@@ -155,7 +156,7 @@ extension AttemptLine {
     let ranked = counts.failed.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
     // The reason comes last, because it may be a sentence with a remedy.
     texts += ranked.prefix(shownReasons).map {
-      "\($0.value.count) failed (\($0.value.words)): \(wordsForCause($0.key))"
+      explained("\($0.value.count) failed (\($0.value.words))", by: wordsForCause($0.key))
     }
     let rest = ranked.dropFirst(shownReasons).reduce(0) { $0 + $1.value.count }
     if rest > 0 { texts.append("\(rest) for other reasons") }
@@ -178,22 +179,28 @@ extension AttemptLine {
   /// Describes the last result of an entry for `dkron join-status`.
   package static func describe(_ entry: RetryJoinStatus.Entry) -> String { describe(entry) { $0 } }
 
-  /// Describes the last result of an entry, with the words that `wordsForCause` returns in place of each cause.
-  static func describe(_ entry: RetryJoinStatus.Entry, wordsForCause: (String) -> String) -> String {
-    if let error = entry.error { return "lookup failed\(nextLookup(in: entry.heldFor)): \(wordsForCause(error))" }
+  /// Describes the last result of an entry. Each cause is replaced by what `wordsForCause` returns, or left out.
+  static func describe(_ entry: RetryJoinStatus.Entry, wordsForCause: (String) -> String?) -> String {
+    if let error = entry.error {
+      return explained("lookup failed\(nextLookup(in: entry.heldFor))", by: wordsForCause(error))
+    }
     if let wait = entry.heldFor { return paused(for: wait) }
     guard let summary = entry.summary else { return "no answer yet" }
     if entry.found == 0 {
-      let words: String = wordsForCause(summary)
-      return words == summary ? summary : "nothing found: \(words)"
+      let words = wordsForCause(summary)
+      return words == summary ? summary : explained("nothing found", by: words)
     }
     guard let seeds = entry.seeds else { return "\(summary), not dialed yet" }
     guard let place = entry.kind.address else { return "\(summary): \(describe(seeds, wordsForCause: wordsForCause))" }
-    if case .failed(let reason) = seeds.onlyResult { return "failed: \(wordsForCause(reason))" }
+    if case .failed(let reason) = seeds.onlyResult { return explained("failed", by: wordsForCause(reason)) }
     // `dkron join-status` shows many entries with the same result in one line, so the result omits the address.
     let port = seeds.refused.named.first?.port ?? seeds.timedOut.named.first?.port
     let words = seeds.onlyResult.map(describe) ?? "being dialed"
     return place.port == nil ? words + (port.map { " at port \($0)" } ?? "") : words
+  }
+
+  private static func explained(_ result: String, by cause: String?) -> String {
+    cause.map { "\(result): \($0)" } ?? result
   }
 
   /// Describes an entry that still waits after a reload, which has dropped its error.

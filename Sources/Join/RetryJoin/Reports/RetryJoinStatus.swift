@@ -48,6 +48,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let age: Duration?
     /// Whether its lookups have failed for most of a minute, for another reason than a name that is not published yet.
     package var hasOutage: Bool = false
+    /// The error of the last lookup.
+    var failure: DiscoveryError?
   }
 
   /// The result of an attempt or rejoin check, in the words of the log.
@@ -87,10 +89,12 @@ public struct RetryJoinStatus: Sendable, Equatable {
   package let attempts: [Attempt]
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
-  /// The problems that lookups, dials and probes show.
-  package internal(set) var problems: [Problem]
+  /// The faults that lookups, dials and probes show.
+  package internal(set) var faults: [Finding]
   /// Whether a seed answers, and is joined once a name is free or a failure is noticed.
   package var awaitsCluster: Bool = false
+  /// The advice for an entry that may need a port; nil if there is none.
+  var portHint: String?
 
   /// The results of the seeds in the last report, in words; empty if there were none.
   public var seeds: String { AttemptLine.describe(seedCounts) }

@@ -47,14 +47,13 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
     return all.compactMap { $0.hold.remaining(at: now) }.min()
   }
 
-  var problem: Problem? {
-    let failing = all.filter { $0.retry.lastingCause != nil }
-    guard let first = failing.first, let cause = first.retry.lastingCause else { return nil }
-    let others = failing.count > 1 ? " and \(failing.count - 1) more" : ""
-    return Problem(
-      .lookupFailed,
-      "lookups of \(UntrustedText.excerpt(first.label, limit: 200))\(others) keep failing, so this node may not find "
-        + "new members: \(cause)", delay: .zero)
+  /// The lookups that fail. They are pending until one of them has failed for a minute.
+  var fault: Finding? {
+    let failing = all.filter { $0.retry.cause != nil }
+    if failing.isEmpty { return nil }
+    return .failedLookups(
+      failing.map { Finding.Detail($0.label, explanation: $0.retry.cause ?? "") },
+      severity: failing.contains { $0.retry.isLasting } ? .problem : .pending)
   }
 
   // MARK: - Lookups

@@ -156,6 +156,6 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
       entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.found,
       hasSkippedPages: lastAnswer?.hasSkippedPages ?? false, error: lastFailure?.text, heldFor: hold.remaining(at: now),
       summary: lastAnswer?.summary, seeds: seeds, age: lookedUpAt.map { isMember ? .zero : $0.duration(to: now) },
-      hasOutage: retry.explainsMissingJoin(at: now))
+      hasOutage: retry.explainsMissingJoin(at: now), failure: lastFailure?.error)
   }
 }

@@ -40,8 +40,10 @@ struct LookupRetry<Instant: InstantProtocol>: Sendable where Instant.Duration ==
   /// Whether there is an outage that only a sentinel follows.
   var isForSentinels: Bool { outage != nil && (hasEverAnswered || firstTries == 0) }
 
-  /// The cause of an outage that is a problem. Time alone makes none: a further lookup must have failed.
-  var lastingCause: String? { outage.flatMap { $0.length >= .seconds(60) ? $0.cause : nil } }
+  /// The last error of an outage, with its remedy.
+  var cause: String? { outage?.cause }
+  /// Whether an outage is a problem. Time alone makes none: a further lookup must have failed.
+  var isLasting: Bool { outage?.length ?? .zero >= .seconds(60) }
 
   /// Returns whether it is the cause of a missing join. That is known before the minute after which this is reported.
   func explainsMissingJoin(at now: Instant) -> Bool {

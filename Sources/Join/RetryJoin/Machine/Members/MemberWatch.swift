@@ -26,7 +26,7 @@ struct MemberWatch<Instant: InstantProtocol>: Sendable where Instant.Duration ==
 
   var timers: Timers<Instant> { [.memberProbe: nextProbe] }
 
-  func problem(at now: Instant) -> Problem? { losses.problem(at: now) }
+  func fault(at now: Instant) -> Finding? { losses.fault(at: now) }
   func isSentinel(_ census: Census) -> Bool { budget.isSentinel(among: count, census) }
 
   func takesPartInCheck(_ census: Census, using random: inout SeededGenerator) -> Bool {

@@ -19,13 +19,13 @@ struct RepeatedLosses<Instant: InstantProtocol>: Sendable where Instant.Duration
 
   private func count(at now: Instant) -> Int { expiry.map { now < $0 } == true ? count : 0 }
 
-  func problem(at now: Instant) -> Problem? {
+  func fault(at now: Instant) -> Finding? {
     guard count(at: now) >= 3, let address = unreachable else { return nil }
-    return Problem(
-      .membersLost,
-      "this node loses all members again and again, and cannot reach the one that advertises \(address); let members "
-        + "advertise addresses that this node can reach, add a route, or open that port in firewalls for TCP and UDP",
-      delay: .seconds(5))
+    let detail = Finding.Detail(
+      "\(address)", cause: "a member advertises this address, which this node cannot reach",
+      remedy: "let members advertise addresses that this node can reach, add a route, or open that port in firewalls "
+        + "for TCP and UDP")
+    return Finding(.membersLost, "this node loses all members again and again", details: [detail], delay: .seconds(5))
   }
 
   mutating func record(at now: Instant) {

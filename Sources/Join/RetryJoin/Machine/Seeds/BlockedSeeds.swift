@@ -69,17 +69,15 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     redials.contains { $0.verdict?.rule == .unfinishedStart && $0.since.duration(to: now) < .seconds(10) }
   }
 
-  /// Returns the problems. Another cluster counts if it has been dialed within `lifetime`.
-  func problems(at now: Instant, lifetime: Duration) -> [Problem] {
-    records.compactMap { seed, record in
+  /// Returns the faults. Another cluster counts if it has been dialed within `lifetime`.
+  func faults(at now: Instant, lifetime: Duration) -> [Finding] {
+    records.values.sorted { $0.seed.isOrdered(before: $1.seed) }.compactMap { record in
       if case .duplicateName(let own, let other, bothAnswer: true) = record.redial?.verdict?.obstacle {
         return .nameConflict(own.name, at: own.endpoint, and: other.endpoint)
       }
       guard record.redial == nil, record.dialedAt.duration(to: now) < lifetime else { return nil }
-      // While entries are changed, they may find two clusters for a moment.
-      let message = "an entry finds another cluster at \(seed): \(record.result.explanation)"
-      return Problem(.otherCluster, message, delay: .seconds(20))
-    }.sorted { $0.message < $1.message }
+      return .otherCluster([record.result.detail(about: "\(record.seed.endpoint)")])
+    }
   }
 
   // MARK: - Dials

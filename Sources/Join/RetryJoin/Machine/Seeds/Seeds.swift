@@ -278,7 +278,7 @@ extension Seeds {
   var awaitsCluster: Bool { blocked.awaitsCluster }
 
   func awaitsStart(at now: Instant) -> Bool { blocked.awaitsStart(at: now) }
-  func problems(at now: Instant, lifetime: Duration) -> [Problem] { blocked.problems(at: now, lifetime: lifetime) }
+  func faults(at now: Instant, lifetime: Duration) -> [Finding] { blocked.faults(at: now, lifetime: lifetime) }
   func result(of entry: Int) -> SeedCounts? { queue.result(of: .entry(entry)) }
   func wantsSeeds(of entry: Int, for goal: SearchGoal) -> Bool { queue.isWanted(.entry(entry), by: goal.wantedSeeds) }
   func isInSearch(_ endpoint: HostPort) -> Bool { queue.contains(endpoint) }

@@ -1,7 +1,8 @@
 package import AgentAPI
+package import JoinMembership
 
 /// The result of `dkron doctor`, with the field names of its JSON. Text in it may come from the network.
-package struct Diagnosis: Codable, Sendable {
+package struct DoctorReport: Codable, Sendable {
   /// This node, or the program of a sidecar.
   package struct Node: Codable, Sendable {
     package var name: String
@@ -60,10 +61,17 @@ package struct Diagnosis: Codable, Sendable {
     package var affected: [String] = []
   }
 
+  private enum CodingKeys: CodingKey {
+    case settings, examinesAgent, isAgentDenied, config, membership, encrypted, node, entries, seeds, clusters, members
+    case votes, diagnosis, warnings, problems, notChecked
+  }
+
   /// Whose settings were tested, in words.
   package var settings: String = ""
   /// Whether the running agent has made the tests.
   package var examinesAgent: Bool = false
+  /// True if an agent runs that this user may not ask; else nil.
+  package var isAgentDenied: Bool?
   /// The configuration file; nil if there is none.
   package var config: String?
   /// The setting `membership`; nil if the configuration is invalid.
@@ -76,9 +84,51 @@ package struct Diagnosis: Codable, Sendable {
   package var clusters: [Cluster] = []
   package var members: [Member] = []
   package var votes: [VoteStatus] = []
-  /// What may be intended, and so does not change the exit code.
-  package var warnings: [String] = []
-  package var problems: [Problem] = []
+  /// Nil if an agent of 0.4.0 has made the tests.
+  package private(set) var diagnosis: Diagnosis?
+  /// The notes and the pending findings of `diagnosis`. They do not change the exit code.
+  package private(set) var warnings: [String] = []
+  /// The problems of `diagnosis`.
+  package private(set) var problems: [Problem] = []
   /// What the tests have left out, or cannot show on this machine.
   package var notChecked: String = "whether other nodes can reach this machine"
+  /// What the tests and the agent have supplied so far.
+  var findings: [Finding] = []
+
+  /// The diagnosis, also if an agent of 0.4.0 has made the tests.
+  package var shownDiagnosis: Diagnosis {
+    if let diagnosis { return diagnosis }
+    let faults = problems.map { problem in
+      let kind = Finding.Kind(rawValue: problem.kind) ?? .unknown
+      if kind == .configuration { return Finding(configuration: problem.message) }
+      let subjects = problem.affected.isEmpty ? "" : "\(problem.affected.abridged): "
+      return Finding(kind, explanation: subjects + problem.message)
+    }
+    return Diagnosis(faults + warnings.map { Finding(.unknown, explanation: $0, severity: .note) }, calmHeadline: "")
+  }
+
+  /// Adds a problem, given as `cause; remedy`.
+  mutating func fail(_ kind: Finding.Kind, _ explanation: String) {
+    findings.append(Finding(kind, explanation: explanation))
+  }
+
+  /// Adds a note, given as `cause; remedy`.
+  mutating func note(_ kind: Finding.Kind, _ explanation: String) {
+    findings.append(Finding(kind, explanation: explanation, severity: .note))
+  }
+
+  /// Returns the report with the diagnosis of its findings.
+  func concluded() -> DoctorReport {
+    let diagnosis = Diagnosis(findings, calmHeadline: "no problem found")
+    func message(_ finding: Finding) -> String {
+      (finding.seconds == nil ? "" : "the running agent reports: ") + finding.message
+    }
+    var report = self
+    report.diagnosis = diagnosis
+    report.warnings = diagnosis.findings.filter { $0.severity != .problem }.map(message)
+    report.problems = diagnosis.problems.map {
+      Problem(kind: $0.kind.rawValue, message: message($0), affected: $0.details.map(\.subject))
+    }
+    return report
+  }
 }

@@ -15,20 +15,25 @@ struct NameConflict: Sendable {
 
 extension GossipNode {
   /// What is wrong with this node and its connections.
-  package var problems: [Problem] { [networkProblem, nameProblem].compactMap(\.self) }
+  package var findings: [Finding] { [networkFault, nameFault].compactMap(\.self) }
 
-  private var networkProblem: Problem? {
+  /// Whether members reach this node at its advertised address. One of them pings it in about each probe interval.
+  var isReached: Bool { lastMemberPing.map { now - $0 < configuration.timing.probeInterval * 10 } ?? false }
+
+  private var networkFault: Finding? {
+    let address = configuration.address.endpoint
     if recentSuspicions.areFrequent(at: now.offset) {
-      return .unreachable("this node", at: configuration.address.endpoint, setting: "advertise-addr")
+      return .unreachable("this node", at: address, hasWorked: lastMemberPing != nil)
     }
     // A short loss marks some members until their next probes, which in a large cluster follow minutes later.
     let (interval, others): (Duration, Int) = (configuration.timing.probeInterval, roster.liveCount - 1)
     let names: [String] = prober.streamOnlyMembers.filter(peers.isAliveOrSuspect)
     guard let last = lastStreamOnlyProbe, now - last < interval * 15, names.count >= others / 4 else { return nil }
-    return .udpBlocked(to: names, of: others, from: configuration.address.endpoint, delay: interval * 20)
+    let unproven: Finding.Detail? = lastMemberPing == nil ? .unprovenAddress(address, of: "this node") : nil
+    return .udpBlocked(to: names, of: others, unproven: unproven, delay: interval * 20)
   }
 
-  private var nameProblem: Problem? {
+  private var nameFault: Finding? {
     guard let conflict = lastNameConflict, now - conflict.seenAt < NameConflict.lifetime,
       let holder = peers[conflict.name], !holder.state.isDeadOrLeft,
       holder.address.hasSameEndpoint(as: conflict.listed),

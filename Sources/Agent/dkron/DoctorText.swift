@@ -1,20 +1,22 @@
 import AgentAPI
 import DkronAgent
 import JoinDiscovery
+import JoinMembership
 
 /// The output of `dkron doctor`. It has 80 columns, and about one screen for any number of seeds.
-struct DiagnosisText {
+struct DoctorText {
   private static let width: Int = 80
   /// The most seeds that have a row each, and the most rows.
   private static let rowLimit: Int = 10
-  /// The most entries, clusters and warnings, and the most names in a list.
+  /// The most entries and clusters, and the most names in a list.
   private static let listLimit: Int = 3
-  private static let problemLimit: Int = 8
 
-  private let diagnosis: Diagnosis
+  private let report: DoctorReport
+  private let palette: Palette
 
-  init(_ diagnosis: Diagnosis) {
-    self.diagnosis = diagnosis
+  init(_ report: DoctorReport, palette: Palette = .plain) {
+    self.report = report
+    self.palette = palette
   }
 
   var text: String {
@@ -23,13 +25,13 @@ struct DiagnosisText {
   }
 
   private var head: [String] {
-    let settings: String = "settings: \(diagnosis.settings)"
-    guard let membership = diagnosis.membership else { return [settings] }
-    let key: String? = diagnosis.encrypted.map { $0 ? "with a key" : "without a key" }
+    let settings: String = "settings: \(report.settings)"
+    guard let membership = report.membership else { return [settings] }
+    let key: String? = report.encrypted.map { $0 ? "with a key" : "without a key" }
     let facts: [String?] = [
-      diagnosis.config ?? "no file", membership == "gossip" ? nil : "membership \(membership)", key,
+      report.config ?? "no file", membership == "gossip" ? nil : "membership \(membership)", key,
     ]
-    let node: String? = diagnosis.node.map { node in
+    let node: String? = report.node.map { node in
       node.product.map { "program: \($0) \(Self.name(node.name)) advertises \(node.address)" }
         ?? "this node: \(Self.name(node.name)) \(node.isRunning ? "advertises" : "would advertise") \(node.address)"
     }
@@ -37,22 +39,22 @@ struct DiagnosisText {
   }
 
   private var entries: [String] {
-    let lines: [String] = diagnosis.entries.filter { !$0.isAddress }.map { "entry \($0.entry): \($0.result)" }
+    let lines: [String] = report.entries.filter { !$0.isAddress }.map { "entry \($0.entry): \($0.result)" }
     return Self.first(Self.listLimit, of: lines, "entries")
   }
 
   private var seedTable: String {
-    if diagnosis.seeds.isEmpty { return "" }
-    let showsClusters: Bool = diagnosis.clusters.count > 1
+    if report.seeds.isEmpty { return "" }
+    let showsClusters: Bool = report.clusters.count > 1
     // With many clusters, a row for each would hide the other results.
-    let separatesClusters: Bool = diagnosis.clusters.count <= Self.listLimit
-    let groups: [[Diagnosis.Seed]] = Dictionary(grouping: diagnosis.seeds.indices) { index -> [String] in
-      let seed: Diagnosis.Seed = diagnosis.seeds[index]
-      if diagnosis.seeds.count <= Self.rowLimit { return [seed.address] }
+    let separatesClusters: Bool = report.clusters.count <= Self.listLimit
+    let groups: [[DoctorReport.Seed]] = Dictionary(grouping: report.seeds.indices) { index -> [String] in
+      let seed: DoctorReport.Seed = report.seeds[index]
+      if report.seeds.count <= Self.rowLimit { return [seed.address] }
       return [seed.result, seed.product ?? "", separatesClusters ? "\(seed.cluster ?? 0)" : ""]
-    }.values.sorted { $0[0] < $1[0] }.map { $0.map { diagnosis.seeds[$0] } }
+    }.values.sorted { $0[0] < $1[0] }.map { $0.map { report.seeds[$0] } }
     var rows: [[String]] = groups.prefix(Self.rowLimit).map { group in
-      let (seed, more): (Diagnosis.Seed, String) = (group[0], group.count > 1 ? " +\(group.count - 1)" : "")
+      let (seed, more): (DoctorReport.Seed, String) = (group[0], group.count > 1 ? " +\(group.count - 1)" : "")
       let cluster: String =
         group.allSatisfy { $0.cluster == seed.cluster } ? seed.cluster.map(String.init) ?? "" : "several"
       let result: String = seed.result.replacing("_", with: " ").replacing("udp", with: "UDP").replacing(
@@ -67,46 +69,50 @@ struct DiagnosisText {
       .reduce(0, +)
     for index in rows.indices { rows[index][1] = Self.name(rows[index][1], limit: max(8, Self.width - used - 1)) }
     let hidden: Int = groups.dropFirst(Self.rowLimit).joined().count
-    return TextTable(rows).text + (hidden > 0 ? "\(hidden) more seeds; use --json to see all\n" : "")
+    let table = TextTable(rows)
+    let results = zip(rows.dropFirst(), groups).map { row, seeds in
+      let (line, result) = (table.line(row).dropLast(), row[row.count - 1])
+      let isFine = ["ok", "this_node"].contains(seeds[0].result)
+      return "\(line.dropLast(result.count))\(palette.paint(result, as: isFine ? nil : .problem))\n"
+    }
+    return table.line(rows[0]) + results.joined() + (hidden > 0 ? "\(hidden) more seeds; use --json to see all\n" : "")
   }
 
   private var clusters: [String] {
-    let lines: [String] = diagnosis.clusters.enumerated().map { index, cluster in
+    let lines: [String] = report.clusters.enumerated().map { index, cluster in
       let parts: [String] = [(cluster.members, "member"), (cluster.servers, "server")].filter { !$0.0.isEmpty }.map {
         "\($0.count) \($1)\($0.count == 1 ? "" : "s") (\(Self.list($0.map { Self.name($0) })))"
       }
-      return "cluster\(diagnosis.clusters.count > 1 ? " \(index + 1)" : ""): \(parts.joined(separator: ", "))"
+      return "cluster\(report.clusters.count > 1 ? " \(index + 1)" : ""): \(parts.joined(separator: ", "))"
     }
-    let (tested, passed): (Int, Int) = (diagnosis.members.count, diagnosis.members.count { $0.result == "ok" })
+    let (tested, passed): (Int, Int) = (report.members.count, report.members.count { $0.result == "ok" })
     return Self.first(Self.listLimit, of: lines, "clusters")
       + (tested == 0 ? [] : ["further tests of members: \(passed) of \(tested) ok"])
-      + Self.first(Self.listLimit, of: diagnosis.votes.map(\.summary), "regions")
+      + Self.first(Self.listLimit, of: report.votes.map(\.summary), "regions")
   }
 
   private var end: String {
-    let warnings: [String] = diagnosis.warnings.map { "warning: \($0)" }
-    let problems: [String] = diagnosis.problems.map(Self.describe)
-    let count: String =
-      problems.isEmpty ? "No problem" : problems.count == 1 ? "1 problem" : "\(problems.count) problems"
-    let aside: String =
-      problems.isEmpty && !warnings.isEmpty ? ", but see the warning\(warnings.count == 1 ? "" : "s")" : ""
-    let next: String? = diagnosis.node.flatMap {
-      problems.isEmpty ? "; while this node runs, test that on one of them with 'doctor \($0.address)'" : nil
+    let diagnosis = report.shownDiagnosis
+    let findings = FindingText(palette: palette, width: Self.width).text(of: diagnosis)
+    let (count, aside) = Self.result(of: diagnosis)
+    let next: String? = report.node.flatMap {
+      diagnosis.severity == nil ? "; while this node runs, test that on one of them with 'doctor \($0.address)'" : nil
     }
-    return Self.paragraphs(Self.first(Self.listLimit, of: warnings, "warnings"))
-      + Self.first(Self.problemLimit, of: problems, "problems").map { $0 + "\n" }.joined()
-      + Self.paragraphs(["\(count) found\(aside). Not checked: \(diagnosis.notChecked)\(next ?? "")."])
+    let result = Self.paragraphs(["\(count)\(aside). Not checked: \(report.notChecked)\(next ?? "")."])
+    let denial = "This user may not ask the running agent; run doctor as its user or as root."
+    return findings + palette.paint(count, as: diagnosis.severity) + result.dropFirst(count.count)
+      + (report.isAgentDenied == true ? palette.paint(denial, as: .pending) + "\n" : "")
   }
 
-  private static func describe(_ problem: Diagnosis.Problem) -> String {
-    // The further lines of an error in the configuration point at a column. They have no text from the network.
-    let lines: [Substring] =
-      problem.kind == "configuration" ? problem.message.split(separator: "\n") : [problem.message[...]]
-    let subject: String = list(problem.affected)
-    let isNamed: Bool = subject.isEmpty || problem.message.hasPrefix(subject)
-    return
-      ([wrapped("problem: \(isNamed ? "" : "\(subject): ")\(lines.first ?? "")")] + lines.dropFirst().map(String.init))
-      .joined(separator: "\n")
+  /// Returns the number of the worst findings in words, and the rest of that sentence.
+  private static func result(of diagnosis: Diagnosis) -> (count: String, rest: String) {
+    let count = diagnosis.findings.count { $0.severity == diagnosis.severity ?? .note }
+    let worst = count == 1 ? ": \(diagnosis.headline)" : "; the worst: \(diagnosis.headline)"
+    return switch diagnosis.severity {
+    case .problem: ("\(count) problem\(count == 1 ? "" : "s") found", worst)
+    case .pending: ("\(count) finding\(count == 1 ? " is" : "s are") pending", worst)
+    case .note, nil: ("No problem found", count == 0 ? "" : ", but see the note\(count == 1 ? "" : "s")")
+    }
   }
 
   private static func name(_ name: String, limit: Int = 32) -> String { UntrustedText.excerpt(name, limit: limit) }

@@ -1,0 +1,65 @@
+internal import AgentAPI
+internal import JoinMembership
+internal import LocalSystem
+internal import RetryJoin
+
+extension JoinStatus {
+  /// Creates the status of an agent, with its diagnosis.
+  init(node: String, membership: String, phase: Phase, seen: Observations, watch: FindingWatch, at now: Duration) {
+    let loop = seen.loop
+    let diagnosis = watch.diagnosis(of: seen.findings, calmHeadline: "\(node) \(phase.words)", at: now)
+    var causes = StatedCauses(in: diagnosis)
+    // The hint of a node that is alone says that this is correct for the first one.
+    let isWronglyAlone = loop?.phase == .alone && !diagnosis.findings.contains { $0.kind == .alone }
+    self.init(
+      node: node, membership: membership, phase: phase, attempt: loop?.attempt ?? 0,
+      gaveUp: loop.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
+      peers: loop?.liveMembers ?? 0, entries: loop?.entries.map { Entry($0, shortResult: causes.describe($0)) } ?? [],
+      seeds: loop?.seeds ?? "", hint: isWronglyAlone && diagnosis.severity == .problem ? nil : loop?.hint,
+      membershipError: seen.membershipError, addressError: seen.addressError,
+      attempts: loop?.attempts.map(Attempt.init) ?? [], problems: Problem.all(in: diagnosis),
+      votes: seen.leaderships.map(VoteStatus.init), diagnosis: diagnosis)
+  }
+}
+
+extension JoinStatus.Phase {
+  /// The words after the name of a node that has no fault.
+  fileprivate var words: String {
+    switch self {
+    case .joined: "has joined"
+    case .alone: "found no other member"
+    case .standalone: "runs alone"
+    case .trying: "is joining"
+    case .exhausted: "makes no further attempt to join"
+    }
+  }
+}
+
+extension JoinStatus.Attempt {
+  fileprivate init(_ attempt: RetryJoinStatus.Attempt) {
+    self.init(
+      secondsAgo: Int(attempt.age.components.seconds), number: attempt.number, event: attempt.event,
+      details: attempt.details, summary: attempt.summary)
+  }
+}
+
+extension JoinStatus.Entry {
+  fileprivate init(_ entry: RetryJoinStatus.Entry, shortResult: String) {
+    let result: String = AttemptLine.describe(entry)
+    self.init(
+      entry: entry.entry, result: result, shortResult: shortResult == result ? nil : shortResult, found: entry.found,
+      seeds: entry.seeds?.counts, error: entry.error, hasSkippedPages: entry.hasSkippedPages ? true : nil,
+      secondsAgo: entry.age.map { Int($0.components.seconds) }, hasFailed: entry.isFruitless)
+  }
+}
+
+extension VoteStatus {
+  init(_ leadership: Leadership) {
+    let dead: [JoinMembership.Voter] = leadership.deadVoters
+    self.init(
+      product: leadership.servers.id.product.label, region: leadership.servers.id.place, checked: leadership.isChecked,
+      leaders: leadership.leaders,
+      voters: leadership.voters.map { Voter(name: $0.name, address: $0.address, alive: !dead.contains($0)) },
+      summary: leadership.summary(program: ProgramName.current))
+  }
+}

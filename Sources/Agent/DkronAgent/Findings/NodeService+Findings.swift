@@ -1,0 +1,70 @@
+internal import AgentAPI
+internal import AgentConfiguration
+internal import JoinMembership
+internal import JoinPrimitives
+internal import LocalSystem
+internal import Logging
+internal import NodeAddress
+internal import PeerDiscovery
+internal import PeerGossip
+internal import RetryJoin
+internal import Synchronization
+
+extension NodeService {
+  private static let lookInterval: Duration = .seconds(5)
+
+  /// What the agent has seen. The loop, the address and the settings are current; the rest is from its last look.
+  var observations: Observations {
+    let (node, stored, warnings) = state.withLock { ($0.node, $0.seen, $0.configuration.warnings) }
+    var seen = stored
+    seen.loop = node?.status
+    seen.addressError = node?.addressMonitor?.fault
+    seen.configurationWarnings = warnings
+    return seen
+  }
+
+  /// Looks at the node and its cluster, and logs when problems begin and end, until the task is cancelled.
+  func watchFindings(of node: ClusterNode) async {
+    let file = PeersFile(in: configuration[Settings.dataDirectory], environment) { self.configuration }
+    let saved: ClusterMemory = configuration.isSidecar ? await BlockingExecutor.run { file.load().memory } : .init()
+    var servers = ServerChecks(saved: saved)
+    var addresses = AddressChecks()
+    while (try? await ContinuousClock().sleep(for: Self.lookInterval)) != nil {
+      // Listing the members of a large cluster takes time.
+      if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
+        let view = await node.agentDriver?.view()
+        servers.update(view)
+        await addresses.update(view)
+        let failed = view?.gone.values.filter { $0.status == .failed }.map(\.name).sorted() ?? []
+        state.withLock { state in
+          state.seen.failedMembers = failed
+          if view == nil { state.haveMembersChanged = true }
+        }
+      }
+      await servers.run(on: node, connectTimeout: connectTimeout, at: stopwatch.elapsed)
+      await addresses.run(on: node, with: configuration, at: stopwatch.elapsed)
+      let tested = (await node.agentDriver?.findings() ?? []) + addresses.findings + servers.portFindings
+      state.withLock { state in
+        state.seen.leaderships = servers.leaderships
+        state.seen.tested = tested
+      }
+      let findings = observations.findings
+      // A node that leaves loses its members, which ends no problem.
+      let changes = state.withLock { $0.isStopping ? [] : $0.watch.update(with: findings, at: stopwatch.elapsed) }
+      for change in changes { change.log(to: logger) }
+    }
+  }
+
+  var connectTimeout: Duration { configuration[Settings.profile].gossip.connectTimeout }
+}
+
+extension FindingWatch.Change {
+  func log(to logger: Logger) {
+    switch self {
+    case .began(let problem):
+      logger.warning("problem began | \(problem.message)", metadata: ["kind": "\(problem.kind)"])
+    case .ended(let problem):
+      logger.info("problem ended", metadata: ["kind": "\(problem.kind)", "seconds": "\(problem.seconds)"])
+    }
+  }
+}

@@ -1,0 +1,106 @@
+internal import AgentAPI
+internal import JoinMembership
+internal import JoinPrimitives
+internal import LocalSystem
+internal import RetryJoin
+
+/// All that a running agent has seen. Its findings come from here.
+struct Observations: Sendable {
+  /// The time in which a program that restarts is back.
+  private static let programRestartTime: Duration = .seconds(120)
+
+  /// Nil while this node has no address.
+  var loop: RetryJoinStatus?
+  /// Why the members cannot be listed, with the remedy.
+  var membershipError: String?
+  /// Why other members cannot reach this node, with the remedy.
+  var addressError: String?
+  /// Why the agent runs without its HTTP server, with the remedy.
+  var httpError: String?
+  var configurationWarnings: [String] = []
+  /// Whether the last reload failed, so that the earlier configuration is still in use.
+  var hasReloadFailed: Bool = false
+  /// The keys whose new values wait for a restart.
+  var keysForRestart: [String] = []
+  var leaderships: [Leadership] = []
+  /// The names of the failed members, sorted.
+  var failedMembers: [String] = []
+  /// What the driver, and the last tests of addresses and ports, have found.
+  var tested: [Finding] = []
+
+  var findings: [Finding] {
+    let others = ownFindings + tested + serverFindings + [failureFinding].compactMap(\.self)
+    guard let loop else { return others + [Finding(.address, "this node has no address yet", severity: .pending)] }
+    return others + loop.findings(beside: others)
+  }
+
+  private var ownFindings: [Finding] {
+    var findings = configurationWarnings.map { Finding(configuration: $0, severity: .note) }
+    if var program = membershipError.map({ Finding(.program, explanation: $0, delay: Self.programRestartTime) }) {
+      program.explainedBy = [.programStarting]
+      findings.append(program)
+    }
+    if let addressError { findings.append(Finding(.address, explanation: addressError, delay: .seconds(60))) }
+    if let httpError { findings.append(Finding(.agent, explanation: httpError, severity: .note)) }
+    if hasReloadFailed {
+      findings.append(
+        Finding(
+          .reloadFailed, "the agent has refused its new configuration, and still uses the earlier one",
+          remedy: "'\(ProgramName.current) reload' shows the errors, which you must correct before the next start",
+          delay: .seconds(10)))
+    }
+    if !keysForRestart.isEmpty { findings.append(.notApplied(keysForRestart, needsRestart: true)) }
+    return findings
+  }
+
+  private var serverFindings: [Finding] {
+    leaderships.flatMap { $0.findings(program: ProgramName.current) }.map { finding in
+      var finding = finding
+      // A server that is back at a new address is refused for up to a minute.
+      if loop?.awaitsCluster == true { finding.delay += .seconds(60) }
+      return finding
+    }
+  }
+
+  /// The failed members that no finding about the servers names.
+  private var failureFinding: Finding? {
+    let servers = Set(leaderships.flatMap { $0.servers.failed.map(\.name) + $0.deadVoters.map(\.name) })
+    let names = failedMembers.filter { !servers.contains($0) }
+    if names.isEmpty || membershipError != nil { return nil }
+    let summary = "failed members: \(names.abridged)"
+    // Without a leader, or without a connection to the others, force-leave cannot help.
+    let obstacles: Set<Finding.Kind> = [.noServers, .noLeader, .notJoined, .membersLost]
+    guard loop?.liveMembers == 0, failedMembers.count > 1 else {
+      let remedy =
+        "start them or check their network, or if they are gone for good, run '\(ProgramName.current) force-leave NAME'"
+      return Finding(.failedMembers, summary, remedy: remedy, severity: .note, explainedBy: obstacles)
+    }
+    return Finding(
+      .failedMembers, "this node has lost all other members (\(names.abridged))",
+      remedy: "if they still run, check the network of this machine", severity: .pending, explainedBy: obstacles)
+  }
+}
+
+extension Finding {
+  /// Creates the finding for an error or a warning of the configuration. Its further lines point at a column.
+  init(configuration text: String, severity: Severity = .problem) {
+    let lines = text.split(separator: "\n", maxSplits: 1)
+    self.init(.configuration, explanation: String(lines.first ?? ""), severity: severity)
+    if lines.count > 1 { quote = String(lines[1]) }
+  }
+
+  /// The agent's files have new values for these keys.
+  static func notApplied(_ keys: [String], needsRestart: Bool) -> Finding {
+    Finding(
+      .notApplied, "the agent does not use the new value of \(keys.joined(separator: ", ")) yet",
+      remedy: needsRestart ? "restart it" : "run '\(ProgramName.current) reload'", severity: .pending)
+  }
+
+  /// This machine does not have the address that its node advertises.
+  static func foreignAddress(_ address: IPAddress) -> Finding {
+    Finding(
+      .address,
+      "this machine does not have the advertised address \(address), so a NAT must forward TCP and UDP from there",
+      severity: .note, explainedBy: [.address])
+  }
+}

@@ -1,0 +1,81 @@
+package import JoinPrimitives
+
+// The findings that several modules supply.
+extension Finding {
+  /// The lookups of some entries fail.
+  package static func failedLookups(_ entries: [Detail], severity: Severity = .problem) -> Finding {
+    Finding(.lookupFailed, "lookups fail, so this node may miss members", details: entries, severity: severity)
+  }
+
+  /// Some seeds belong to another cluster.
+  package static func otherCluster(_ seeds: [Detail]) -> Finding {
+    // While entries are changed, they may find two clusters for a moment.
+    Finding(.otherCluster, "an entry finds another cluster", details: seeds, delay: .seconds(20))
+  }
+
+  /// Members suspect a node again and again. `hasWorked` says whether one has ever reached it at its address.
+  package static func unreachable(_ node: String, at address: HostPort, hasWorked: Bool) -> Finding {
+    let summary = "members cannot reach \(node), and suspect it again and again"
+    guard hasWorked else {
+      let remedy = "if that address is right, open its port for UDP and TCP"
+      return Finding(.unreachable, summary, details: [.unprovenAddress(address, of: node)], remedy: remedy)
+    }
+    return Finding(
+      .unreachable, summary,
+      remedy: "its advertised address has worked before, so check the network and the firewall of this machine, or "
+        + "give it more processor time")
+  }
+
+  /// Members answer a node only over TCP. Returns nil if a single one of several does, since that is its own problem.
+  ///
+  /// - Parameter unproven: the advertised address, to which they send their answers, unless it has worked before.
+  package static func udpBlocked(to names: [String], of memberCount: Int, unproven: Detail?, delay: Duration)
+    -> Finding?
+  {
+    guard !names.isEmpty, names.count >= min(2, memberCount) else { return nil }
+    let members = names.sorted().prefix(memberLimit).map { Detail($0, cause: "no answer over UDP") }
+    return Finding(
+      .udpBlocked, "UDP is blocked: members answer only over TCP", details: [unproven].compactMap(\.self) + members,
+      remedy: "open the gossip port for UDP in both directions", delay: delay)
+  }
+
+  /// Two live nodes have one name.
+  package static func nameConflict(_ name: String, at one: HostPort, and other: HostPort) -> Finding {
+    Finding(
+      .nameConflict, "name conflict: the nodes at \(one) and \(other) are both named '\(name.prefix(64))'",
+      remedy: "give one of them another name")
+  }
+
+  /// Another node answers at the address that this one advertises, and this machine does not have that address.
+  package static func addressInUse(_ address: HostPort, by owner: String, advertiser: String) -> Finding {
+    Finding(
+      .address, "\(advertiser) advertises \(address), where another node answers ('\(owner.prefix(64))')",
+      remedy: "set its advertised address (advertise-addr) to one of this machine, and restart it", delay: .seconds(10))
+  }
+
+  /// A member answers gossip, but a connection to its RPC port fails for this reason.
+  package static func rpcBlocked(_ member: Member, cause: String) -> Finding {
+    let endpoint = member.rpcEndpoint ?? member.endpoint
+    let product = Product(of: member)
+    let detail = Detail(
+      "\(member.name.prefix(32))@\(endpoint)", cause: "cannot connect to the RPC port \(endpoint.port ?? 0): \(cause)",
+      remedy: "open it for TCP in firewalls, publish it from the container, or correct the advertised RPC port")
+    let summary =
+      product == .dkron && !member.isServer
+      ? "this server cannot reach the RPC port of a worker, and so cannot send it jobs"
+      : "this machine cannot reach the RPC port of a server"
+    return Finding(.rpcBlocked, summary, details: [detail], delay: .seconds(15), topic: [member.name])
+  }
+
+  /// The most members that a finding lists, if their number grows with the cluster.
+  static let memberLimit: Int = 100
+}
+
+extension Finding.Detail {
+  /// No packet of a member has arrived at the address that a node advertises.
+  package static func unprovenAddress(_ address: HostPort, of node: String) -> Finding.Detail {
+    Finding.Detail(
+      "\(address)", cause: "no member has reached this advertised address over UDP",
+      remedy: "check the address that \(node) advertises")
+  }
+}

@@ -1,0 +1,132 @@
+// Why this node finds no leader. It may be cut off, so it says what it sees, unless all voters have answered.
+extension Leadership {
+  private typealias Reason = (details: [Finding.Detail], remedy: String?)
+
+  /// A recovery on one side of a partition would create a second leader.
+  private static let majorityRemedy: String =
+    "start the dead voters with their data, or repair the network; only if they are gone for good, recover Raft with "
+    + "peers.json"
+
+  /// Returns nil if no server has answered, and gossip shows enough of them.
+  func missingLeader(program: String) -> Finding? {
+    if isChecked, voters.isEmpty, silentServers.isEmpty, let fault = servers.bootstrapFault {
+      let exception = fault == .missing ? ", unless the entries miss a running cluster" : ""
+      return bootstrapFinding(
+        "has no leader, since \(fault.cause)", remedy: BootstrapFault.remedy + exception,
+        delay: fault == .missing ? Self.firstStartTime : Self.restartTime)
+    }
+    // Servers that leave at the same time cannot give up their votes.
+    if servers.lacksMajority || isChecked && servers.seemsTooSmall, renaming == nil { return missingServers }
+    if isChecked {
+      let (details, remedy) = renaming ?? whyLeaderless
+      return finding(
+        .noLeader, leaderlessState, details: details, remedy: remedy, about: isFirstStart ? "start" : "",
+        delay: isFirstStart ? Self.firstStartTime : Self.restartTime)
+    }
+    if replacedTooLate.isEmpty { return nil }
+    return finding(
+      .noLeader, "\(servers.id) probably has no leader",
+      details: details(of: replacedTooLate, "failed before a replacement could get a vote"),
+      remedy: "\(Self.majorityRemedy); if \(ownCommand) shows a leader, run '\(program) force-leave NAME' for each",
+      delay: .zero)
+  }
+
+  /// A voter that has not answered may lead on the other side of a partition, or unmarked at a new address.
+  private var leaderlessState: String {
+    if silentServers.isEmpty, deadVoters.isEmpty { return "\(servers.id) has no leader, so no job runs" }
+    return "this node finds no leader of \(servers.id); no job runs, unless a server leads that it cannot reach"
+  }
+
+  /// Raft knows a server by its name, which is the host name by default, and so changes with each new container.
+  /// A server whose vote was removed gives the same answer, and must not take the name of another one.
+  private var renaming: Reason? {
+    guard lacksVoters, !selfOmittingServers.isEmpty else { return nil }
+    let dead = deadVoters.map(\.name)
+    let former = dead.count == 1 ? "'\(dead.abridged)'" : "one of the dead voters (\(dead.abridged))"
+    let remedy = "if it ran as \(former) before, as with another host name, restart it with that node-name"
+    return (
+      details(of: selfOmittingServers, "its data has votes only for other names", remedy: remedy),
+      "otherwise \(Self.majorityRemedy)"
+    )
+  }
+
+  private var whyLeaderless: Reason {
+    let live = servers.live.map(\.name)
+    if lacksVoters {
+      let cause = "dead or cut off, with \(deadVoters.count) of \(voters.count) votes"
+      return (
+        details(of: deadVoters.map(\.name), cause),
+        "only a leader can give new servers votes, so \(Self.majorityRemedy)"
+      )
+    }
+    let starting = servers.live.filter { DkronTags.markStart($0.tags) }.map(\.name)
+    if !starting.isEmpty {
+      return (details(of: starting, "it \(JoinObstacle.startingDkronCause)"), JoinObstacle.startingDkronRemedy)
+    }
+    if !silentServers.isEmpty {
+      return (
+        silentServers.map { Finding.Detail($0.name, cause: "it cannot be asked (\($0.reason))") },
+        "open the RPC port between all servers, or correct advertise-rpc-port"
+      )
+    }
+    if !voters.isEmpty {
+      return (
+        details(of: live, "alive, but no leader is elected"),
+        "open the RPC port between all servers, check that they have kept their data, and see their logs"
+      )
+    }
+    if let expected = servers.live.expectedServers, live.count < expected {
+      return (
+        details(of: live, "bootstrap-expect is \(expected), but only \(live.count) servers have met"),
+        "start the others, check that the entries find them, or lower the value on all"
+      )
+    }
+    return (
+      details(of: live, "the servers have met, but began no election"),
+      "open the RPC port between all servers, and restart one"
+    )
+  }
+
+  private var missingServers: Finding {
+    let share = servers.live.isEmpty ? "no live server" : servers.liveShare
+    let consequence = servers.live.isEmpty ? "" : isChecked ? ", and no leader" : ", too few for a leader"
+    let summary = "this node sees \(share) of \(servers.id)\(consequence)"
+    let lost =
+      details(of: servers.failed.map(\.label), "failed, or cut off from this node")
+      + details(of: servers.left.map(\.label), "left")
+    if !lost.isEmpty {
+      let remedy = "start the servers, or if they run, repair the network between them and this node"
+      return finding(.noServers, summary, details: lost, remedy: remedy)
+    }
+    let (details, remedy) = otherPlace ?? whyNeverSeen
+    var result = finding(
+      .noServers, summary, details: details, remedy: remedy, about: "start", delay: Self.firstStartTime)
+    if servers.isAlone, isNew { result.explainedBy = Finding.Kind.joinObstacles }
+    return result
+  }
+
+  /// The setting that keeps this node from using the servers that it lists.
+  private var otherPlace: Reason? {
+    if servers.elsewhere.isEmpty { return nil }
+    let setting = servers.id.product == .consulLAN ? "datacenter" : "region"
+    let own = servers.id.place.prefix(64)
+    let details = servers.elsewhere.map { server in
+      let place = RaftGroup(of: server)?.place.prefix(64) ?? ""
+      return Finding.Detail(server.name, cause: "a live server, but its \(setting) is '\(place)', not '\(own)'")
+    }
+    return (details, "give the nodes of a cluster the same \(setting), or start the servers of '\(own)'")
+  }
+
+  private var whyNeverSeen: Reason {
+    let remedy = "start the servers, or if they run, check that the entries find them and that the gossip port is open"
+    return ([], remedy + (isFirstStart && !servers.live.isEmpty ? "; or lower bootstrap-expect" : ""))
+  }
+
+  private func details(of subjects: [String], _ cause: String, remedy: String? = nil) -> [Finding.Detail] {
+    subjects.prefix(Finding.memberLimit).map { Finding.Detail($0, cause: cause, remedy: remedy) }
+  }
+}
+
+extension KnownNode {
+  fileprivate var label: String { "\(name.prefix(64))@\(endpoint)" }
+}

@@ -1,0 +1,170 @@
+import AgentAPI
+import JoinDiscovery
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import RetryJoin
+
+@testable import DkronAgent
+
+/// An agent beside one node of a `Cluster`. Its loop and its watches are the real ones, with a time of their own.
+struct Scene {
+  enum Lookup {
+    case hosts([UInt8])
+    case noMachine
+    case failure(DiscoveryError)
+  }
+
+  let node: String
+  var cluster = Cluster()
+  /// The result of each entry. One that is missing here is an address.
+  var lookups: [String: Lookup] = [:]
+  /// The result of dialing a host. Otherwise, a live machine accepts the node, and any other address times out.
+  var dials: [UInt8: SeedOutcome.Result] = [:]
+  /// What the agent knows about itself, and what its driver has found.
+  var seen = Observations()
+  var driverFindings: [Finding] = []
+  let log = LogCapture()
+
+  private let entries: [String]
+  private var loop: RetryJoinStateMachine<ManualClock.Instant>
+  private var votes = LeadershipWatch()
+  private var ports = RPCWatch()
+  private var watch = FindingWatch()
+  private var time = Duration.zero
+  private var hasStarted = false
+  private var hasJoined = false
+  private var listed: [Member] = []
+
+  init(on node: String, entries: [String], configuration: RetryJoinConfiguration) {
+    self.node = node
+    self.entries = entries
+    let loopEntries = entries.map { text in
+      LoopEntry(identity: text, kind: (try? HostPort(parsing: text)).map(LoopEntry.Kind.host) ?? .other, label: text)
+    }
+    loop = RetryJoinStateMachine(entries: loopEntries, configuration: configuration, seed: 1, now: .init())
+  }
+
+  var status: JoinStatus {
+    let phase: JoinStatus.Phase =
+      switch observations.loop?.phase {
+      case .joined: .joined
+      case .alone: .alone
+      case .idle: .standalone
+      case .exhausted: .exhausted
+      default: .trying
+      }
+    return JoinStatus(node: node, membership: "sidecar", phase: phase, seen: observations, watch: watch, at: time)
+  }
+
+  /// What `doctor` makes of the agent, of its own call for the votes, and of the seeds that it cannot dial.
+  var doctorReport: DoctorReport {
+    var report = DoctorReport()
+    let hosts = Set(entries.flatMap(hosts)).subtracting([cluster.machines[node]?.host ?? 0]).sorted()
+    let outcomes = hosts.map { SeedOutcome(seed: Self.seed($0), result: dial($0)) }
+    report.add(outcomes.filter { [.refused, .timedOut].contains($0.result) })
+    for group in ServerGroup.all(in: view) where seen.membershipError == nil {
+      report.add(Leadership(group, answers: cluster.answers(of: group, to: node)), of: view, agent: status)
+    }
+    report.add(status, isTrial: false)
+    return report.concluded()
+  }
+
+  /// Lets time pass. The agent looks every 5 s.
+  mutating func pass(seconds: Int) {
+    if !exchange(&hasStarted, with: true) { send(.started) }
+    for _ in 0..<seconds / 5 {
+      let end = time + .seconds(5)
+      listMembers()
+      while let (timer, due) = loop.nextTimer, ManualClock.Instant().duration(to: due) <= end {
+        time = max(time, ManualClock.Instant().duration(to: due))
+        send(.timerFired(timer))
+        listMembers()
+      }
+      time = end
+      look()
+    }
+  }
+
+  private var now: ManualClock.Instant { ManualClock.Instant().advanced(by: time) }
+
+  private var view: ClusterView {
+    ClusterView((hasJoined ? cluster.machines.keys.sorted() : [node]).compactMap(cluster.member), of: node)
+  }
+
+  private var observations: Observations {
+    var observations = seen
+    observations.loop = loop.status(at: now)
+    return observations
+  }
+
+  private mutating func look() {
+    let view = view
+    votes.update(view, memory: ClusterMemory())
+    ports.update(view)
+    for group in votes.advance(to: time) { votes.record(cluster.answers(of: group, to: node), of: group.id, at: time) }
+    for member in ports.advance(to: time, in: votes.leaderships.first) {
+      let isOpen = cluster.machines[member.name]?.isRPCOpen == true
+      ports.record(isOpen ? .open : .closed("timed out"), of: member, at: time)
+    }
+    seen.leaderships = seen.membershipError == nil ? votes.leaderships : []
+    seen.failedMembers = view.gone.values.filter { $0.status == .failed }.map(\.name).sorted()
+    seen.tested = driverFindings + ports.findings
+    for change in watch.update(with: observations.findings, at: time) { change.log(to: log.logger) }
+  }
+
+  private mutating func listMembers() {
+    let others = view.live.values.filter { $0.name != node }.sorted { $0.name < $1.name }
+    guard exchange(&listed, with: others) != others else { return }
+    let live = LiveMembers(among: others)
+    send(.census(Census(local: view.node, others: live)))
+    send(.members(live: live.count, at: live.endpoints))
+  }
+
+  private mutating func send(_ event: RetryJoinEvent) {
+    for action in loop.handle(event, now: now) {
+      switch action {
+      case .askLocal: send(.local(LocalNode(cluster.member(node))))
+      case .readSavedPeers: send(.savedPeers([]))
+      case .startLookup(let index): lookUp(index)
+      case .dial(let seeds):
+        for seed in seeds {
+          let result = dial(seed.address.bytes[3])
+          if result.isJoined { hasJoined = true }
+          send(.seedOutcome(SeedOutcome(seed: seed, result: result)))
+        }
+      default: break
+      }
+    }
+  }
+
+  private mutating func lookUp(_ index: Int) {
+    let (entry, seeds) = (entries[index], hosts(of: entries[index]).map(Self.seed))
+    if !seeds.isEmpty { send(.page(index, seeds)) }
+    let report =
+      switch lookups[entry] {
+      case .failure(let error): EntryReport(entry: entry, found: 0, error: error)
+      case .noMachine: EntryReport(entry: entry, found: 0, rowCount: 0, listsMachines: true)
+      case .hosts, nil: EntryReport(entry: entry, found: seeds.count)
+      }
+    send(.lookupFinished(index, report))
+  }
+
+  private func hosts(of entry: String) -> [UInt8] {
+    switch lookups[entry] {
+    case .hosts(let hosts): hosts
+    case .noMachine, .failure: []
+    case nil: entry.split(separator: ".").suffix(1).compactMap { UInt8($0) }
+    }
+  }
+
+  private func dial(_ host: UInt8) -> SeedOutcome.Result {
+    if let error = seen.membershipError { return .failed(reason: error) }
+    let name = cluster.machines.first { $0.value.host == host && $0.value.status == .alive }?.key
+    return dials[host] ?? name.map { .joined(name: $0) } ?? .timedOut
+  }
+
+  private static func seed(_ host: UInt8) -> Seed {
+    Seed(IPAddress(bytes: [10, 0, 0, host]) ?? .loopbackV4, port: 8946)
+  }
+}

@@ -1,0 +1,268 @@
+import JoinDiscovery
+import JoinMembership
+import JoinPrimitives
+import RetryJoin
+
+@testable import DkronAgent
+
+// Each row breaks something, and so knows the truth.
+extension Situation {
+  private static let cloud = "provider=aws tag_key=role"
+  private static let denied = DiscoveryError(.denied, in: "aws", "access denied", remedy: "allow DescribeInstances")
+  private static let noFile = DiscoveryError(.configuration, in: "file", "a.txt does not exist", remedy: "create it")
+  private static let otherKey = SeedOutcome.Result.otherCluster(reason: "it uses another key; set encrypt")
+  private static let address = HostPort(IPAddress(bytes: [10, 0, 0, 1]) ?? .loopbackV4, port: 8946)
+  /// What a node cannot know unless all voters have answered.
+  private static let certainty = ["has no leader", "no server is alive", "has no live server"]
+  /// What a node that has never joined must not say about its servers.
+  private static let aboutServers = certainty + ["start the servers"]
+
+  private static var oneAttempt: RetryJoinConfiguration {
+    var configuration = RetryJoinConfiguration()
+    configuration.maxAttempts = 1
+    configuration.onExhausted = .standalone
+    return configuration
+  }
+
+  static let joinMistakes = [
+    Situation(
+      "a wrong address", on: "w1", entries: ["10.0.0.9"], is: (.problem, .notJoined), says: ["10.0.0.9", "timed out"],
+      never: aboutServers
+    ) { _ in },
+    Situation(
+      "a wrong port", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined),
+      says: ["refused", "correct the port"],
+      never: aboutServers + ["timed out"]
+    ) { $0.dials[1] = .refused },
+    Situation(
+      "no route", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined), says: ["no route", "the routes"],
+      never: aboutServers
+    ) { $0.dials[1] = .failed(reason: SeedOutcome.Result.noRouteReason) },
+    Situation(
+      "an HTTP port", on: "w1", entries: ["10.0.0.1"], is: (.problem, .notJoined), says: ["HTTP", "the gossip port"],
+      never: aboutServers + ["firewall"]
+    ) { $0.dials[1] = .failed(reason: "it answers HTTP; use the gossip port") },
+    Situation(
+      "another key", on: "w1", is: (.problem, .otherCluster), says: ["another key", "set encrypt"],
+      never: aboutServers + ["firewall"]
+    ) { $0.dials = [1: otherKey, 2: otherKey] },
+    Situation(
+      "a server with another key", entries: ["10.0.0.2"], is: (.problem, .otherCluster), says: ["another key"],
+      never: aboutServers + ["lower bootstrap-expect"]
+    ) { scene in
+      scene.cluster.voters = []
+      scene.dials[2] = otherKey
+    },
+    Situation(
+      "a misspelled tag", on: "w1", entries: [cloud], is: (.problem, .notJoined), says: ["no machine matched"],
+      never: aboutServers
+    ) { $0.lookups[cloud] = .noMachine },
+    Situation(
+      "an empty list", on: "w1", entries: ["the list"], is: (.problem, .notJoined), says: ["find no node"],
+      never: aboutServers + ["correct for the first node"]
+    ) { $0.lookups["the list"] = .hosts([]) },
+    Situation(
+      "a missing permission", on: "w1", entries: [cloud], is: (.problem, .lookupFailed),
+      says: ["access denied", "allow DescribeInstances"], never: aboutServers
+    ) { $0.lookups[cloud] = .failure(denied) },
+    Situation(
+      "three entries with three causes", on: "w1", entries: ["10.0.0.9", cloud, "file=a.txt"],
+      is: (.problem, .lookupFailed), says: ["timed out", "access denied", "a.txt does not exist"], never: aboutServers
+    ) { $0.lookups = [cloud: .failure(denied), "file=a.txt": .failure(noFile)] },
+    Situation(
+      "a cloud that lists closed ports", on: "w1", entries: [cloud], is: (.problem, .notJoined),
+      says: ["10.0.0.1:8946", "refused", "10.0.0.9:8946", "timed out"], never: aboutServers
+    ) { scene in
+      scene.lookups[cloud] = .hosts([1, 9])
+      scene.dials[1] = .refused
+    },
+    Situation(
+      "another key, and a failing lookup", on: "w1", entries: ["10.0.0.1", cloud], is: (.problem, .otherCluster),
+      says: ["another key", "access denied"], never: aboutServers
+    ) { scene in
+      scene.dials[1] = otherKey
+      scene.lookups[cloud] = .failure(denied)
+    },
+    Situation(
+      "retry-max is reached", on: "w1", entries: ["10.0.0.9"], configuration: oneAttempt, is: (.problem, .notJoined),
+      says: ["given up", "timed out", "reload"], never: aboutServers
+    ) { _ in },
+    Situation(
+      "a failing lookup beside an entry that works", entries: ["10.0.0.2", cloud], is: (.problem, .lookupFailed),
+      says: ["access denied"], never: ["has not joined"]
+    ) { $0.lookups[cloud] = .failure(denied) },
+    Situation(
+      "an entry finds staging too", entries: ["10.0.0.2", "10.0.0.50"], is: (.problem, .otherCluster),
+      says: ["10.0.0.50:8946", "two clusters"], never: ["has not joined"]
+    ) { $0.dials[50] = .otherCluster(reason: "two clusters; correct the entries") },
+  ]
+
+  static let localMistakes = [
+    Situation(
+      "Dkron does not run", is: (.problem, .program), says: ["cannot read Dkron", "start it"],
+      never: aboutServers + ["has not joined"]
+    ) { $0.seen.membershipError = "cannot read Dkron at 10.0.0.1:8946: connection refused; start it" },
+    Situation(
+      "Dkron waits for its own retry-join", is: (.problem, .programStarting), says: ["remove Dkron's own retry-join"],
+      never: aboutServers + ["has not joined"]
+    ) { scene in
+      let (cause, remedy) = (JoinObstacle.startingDkronCause, JoinObstacle.startingDkronRemedy)
+      scene.seen.membershipError = "\(cause); \(remedy)"
+      scene.driverFindings = [Finding(.programStarting, cause, remedy: remedy)]
+    },
+    Situation(
+      "advertise-addr is copied from the seed", entries: ["10.0.0.1"], is: (.problem, .address),
+      says: ["another node answers", "advertise-addr"], never: aboutServers + ["first node", "NAT"]
+    ) { scene in
+      scene.cluster.voters = []
+      scene.driverFindings = [.addressInUse(address, by: "n1", advertiser: "this node"), .foreignAddress(.loopbackV4)]
+    },
+    Situation("the machine loses its address", is: (.problem, .address), says: ["no longer has"]) {
+      $0.seen.addressError = "this machine no longer has 10.0.0.1; set bind-addr"
+    },
+    Situation(
+      "a wrong advertised address", is: (.problem, .unreachable), says: ["10.0.0.1:8946", "check the address"],
+      never: ["has worked"]
+    ) { $0.driverFindings = [.unreachable("Dkron", at: address, hasWorked: false)] },
+    Situation(
+      "a network that comes and goes", is: (.problem, .unreachable), says: ["check the network"],
+      never: ["check the address", "the program"]
+    ) { $0.driverFindings = [.unreachable("Dkron", at: address, hasWorked: true)] },
+    Situation("UDP is closed later", is: (.problem, .udpBlocked), says: ["s2, s3", "UDP"], never: ["advertise"]) {
+      $0.driverFindings = [.udpBlocked(to: ["s2", "s3"], of: 4, unproven: nil, delay: .zero)].compactMap(\.self)
+    },
+    Situation(
+      "a copied node-name", entries: ["10.0.0.2"], is: (.problem, .nameConflict), says: ["both named 's1'"],
+      never: aboutServers
+    ) { scene in
+      scene.cluster.voters = []
+      scene.dials[2] = .failed(reason: "name conflict")
+      scene.driverFindings = [.nameConflict("s1", at: address, and: HostPort(.loopbackV4, port: 1))]
+    },
+    Situation("a reload with a syntax error", is: (.problem, .reloadFailed), says: ["refused its new configuration"]) {
+      $0.seen.hasReloadFailed = true
+    },
+    Situation("a new key without a restart", is: (.pending, .notApplied), says: ["encrypt", "restart it"]) {
+      $0.seen.keysForRestart = ["encrypt"]
+    },
+  ]
+
+  static let serverMistakes = [
+    Situation(
+      "two of three servers crash", entries: ["10.0.0.11"], is: (.problem, .noServers),
+      says: ["s2@10.0.0.2:8946", "only 1 of 3"], never: certainty + ["force-leave"]
+    ) { $0.later(.failed, "s2", "s3") },
+    Situation(
+      "two servers and a worker crash", on: "w2", entries: ["10.0.0.1"], is: (.problem, .noServers),
+      says: ["only 1 of 3"], never: certainty + ["force-leave"]
+    ) { $0.later(.failed, "s2", "s3", "w1") },
+    Situation(
+      "this server is cut off", is: (.problem, .noServers), says: ["cut off from this node"],
+      never: certainty + ["force-leave", "no job runs"]
+    ) { $0.later(.failed, "s2", "s3", "w1", "w2") },
+    Situation(
+      "all servers crash", on: "w1", entries: ["10.0.0.12"], is: (.problem, .noServers), says: ["sees no live server"],
+      never: certainty + ["force-leave"]
+    ) { $0.later(.failed, "s1", "s2", "s3") },
+    Situation(
+      "two servers stop at the same time", on: "w2", entries: ["10.0.0.1"], is: (.problem, .noServers),
+      says: ["s2@10.0.0.2:8946", "left"], never: ["force-leave"]
+    ) { $0.later(.left, "s2", "s3") },
+    Situation(
+      "a server crashes", entries: ["10.0.0.2"], is: (.problem, .deadVoter),
+      says: ["(s3)", "the next failure", "start a replacement"], never: certainty + ["no leader"]
+    ) { $0.later(.failed, "s3") },
+    Situation(
+      "a crashed server is replaced", entries: ["10.0.0.2"], is: (.problem, .deadVoter), says: ["(s3)", "force-leave"],
+      never: ["start a replacement"]
+    ) { scene in
+      scene.later(.failed, "s3")
+      scene.cluster.machines["s4"] = .init(host: 4, isServer: true)
+      scene.cluster.voters.append("s4")
+    },
+    Situation(
+      "a server that has left keeps its vote", entries: ["10.0.0.2"], is: (.problem, .deadVoter),
+      says: ["remove-peer"], never: ["force-leave"]
+    ) { $0.later(.left, "s3") },
+    Situation(
+      "replacements come after the majority is lost", entries: ["10.0.0.11"], is: (.problem, .noLeader),
+      says: ["s2, s3", "only a leader can give"], never: certainty + ["force-leave", "start a replacement"]
+    ) { scene in
+      scene.later(.failed, "s2", "s3")
+      scene.cluster.machines["s4"] = .init(host: 4, isServer: true, ownVoters: [])
+      scene.cluster.machines["s5"] = .init(host: 5, isServer: true, ownVoters: [])
+    },
+    Situation(
+      "port 6868 is closed on all servers", is: (.problem, .noLeader), says: ["s2, s3", "open the RPC port"],
+      never: certainty
+    ) { $0.cluster.set("s1", "s2", "s3") { $0.isRPCOpen = false } },
+    Situation(
+      "port 6868 is closed on this follower", on: "s3", is: (.problem, .notFollowing),
+      says: ["s3: it knows no leader", "10.0.0.3:6868"], never: certainty
+    ) { $0.cluster.set("s3") { $0.isRPCOpen = false } },
+    Situation(
+      "port 6868 of a follower is closed later", is: (.problem, .rpcBlocked), says: ["s3@10.0.0.3:6868"],
+      never: certainty + ["worker"]
+    ) { scene in
+      scene.pass(seconds: 60)
+      scene.cluster.set("s3") { $0.isRPCOpen = false }
+    },
+    Situation(
+      "port 6868 is closed on a worker", is: (.problem, .rpcBlocked), says: ["w2@10.0.0.12:6868", "jobs"],
+      never: certainty + ["w1@"]
+    ) { $0.cluster.set("w2") { $0.isRPCOpen = false } },
+    Situation("a follower loses its data", is: (.problem, .notFollowing), says: ["s2: it lists no voters"]) {
+      $0.cluster.set("s2") { $0.ownVoters = [] }
+    },
+    Situation("a new server gets no vote", is: (.problem, .notFollowing), says: ["s4", "gives it no vote"]) {
+      $0.cluster.machines["s4"] = .init(host: 4, isServer: true, ownVoters: [])
+    },
+    Situation(
+      "a worker has a misspelled region", on: "w1", is: (.problem, .noServers),
+      says: ["its region is 'global', not 'globl'"], never: certainty + ["gossip port"]
+    ) { $0.cluster.set("w1") { $0.region = "globl" } },
+    Situation(
+      "a new server has another region", is: (.problem, .noServers), says: ["s2, s3", "the same region"],
+      never: ["lower bootstrap-expect"]
+    ) { scene in
+      scene.cluster.voters = []
+      scene.cluster.set("s1") { $0.region = "eu" }
+    },
+    Situation(
+      "no node is started as a server", on: "w1", entries: ["10.0.0.12"], is: (.problem, .noServers),
+      says: ["start the servers"], never: certainty
+    ) { $0.begin(with: "w1", "w2") },
+    Situation(
+      "a third server never starts", is: (.problem, .noLeader),
+      says: ["has no leader, so no job runs", "bootstrap-expect is 3"], never: ["force-leave"]
+    ) { $0.begin(with: "s1", "s2") },
+    Situation(
+      "bootstrap-expect differs", is: (.problem, .bootstrapExpect), says: ["s3: bootstrap-expect 2", "no leader"]
+    ) { scene in
+      scene.cluster.voters = []
+      scene.cluster.set("s3") { $0.expect = 2 }
+    },
+    Situation("bootstrap-expect is missing", is: (.problem, .bootstrapExpect), says: ["no bootstrap-expect"]) { scene in
+      scene.cluster.voters = []
+      scene.cluster.set("s1", "s2", "s3") { $0.expect = nil }
+    },
+    Situation(
+      "each server has bootstrap-expect 1", is: (.problem, .bootstrapExpect), says: ["3 leaders", "elects itself"],
+      never: certainty
+    ) { scene in
+      for name in ["s1", "s2", "s3"] {
+        scene.cluster.set(name) { $0.expect = 1 }
+        scene.cluster.set(name) { $0.ownVoters = [name] }
+      }
+    },
+    Situation(
+      "servers return under new names", is: (.problem, .noLeader), says: ["old1, old2, old3", "node-name"],
+      never: ["force-leave"]
+    ) { $0.cluster.voters = ["old1", "old2", "old3"] },
+    Situation("two clusters are merged", is: (.problem, .severalLeaders), says: ["s1, t1", "twice"], never: certainty) {
+      for host: UInt8 in 1...3 {
+        $0.cluster.machines["t\(host)"] = .init(host: 20 + host, isServer: true, ownVoters: ["t1", "t2", "t3"])
+      }
+    },
+  ]
+}

@@ -1,0 +1,140 @@
+import AgentAPI
+import Foundation
+import JoinMembership
+import JoinTestKit
+import RetryJoin
+import StatusServer
+import Testing
+
+@testable import DkronAgent
+@testable import dkron
+
+@Suite("All views show one diagnosis")
+struct ViewTests {
+  private static let mistakes = Situation.joinMistakes + Situation.localMistakes + Situation.serverMistakes
+
+  /// What a user can look at, after the story and some more minutes.
+  private struct Views {
+    /// As commands and the page receive it.
+    let status: JoinStatus
+    let doctor: DoctorReport
+    let log: String
+    /// The kinds that `dkron_problems` raises.
+    let metric: [String]
+
+    init(_ situation: Situation) throws {
+      var scene = situation.makeScene()
+      situation.story(&scene)
+      scene.pass(seconds: 300)
+      status = try JSONDecoder().decode(JoinStatus.self, from: JSONEncoder().encode(scene.status))
+      doctor = try JSONDecoder().decode(DoctorReport.self, from: JSONEncoder().encode(scene.doctorReport))
+      log = scene.log.text
+      metric = MetricFamily(problems: status.problems ?? []).samples.filter { $0.value == 1 }.map(\.labels[0].value)
+    }
+
+    /// The texts of the views that show all severities.
+    var texts: [String: String] {
+      let findings = status.diagnosis?.findings ?? []
+      return [
+        "join-status": JoinStatusText(status: status).text,
+        "the page": ([status.diagnosis?.headline ?? ""] + findings.map(\.message)).joined(separator: "\n"),
+        "doctor": DoctorText(doctor).text.split(whereSeparator: \.isWhitespace).joined(separator: " "),
+        "doctor --json": (doctor.problems.map(\.message) + doctor.warnings).joined(separator: "\n"),
+      ]
+    }
+
+    /// The texts of the views that show only problems.
+    var alarms: [String: String] {
+      ["the log": log, "problems": (status.problems ?? []).map(\.message).joined(separator: "\n")]
+    }
+  }
+
+  private func expect(_ situation: Situation, in texts: [String: String]) {
+    for (view, text) in texts {
+      #expect(situation.cause.filter { !text.contains($0) } == [], "\(view) lacks the cause: \(text)")
+      #expect(situation.falsehoods.filter(text.contains) == [], "\(view) says something false: \(text)")
+    }
+  }
+
+  @Test("Each view names the cause of a mistake, and says nothing false", arguments: mistakes)
+  func mistake(_ situation: Situation) throws {
+    let views = try Views(situation)
+    let worst = try #require(situation.worst)
+    let diagnosis = try #require(views.status.diagnosis)
+    let finding = try #require(diagnosis.findings.first { $0.kind == worst.kind }, "\(diagnosis)")
+    let isProblem = worst.severity == .problem
+    expect(situation, in: views.texts.merging(isProblem ? views.alarms : [:]) { $1 })
+    #expect(diagnosis.severity == worst.severity)
+    #expect(diagnosis.headline == finding.summary)
+    #expect(views.status.headline.hasSuffix("; \(finding.summary)"))
+    #expect(views.metric.first == (isProblem ? worst.kind.rawValue : nil))
+    #expect(views.log.contains("kind=\(worst.kind.rawValue)") == isProblem)
+    #expect(views.doctor.problems.contains { $0.kind == worst.kind.rawValue } == isProblem)
+    #expect(views.texts["doctor"]?.contains("No problem found") == false)
+  }
+
+  @Test("Each view is calm if all is well, and no alarm was raised on the way", arguments: Situation.healthy)
+  func healthy(_ situation: Situation) throws {
+    let views = try Views(situation)
+    expect(situation, in: views.texts)
+    #expect(views.status.diagnosis?.severity == nil)
+    #expect(!views.status.headline.contains(";"))
+    #expect(views.log == "")
+    #expect(views.metric == [])
+    #expect(views.doctor.problems.map(\.message) == [])
+    #expect(views.texts["doctor"]?.contains("No problem found") == true)
+  }
+
+  @Test("Before a fault has lasted, it raises no alarm, but no view is calm")
+  func pending() {
+    var scene = Scene(on: "s1", entries: ["10.0.0.2"], configuration: .init())
+    scene.later(.failed, "s3")
+    scene.pass(seconds: 10)
+    #expect(scene.status.diagnosis?.severity == .pending)
+    #expect(scene.status.problems == [])
+    #expect(scene.log.text == "")
+    #expect(scene.doctorReport.problems.isEmpty)
+    #expect(DoctorText(scene.doctorReport).text.contains("1 finding is pending: Dkron in 'global' has a dead server"))
+  }
+
+  @Test("Each entry has a line of its own with its cause, which stands only there")
+  func causes() throws {
+    let situation = try #require(Situation.joinMistakes.first { $0.testDescription.hasPrefix("three entries") })
+    let lines = JoinStatusText(status: try Views(situation).status).text.split(separator: "\n")
+    #expect(
+      lines.filter { $0.hasPrefix("  - ") }.map { line in situation.cause.count(where: line.contains) } == [1, 1, 1])
+    #expect(lines.count { $0.contains("access denied") } == 1)
+  }
+
+  @Test(
+    "Only a terminal gets colours, unless NO_COLOR is set",
+    arguments: [
+      (true, [:], true), (false, [:], false), (true, ["NO_COLOR": "1"], false), (true, ["NO_COLOR": ""], true),
+      (true, ["TERM": "dumb"], false),
+    ] as [(Bool, [String: String], Bool)])
+  func colours(isTerminal: Bool, variables: [String: String], isColoured: Bool) throws {
+    let views = try Views(Situation.joinMistakes[0])
+    let palette = Palette(isTerminal: isTerminal, variables)
+    let texts = [
+      (JoinStatusText(status: views.status, palette: palette).text, JoinStatusText(status: views.status).text),
+      (DoctorText(views.doctor, palette: palette).text, DoctorText(views.doctor).text),
+    ]
+    for (text, plain) in texts {
+      #expect(text.contains("\u{1B}[31mproblem\u{1B}[0m: ") == isColoured)
+      #expect(text.replacing(/\x1B\[\d+m/, with: "") == plain)
+    }
+  }
+
+  @Test("The answers of an agent of 0.4.0, which has no diagnosis, show their problems")
+  func olderAgent() throws {
+    let problems = #""problems":[{"kind":"no_leader","message":"no leader; open it","seconds":40,"affected":[]}]"#
+    let status = #"{"attempt":1,"entries":[],"gaveUp":false,"membership":"gossip","node":"a","peers":2,"seeds":"","#
+    let joined = try JSONDecoder().decode(
+      JoinStatus.self, from: Data("\(status)\"phase\":\"joined\",\(problems)}".utf8))
+    #expect(JoinStatusText(status: joined).text.hasSuffix("\nproblem: no leader (for 40s)\n  remedy: open it\n"))
+    let lists = ["entries", "seeds", "clusters", "members", "votes"].map { "\"\($0)\":[]," }.joined()
+    let rest = #""settings":"","examinesAgent":true,"notChecked":"","warnings":["a NAT"]"#
+    let report = try JSONDecoder().decode(DoctorReport.self, from: Data("{\(lists)\(rest),\(problems)}".utf8))
+    #expect(DoctorText(report).text.contains("problem: no leader\n  remedy: open it\nnote: a NAT\n1 problem found"))
+  }
+}
