@@ -230,6 +230,23 @@ extension ProgramTests {
       }
     }
 
+    @Test("doctor says in its last line that it may not ask the agent of another user", .needs("setpriv"))
+    func deniedDoctor() async throws {
+      try await Machine.with { machine in
+        let user = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
+        func lastLine() async throws -> Substring? {
+          try await machine.program.run(["doctor", "127.0.0.1:1"], under: machine.entrance + user).output
+            .split(separator: "\n").last
+        }
+        try await machine.withAgent("root") { _ in
+          let line = try await lastLine()
+          #expect(line?.hasPrefix("This user may not ask the running agent") == true)
+        }
+        let line = try await lastLine()
+        #expect(line?.contains("may not ask") == false)
+      }
+    }
+
     @Test(
       "They find an agent whose folder is read-only, or has a path that is too long for a socket",
       arguments: ["read-only", String(repeating: "long", count: 30)])

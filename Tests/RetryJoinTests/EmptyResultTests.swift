@@ -76,7 +76,7 @@ struct EmptyResultTests {
   func causes() throws {
     var loop = Self.loop([.noMachine, .missingName, .refused, .noMachine])
     let problem = try #require(loop.status.firstProblem)
-    for cause in ["entry0, entry3: nothing found: no machine matched", "entry1: lookup failed", "10.0.0.4:8946"] {
+    for cause in ["entry0, entry3: nothing found: no machine matched", "entry1: a has no address", "10.0.0.4:8946"] {
       #expect(problem.message.contains(cause))
     }
     loop.fire(.wait)
@@ -89,7 +89,8 @@ struct EmptyResultTests {
   @Test("The problem of many entries stays short")
   func manyEntries() throws {
     let message = try #require(Self.loop(Array(repeating: .refused, count: 200)).status.firstProblem?.message)
-    #expect(message.contains("196 more entries") && message.count < 600)
+    #expect(message.hasSuffix(" | and 192 more"))
+    #expect(message.count < 1000)
   }
 
   @Test("A failed lookup is no second problem, and a single one does not change the kind")

@@ -70,7 +70,10 @@ package enum AgentSearch {
   package static func hasAgentOfOtherUser() async -> Bool {
     await BlockingExecutor.run {
       guard geteuid() != 0, text(of: "/proc/net/unix").contains("/\(LocalAgent.socketName)\n") else { return false }
-      return names(in: "/proc").compactMap { Int32($0) }.contains { id in
+      let processes = names(in: "/proc").compactMap { Int32($0) }
+      // The socket may be that of an agent of this user.
+      if processes.contains(where: isOwnAgent) { return false }
+      return processes.contains { id in
         guard let owner = owner(of: id), owner != geteuid(), isAgent(id) else { return false }
         let isDkron = strings(in: "/proc/\(id)/cmdline").first?.split(separator: "/").last?.hasPrefix("dkron") == true
         // The processes of a network namespace share this file.

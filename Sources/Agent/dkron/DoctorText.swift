@@ -99,7 +99,7 @@ struct DoctorText {
       diagnosis.severity == nil ? "; while this node runs, test that on one of them with 'doctor \($0.address)'" : nil
     }
     let result = Self.paragraphs(["\(count)\(aside). Not checked: \(report.notChecked)\(next ?? "")."])
-    let denial = "This user may not ask the running agent; run doctor as its user or as root."
+    let denial = "This user may not ask the running agent; run doctor as the user of that agent."
     return findings + palette.paint(count, as: diagnosis.severity) + result.dropFirst(count.count)
       + (report.isAgentDenied == true ? palette.paint(denial, as: .pending) + "\n" : "")
   }

@@ -32,7 +32,8 @@ package struct SidecarConfiguration: Sendable {
       return PeerAddress(address, port: port)
     } catch {
       throw MembershipError(
-        .configuration, "cannot find the program: \(error)", remedy: "set sidecar-addr to its gossip address")
+        .configuration, "cannot tell which node the sidecar is for: \(error)",
+        remedy: "set sidecar-addr to the gossip address of Dkron, Consul or Nomad")
     }
   }
 

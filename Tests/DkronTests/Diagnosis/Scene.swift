@@ -24,6 +24,8 @@ struct Scene {
   /// What the agent knows about itself, and what its driver has found.
   var seen = Observations()
   var driverFindings: [Finding] = []
+  /// Whether the node has joined the others, or one of them has joined it.
+  var hasJoined = false
   let log = LogCapture()
 
   private let entries: [String]
@@ -33,7 +35,6 @@ struct Scene {
   private var watch = FindingWatch()
   private var time = Duration.zero
   private var hasStarted = false
-  private var hasJoined = false
   private var listed: [Member] = []
 
   init(on node: String, entries: [String], configuration: RetryJoinConfiguration) {

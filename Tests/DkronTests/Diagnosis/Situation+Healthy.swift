@@ -13,6 +13,7 @@ extension Situation {
       scene.begin(with: "s1")
       scene.pass(seconds: 45)
       scene.cluster.machines["s2"] = all.machines["s2"]
+      scene.hasJoined = true
       scene.pass(seconds: 90)
       scene.cluster = all
     },
@@ -57,7 +58,24 @@ extension Situation {
         scene.cluster.voters.removeLast()
       }
     },
-    Situation("a worker joins after that", on: "w2", entries: ["10.0.0.1"], never: ["no leader"]) { scene in
+    Situation("two of four servers are retired, and their votes go a little later", on: "w2") { scene in
+      scene.cluster.machines["s4"] = .init(host: 4, isServer: true)
+      scene.cluster.set("s1", "s2", "s3", "s4") { $0.expect = 4 }
+      scene.cluster.voters = ["s1", "s2", "s3"]
+      scene.cluster.set("s4") { $0.status = .left }
+      scene.later(.left, "s3")
+      scene.pass(seconds: 30)
+      scene.cluster.voters.removeLast()
+    },
+    Situation("all workers of a single server are switched off", entries: ["10.0.0.1"], says: ["w1, w2"]) { scene in
+      scene.begin(with: "s1", "w1", "w2")
+      scene.cluster.set("s1") { $0.expect = 1 }
+      scene.cluster.voters = ["s1"]
+      scene.hasJoined = true
+      scene.later(.failed, "w1", "w2")
+    },
+    Situation("a worker joins after servers were retired", on: "w2", entries: ["10.0.0.1"], never: ["no leader"]) {
+      scene in
       scene.begin(with: "s1", "w1", "w2")
       scene.cluster.voters = ["s1"]
     },

@@ -24,6 +24,12 @@ extension Situation {
     return configuration
   }
 
+  private static var oneShot: RetryJoinConfiguration {
+    var configuration = oneAttempt
+    configuration.isOneShot = true
+    return configuration
+  }
+
   static let joinMistakes = [
     Situation(
       "a wrong address", on: "w1", entries: ["10.0.0.9"], is: (.problem, .notJoined), says: ["10.0.0.9", "timed out"],
@@ -87,6 +93,13 @@ extension Situation {
       "retry-max is reached", on: "w1", entries: ["10.0.0.9"], configuration: oneAttempt, is: (.problem, .notJoined),
       says: ["given up", "timed out", "reload"], never: aboutServers
     ) { _ in },
+    Situation(
+      "the members of a node with only the setting join leave", on: "w1", configuration: oneShot,
+      is: (.pending, .notJoined), says: ["lost all other members", "join ADDRESS"]
+    ) { scene in
+      scene.pass(seconds: 60)
+      scene.begin(with: "w1")
+    },
     Situation(
       "a failing lookup beside an entry that works", entries: ["10.0.0.2", cloud], is: (.problem, .lookupFailed),
       says: ["access denied"], never: ["has not joined"]

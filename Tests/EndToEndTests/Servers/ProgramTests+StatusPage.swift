@@ -42,7 +42,7 @@ extension ProgramTests {
       }
     }
 
-    @Test("The page lists the cause of each entry")
+    @Test("The page lists the cause of each entry once")
     func cause() async throws {
       let (httpPort, cause) = (try FreePort.find(), "it answers HTTP")
       try await Program.withAgent(["--http-addr", "\(ownAddress):\(httpPort)"]) { program, server in

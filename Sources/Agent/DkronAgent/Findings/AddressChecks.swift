@@ -13,54 +13,52 @@ struct AddressChecks: Sendable {
   private static let askInterval: Duration = .seconds(30)
 
   private var missedSeeds: Finding?
-  /// A live member has the advertised address.
-  private var twin: Finding?
-  /// A seed that is no member has it.
+  /// Whether another live member advertises the same address.
+  private var hasTwin: Bool = false
+  /// Another node answers at the advertised address.
   private var owner: Finding?
   private var nextQuestion: Duration = .zero
 
-  var findings: [Finding] { [missedSeeds, twin, owner].compactMap(\.self) }
+  var findings: [Finding] { [missedSeeds, owner].compactMap(\.self) }
 
-  mutating func update(_ view: ClusterView?) async {
-    twin = nil
-    guard let view, let node = view.node,
-      let other = view.live.values.first(where: { $0.name != node.name && $0.endpoint == node.endpoint }),
-      await Self.isForeign(node.address)
-    else { return }
-    twin = .addressInUse(node.endpoint, by: other.name, advertiser: Product(of: node).name ?? "this node")
-    // Behind a NAT, a replacement has the address of a member that is not yet listed as failed.
-    twin?.delay = .seconds(60)
+  mutating func update(_ view: ClusterView?) {
+    guard let view, let node = view.node else { return }
+    hasTwin = view.live.values.contains { $0.name != node.name && $0.endpoint == node.endpoint }
   }
 
   mutating func run(on node: ClusterNode, with configuration: AgentConfiguration, at now: Duration) async {
     if node.takeLookupNews() || missedSeeds != nil { missedSeeds = await Self.missedSeeds(of: node) }
-    guard node.status.liveMembers == 0, let local = await Self.localMemberAtSeed(of: node, configuration) else {
+    let isAlone = node.status.liveMembers == 0
+    guard isAlone || hasTwin, [.gossip, .sidecar].contains(configuration[Settings.membership]),
+      let local = await node.driver.localMember, await mayShareAddress(local, of: node)
+    else {
       owner = nil
       return
     }
     guard now >= nextQuestion else { return }
     nextQuestion = now + Self.askInterval
-    owner = await Self.owner(ofAddressOf: local, configuration)
+    owner = await Self.owner(ofAddressOf: local, isAlone: isAlone, configuration)
   }
 
-  /// Returns this node if the entries find the address that it advertises, but this machine does not have it.
+  /// Returns whether a member or a seed has the address that this node advertises, and this machine does not.
   ///
   /// The loop does not dial such a seed. That is right behind a NAT, but not if the setting was copied from the seed.
-  private static func localMemberAtSeed(of node: ClusterNode, _ configuration: AgentConfiguration) async -> Member? {
-    guard [.gossip, .sidecar].contains(configuration[Settings.membership]), let local = await node.driver.localMember,
-      await node.foundSeeds().contains(where: { $0.endpoint == local.endpoint })
-    else { return nil }
-    return await isForeign(local.address) ? local : nil
+  private func mayShareAddress(_ local: Member, of node: ClusterNode) async -> Bool {
+    let isSeed = await node.foundSeeds().contains { $0.endpoint == local.endpoint }
+    return hasTwin || isSeed ? await Self.isForeign(local.address) : false
   }
 
-  private static func owner(ofAddressOf local: Member, _ configuration: AgentConfiguration) async -> Finding? {
+  private static func owner(ofAddressOf local: Member, isAlone: Bool, _ configuration: AgentConfiguration) async
+    -> Finding?
+  {
     let seed = Seed(local.address, port: local.port)
     guard let examiner = try? await SeedExaminer(configuration, dataDirectory: configuration[Settings.dataDirectory]),
       let examination = try? await examiner.examine([seed], limit: 1, clock: ContinuousClock(), progress: { _ in }),
       let other = examination.seeds.first?.node
     else { return nil }
-    // The name may have been copied too, but this node has no members.
-    guard other.name != local.name || examination.clusters.contains(where: { $0.live.count > 1 }) else { return nil }
+    // The name may have been copied too.
+    let hasOtherMembers = isAlone && examination.clusters.contains { $0.live.count > 1 }
+    guard other.name != local.name || hasOtherMembers else { return nil }
     return .addressInUse(local.endpoint, by: other.name, advertiser: examiner.subject)
   }
 

@@ -34,7 +34,7 @@ extension NodeService {
       if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
         let view = await node.agentDriver?.view()
         servers.update(view)
-        await addresses.update(view)
+        addresses.update(view)
         let failed = view?.gone.values.filter { $0.status == .failed }.map(\.name).sorted() ?? []
         state.withLock { state in
           state.seen.failedMembers = failed

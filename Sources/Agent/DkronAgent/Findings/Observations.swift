@@ -67,17 +67,13 @@ struct Observations: Sendable {
     let servers = Set(leaderships.flatMap { $0.servers.failed.map(\.name) + $0.deadVoters.map(\.name) })
     let names = failedMembers.filter { !servers.contains($0) }
     if names.isEmpty || membershipError != nil { return nil }
-    let summary = "failed members: \(names.abridged)"
-    // Without a leader, or without a connection to the others, force-leave cannot help.
-    let obstacles: Set<Finding.Kind> = [.noServers, .noLeader, .notJoined, .membersLost]
-    guard loop?.liveMembers == 0, failedMembers.count > 1 else {
-      let remedy =
-        "start them or check their network, or if they are gone for good, run '\(ProgramName.current) force-leave NAME'"
-      return Finding(.failedMembers, summary, remedy: remedy, severity: .note, explainedBy: obstacles)
-    }
+    let network = loop?.liveMembers == 0 ? "the network of this machine" : "their network"
     return Finding(
-      .failedMembers, "this node has lost all other members (\(names.abridged))",
-      remedy: "if they still run, check the network of this machine", severity: .pending, explainedBy: obstacles)
+      .failedMembers, "failed members: \(names.abridged)",
+      remedy: "start them or check \(network), or if they are gone for good, run "
+        + "'\(ProgramName.current) force-leave NAME'", severity: .note,
+      // Without a leader, or without a connection to the others, force-leave cannot help.
+      explainedBy: [.noServers, .noLeader, .notJoined, .membersLost])
   }
 }
 

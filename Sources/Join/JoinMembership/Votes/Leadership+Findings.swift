@@ -69,6 +69,12 @@ extension Leadership {
         Finding(
           .fewServers, "this node sees \(servers.liveShare) of \(servers.id)",
           remedy: "start the others, unless you have retired them", severity: .note))
+    } else if !isChecked, servers.seemsTooSmall {
+      remarks.append(
+        Finding(
+          .fewServers, "most servers of \(servers.id) have left (\(servers.left.map(\.name).abridged))",
+          remedy: "unless they have left one after the other, check with \(ownCommand) that their votes are gone",
+          severity: .note))
     }
     return remarks
   }

@@ -42,8 +42,6 @@ package struct LeadershipWatch: Sendable {
 
   /// The wait between two calls, unless the servers change or say that they have no single leader.
   private static let interval: Duration = .seconds(15)
-  /// The wait of a node that asks only because the servers seem too few, once it has heard of a leader.
-  private static let longInterval: Duration = .seconds(300)
   /// The time in which a leader corrects its own address. The delay of the problem comes on top of it.
   private static let markTime: Duration = .seconds(70)
 
@@ -83,13 +81,15 @@ package struct LeadershipWatch: Sendable {
     groups[index].answers = answers
     groups[index].trackPresumption(at: now)
     let result: Leadership = groups[index].leadership
-    let isUnsettled = result.isChecked && result.leaders.count != 1
-    if isCaller {
-      groups[index].nextCall = isUnsettled ? now : now + Self.interval
-    } else {
-      groups[index].nextCall = now + (isUnsettled || !result.strayServers.isEmpty ? Self.interval : Self.longInterval)
-    }
+    groups[index].nextCall = now + pause(after: result)
     if !result.leaders.isEmpty { (groups[index].formerServers, groups[index].minoritySince) = ([], nil) }
+  }
+
+  private func pause(after result: Leadership) -> Duration {
+    if isCaller { return result.isChecked && result.leaders.count != 1 ? .zero : Self.interval }
+    // The other nodes may be many. But they must hear of the end of a fault before it becomes a problem.
+    guard result.isChecked else { return .seconds(60) }
+    return result.findings(program: "").allSatisfy { $0.severity == .note } ? .seconds(300) : Self.interval
   }
 
   /// All servers ask. Of the workers and of the observers, only the first does, so that their number costs nothing.

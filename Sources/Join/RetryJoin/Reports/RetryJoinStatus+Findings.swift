@@ -19,16 +19,16 @@ extension RetryJoinStatus {
     switch phase {
     case .idle, .joined, .stopped: return nil
     case .alone: if seedCounts.thisNode > 0 { return nil }
-    // Without this flag, the node has lost a cluster that it had joined, and was told to make no further attempt.
-    case .exhausted: if !hasGivenUp { return nil }
-    case .attempting, .waiting: break
+    case .attempting, .waiting, .exhausted: break
     }
+    // The node has lost a cluster that it had joined, and was told to make no further attempt.
+    let isAsTold = phase == .exhausted && !hasGivenUp
     let command = ProgramName.current
     let restart = "correct the cause, and run '\(command) reload', or '\(command) join ADDRESS'"
     return Finding(
       entries.contains(where: \.hasOutage) ? .lookupFailed : .notJoined, joinState,
       details: entries.filter { !$0.findsOnlyThisNode }.map(\.detail),
-      remedy: portHint ?? (phase == .exhausted ? restart : nil),
+      remedy: portHint ?? (phase == .exhausted ? restart : nil), severity: isAsTold ? .pending : .problem,
       // A server that is back at a new address is refused for up to a minute.
       delay: awaitsCluster ? .seconds(120) : .seconds(60), topic: entries.map(\.entry))
   }
@@ -73,7 +73,10 @@ extension RetryJoinStatus.Entry {
   fileprivate var detail: Finding.Detail {
     if let failure { return Finding.Detail(entry, cause: failure.message, remedy: failure.remedy) }
     let words = AttemptLine.describe(self)
-    guard heldFor == nil, found != 0, let seeds else { return Finding.Detail(entry, cause: words) }
+    if heldFor == nil, found == 0 {
+      return Finding.Detail(entry, cause: words, remedy: "correct the entry, or start the nodes that it looks for")
+    }
+    guard heldFor == nil, let seeds else { return Finding.Detail(entry, cause: words) }
     if kind.address != nil, let result = seeds.onlyResult, case .failed = result { return result.detail(about: entry) }
     let results: [(count: Int, result: SeedOutcome.Result)] =
       [(seeds.refused.count, .refused), (seeds.timedOut.count, .timedOut)]

@@ -3,8 +3,8 @@ package import JoinMembership
 /// The causes that a reader of the status has already been told, so that the results of entries do not repeat them.
 package struct StatedCauses {
   private let messages: [String]
-  /// The first entry with each of the other causes.
-  private var firstEntries: [String: String] = [:]
+  /// The words that stand for each cause from now on; nil if a finding states it.
+  private var references: [String: String?] = [:]
 
   package init(in diagnosis: Diagnosis) {
     messages = diagnosis.findings.map(\.message)
@@ -14,13 +14,10 @@ package struct StatedCauses {
   /// entry with the same one.
   package mutating func describe(_ entry: RetryJoinStatus.Entry) -> String {
     AttemptLine.describe(entry) { cause in
-      if messages.contains(where: { $0.contains(cause) }) { return nil }
-      guard let first = firstEntries[cause] else {
-        firstEntries[cause] = entry.entry
-        return cause
-      }
-      let reference = "same cause as for \(first)"
-      return reference.count < cause.count ? reference : cause
+      if let known = references[cause] { return known.map { $0.count < cause.count ? $0 : cause } }
+      let isStated = messages.contains { $0.contains(cause) }
+      references.updateValue(isStated ? nil : "same cause as for \(entry.entry)", forKey: cause)
+      return isStated ? nil : cause
     }
   }
 }
