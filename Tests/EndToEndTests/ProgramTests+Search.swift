@@ -192,7 +192,7 @@ extension ProgramTests {
           try await machine.withAgent("two") { _ in
             // It can still test its own entries.
             let own = try await machine.run("doctor", "--membership", "stub", "--bind-addr", "127.0.0.1", "127.0.0.1")
-            #expect(own.status == .code(0) && own.output.contains("warning: no running agent was examined"), "\(own)")
+            #expect(own.status == .code(0) && own.output.contains("note: no running agent was examined"), "\(own)")
             let result = try await machine.run("doctor")
             #expect(
               result.status == .code(1) && result.output.contains("\nproblem: cannot choose an agent"), "\(result)")

@@ -54,11 +54,11 @@ extension ProgramTests {
               try await program.start(["members", "--watch"]) { watch in
                 try await watch.waitForLine(containing: "alive")
                 processes[1].send(SIGKILL)
-                try await watch.waitForLine(containing: "dkron-sidecar: cannot read the program at \(a.seed.endpoint)")
+                try await watch.waitForLine(containing: "dkron-sidecar: cannot read Dkron at \(a.seed.endpoint)")
                 #expect(try await get("/ready").hasSuffix(" 503") && watch.status == nil)
               }
               let status = try await program.run("join-status")
-              #expect(status.status == .code(1) && status.output.contains("cannot read the program at \(a.address)"))
+              #expect(status.status == .code(1) && status.output.contains("cannot read Dkron at \(a.address)"))
             }
             #expect(try await program.run("leave").output.contains("cannot make its program leave"))
             #expect(!sidecar.errors.contains("runs no jobs"))

@@ -15,6 +15,16 @@ struct WatchingTests {
     try await network.sidecar.members().map { "\($0.name)=\($0.status)" }.joined(separator: " ")
   }
 
+  @Test("If a program stops answering, the address that has worked is not blamed")
+  func frozen() async throws {
+    let network = FakeNetwork(clusters: members(1...1, Tags.dkron()))
+    try await network.pass(seconds: 1)
+    network.hosts.change { $0[1]?.failure = .silent }
+    let error = await #expect(throws: MembershipError.self) { try await network.sidecar.readProgram() }
+    #expect(error?.message.hasPrefix("cannot read Dkron at") == true)
+    #expect(error?.remedy == "see its log, and restart it if it hangs")
+  }
+
   @Test("While the program is down, the sidecar says so once, and tries every second")
   func down() async throws {
     let network = FakeNetwork([2: FakeNode(.init("seed", at: 2))])

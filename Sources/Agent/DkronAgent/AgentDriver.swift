@@ -76,7 +76,9 @@ extension GossipDriver: AgentDriver {
     // The node knows only its address, not the settings that it came from.
     let unproven = Finding.Detail.unprovenAddress(addresses.advertised, of: "this node")
     let doubt =
-      if isForeign {
+      if addresses.advertisedAddress.isLoopback {
+        ", and only this machine can"
+      } else if isForeign {
         ", and this machine does not have it"
       } else if !addresses.boundAddress.isUnspecified, addresses.boundAddress != addresses.advertisedAddress {
         ", and this node does not listen there"

@@ -38,7 +38,7 @@ package struct ProgramState: Sendable {
         name = try await client.identify(address, among: names)
       }
     } catch let failure as StreamRequest.Failure {
-      throw failure.error(of: expected, at: address, keys: keys)
+      throw failure.error(of: expected, at: address, keys: keys, hasWorked: last?.address == address)
     }
     guard let name else {
       throw MembershipError(
@@ -102,7 +102,7 @@ package struct ProgramState: Sendable {
       guard case .pushPull(let state) = message else { return try await client.send(message, to: address) }
       _ = try await client.pushPull(state, address)
     } catch let failure as StreamRequest.Failure {
-      throw failure.error(of: product, at: address, keys: client.keys)
+      throw failure.error(of: product, at: address, keys: client.keys, hasWorked: true)
     }
   }
 

@@ -4,10 +4,13 @@ internal import JoinMembership
 
 // The words for a request that has failed.
 extension StreamRequest.Failure {
-  /// Returns the error for the program at an address.
-  func error(of product: Product, at address: PeerAddress, keys: ProgramKeys) -> MembershipError {
+  /// Returns the error for the program at an address. `hasWorked` says whether it has answered there before.
+  func error(of product: Product, at address: PeerAddress, keys: ProgramKeys, hasWorked: Bool = false)
+    -> MembershipError
+  {
     let remedy: String =
       switch self {
+      case .silent where hasWorked, .timedOut where hasWorked: "see its log, and restart it if it hangs"
       case .refused, .timedOut, .unreachable: "start it, or set sidecar-addr to its gossip address"
       case .silent:
         "set sidecar-addr to its gossip port, \(Self.usualPorts), turn off \(Self.gossipOverTLS), or restart it if it "

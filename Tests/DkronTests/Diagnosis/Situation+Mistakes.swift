@@ -125,10 +125,11 @@ extension Situation {
     },
     Situation(
       "advertise-addr is copied from the seed", entries: ["10.0.0.1"], is: (.problem, .address),
-      says: ["another node answers", "advertise-addr"], never: aboutServers + ["first node", "NAT"]
+      says: ["another node answers", "advertise-addr"], never: aboutServers + ["first node", "NAT", "UDP"]
     ) { scene in
       scene.cluster.voters = []
       scene.driverFindings = [.addressInUse(address, by: "n1", advertiser: "this node"), .foreignAddress(.loopbackV4)]
+      scene.driverFindings.append(.unreachable("this node", at: address, hasWorked: false))
     },
     Situation("the machine loses its address", is: (.problem, .address), says: ["no longer has"]) {
       $0.seen.addressError = "this machine no longer has 10.0.0.1; set bind-addr"

@@ -69,9 +69,9 @@ struct ViewTests {
     #expect(views.status.headline.hasSuffix("; \(finding.summary)"))
     #expect(views.metric.first == (isProblem ? worst.kind.rawValue : nil))
     #expect(views.log.contains("kind=\(worst.kind.rawValue)") == isProblem)
-    // doctor does not wait for a missing join.
-    let isConfirmed = isProblem || worst.kind == .notJoined
-    #expect(views.doctor.problems.contains { $0.kind == worst.kind.rawValue } == isConfirmed)
+    #expect(
+      views.doctor.diagnosis?.findings.contains { $0.kind == worst.kind && $0.severity <= worst.severity } == true)
+    #expect(views.doctor.problems.isEmpty == (!isProblem && !views.status.isOutside))
     #expect(views.texts["doctor"]?.contains("No problem found") == false)
   }
 

@@ -79,7 +79,8 @@ extension Doctor {
       }
       if addresses.boundAddress.isUnspecified || addresses.boundAddress.isOnMachine(with: local.interfaces) {
         checkOwner(of: addresses.advertised, named: configuration[Settings.nodeName], examiner, local, results)
-      } else {
+      } else if self.addresses == nil {
+        // A running agent had that address, and reports its loss.
         report.fail(.address, "bind-addr: this machine does not have the address \(addresses.boundAddress); correct it")
       }
     } catch {

@@ -14,8 +14,9 @@ package struct Diagnosis: Sendable, Equatable, Codable {
     findings = Self.merged(Self.unexplained(among: supplied)).sorted {
       ($0.severity, $0.kind.stage) < ($1.severity, $1.kind.stage)
     }
+    // Among equals, that of the running agent counts, so that `doctor` has the same headline.
     let worst = findings.filter { $0.severity != .note }.min {
-      ($0.severity, $0.kind.rank) < ($1.severity, $1.kind.rank)
+      ($0.severity, $0.kind.rank, $0.seconds == nil ? 1 : 0) < ($1.severity, $1.kind.rank, $1.seconds == nil ? 1 : 0)
     }
     headline = worst?.summary ?? calmHeadline
     severity = worst?.severity

@@ -18,12 +18,13 @@ extension Finding {
     let summary = "members cannot reach \(node), and suspect it again and again"
     guard hasWorked else {
       let remedy = "if that address is right, open its port for UDP and TCP"
-      return Finding(.unreachable, summary, details: [.unprovenAddress(address, of: node)], remedy: remedy)
+      return Finding(
+        .unreachable, summary, details: [.unprovenAddress(address, of: node)], remedy: remedy, explainedBy: [.address])
     }
     return Finding(
       .unreachable, summary,
       remedy: "its advertised address has worked before, so check the network and the firewall of this machine, or "
-        + "give it more processor time")
+        + "give it more processor time", explainedBy: [.address])
   }
 
   /// Members answer a node only over TCP. Returns nil if a single one of several does, since that is its own problem.
@@ -35,8 +36,8 @@ extension Finding {
     guard !names.isEmpty, names.count >= min(2, memberCount) else { return nil }
     let members = names.sorted().prefix(memberLimit).map { Detail($0, cause: "no answer over UDP") }
     return Finding(
-      .udpBlocked, "UDP is blocked: members answer only over TCP", details: [unproven].compactMap(\.self) + members,
-      remedy: "open the gossip port for UDP in both directions", delay: delay)
+      .udpBlocked, "members answer over TCP, but not over UDP", details: [unproven].compactMap(\.self) + members,
+      remedy: "open the gossip port for UDP in both directions", delay: delay, explainedBy: [.address])
   }
 
   /// Two live nodes have one name.
