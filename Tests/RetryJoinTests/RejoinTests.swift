@@ -146,7 +146,7 @@ struct RejoinTests {
     loop.answer(0, [.host(8)])
     #expect(loop.status.faults.first == nil)
     loop.finish([seed], .otherCluster(reason: "green"))
-    #expect(loop.status.faults.first?.message == "an entry finds another cluster | 10.0.0.8:8946: green")
+    #expect(loop.status.faults.first?.detailLines == ["10.0.0.8:8946: green"])
     if next == "member" || next == "old" {
       if next == "member" { loop.send(.members(live: 1, at: [seed.endpoint])) }
       #expect(loop.machine.status(at: loop.now.advanced(by: .seconds(next == "old" ? 1800 : 0))).faults.first == nil)

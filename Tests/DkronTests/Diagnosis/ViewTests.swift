@@ -25,7 +25,7 @@ struct ViewTests {
     init(_ situation: Situation) throws {
       var scene = situation.makeScene()
       situation.story(&scene)
-      scene.pass(seconds: 300)
+      scene.pass(seconds: 330)
       status = try JSONDecoder().decode(JoinStatus.self, from: JSONEncoder().encode(scene.status))
       doctor = try JSONDecoder().decode(DoctorReport.self, from: JSONEncoder().encode(scene.doctorReport))
       log = scene.log.text

@@ -29,7 +29,8 @@ extension RealDkronTests {
       try await DkronNode.run(Array(all[..<3])) { try await DkronNode.addJob(to: Array(all[..<3])) }
       try DkronNode.publish(Array(all[1...2]))
       try await DkronNode.run(Array(all[1...2])) {
-        let before = try await all[1].problems(onceStatusSays: "dead server with a vote (s1)")
+        let before = try await all[1].problems(
+          onceStatusSays: "problem: Dkron in 'global' has a dead server with a vote (s1)")
         #expect(before.map(\.kind) == ["dead_voter"])
         try DkronNode.publish(Array(all[1...3]))
         try await DkronNode.run([all[3]]) {

@@ -24,12 +24,14 @@ extension Doctor {
     -> DoctorReport
   {
     let environment = CommandEnvironment()
-    func testHere(since reason: String, in folder: String, beside agent: LocalAgent? = nil) async throws
-      -> DoctorReport
+    func testHere(since reason: String, in folder: String, beside agent: LocalAgent? = nil, isDenied: Bool = false)
+      async throws -> DoctorReport
     {
-      var report = try await test(request, environment, in: folder, beside: agent, progress: progress)
-      report.settings = "this command's own, since \(reason)"
-      return report
+      var doctor = Doctor(environment: environment, dataDirectory: folder, agent: agent, progress: progress)
+      doctor.report.settings = "this command's own, since \(reason)"
+      if isDenied { doctor.report.isAgentDenied = true }
+      try await doctor.test(request)
+      return doctor.report
     }
 
     let location: AgentLocation
@@ -37,24 +39,23 @@ extension Doctor {
       location = try await findAgent(for: request, in: environment)
     } catch {
       var report = try await testHere(
-        since: "it cannot find the agent that you mean", in: Settings.dataDirectory.defaultValue)
+        since: "it cannot find the agent that you mean", in: Settings.dataDirectory.defaultValue,
+        isDenied: await AgentSearch.hasAgentOfOtherUser())
       // Any other error is in the configuration, and already among the problems.
       if error.code == .unavailable, report.entries.isEmpty {
         report.findings.insert(Finding(configuration: error.message), at: 0)
       } else if error.code == .unavailable {
         report.note(.agent, "no running agent was examined: \(error.message)")
       }
-      if await AgentSearch.hasAgentOfOtherUser() { report.isAgentDenied = true }
       return report.concluded()
     }
     let folder: String = location.dataDirectory
     guard await AgentSearch.hasAgent(in: folder) else {
       let isDenied = describesNewNode(request) ? false : await AgentSearch.hasAgentOfOtherUser()
       var report = try await testHere(
-        since: isDenied ? "the agent runs as another user" : "no agent runs with the data-dir \(folder)", in: folder)
-      if isDenied {
-        report.isAgentDenied = true
-      } else if folder == LocalAgent.serviceDirectory {
+        since: isDenied ? "the agent runs as another user" : "no agent runs with the data-dir \(folder)", in: folder,
+        isDenied: isDenied)
+      if !isDenied, folder == LocalAgent.serviceDirectory {
         // The service has another user and other variables, so it can fail although these tests pass.
         report.note(.agent, "the service does not run; \(LocalAgent.serviceRemedy)")
       }
@@ -71,8 +72,8 @@ extension Doctor {
       let isAnswering = await agent.status() != nil
       let isDenied = isAnswering ? false : await AgentSearch.isDenied(in: folder)
       let reason = isAnswering ? "takes no commands" : isDenied ? "runs as another user" : "does not answer"
-      var report = try await testHere(since: "the agent \(reason)", in: folder, beside: isAnswering ? agent : nil)
-      if isDenied { report.isAgentDenied = true }
+      var report = try await testHere(
+        since: "the agent \(reason)", in: folder, beside: isAnswering ? agent : nil, isDenied: isDenied)
       if isAnswering || isDenied {
         report.note(.agent, failure.message)
       } else {
@@ -105,19 +106,14 @@ extension Doctor {
   }
 
   /// Runs the tests with the configuration of this process.
-  private static func test(
-    _ request: DoctorRequest, _ environment: CommandEnvironment, in folder: String, beside agent: LocalAgent?,
-    progress: @escaping (String) -> Void
-  ) async throws -> DoctorReport {
-    var doctor = Doctor(environment: environment, dataDirectory: folder, agent: agent, progress: progress)
+  private mutating func test(_ request: DoctorRequest) async throws {
     do {
       let configuration = try await environment.load(flags: request.flags, configFile: request.configFile)
-      try await doctor.run(request.entries, with: configuration)
+      try await run(request.entries, with: configuration)
     } catch let failure as CommandFailure {
-      doctor.report.findings += failure.problems.map { Finding(configuration: $0) }
+      report.findings += failure.problems.map { Finding(configuration: $0) }
     }
-    if let status = await agent?.status() { doctor.report.add(status, isTrial: true) }
-    return doctor.report
+    if let status = await agent?.status() { report.add(status, isTrial: true) }
   }
 
   /// Adds the folder, and those variables that the agent needs to understand a request. It gets no others.

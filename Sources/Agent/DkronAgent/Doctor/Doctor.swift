@@ -80,7 +80,9 @@ package struct Doctor {
     let local: LocalNode = await checkAddress(
       configuration, examiner, entries: entries, seeds: seeds, results: examination?.seeds ?? [])
     let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds)
-    if entries.isEmpty, seeds.isEmpty {
+    if entries.isEmpty, report.isAgentDenied == true {
+      report.fail(.configuration, "this command has no entries to test, and may not ask the agent for its own")
+    } else if entries.isEmpty, seeds.isEmpty {
       let remedy: String = report.examinesAgent ? "" : " add the agent's flags, such as --config,"
       report.fail(
         .configuration, "there are no entries; set retry-join,\(remedy) or run '\(ProgramName.current) doctor ENTRY'")

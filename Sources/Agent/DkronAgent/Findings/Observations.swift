@@ -6,8 +6,8 @@ internal import RetryJoin
 
 /// All that a running agent has seen. Its findings come from here.
 struct Observations: Sendable {
-  /// The time in which a program that restarts is back.
-  private static let programRestartTime: Duration = .seconds(120)
+  /// The time in which a program that restarts is back. The alert for it waits as long.
+  private static let programRestartTime: Duration = .seconds(300)
 
   /// Nil while this node has no address.
   var loop: RetryJoinStatus?

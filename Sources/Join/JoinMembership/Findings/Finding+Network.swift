@@ -10,7 +10,8 @@ extension Finding {
   /// Some seeds belong to another cluster.
   package static func otherCluster(_ seeds: [Detail]) -> Finding {
     // While entries are changed, they may find two clusters for a moment.
-    Finding(.otherCluster, "an entry finds another cluster", details: seeds, delay: .seconds(20))
+    Finding(
+      .otherCluster, "an entry finds another cluster, or a node with another key", details: seeds, delay: .seconds(20))
   }
 
   /// Members suspect a node again and again. `hasWorked` says whether one has ever reached it at its address.
@@ -35,9 +36,16 @@ extension Finding {
   {
     guard !names.isEmpty, names.count >= min(2, memberCount) else { return nil }
     let members = names.sorted().prefix(memberLimit).map { Detail($0, cause: "no answer over UDP") }
+    let remedy = "open the gossip port for UDP in both directions"
+    guard let unproven else {
+      return Finding(
+        .udpBlocked, "members answer over TCP, but not over UDP", details: members, remedy: remedy, delay: delay,
+        explainedBy: [.address])
+    }
     return Finding(
-      .udpBlocked, "members answer over TCP, but not over UDP", details: [unproven].compactMap(\.self) + members,
-      remedy: "open the gossip port for UDP in both directions", delay: delay, explainedBy: [.address])
+      .udpBlocked, "no UDP packet of a member arrives at the advertised address \(unproven.subject)",
+      details: [unproven] + members, remedy: "if that address is right, \(remedy)", delay: delay,
+      explainedBy: [.address])
   }
 
   /// Two live nodes have one name.

@@ -42,15 +42,19 @@ package struct RPCWatch: Sendable {
 
   /// Stores the members. One that has been away, or has another address, is tested anew.
   package mutating func update(_ view: ClusterView) {
-    node = view.node
+    let formerNode = exchange(&node, with: view.node)
     let earlier = exchange(&members, with: [:])
     if let node, node.isDkronServer {
       members = view.live.filter { name, member in
-        name != node.name && member.status == .alive && member.rpcEndpoint != nil && node.calls(member)
+        // Most members are unchanged, and reading their tags takes time.
+        earlier[name] == member && node == formerNode
+          || name != node.name && member.status == .alive && member.rpcEndpoint != nil && node.calls(member)
       }
     }
     tests = tests.filter { members[$0.key] != nil }
-    for (name, member) in members where earlier[name]?.rpcEndpoint != member.rpcEndpoint { tests[name] = Test() }
+    for (name, member) in members where earlier[name] != member {
+      if earlier[name]?.rpcEndpoint != member.rpcEndpoint { tests[name] = Test() }
+    }
   }
 
   /// Returns the members to test now; none unless this node leads.
