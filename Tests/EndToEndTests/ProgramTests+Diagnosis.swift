@@ -53,7 +53,7 @@ extension ProgramTests {
     @Test("The tests of a thousand seeds do not leave the agent much larger", .needsNetworkNamespaces)
     func manySeeds() async throws {
       try await NetworkNamespaces.with("me") { network in
-        try await GossipAgent.run(on: network["me"], under: ["prlimit", "--nofile=20000"]) { agent in
+        try await GossipAgent.run(on: network["me"]) { agent in
           let seeds = (0..<1000).map { "127.1.\($0 / 250).\($0 % 250 + 1):1" }
           let list = try agent.program.write(seeds.joined(separator: "\n"), to: "list")
           let before = try ResourceUsage(of: agent.process.id).anonymousMemory

@@ -32,9 +32,9 @@ struct ProblemTests {
       if example.isPinged { test.receive(.ping(Ping(sequence: round, node: "local", source: nil, sourceName: "n2"))) }
       let accusation = PacketMessage.suspect(Accusation(incarnation: round, node: "local", from: "n3"))
       let trouble = PacketMessage.suspect(Accusation(incarnation: round, node: "n3", from: "n2"))
-      let messages = example.isMemberInTrouble ? [accusation, trouble] : [accusation]
-      for message in accusesFirst ? messages : messages.reversed() { test.receive(message) }
-      test.receive(.alive(TestNode.alive(3, incarnation: round + 1)))
+      let back = PacketMessage.alive(TestNode.alive(3, incarnation: round + 1))
+      let others = example.isMemberInTrouble ? [trouble, back] : []
+      for message in accusesFirst ? [accusation] + others : others + [accusation] { test.receive(message) }
     }
     #expect(test.node.findings.map(\.kind) == (example.counts ? [.unreachable] : []))
     // An address at which a member has reached this node is not blamed.
