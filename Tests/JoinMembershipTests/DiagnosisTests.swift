@@ -34,6 +34,14 @@ struct DiagnosisTests {
     #expect(diagnosis.problems.map(\.message) == ["closed | a: first | b: third"])
   }
 
+  @Test("The remedy of the running agent replaces that of a test")
+  func agentsRemedy() {
+    var agent = Finding(.program, "no answer", remedy: "restart it")
+    agent.seconds = 5
+    let diagnosis = Diagnosis([Finding(.program, "no answer", remedy: "correct the port"), agent], calmHeadline: "")
+    #expect(diagnosis.findings.map(\.remedy) == ["restart it"])
+  }
+
   @Test("A thousand details take a few lines, without control characters")
   func manyDetails() {
     let details = (1...1000).map { Finding.Detail("n\($0)\u{1B}", cause: $0 <= 500 ? "down" : "cause\n\($0)") }

@@ -37,7 +37,8 @@ package struct Diagnosis: Sendable, Equatable, Codable {
     return groups.values.sorted { $0[0] < $1[0] }.map { indices in
       let group = indices.map { findings[$0] }
       var subjects = Set<String>()
-      var result = group[0]
+      // The running agent has seen more than one moment, such as that an address has worked.
+      var result = group.first { $0.seconds != nil } ?? group[0]
       result.details = group.flatMap(\.details).filter { subjects.insert($0.subject).inserted }
       result.severity = group.map(\.severity).min() ?? result.severity
       result.seconds = group.compactMap(\.seconds).max()
