@@ -42,7 +42,7 @@ struct IntroductionTests {
     #expect(network[1]?.intents == [JoinIntent(time: 7, node: "me")] && network[2]?.intents == [])
   }
 
-  @Test("A side that does not list the other afterwards has refused", arguments: [(2, "the seed"), (1, "Dkron")])
+  @Test("A side that does not list the other afterwards has refused", arguments: [(2, "the seed"), (1, "Consul")])
   func refusal(host: UInt8, side: String) async {
     let network = FakeNetwork([1: FakeNode(Self.me).withSerf(), 2: FakeNode(Self.seed).withSerf()])
     network.hosts.change { $0[host]?.refusesJoins = true }
