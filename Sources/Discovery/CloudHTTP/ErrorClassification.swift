@@ -164,7 +164,8 @@ extension HTTPTransportError.Cause {
     case .unreachableByProxy:
       "check the name and the port, and that the service runs; if only this machine can reach it, add it to NO_PROXY"
     case .socket: "check the path of the socket, its permissions, and that the service runs"
-    case .silentNameServers: "check that the name servers of this machine can be reached"
+    case .name(let error): error.remedy
+    case .noRoute: "check the routes of this machine, or set HTTPS_PROXY if it needs a proxy"
     case .notConnected: nil
     case .stalled: "check the load of the service, any proxy, and the MTU: the network may lose large packets"
     }

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// An error from a lookup: what failed, why, and how the operator can correct it.
 public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The kind of failure. It decides when a node that joins a cluster looks up the entry again.
@@ -38,7 +40,7 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   public let provider: String
   /// The failure and its cause, without secrets.
   public package(set) var message: String
-  /// The remedy for the operator.
+  /// The remedy for the operator; empty if the evidence points to none.
   public package(set) var remedy: String
   /// How long to wait before the next request; nil if the service did not say.
   public let retryAfter: Duration?
@@ -61,7 +63,7 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   ///   - code: The kind of failure.
   ///   - provider: The name of the provider.
   ///   - message: The failure and its cause. Pass text from a server through ``UntrustedText`` first.
-  ///   - remedy: The action that corrects the failure.
+  ///   - remedy: The action that corrects the failure; empty if the evidence points to none.
   ///   - retryAfter: How long to wait before the next request; nil if the service did not say.
   public init(
     _ code: Code, in provider: String, _ message: String, remedy: String, retryAfter: Duration? = nil
@@ -80,40 +82,22 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   }
 
   /// The provider, message and remedy on one line.
-  public var description: String { "\(provider): \(message); \(remedy)" }
+  public var description: String { "\(provider): \(summary)" }
+
+  /// The message and the remedy on one line.
+  package var summary: String { message.withRemedy(remedy) }
 }
 
 extension DiscoveryError {
   /// Creates the error of a lookup that could not resolve a name. `source` is the provider, or `dns` for a host.
-  package init(_ error: NameResolutionError, in source: String, environment: Environment) {
-    let (code, remedy): (Code, String) =
+  package init(_ error: NameResolutionError, in source: String) {
+    let code: Code =
       switch error.reason {
-      case .notFound: (.unreachable, Self.remedy(forMissing: error.name, in: environment))
-      case .timedOut: (.timedOut, "check that the name servers can be reached")
-      case .cancelled: (.cancelled, "no action needed")
-      case .busy: (.unreachable, "check that the name servers can be reached")
-      case .failed: (.unreachable, "check the name servers of this machine")
+      case .notFound, .busy, .failed: .unreachable
+      case .timedOut: .timedOut
+      case .cancelled: .cancelled
       }
-    self.init(code, in: source, error.description, remedy: remedy)
+    self.init(code, in: source, error.description, remedy: error.remedy)
     isMissingName = error.reason == .notFound
-  }
-
-  /// Containers that are healthy only after their join wait forever for a name that lists only healthy ones.
-  private static func remedy(forMissing name: String, in environment: Environment) -> String {
-    let usual: String = "check the spelling, or wait until the name is published"
-    let readiness: String = "a headless Kubernetes service lists only ready pods"
-    let healthCheck: String = "so their health check must not wait for the join"
-    let labels: [Substring] = name.lowercased().split(separator: ".")
-    if labels.dropFirst(2).contains("svc") { return "\(readiness): set its publishNotReadyAddresses, \(usual)" }
-    if labels.last == "consul", labels.count > 1 {
-      return "\(usual); Consul's DNS lists only healthy instances, \(healthCheck)"
-    }
-    // In a pod, the search domains complete a short name.
-    if environment["KUBERNETES_SERVICE_HOST"] != nil {
-      return "\(usual); without publishNotReadyAddresses, \(readiness)"
-    }
-    // The names of a service in Swarm are SERVICE and tasks.SERVICE.
-    guard labels.count == 1 || labels.first == "tasks" else { return usual }
-    return "\(usual); in Docker Swarm, DNS lists only healthy containers, \(healthCheck)"
   }
 }

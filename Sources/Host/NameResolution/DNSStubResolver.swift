@@ -8,6 +8,7 @@ package struct DNSStubResolver: DNSClient {
   private static let turns = Turns(.queries, of: "DNS queries")
   /// Queries that may be needless must not delay the others.
   private static let fallbackTurns = Turns(.fallbackQueries, of: "DNS queries")
+  private static let environment: Environment = .process
 
   let turns: Turns
   private let files: any FileSystem
@@ -33,12 +34,14 @@ package struct DNSStubResolver: DNSClient {
   func answer(
     to question: DNSQuestion, from server: HostPort?, timeout: Duration
   ) async throws(NameResolutionError) -> DNSAnswer {
+    var asked: ResolverConfiguration?
     do throws(NameResolutionError.Reason) {
       guard let turn = await turns.take() else { throw .cancelled }
       defer { withExtendedLifetime(turn) {} }
       let deadline = NIODeadline.now() + TimeAmount(timeout)
       let configuration =
         if let server { ResolverConfiguration(server: server) } else { try await systemConfiguration(timeout: timeout) }
+      asked = configuration
       var failure = NameResolutionError.Reason.notFound
       for name in configuration.candidates(for: question.name) {
         do throws(NameResolutionError.Reason) {
@@ -54,7 +57,7 @@ package struct DNSStubResolver: DNSClient {
       }
       throw failure
     } catch {
-      throw NameResolutionError(name: "\(question.name)", reason: error)
+      throw NameResolutionError(name: "\(question.name)", reason: error, configuration: asked)
     }
   }
 
@@ -62,7 +65,7 @@ package struct DNSStubResolver: DNSClient {
   private func answer(
     to question: DNSQuestion, using configuration: ResolverConfiguration, until deadline: NIODeadline
   ) async throws(NameResolutionError.Reason) -> DNSAnswer {
-    var failure = NameResolutionError.Reason.timedOut
+    var causes: [HostPort: String] = [:]
     var emptyAnswer: DNSAnswer?
     for attempt in 1...configuration.attempts {
       for server in configuration.servers where NIODeadline.now() < deadline {
@@ -76,26 +79,25 @@ package struct DNSStubResolver: DNSClient {
           emptyAnswer = answer
         } catch {
           if error == .notFound || error == .cancelled { throw error }
-          failure = error
+          if case .failed(let cause) = error { causes[server] = cause }
         }
       }
       if let emptyAnswer { return emptyAnswer }
     }
-    throw failure
+    if causes.isEmpty { throw .timedOut }
+    let all = configuration.servers.map { causes[$0] ?? "the name server \($0) did not answer in time" }
+    throw .failed(all.joined(separator: ", and "))
   }
 
-  private func systemConfiguration(
-    timeout: Duration
-  ) async throws(NameResolutionError.Reason) -> ResolverConfiguration {
+  /// Returns the name servers and search domains of this machine.
+  func systemConfiguration(timeout: Duration) async throws(NameResolutionError.Reason) -> ResolverConfiguration {
     do throws(FileError) {
-      let bytes = try await BlockingExecutor.run { () throws(FileError) in
-        try InterruptibleFileSystem(files, timeout: timeout).read("/etc/resolv.conf", limit: 1 << 20)
+      return try await BlockingExecutor.run { () throws(FileError) in
+        try ResolverConfiguration(
+          readingFrom: InterruptibleFileSystem(files, timeout: timeout), environment: Self.environment)
       }
-      return ResolverConfiguration(parsing: String(decoding: bytes, as: UTF8.self))
     } catch {
-      if Task.isCancelled { throw .cancelled }
-      guard error.reason == .notFound else { throw .failed("\(error)") }
-      return ResolverConfiguration(parsing: "")
+      throw Task.isCancelled ? .cancelled : .failed("\(error)")
     }
   }
 }

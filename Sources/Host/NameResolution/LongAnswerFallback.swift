@@ -11,6 +11,8 @@ struct LongAnswerFallback: Sendable {
     case delayEnded, recheckEnded
     /// The long answers of the name servers; empty if there are none.
     case direct([DNSAnswer])
+    /// How the name servers have failed.
+    case directFailure(NameResolutionError.Reason)
   }
 
   /// How long `getaddrinfo` may take before the name servers are also asked directly.
@@ -22,7 +24,8 @@ struct LongAnswerFallback: Sendable {
   let clock: any Clock<Duration>
 
   /// Returns the answer of `system`, unless that fails or is slow, and the name servers have a long answer. Short
-  /// answers never count, because the machine may be set up to prefer other sources of names.
+  /// answers never count, because the machine may be set up to prefer other sources of names. If the name servers
+  /// fail, the direct queries tell how, which the system does not.
   func addresses(
     of name: DNSName, timeout: Duration, system: @escaping @Sendable () async -> SystemResolver.Answer
   ) async -> SystemResolver.Answer {
@@ -34,6 +37,7 @@ struct LongAnswerFallback: Sendable {
         return .delayEnded
       }
       var failure: NameResolutionError.Reason?
+      var directFailure: NameResolutionError.Reason?
       var (hasAsked, hasEnded) = (false, false)
       for await event in group {
         switch event {
@@ -47,6 +51,9 @@ struct LongAnswerFallback: Sendable {
           }
         case .delayEnded: break
         case .recheckEnded: hasEnded = true
+        case .directFailure(let reason):
+          directFailure = reason
+          hasEnded = true
         case .direct(let answers) where answers.isEmpty: hasEnded = true
         case .direct(let answers):
           for answer in answers { await answer.warnIfTruncated() }
@@ -58,20 +65,34 @@ struct LongAnswerFallback: Sendable {
         hasAsked = true
         // What these queries lack is not the cause of the system's answer.
         group.addTask {
-          .direct(await ShortageObserver.$current.withValue(nil) { await longAnswers(for: name, timeout: timeout) })
+          await ShortageObserver.$current.withValue(nil) { await askDirectly(for: name, timeout: timeout) }
         }
       }
+      if failure == SystemResolver.serverFailure, let directFailure { return .failure(directFailure) }
       return .failure(failure ?? .cancelled)
     }
   }
 
-  /// Returns the answers for both address families if one of them is long, and otherwise none.
-  private func longAnswers(for name: DNSName, timeout: Duration) async -> [DNSAnswer] {
-    async let v4: DNSAnswer? = try? dns.answer(to: DNSQuestion(name, .a), from: nil, timeout: timeout)
-    async let v6: DNSAnswer? = try? dns.answer(to: DNSQuestion(name, .aaaa), from: nil, timeout: timeout)
-    let answers: [DNSAnswer] = await [v4, v6].compactMap(\.self)
+  /// Returns the answers for both address families if one of them is long, and otherwise none, or the failure.
+  private func askDirectly(for name: DNSName, timeout: Duration) async -> Event {
+    async let v4 = answer(to: DNSQuestion(name, .a), timeout: timeout)
+    async let v6 = answer(to: DNSQuestion(name, .aaaa), timeout: timeout)
+    let results = await [v4, v6]
+    let answers = results.compactMap { try? $0.get() }
     // An answer from another search domain may belong to another cluster.
-    let longName: DNSName? = answers.first(where: \.isLong)?.name
-    return answers.filter { $0.name == longName }
+    if let longName = answers.first(where: \.isLong)?.name { return .direct(answers.filter { $0.name == longName }) }
+    for case .failure(let error) in results where error.configuration != nil {
+      if case .failed = error.reason { return .directFailure(error.reason) }
+      if error.reason == .timedOut { return .directFailure(.timedOut) }
+    }
+    return .direct([])
+  }
+
+  private func answer(to question: DNSQuestion, timeout: Duration) async -> Result<DNSAnswer, NameResolutionError> {
+    do {
+      return .success(try await dns.answer(to: question, from: nil, timeout: timeout))
+    } catch {
+      return .failure(error)
+    }
   }
 }

@@ -18,6 +18,11 @@ public final class SystemResolver: NameResolver {
   /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
   static var threadCount: Int { max(3, Share.resolverCalls.limit * 5 / 4) }
 
+  /// All that `getaddrinfo` tells of name servers that are silent, cannot be reached, or answer with an error.
+  static let serverFailure: NameResolutionError.Reason = .failed("the name servers gave no answer, or an error")
+  /// How long a failed lookup waits for `/etc/resolv.conf`, to name the servers.
+  private static let configurationTimeout: Duration = .seconds(1)
+
   private let clock: any Clock<Duration>
   private let fallback: LongAnswerFallback?
   private let threads: [IPAddress.Family?: ResolverThreads]
@@ -53,9 +58,22 @@ public final class SystemResolver: NameResolver {
       return Self.interleaved(try (answer ?? .failure(.timedOut)).get())
     } catch {
       let reason: NameResolutionError.Reason = error as? NameResolutionError.Reason ?? .cancelled
-      if case .failed(let cause) = reason { Shortage(cause: cause)?.note() }
-      throw NameResolutionError(name: name, reason: reason)
+      throw await failure(of: name, reason: reason)
     }
+  }
+
+  /// Returns the error with the name servers of this machine, unless the cause lies elsewhere.
+  private func failure(of name: String, reason: NameResolutionError.Reason) async -> NameResolutionError {
+    if case .failed(let cause) = reason, let shortage = Shortage(cause: cause) {
+      shortage.note()
+      return NameResolutionError(name: name, reason: reason)
+    }
+    guard reason != .cancelled,
+      let configuration = try? await fallback?.dns.systemConfiguration(timeout: Self.configurationTimeout)
+    else { return NameResolutionError(name: name, reason: reason) }
+    let exact =
+      reason == Self.serverFailure ? .failed("\(configuration.namedServers) gave no answer, or an error") : reason
+    return NameResolutionError(name: name, reason: exact, configuration: configuration)
   }
 
   /// Removes duplicates, and alternates between the families. The family of the first address stays first.
@@ -99,7 +117,7 @@ public final class SystemResolver: NameResolver {
     switch code {
     case 0: break
     case EAI_NONAME, noData: return .failure(.notFound)
-    case EAI_AGAIN: return .failure(.failed("the name servers failed temporarily"))
+    case EAI_AGAIN: return .failure(serverFailure)
     default: return .failure(.failed(String(cString: gai_strerror(code))))
     }
     var addresses: [IPAddress] = []

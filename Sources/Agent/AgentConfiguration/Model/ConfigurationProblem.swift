@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// One error in the configuration, with its place and its remedy. It contains no secrets.
 package struct ConfigurationProblem: Error, Sendable, Hashable {
   /// The place of the error; nil if it has none, for example for an invalid host name.
@@ -39,7 +41,7 @@ extension ConfigurationProblem: CustomStringConvertible {
     var text = origin.map { "\($0): " } ?? ""
     // The name of a flag or variable already contains the key.
     if let key, case .file? = origin { text += "\(key): " }
-    text += "\(message); \(suggestion.map { "did you mean '\($0)'?" } ?? remedy)"
+    text += message.withRemedy(suggestion.map { "did you mean '\($0)'?" } ?? remedy)
     return ([text] + details.map { "    \($0)" }).joined(separator: "\n")
   }
 }

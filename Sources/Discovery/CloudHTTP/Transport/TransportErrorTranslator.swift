@@ -74,12 +74,10 @@ struct TransportErrorTranslator: Sendable {
   }
 
   private func translate(_ error: NameResolutionError) -> HTTPTransportError {
-    switch error.reason {
-    case .cancelled: cancelled
-    case .timedOut, .busy: HTTPTransportError(proxy == nil ? .timedOut : .proxy, "\(error)", cause: .silentNameServers)
-    case .notFound, .failed:
-      HTTPTransportError(proxy == nil ? .unresolvable : .proxy, "the name \(error.name) has no address")
-    }
+    if error.reason == .cancelled { return cancelled }
+    if proxy != nil { return HTTPTransportError(.proxy, "cannot find the proxy: \(error)", cause: .name(error)) }
+    let code: HTTPTransportError.Code = [.timedOut, .busy].contains(error.reason) ? .timedOut : .unresolvable
+    return HTTPTransportError(code, "\(error)", cause: .name(error))
   }
 
   private func translate(_ error: NIOConnectionError) -> HTTPTransportError {
@@ -102,8 +100,8 @@ struct TransportErrorTranslator: Sendable {
     guard !didReceiveHead, let reason = Self.reason(forConnectErrno: code) else {
       return closed(didReceiveHead: didReceiveHead)
     }
-    guard let proxy else { return HTTPTransportError(.refused, "\(host) \(reason)", cause: .notConnected) }
-    return proxy.error(reason, cause: .notConnected)
+    if let proxy { return proxy.error(reason, cause: .notConnected) }
+    return HTTPTransportError(.refused, "\(host) \(reason)", cause: code == ENETUNREACH ? .noRoute : .notConnected)
   }
 
   /// Returns why a connection could not be established, for a message that begins with the name of the host; nil if the

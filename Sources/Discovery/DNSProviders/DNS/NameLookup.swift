@@ -17,14 +17,12 @@ struct NameLookup: Sendable {
   /// The name server to ask; nil for those of this machine.
   private let server: HostPort?
   private let client: any DNSClient
-  private let environment: Environment
 
   /// Creates a lookup for an entry of a provider that has the option `resolver`.
   init(_ options: ResolvedOptions, provider: String, in context: DiscoveryContext) {
     self.provider = provider
     server = options[Self.resolver]
     client = context.dns
-    environment = context.environment
   }
 
   /// Reports the addresses of a host.
@@ -38,7 +36,7 @@ struct NameLookup: Sendable {
       do {
         page.seeds = try await addresses(of: name).map { Seed($0, name: "\(name)") }
       } catch {
-        throw discoveryError(error)
+        throw DiscoveryError(error, in: provider)
       }
     }
     try await report(page)
@@ -82,8 +80,8 @@ struct NameLookup: Sendable {
     do {
       return try await answer(to: DNSQuestion(name, .srv)).get()
     } catch {
-      var failure: DiscoveryError = discoveryError(error)
-      if failure.isMissingName { failure.message = "\(name) has no SRV record" }
+      var failure = DiscoveryError(error, in: provider)
+      if failure.isMissingName { failure.message = "\(name) has no SRV record\(error.askedServers)" }
       throw failure
     }
   }
@@ -94,7 +92,7 @@ struct NameLookup: Sendable {
     do {
       page.seeds = service.seeds(try await addresses(of: service.target))
     } catch {
-      if error.reason != .notFound { return (page, discoveryError(error)) }
+      if error.reason != .notFound { return (page, DiscoveryError(error, in: provider)) }
       page.skip("without an address")
     }
     return (page, nil)
@@ -105,7 +103,8 @@ struct NameLookup: Sendable {
     async let v4 = answer(to: DNSQuestion(name, .a))
     async let v6 = answer(to: DNSQuestion(name, .aaaa))
     var addresses: [IPAddress] = []
-    var failure = NameResolutionError(name: "\(name)", reason: .notFound)
+    var failure = NameResolutionError(
+      name: "\(name)", reason: .notFound, configuration: server.map { .init(server: $0) })
     for answer in await [v4, v6] {
       switch answer {
       case .success(let records): addresses += records.addresses(of: name)
@@ -116,15 +115,13 @@ struct NameLookup: Sendable {
     return addresses
   }
 
-  private func discoveryError(_ error: NameResolutionError) -> DiscoveryError {
-    var discoveryError = DiscoveryError(error, in: provider, environment: environment)
-    if server != nil, ![.notFound, .cancelled].contains(error.reason) { discoveryError.remedy = "check resolver=" }
-    return discoveryError
-  }
-
   private func answer(to question: DNSQuestion) async -> Result<[DNSRecord], NameResolutionError> {
     do throws(NameResolutionError) {
-      return .success(try await client.records(for: question, from: server, timeout: DiscoverySession.hostTimeout))
+      let records = try await PendingNames.waiting(for: "\(question.name)", at: server) {
+        () async throws(NameResolutionError) in
+        try await client.records(for: question, from: server, timeout: DiscoverySession.hostTimeout)
+      }
+      return .success(records)
     } catch {
       return .failure(error)
     }

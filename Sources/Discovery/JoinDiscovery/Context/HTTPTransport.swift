@@ -145,8 +145,10 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case unreachableByProxy
     /// The Unix socket is missing, or not open to this user.
     case socket
-    /// The name servers did not answer.
-    case silentNameServers
+    /// The name of the server or proxy cannot be resolved.
+    case name(NameResolutionError)
+    /// This machine has no route to the server, so nothing was sent.
+    case noRoute
     /// No connection was established, so nothing was sent.
     case notConnected
     /// The connection was established, and then nothing more arrived.
@@ -159,6 +161,11 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   package private(set) var cause: Cause?
   /// The failure and its cause, without secrets and query strings.
   public let message: String
+
+  /// Whether the name servers have answered that the host of the URL does not exist.
+  package var isMissingName: Bool {
+    if code == .unresolvable, case .name(let error) = cause { error.reason == .notFound } else { false }
+  }
 
   /// Creates an error.
   public init(_ code: Code, _ message: String) {

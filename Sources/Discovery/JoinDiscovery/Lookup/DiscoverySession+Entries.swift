@@ -28,7 +28,6 @@ extension DiscoverySession {
     let declaration = registry.provider(named: name)?.declaration
     let files = InterruptibleFileSystem(files, timeout: nil)
     let commands = ObservedCommandRunner(context.commands, masking: context.environment.proxyLogins)
-    let isResolvingHosts = Mutex(false)
     let emptyResult = Mutex<EmptyResult?>(nil)
     // This reads a file if one of the values is a reference to it.
     let (timeout, maximum) = await BlockingExecutor.run {
@@ -44,7 +43,6 @@ extension DiscoverySession {
       waitingFor: {
         files.firstPendingPath.map { ("the file \($0)", FileError.timeoutRemedy) }
           ?? commands.runningProgram.map { ("the program \($0)", "run it by hand: it may be waiting for a login") }
-          ?? (isResolvingHosts.withLock { $0 } ? ("the name servers", "check that they can be reached") : nil)
       },
       emptyResult: { emptyResult.withLock { $0 } }
     ) { timeLimit, report throws(DiscoveryError) in
@@ -60,15 +58,14 @@ extension DiscoverySession {
         let secrets = UsedSecrets(query.options.secrets, passwords: query.options.passwords)
         context.secrets = secrets
         do throws(DiscoveryError) {
-          try await discover(query, in: context, report: report) { isResolving in
-            isResolvingHosts.withLock { $0 = isResolving }
-          }
+          try await discover(query, in: context, report: report)
         } catch {
           var error = secrets.mask(error)
           if secrets.mayRefusePassword(error) { error.mayLockAccount = true }
           let edges: [Character?] = secrets.passwords.flatMap { [$0.reveal().first, $0.reveal().last] }
           if error.code == .denied, edges.contains(where: { $0?.isWhitespace == true }) {
-            error.remedy = "the password begins or ends with a space: remove it, or \(error.remedy)"
+            let other = error.remedy.isEmpty ? "" : ", or \(error.remedy)"
+            error.remedy = "the password begins or ends with a space: remove it\(other)"
           }
           // The response may contain secrets, and only the provider needs it.
           error.response = nil
@@ -78,11 +75,9 @@ extension DiscoverySession {
     }
   }
 
-  /// Runs a provider, resolves the host names that it reports, and applies the options that every provider has. Calls
-  /// `setResolving` with true before it resolves host names, and with false afterwards.
+  /// Runs a provider, resolves the host names that it reports, and applies the options that every provider has.
   private func discover(
-    _ query: ResolvedQuery, in context: DiscoveryContext, report: @escaping Lookup.PageHandler,
-    setResolving: (Bool) -> Void
+    _ query: ResolvedQuery, in context: DiscoveryContext, report: @escaping Lookup.PageHandler
   ) async throws(DiscoveryError) {
     let port = query.options[common: ProviderDeclaration.port]
     let subnets = query.options[common: ProviderDeclaration.subnets]
@@ -90,9 +85,9 @@ extension DiscoverySession {
     /// Returns a page with the seeds that have a suitable address, and with the port of the entry.
     @Sendable func applyOptions(to page: SeedPage) -> SeedPage {
       var page = page
-      if let addressType { page.keepSeeds(otherwise: "with another kind of address", where: addressType.includes) }
+      if let addressType { page.keepSeeds(otherwise: SkipReason.otherAddressType, where: addressType.includes) }
       if let subnets {
-        page.keepSeeds(otherwise: "in another subnet") { address in subnets.contains { $0.contains(address) } }
+        page.keepSeeds(otherwise: SkipReason.otherSubnet) { address in subnets.contains { $0.contains(address) } }
       }
       if let port { page.seeds = page.seeds.map { $0.withPort(port) } }
       return page
@@ -105,8 +100,6 @@ extension DiscoverySession {
       let hosts = page.hosts.map { HostPort(host: $0.host, port: port ?? $0.port) }
       page.hosts = []
       try await report(page)
-      setResolving(!hosts.isEmpty)
-      defer { setResolving(false) }
       do throws(DiscoveryError) {
         try await reportAddresses(of: hosts, timeLimit: context.timeLimit) { page throws(DiscoveryError) in
           // The page of the provider has already counted these rows.
@@ -148,7 +141,7 @@ extension DiscoverySession {
         try await report(SeedPage(seeds: seeds, rowCount: seeds.count))
       }
     } catch let error as NameResolutionError {
-      throw DiscoveryError(error, in: "dns", environment: context.environment)
+      throw DiscoveryError(error, in: "dns")
     } catch let error as DiscoveryError {
       throw error
     } catch {

@@ -79,7 +79,8 @@ public struct DiscoverySession: Sendable {
       }
     }
     let results = collector.results
-    error = (results.error ?? error).map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
+    error = await explained(results.error, unanswered: results.unansweredName) ?? error
+    error = error.map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
     let meaning: EmptyResult? = lookup.emptyResult()
     let entryReport = EntryReport(
       entry: redactedEntry, found: results.found, rowCount: lookup.rowNoun == nil ? nil : results.rowCount,
@@ -87,7 +88,7 @@ public struct DiscoverySession: Sendable {
       rowNoun: lookup.rowNoun ?? "address",
       skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
       elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
-      explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped.keys),
+      explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped),
       listsMachines: meaning?.listsMachines == true)
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
@@ -98,11 +99,14 @@ public struct DiscoverySession: Sendable {
     _ lookup: Lookup, timeLimit: Duration, collector: ResultCollector,
     report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> DiscoveryError? {
+    let names = PendingNames()
     do {
       let result: DiscoveryError?? = try await withTimeLimit(timeLimit, clock: context.clock) {
-        await run(lookup, timeLimit: timeLimit, collector: collector, report: report)
+        await PendingNames.$current.withValue(names) {
+          await run(lookup, timeLimit: timeLimit, collector: collector, report: report)
+        }
       } onTimeout: {
-        collector.stop(lookup.timeoutError(after: timeLimit, pages: collector.results.pages))
+        collector.stop(lookup.timeoutError(after: timeLimit, pages: collector.results.pages), waitingFor: names.first)
       }
       // After a timeout, `collector` contains the error.
       guard case let error?? = result else { return nil }
@@ -110,6 +114,19 @@ public struct DiscoverySession: Sendable {
     } catch {
       return lookup.cancellationError
     }
+  }
+
+  /// Returns the error that has stopped a lookup. If it was waiting for a name then, the name servers are the cause.
+  private func explained(_ error: DiscoveryError?, unanswered query: PendingNames.Query?) async -> DiscoveryError? {
+    guard let error, let query else { return error }
+    var configuration = query.server.map(ResolverConfiguration.init(server:))
+    if configuration == nil {
+      configuration = await BlockingExecutor.run {
+        try? ResolverConfiguration(readingFrom: InterruptibleFileSystem(files), environment: context.environment)
+      }
+    }
+    let silence = NameResolutionError(name: query.name, reason: .timedOut, configuration: configuration)
+    return DiscoveryError(.timedOut, in: error.provider, "\(error.message): \(silence)", remedy: silence.remedy)
   }
 
   private func run(

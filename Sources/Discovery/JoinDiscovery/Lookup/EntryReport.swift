@@ -22,7 +22,7 @@ public struct EntryReport: Sendable, Equatable {
   /// Whether a list was not read to its end, because this node has joined.
   package let hasSkippedPages: Bool
   /// Why the result may be empty, and what to check; nil if something was found, or the lookup failed.
-  private let explanation: String?
+  package let explanation: String?
   /// Whether the entry is a query for a cloud's machines. Such a source lists a machine whether or not a node runs or
   /// is ready on it, so an empty result is a mistake.
   package let listsMachines: Bool
@@ -64,7 +64,7 @@ public struct EntryReport: Sendable, Equatable {
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
   public var summary: String {
     guard let error else { return found == 0 ? emptySummary : foundSummary }
-    let failure = "failed: \(error.message); \(error.remedy)"
+    let failure = "failed: \(error.summary)"
     return found == 0 ? failure : "\(found) found, then \(failure)"
   }
 

@@ -28,11 +28,10 @@ struct Lookup: Sendable {
         .timedOut, in: source, "timed out after \(duration) while waiting for \(name)", remedy: remedy)
     }
     let progress = pages == 0 ? "no answer" : "only \(pages) \(pages == 1 ? "page" : "pages") of results"
-    return DiscoveryError(
-      .timedOut, in: source, "\(progress) within \(duration)",
-      remedy: source == "dns"
-        ? "check that the name servers can be reached"
-        : "check that the service can be reached, or allow more time with timeout=")
+    let moreTime = "allow more time with timeout="
+    // Only a query has options.
+    let remedy = rowNoun == nil ? "" : pages == 0 ? "check that the service can be reached, or \(moreTime)" : moreTime
+    return DiscoveryError(.timedOut, in: source, "\(progress) within \(duration)", remedy: remedy)
   }
 
   var cancellationError: DiscoveryError {
@@ -43,8 +42,8 @@ struct Lookup: Sendable {
   func processingError(_ error: any Error) -> DiscoveryError {
     error as? DiscoveryError
       ?? DiscoveryError(
-        .badResponse, in: source, "the results could not be processed: \(UntrustedText.excerpt("\(error)"))",
-        remedy: "correct the cause of this error, and repeat the lookup")
+        .badResponse, in: source, "the results could not be processed: \(UntrustedText.excerpt("\(error)"))", remedy: ""
+      )
   }
 }
 

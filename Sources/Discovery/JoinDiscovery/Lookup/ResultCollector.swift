@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 import Synchronization
 
 /// Sums up the results of one lookup, removes duplicate seeds and enforces the limits.
@@ -17,6 +18,8 @@ final class ResultCollector: Sendable {
     var emptyCause: String?
     /// Why the lookup was stopped. It replaces the error that the provider then reports.
     var error: DiscoveryError?
+    /// The name for which the lookup was waiting at its deadline.
+    var unansweredName: PendingNames.Query?
     /// The hashes of all addresses with their ports. They need less memory than the addresses, of which there may be
     /// many thousands. With 64 bits, two addresses practically never have the same hash.
     fileprivate var seenHashes: Set<Int> = []
@@ -75,8 +78,12 @@ final class ResultCollector: Sendable {
   }
 
   /// Ends the lookup with this error: `add` throws it for each further page.
-  func stop(_ error: DiscoveryError) {
-    state.withLock { results in results.error = results.error ?? error }
+  func stop(_ error: DiscoveryError, waitingFor name: PendingNames.Query? = nil) {
+    state.withLock { results in
+      guard results.error == nil else { return }
+      results.error = error
+      results.unansweredName = name
+    }
   }
 
   private func stop(_ results: inout Results, _ message: String) -> DiscoveryError {

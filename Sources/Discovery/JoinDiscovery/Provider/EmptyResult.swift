@@ -13,6 +13,8 @@ package struct EmptyResult: Sendable {
   private let patternRemedy: String?
   /// The explanation of a tag that is probably not compared as its author expects.
   private var misreadTag: String?
+  /// What to do about rows that match the entry, but are skipped, by the reason.
+  private var skipRemedies: [String: String] = SkipReason.remedies
 
   /// The query lists a cloud's machines, so even the first node of a cluster finds itself.
   package static func machines(_ advice: String, insteadOfPatterns remedy: String = commonTagRemedy) -> EmptyResult {
@@ -31,15 +33,28 @@ package struct EmptyResult: Sendable {
 
   package static let commonTagRemedy: String = "give the members a common tag, and write it in full"
 
+  /// Returns this meaning with the remedy for rows that are skipped for a reason.
+  package func ifSkipped(_ reason: String, _ remedy: String) -> EmptyResult {
+    var result = self
+    result.skipRemedies[reason] = remedy
+    return result
+  }
+
   /// Returns why a lookup has found nothing; nil if the reasons for the skipped rows say it all.
   ///
   /// - Parameters:
   ///   - cause: What the provider has noticed during the lookup.
-  ///   - skipped: The reasons for which rows were skipped.
-  func explanation(cause: String?, skipped: some Collection<String>) -> String? {
-    if skipped.allSatisfy(SkipReason.unmatched.contains) { return misreadTag ?? cause ?? advice }
-    guard cause == nil, skipped.contains(AddressType.privateV4.skipReason) else { return cause }
-    return "attach the members to a private network, or choose another kind of address with addr_type"
+  ///   - skipped: The number of skipped rows, by reason.
+  func explanation(cause: String?, skipped: [String: Int]) -> String? {
+    let matching = skipped.filter { !SkipReason.unmatched.contains($0.key) }
+    if matching.isEmpty { return misreadTag ?? cause ?? advice }
+    if let cause { return cause }
+    let byFrequency = matching.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+    var remedies: [String] = []
+    for (reason, _) in byFrequency {
+      if let remedy = skipRemedies[reason], !remedies.contains(remedy) { remedies.append(remedy) }
+    }
+    return remedies.isEmpty ? nil : remedies.prefix(2).joined(separator: "; ")
   }
 
   /// Returns this meaning with the explanation of a tag in the entry that looks like a pattern or a list.
@@ -55,15 +70,6 @@ package struct EmptyResult: Sendable {
     }
     return result
   }
-}
-
-/// The reasons to skip a row that does not match the tags of the entry.
-package enum SkipReason {
-  package static let withoutTag: String = "without the tag"
-  package static let withoutTags: String = "without the tags"
-  package static let withoutLabel: String = "without the label"
-
-  fileprivate static let unmatched: Set<String> = [withoutTag, withoutTags, withoutLabel]
 }
 
 extension ProviderDeclaration {

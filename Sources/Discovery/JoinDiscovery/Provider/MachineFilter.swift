@@ -143,9 +143,7 @@ public struct MachineFilter: Sendable {
   }
 
   /// The reason to report for a machine without a suitable address.
-  private var skipReason: String {
-    (addressType?.skipReason ?? "without an address") + (subnets.isEmpty ? "" : " in the subnet")
-  }
+  private var skipReason: String { SkipReason.withoutAddress(of: addressType, inSubnet: !subnets.isEmpty) }
 }
 
 extension String {

@@ -59,20 +59,22 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     if case .other(let cause) = reason { Shortage(cause: cause) } else { nil }
   }
 
-  /// Returns the remedy: what to do with the file, `alternative` (for example `correct the path`), or both.
+  /// Returns the remedy: what to do with the file, `alternative` (for example `correct the path`), or both. It is
+  /// empty for an error that points to neither, such as that of a failing disk.
   package func remedy(or alternative: String) -> String {
     switch reason {
-    case .denied: "run the program as a user who can read it, or \(alternative)"
+    case .denied: "let this user read the file and enter its folders, or \(alternative)"
     case .notFound: "create the file, or \(alternative)"
     case .timedOut: Self.timeoutRemedy
-    case .other: shortage?.remedy ?? "check the file, or \(alternative)"
-    case .tooLarge: alternative
+    case .brokenLink, .loopOfLinks: "repair the link, or \(alternative)"
+    case .folder, .nameTooLong, .tooLarge: alternative
+    case .other: shortage?.remedy ?? ""
     }
   }
 
   /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked.
   public var description: String {
-    let path = Self.looksLikeContent(path) ? Secret.placeholder : path
+    let path = Self.looksLikeContent(path) ? Secret.placeholder : path.escapingControls
     return switch reason {
     case .notFound: "\(path) does not exist"
     case .denied: "\(path) cannot be read by this user"
@@ -81,6 +83,14 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case .other(let cause): "\(path) cannot be read: \(cause)"
     }
   }
+}
+
+// The public enumeration cannot get new cases.
+extension FileError.Reason {
+  package static let folder: Self = .other("it is a folder")
+  package static let brokenLink: Self = .other("a symbolic link on the path is broken")
+  package static let loopOfLinks: Self = .other("the symbolic links on the path form a loop")
+  package static let nameTooLong: Self = .other("its name is too long")
 }
 
 extension FileError {
@@ -113,7 +123,9 @@ extension FileError {
 
   /// Returns a path for messages, or a placeholder if it may be a secret. This is stricter than `description`, which
   /// hides only the content of a file.
-  package static func shownPath(_ path: String) -> String { looksLikePath(path) ? path : Secret.placeholder }
+  package static func shownPath(_ path: String) -> String {
+    looksLikePath(path) ? path.escapingControls : Secret.placeholder
+  }
 
   private static func startsWithFolder(_ text: some StringProtocol) -> Bool {
     ["/", "./", "../", "~"].contains(where: text.hasPrefix)

@@ -76,9 +76,12 @@ public struct LocalFileSystem: FileSystem {
   private static func error(_ code: Int32, path: String) -> FileError {
     switch code {
     // Callers ignore `notFound` for files at default paths. They must not ignore a broken link, which somebody created.
-    case ENOENT where isBrokenLink(path): FileError(path: path, reason: .other("a symbolic link on the path is broken"))
+    case ENOENT where isBrokenLink(path): FileError(path: path, reason: .brokenLink)
     case ENOENT, ENOTDIR: FileError(path: path, reason: .notFound)
     case EACCES, EPERM: FileError(path: path, reason: .denied)
+    case EISDIR: FileError(path: path, reason: .folder)
+    case ELOOP: FileError(path: path, reason: .loopOfLinks)
+    case ENAMETOOLONG: FileError(path: path, reason: .nameTooLong)
     case EMFILE, ENFILE: FileError(path: path, shortage: .descriptors)
     default: FileError(path: path, reason: .other("\(Errno(rawValue: code))"))
     }

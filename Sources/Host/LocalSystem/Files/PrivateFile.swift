@@ -10,6 +10,18 @@ package enum PrivateFile {
     package let code: Int32
     /// Both in words.
     package var description: String { "\(call): \(String(cString: strerror(code)))" }
+
+    /// What the error points to, for a file in `data-dir`; empty if it points to nothing.
+    package var remedy: String {
+      switch code {
+      case EACCES, EPERM: "give the folder and its files to this user, or choose another data-dir"
+      case EROFS: "mount a writable volume there, or choose another data-dir"
+      case ENOSPC, EDQUOT: "free some space there"
+      case ENOTDIR: "remove the file that has the name of the folder, or choose another data-dir"
+      case EISDIR: "remove the folder that has the name of the file"
+      default: Shortage(errno: code)?.remedy ?? ""
+      }
+    }
   }
 
   /// Returns the bytes of a file; nil if there is none. Throws if it is longer than `limit`.

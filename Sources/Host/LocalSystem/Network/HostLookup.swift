@@ -45,7 +45,9 @@ package struct HostLookup: Sendable {
         group.addTask {
           if delay > .zero { try await clock.sleep(for: delay) }
           do throws(NameResolutionError) {
-            let addresses = try await resolver.addresses(of: name, family: family, timeout: timeLimit)
+            let addresses = try await PendingNames.waiting(for: name) { () async throws(NameResolutionError) in
+              try await resolver.addresses(of: name, family: family, timeout: timeLimit)
+            }
             return Answer(family: family, result: .success(addresses))
           } catch {
             return Answer(family: family, result: .failure(error))
@@ -70,7 +72,9 @@ package struct HostLookup: Sendable {
           }
         case .failure(let error):
           // If one lookup finds nothing and another one fails, report the failure: it may hide an address.
-          if failure == nil || failure?.reason == .notFound { failure = error }
+          // Of two failures, that of the joint lookup has the more exact cause.
+          let isJointFailure = answer.family == nil && error.reason != .notFound
+          if failure == nil || failure?.reason == .notFound || isJointFailure { failure = error }
           // If the joint lookup finds nothing, the separate lookups will not find anything either.
           if answer.family == nil, error.reason == .notFound { pendingCount = 0 }
         }

@@ -36,6 +36,8 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
   public let name: String
   /// The cause of the error.
   public let reason: Reason
+  /// The name servers that were asked; nil if they are unknown, or have no part in the failure.
+  package var configuration: ResolverConfiguration?
 
   /// Creates an error.
   public init(name: String, reason: Reason) {
@@ -43,14 +45,47 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
     self.reason = reason
   }
 
+  /// Creates an error of these name servers.
+  package init(name: String, reason: Reason, configuration: ResolverConfiguration?) {
+    self.init(name: name, reason: reason)
+    self.configuration = configuration
+  }
+
+  /// Returns whether the names and the reasons of two errors are equal.
+  public static func == (left: Self, right: Self) -> Bool { left.name == right.name && left.reason == right.reason }
+
   /// The name and the cause.
   public var description: String {
-    switch reason {
-    case .notFound: "\(name) has no address"
-    case .timedOut: "\(name): the name servers did not answer in time"
-    case .busy: "\(name): too many earlier lookups are still waiting for name servers"
+    let servers = configuration?.namedServers ?? "the name servers"
+    return switch reason {
+    case .notFound: "\(name) has no address\(askedServers)"
+    case .timedOut: "\(name): \(servers) did not answer in time"
+    case .busy: "\(name): too many earlier lookups are still waiting for \(servers)"
     case .failed(let message): "\(name): \(message)"
     case .cancelled: "\(name): the lookup was cancelled"
+    }
+  }
+
+  /// The end of a message about a missing record, which says who has missed it.
+  package var askedServers: String { configuration.map { " at \($0.namedServers)" } ?? "" }
+
+  /// What the operator can do; empty if the evidence points to nothing.
+  package var remedy: String {
+    switch reason {
+    case .notFound: MissingName(name, configuration: configuration).remedy
+    case .timedOut, .busy, .failed: configuration?.remedyForFailingServers ?? ""
+    case .cancelled: ""
+    }
+  }
+}
+
+extension ResolverConfiguration {
+  fileprivate var remedyForFailingServers: String {
+    let check = servers.count == 1 ? "check that server and the path to it" : "check those servers and the path to them"
+    return switch origin {
+    case .file: "\(check), or correct \(Self.path)"
+    case .fallback: "add a line with nameserver to \(Self.path), which has none"
+    case .entry: "\(check), or correct resolver="
     }
   }
 }

@@ -27,7 +27,7 @@ package struct Finding: Sendable, Equatable, Codable {
     package init(_ subject: String, cause: String, remedy: String? = nil) {
       self.subject = subject.excerpt(limit: 200)
       self.cause = cause.excerpt(limit: Finding.textLimit)
-      self.remedy = remedy?.excerpt(limit: Finding.textLimit)
+      self.remedy = remedy == "" ? nil : remedy?.excerpt(limit: Finding.textLimit)
     }
 
     /// Creates a detail from a text in the form `cause; remedy`, in which a driver reports a failure.
@@ -76,7 +76,7 @@ package struct Finding: Sendable, Equatable, Codable {
     self.severity = severity
     self.summary = summary.excerpt(limit: Self.textLimit)
     self.details = details
-    self.remedy = remedy?.excerpt(limit: Self.textLimit)
+    self.remedy = remedy == "" ? nil : remedy?.excerpt(limit: Self.textLimit)
     self.delay = delay
     self.topic = topic
     self.explainedBy = explainedBy

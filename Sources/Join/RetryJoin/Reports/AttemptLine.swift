@@ -134,7 +134,7 @@ extension AttemptLine {
   package static func describe(_ result: AttemptReport.EntryResult) -> String {
     switch result {
     case .answered(let report): report.summary
-    case .held(let wait, let error?): "failed\(nextLookup(in: wait)): \(error.message); \(error.remedy)"
+    case .held(let wait, let error?): "failed\(nextLookup(in: wait)): \(error.summary)"
     case .held(let wait, nil): paused(for: wait)
     case .running(found: 0): "no answer yet"
     case .running(let found): "\(found) found, more to come"

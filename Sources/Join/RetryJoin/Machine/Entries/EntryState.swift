@@ -110,7 +110,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     lookup = .ended(report)
     lookedUpAt = now
     hasUnreadPages = report.hasSkippedPages
-    lastFailure = report.error.map { ($0, "\($0.message); \($0.remedy)") }
+    lastFailure = report.error.map { ($0, $0.summary) }
     let isFirstRefusal = hold.record(report.error, at: now, using: &random)
     guard let (error, text) = lastFailure else {
       lastAnswer = (report.found, report.summary, report.hasSkippedPages)

@@ -1,0 +1,115 @@
+import JoinPrimitives
+
+/// Explains a name that the name servers do not know, from its form and from `/etc/resolv.conf`.
+struct MissingName {
+  private static let usualRemedy: String = "check the spelling, or wait until the name is published"
+  /// Containers that are healthy only after their join wait forever for a name that lists only healthy ones.
+  private static let healthCheckRemedy: String = "so their health check must not wait for the join"
+  private static let readinessRemedy: String = "if the service is headless, set its publishNotReadyAddresses"
+  private static let dockerServer: HostPort? = try? HostPort(parsing: "127.0.0.11")
+
+  private let labels: [String]
+  private let isAbsolute: Bool
+  private let configuration: ResolverConfiguration?
+
+  init(_ name: String, configuration: ResolverConfiguration?) {
+    labels = name.lowercased().split(separator: ".").map(String.init)
+    isAbsolute = name.hasSuffix(".")
+    self.configuration = configuration
+  }
+
+  var remedy: String {
+    // The first label is the name of a host, whatever it looks like.
+    if let index = labels.dropFirst().firstIndex(of: "svc") {
+      let domain = Array(labels[(index + 1)...])
+      if cluster != nil || [[], ["cluster", "local"]].contains(domain) {
+        return remedy(forService: Array(labels[..<index]), in: domain)
+      }
+    }
+    if labels.count > 1, labels.last == "consul" { return consulRemedy }
+    guard let configuration, configuration.origin != .entry, !isAbsolute else { return Self.usualRemedy }
+    if let cluster { return remedy(forShortNameIn: cluster) }
+    if configuration.isInPod, labels.count <= 2 {
+      return "\(Self.usualRemedy); if it is a service, \(foreignDNSRemedy)"
+    }
+    guard labels.count == 1 || labels.first == "tasks" else { return Self.usualRemedy }
+    if configuration.servers.first == Self.dockerServer {
+      return "check the spelling, and that the container runs in the same Docker network; "
+        + "Swarm lists only healthy containers, \(Self.healthCheckRemedy)"
+    }
+    let domains = configuration.searchDomains.map(\.description).joined(separator: ", ")
+    let searched = domains.isEmpty ? "no search domain" : "the search domains \(domains)"
+    return "check the spelling, or write the full name: \(ResolverConfiguration.path) has \(searched)"
+  }
+
+  private var consulRemedy: String {
+    let health = "Consul lists only healthy instances, \(Self.healthCheckRemedy)"
+    if configuration?.origin == .entry { return "check the spelling; \(health)" }
+    return "check the spelling, and that the domain consul is forwarded to Consul; \(health)"
+  }
+}
+
+// MARK: - Kubernetes
+
+extension MissingName {
+  /// What the search domains of a pod say, which begin with `NAMESPACE.svc.DOMAIN svc.DOMAIN`.
+  private struct Cluster {
+    let namespace: String
+    let domain: [String]
+
+    /// Returns the full name of a service, whose labels end with its namespace.
+    func name(of service: [String]) -> String { (service + ["svc"] + domain).joined(separator: ".") }
+  }
+
+  private var cluster: Cluster? {
+    let domains = configuration?.searchDomains.map(\.labels) ?? []
+    guard let own = domains.first(where: { $0.dropFirst().first == "svc" && domains.contains(Array($0.dropFirst())) })
+    else { return nil }
+    return Cluster(namespace: own[0], domain: Array(own.dropFirst(2)))
+  }
+
+  private var foreignDNSRemedy: String {
+    "\(ResolverConfiguration.path) has no search domain of the cluster: "
+      + "set the dnsPolicy of this pod to ClusterFirst, or with hostNetwork to ClusterFirstWithHostNet"
+  }
+
+  /// Returns the remedy for the name `SERVICE.svc.DOMAIN`.
+  private func remedy(forService service: [String], in domain: [String]) -> String {
+    let missingService = "check the names of the service and its namespace; \(Self.readinessRemedy)"
+    guard let cluster else {
+      guard let configuration, configuration.origin != .entry else {
+        return domain.isEmpty ? "add the domain of the cluster, which is usually cluster.local" : missingService
+      }
+      if configuration.isInPod { return foreignDNSRemedy }
+      return "only the DNS of Kubernetes has such names: run this in a pod, or forward them to it"
+    }
+    if service.count == 1 {
+      return
+        "the name lacks the namespace: for that of this pod, write \(cluster.name(of: service + [cluster.namespace]))"
+    }
+    if domain != cluster.domain, !domain.isEmpty || isAbsolute {
+      return
+        "the domain of this cluster is \(cluster.domain.joined(separator: ".")): write \(cluster.name(of: service))"
+    }
+    guard service.last == cluster.namespace else {
+      return "check the namespace, since this pod is in \(cluster.namespace), and the name of the service; "
+        + Self.readinessRemedy
+    }
+    return "check the name of the service and its selector; \(Self.readinessRemedy)"
+  }
+
+  /// Returns the remedy for a name without `svc`, which the search domains of a pod complete.
+  private func remedy(forShortNameIn cluster: Cluster) -> String {
+    let service = Array(labels.dropLast(cluster.domain.count))
+    if service.count > 1, labels == service + cluster.domain {
+      return "the name of a service contains svc: write \(cluster.name(of: service))"
+    }
+    if labels.count == 1 {
+      return "check the spelling, and add .NAMESPACE unless it is a service in \(cluster.namespace), "
+        + "or .SERVICE if it is a pod; \(Self.readinessRemedy)"
+    }
+    // A longer name is that of a pod, or lies outside the cluster.
+    guard labels.count == 2 || labels.last == cluster.namespace else { return Self.usualRemedy }
+    return "check the spelling; if it is a headless service, set its publishNotReadyAddresses"
+  }
+}

@@ -1,0 +1,10 @@
+extension String {
+  /// Returns this cause with its remedy, as `cause; remedy`. An empty remedy means that the evidence points to none.
+  package func withRemedy(_ remedy: String) -> String { remedy.isEmpty ? self : "\(self); \(remedy)" }
+
+  /// The text with each control character as an escape sequence, so that a terminal shows it and does not obey it.
+  package var escapingControls: String {
+    guard unicodeScalars.contains(where: \.isControl) else { return self }
+    return unicodeScalars.map { $0.isControl ? $0.escaped(asASCII: true) : String($0) }.joined()
+  }
+}
