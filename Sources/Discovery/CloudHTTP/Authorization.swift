@@ -65,16 +65,31 @@ extension CloudRequest {
     let text = authorization.value.reveal()
     let printableASCII: ClosedRange<UInt8> = 0x20...0x7E
     guard text.utf8.allSatisfy(printableASCII.contains) else {
-      throw DiscoveryError(
-        .configuration, in: provider,
-        "the secret for the header \(authorization.name) contains a line break, a tab or a non-ASCII character",
-        remedy: "remove that character; a line break is often at the end of the file with the secret")
+      throw DiscoveryError(invalidHeader: authorization.name, value: text, in: provider)
     }
     var request = self
     request.headers.append((authorization.name, text))
     request.secrets += authorization.secrets
     if authorization.isBasicKey { request.hasBasicKey = true }
     return request
+  }
+
+  /// Throws if a header has a control character, for example one with a credential that was wrapped over two lines.
+  func checkHeaders(provider: String) throws(DiscoveryError) {
+    for (name, value) in headers where value.utf8.contains(where: { $0.isControlASCII && $0 != UInt8(ascii: "\t") }) {
+      throw DiscoveryError(invalidHeader: name, value: value, in: provider)
+    }
+  }
+}
+
+extension DiscoveryError {
+  fileprivate init(invalidHeader name: String, value: String, in provider: String) {
+    let character = value.contains(where: \.isNewline) ? "a line break" : "a control or non-ASCII character"
+    self.init(
+      .configuration, in: provider,
+      "cannot send the request: the credential for the header \(UntrustedText.excerpt(name)) contains \(character)",
+      remedy: "remove it from the credential")
+    invalidHeaderValue = Secret(value)
   }
 }
 

@@ -61,6 +61,7 @@ public struct CloudClient: Sendable {
     var attempt = 1
     while true {
       var prepared: CloudRequest = try await request()
+      try prepared.checkHeaders(provider: provider)
       if let tls = context.tls, prepared.tls == TLSOptions() { prepared.tls = tls }
       prepared.socketPath = context.socketPath
       context.secrets.add(prepared.secrets)
@@ -141,7 +142,8 @@ public struct CloudClient: Sendable {
         url: displayURL(request), receivedAt: context.wallClock.now)
       var classification = classify(errorResponse) ?? ErrorClassification(statusOf: errorResponse)
       if let proxy = response.proxy {
-        classification.remedy += "; the answer may also be that of the proxy \(proxy.address)"
+        let doubt = "the answer may also be that of the proxy \(proxy.address)"
+        classification.remedy = classification.remedy.isEmpty ? doubt : "\(classification.remedy); \(doubt)"
       }
       var error = DiscoveryError(classification, for: errorResponse, in: provider)
       // Some servers answer a wrong password with status 403.

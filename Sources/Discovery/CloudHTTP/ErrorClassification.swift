@@ -117,17 +117,27 @@ extension DiscoveryError {
       case .timedOut: (.timedOut, "check routes, firewalls and the proxy variables")
       case .tls: (.unreachable, "check the TLS settings of the server, and any proxy in between")
       case .plaintext: (.unreachable, "write http:// instead of https://, or give the port that uses TLS")
-      case .proxy:
-        (.proxy, "check HTTP_PROXY, HTTPS_PROXY and NO_PROXY, and that the proxy runs and allows this host")
+      case .proxy: (.proxy, "check the address of the proxy and that it runs, or add the host to NO_PROXY")
       case .closed: (.unreachable, "no action needed unless it persists")
       case .bodyTooLarge: (.badResponse, "narrow the query, or check the endpoint")
       case .malformed: (.badResponse, "check the endpoint and any proxy in between")
       case .cancelled: (.cancelled, "no action needed: the lookup was cancelled")
       }
+    let exactRemedy = error.cause?.remedy(hasTLSOptions: hasTLSOptions)
     self.init(
-      code, in: provider, error.message,
-      remedy: remedy ?? error.cause?.remedy(hasTLSOptions: hasTLSOptions) ?? usualRemedy)
+      code, in: provider, error.message, remedy: (error.isLocal ? nil : remedy) ?? exactRemedy ?? usualRemedy)
     mayLockAccount = error.cause == .proxyLoginRefused
+  }
+}
+
+extension HTTPTransportError {
+  /// Whether the cause lies with this machine or its name servers, so that a provider cannot know a better remedy.
+  fileprivate var isLocal: Bool {
+    switch cause {
+    case .name(let error): error.reason != .notFound
+    case .shortage, .unreadableFile, .localObstacle: true
+    default: false
+    }
   }
 }
 
@@ -145,9 +155,10 @@ extension HTTPTransportError.Cause {
     case .weakCertificate: "replace that certificate: use ECDSA, or RSA with at least 2048 bits, and SHA-256"
     case .invalidCertificate:
       "issue it again, for this server, by an authority that may do so; openssl x509 -text shows what each one allows"
-    case .untrustedProxy: "name the proxy as its certificate does, and add its issuer to the file in SSL_CERT_FILE"
+    case .untrustedProxy: "add the certificate of the proxy's issuer to the file in SSL_CERT_FILE"
+    case .otherProxyName: "name the proxy as its certificate does"
     case .damagedIssuer: "copy the certificate of the issuer into that file again"
-    case .hangingFile: FileError.timeoutRemedy
+    case .unreadableFile(let reason): FileError(path: "", reason: reason).remedy(or: "correct the variable")
     case .shortage(let shortage): shortage.remedy
     case .otherHostName:
       "use a name that it is valid for in the URL" + (hasTLSOptions ? ", or set tls_server_name= to it" : "")
@@ -163,9 +174,12 @@ extension HTTPTransportError.Cause {
     case .refusedByProxy: "let the proxy allow this host and port, or add the host to NO_PROXY"
     case .unreachableByProxy:
       "check the name and the port, and that the service runs; if only this machine can reach it, add it to NO_PROXY"
-    case .socket: "check the path of the socket, its permissions, and that the service runs"
+    case .socket: "check the path of the socket, and that the service runs"
+    case .deniedSocket: "let this user open the socket, for example through its group"
     case .name(let error): error.remedy
     case .noRoute: "check the routes of this machine, or set HTTPS_PROXY if it needs a proxy"
+    case .unreachableHost: "check the address, that the machine runs, and the firewalls on the path to it"
+    case .localObstacle: ""
     case .notConnected: nil
     case .stalled: "check the load of the service, any proxy, and the MTU: the network may lose large packets"
     }

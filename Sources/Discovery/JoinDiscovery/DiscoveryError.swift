@@ -1,4 +1,4 @@
-import JoinPrimitives
+package import JoinPrimitives
 
 /// An error from a lookup: what failed, why, and how the operator can correct it.
 public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -56,6 +56,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   package var followsLogin: Bool = false
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false
+  /// The value that a header cannot carry. The lookup names the option or variable that it comes from, and removes it.
+  package var invalidHeaderValue: Secret?
 
   /// Creates an error.
   ///

@@ -7,4 +7,9 @@ extension String {
     guard unicodeScalars.contains(where: \.isControl) else { return self }
     return unicodeScalars.map { $0.isControl ? $0.escaped(asASCII: true) : String($0) }.joined()
   }
+
+  /// Like `escapingControls`, for a text of several lines.
+  package var escapingControlsInLines: String {
+    split(separator: "\n", omittingEmptySubsequences: false).map { String($0).escapingControls }.joined(separator: "\n")
+  }
 }

@@ -67,7 +67,7 @@ public final class AsyncHTTPTransport: HTTPTransport {
       } catch {
         if error.code != .cancelled { addresses.forget(server) }
         // The server may have another address by now. Without a connection nothing was sent, so a second try is safe.
-        guard choice.isReused, failure == nil, [.notConnected, .noRoute].contains(error.cause) else { throw error }
+        guard choice.isReused, failure == nil, error.isBeforeConnection else { throw error }
         failure = error
       }
     }

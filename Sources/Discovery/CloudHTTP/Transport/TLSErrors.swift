@@ -10,7 +10,7 @@ enum TLSErrors {
     let cause: HTTPTransportError.Cause =
       switch error.code {
       case .unknownIssuer: peer.isProxy ? .untrustedProxy : .untrustedIssuer
-      case .otherHost: peer.isProxy ? .untrustedProxy : .otherHostName
+      case .otherHost: peer.isProxy ? .otherProxyName : .otherHostName
       case .expired: .expired
       case .expiredIssuer: .expiredIssuer
       case .weak: .weakCertificate

@@ -11,6 +11,9 @@ import NIOSSL
 /// Translates the errors of one request into messages for the operator. They name the host or the proxy, but contain
 /// neither the query nor headers, which may be secret.
 struct TransportErrorTranslator: Sendable {
+  /// Why a connection could not be established. In a message, the text follows the name of the host.
+  private typealias ConnectFailure = (text: String, cause: HTTPTransportError.Cause)
+
   /// The host and port of the URL, or the Unix socket.
   let host: String
   let usesSocket: Bool
@@ -53,7 +56,8 @@ struct TransportErrorTranslator: Sendable {
     case is HTTPParserError:
       forwarder?.invalidAnswerError ?? HTTPTransportError(.malformed, "the response of \(host) is not valid HTTP")
     case NIOSSLError.uncleanShutdown: closed(didReceiveHead: didReceiveHead)
-    default: HTTPTransportError(.closed, "the connection to \(host) failed")
+    // The description of an unknown error may contain secrets.
+    default: HTTPTransportError(.closed, "the connection to \(host) failed with \(type(of: error))")
     }
   }
 
@@ -93,27 +97,39 @@ struct TransportErrorTranslator: Sendable {
 
   private func translate(errno code: CInt, didReceiveHead: Bool) -> HTTPTransportError {
     if Shortage(errno: code) == .descriptors { Shortage.descriptors.note() }
-    if usesSocket, code == ENOENT || code == EACCES {
-      return HTTPTransportError(
-        .refused, "\(host) \(code == ENOENT ? "does not exist" : "is not open to this user")", cause: .socket)
+    if usesSocket, let failure = Self.socketFailure(code) {
+      return HTTPTransportError(.refused, "\(host) \(failure.text)", cause: failure.cause)
     }
-    guard !didReceiveHead, let reason = Self.reason(forConnectErrno: code) else {
-      return closed(didReceiveHead: didReceiveHead)
+    if !didReceiveHead, let failure = Self.connectFailure(code) {
+      // The remedies for routes speak of the server, and suggest a proxy.
+      if let proxy {
+        return proxy.error(failure.text, cause: failure.cause == .noRoute ? .notConnected : failure.cause)
+      }
+      return HTTPTransportError(.refused, "\(host) \(failure.text)", cause: failure.cause)
     }
-    if let proxy { return proxy.error(reason, cause: .notConnected) }
-    return HTTPTransportError(.refused, "\(host) \(reason)", cause: code == ENETUNREACH ? .noRoute : .notConnected)
+    if [0, ECONNRESET, ECONNABORTED, EPIPE, ENOTCONN].contains(code) { return closed(didReceiveHead: didReceiveHead) }
+    return HTTPTransportError(.closed, "the connection to \(host) failed: \(String(cString: strerror(code)))")
   }
 
-  /// Returns why a connection could not be established, for a message that begins with the name of the host; nil if the
-  /// error concerns an established connection.
-  private static func reason(forConnectErrno code: CInt) -> String? {
+  private static func socketFailure(_ code: CInt) -> ConnectFailure? {
     switch code {
-    case ECONNREFUSED: "refuses connections"
-    case EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN: "cannot be reached from here: there is no route"
-    case EACCES, EPERM: "cannot be reached from here: a firewall rule of this machine forbids it"
-    case EADDRNOTAVAIL: "cannot be reached from here: this machine has no free address or port"
-    case EMFILE, ENFILE: "cannot be reached from here: this machine has too many open files"
-    case ETIMEDOUT: "did not answer the connection attempt"
+    case ENOENT: ("does not exist", .socket)
+    case ECONNREFUSED: ("refuses connections", .socket)
+    case EACCES: ("is not open to this user", .deniedSocket)
+    default: nil
+    }
+  }
+
+  /// Returns nil if the error concerns an established connection.
+  private static func connectFailure(_ code: CInt) -> ConnectFailure? {
+    switch code {
+    case ECONNREFUSED: ("refuses connections", .notConnected)
+    case ENETUNREACH, ENETDOWN: ("cannot be reached from here: there is no route", .noRoute)
+    case EHOSTUNREACH, EHOSTDOWN: ("cannot be reached from here: no route to host", .unreachableHost)
+    case EACCES, EPERM: ("cannot be reached from here: a firewall rule of this machine forbids it", .localObstacle)
+    case EADDRNOTAVAIL: ("cannot be reached from here: this machine has no free address or port", .localObstacle)
+    case EMFILE, ENFILE: ("cannot be reached from here: this machine has too many open files", .localObstacle)
+    case ETIMEDOUT: ("did not answer the connection attempt", .unreachableHost)
     default: nil
     }
   }

@@ -71,7 +71,8 @@ final class TrustedCertificates: Sendable {
         return String(decoding: try files.readUTF8(path, limit: CertificateFolder.sizeLimit), as: UTF8.self)
       } catch {
         if file == nil || error.shortage != nil { continue }
-        throw Self.invalid("SSL_CERT_FILE: \(FileError(path: FileError.shownPath(path), reason: error.reason))")
+        let shown = FileError(path: FileError.shownPath(path), reason: error.reason)
+        throw Self.invalid("SSL_CERT_FILE: \(shown)", cause: .unreadableFile(error.reason))
       }
     }
     return ""
@@ -84,7 +85,8 @@ final class TrustedCertificates: Sendable {
     }
     guard let path = files.firstPendingPath else { return }
     throw invalid(
-      "cannot read the trusted certificates: \(FileError(path: path, reason: .timedOut))", cause: .hangingFile)
+      "cannot read the trusted certificates: \(FileError(path: path, reason: .timedOut))",
+      cause: .unreadableFile(.timedOut))
   }
 
   private static func invalid(_ message: String, cause: HTTPTransportError.Cause? = nil) -> HTTPTransportError {

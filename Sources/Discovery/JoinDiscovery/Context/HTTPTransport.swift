@@ -115,12 +115,14 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case weakCertificate
     /// A certificate in the chain is used for something that its extensions do not allow.
     case invalidCertificate
-    /// The certificate of an https proxy has an unknown issuer, or another name. No TLS option applies to it.
+    /// The certificate of an https proxy has an unknown issuer. No TLS option applies to it.
     case untrustedProxy
+    /// The certificate of an https proxy does not name it.
+    case otherProxyName
     /// The trusted certificate of the issuer cannot be parsed.
     case damagedIssuer
-    /// A file with trusted certificates does not answer.
-    case hangingFile
+    /// A file with trusted certificates cannot be read.
+    case unreadableFile(FileError.Reason)
     /// The process lacks a descriptor or thread to read such a file.
     case shortage(Shortage)
     /// The certificate of the server does not name the host.
@@ -143,12 +145,18 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
     case refusedByProxy
     /// The proxy has tried in vain to reach the host.
     case unreachableByProxy
-    /// The Unix socket is missing, or not open to this user.
+    /// The Unix socket is missing, or nothing listens at it.
     case socket
+    /// The Unix socket is not open to this user.
+    case deniedSocket
     /// The name of the server or proxy cannot be resolved.
     case name(NameResolutionError)
     /// This machine has no route to the server, so nothing was sent.
     case noRoute
+    /// The network has reported that the server cannot be reached, so nothing was sent.
+    case unreachableHost
+    /// This machine has not let the connection begin, for the reason in the message.
+    case localObstacle
     /// No connection was established, so nothing was sent.
     case notConnected
     /// The connection was established, and then nothing more arrived.
@@ -161,6 +169,9 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   package private(set) var cause: Cause?
   /// The failure and its cause, without secrets and query strings.
   public let message: String
+
+  /// Whether no connection was established, so that the server has got nothing.
+  package var isBeforeConnection: Bool { [.notConnected, .noRoute, .unreachableHost, .localObstacle].contains(cause) }
 
   /// Whether the name servers have answered that the host of the URL does not exist.
   package var isMissingName: Bool {

@@ -62,13 +62,10 @@ extension DiscoverySession {
         } catch {
           var error = secrets.mask(error)
           if secrets.mayRefusePassword(error) { error.mayLockAccount = true }
-          let edges: [Character?] = secrets.passwords.flatMap { [$0.reveal().first, $0.reveal().last] }
-          if error.code == .denied, edges.contains(where: { $0?.isWhitespace == true }) {
-            let other = error.remedy.isEmpty ? "" : ", or \(error.remedy)"
-            error.remedy = "the password begins or ends with a space: remove it\(other)"
-          }
-          // The response may contain secrets, and only the provider needs it.
+          error.nameFaultyCredential(among: query.options, in: context.environment)
+          // These may contain secrets, and are no longer needed.
           error.response = nil
+          error.invalidHeaderValue = nil
           throw error
         }
       }

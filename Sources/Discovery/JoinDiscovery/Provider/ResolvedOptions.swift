@@ -103,6 +103,11 @@ public struct ResolvedOptions: Sendable {
     declaration.options.filter(\.isSecret).compactMap { values[$0.key] }.map { Secret($0.text) }
   }
 
+  /// Returns the options whose value satisfies a condition, each with its source, as in `token (from VULTR_API_KEY)`.
+  func names(ofValuesWhere isWanted: (String) -> Bool) -> [String] {
+    values.filter { isWanted($0.value.text) }.map { "\($1.keyInEntry ?? $0) (from \($1.origin))" }.sorted()
+  }
+
   private func read<Value>(_ option: ProviderOption<Value>) -> OptionValue? {
     let key = option.spec.key
     precondition(

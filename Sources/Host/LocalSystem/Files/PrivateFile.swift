@@ -8,6 +8,12 @@ package enum PrivateFile {
     package let call: String
     /// Its error number.
     package let code: Int32
+
+    package init(call: String, code: Int32) {
+      self.call = call
+      self.code = code
+    }
+
     /// Both in words.
     package var description: String { "\(call): \(String(cString: strerror(code)))" }
 

@@ -124,6 +124,7 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
 
   /// The program, the cause and `stderrTail`.
   public var description: String {
+    let program = program.escapingControls
     let message =
       switch reason {
       case .notFound:
