@@ -1,5 +1,7 @@
 internal import FoundationEssentials
 internal import Glibc
+internal import JoinPrimitives
+internal import LocalSystem
 
 /// The agent's socket in its data folder, through which commands reach the agent.
 package struct AgentSocket: Sendable {
@@ -48,10 +50,15 @@ package struct AgentSocket: Sendable {
         if status.st_mode & S_IFMT != S_IFDIR { return .notAFolder(path) }
         if access(path, X_OK) != 0 { return .permissionDenied(path) }
       } else {
-        return findWriteError(for: parent) ?? .notCreated(path)
+        return findWriteError(for: parent) ?? findCreationError(for: path)
       }
     }
-    return findWriteError(for: folder) ?? .notCreated(folder)
+    return findWriteError(for: folder) ?? findCreationError(for: folder)
+  }
+
+  /// Returns why a folder cannot be created although its parent is writable, for example because the disk is full.
+  private static func findCreationError(for folder: String) -> AgentSocketError {
+    .notCreated(folder, code: mkdir(folder, 0o700) == 0 ? EAGAIN : errno)
   }
 
   /// Returns the reason why this user cannot write to an existing folder, or nil if that is possible.
@@ -67,7 +74,7 @@ package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
   case notAFolder(String)
   case readOnly(String)
   case permissionDenied(String)
-  case notCreated(String)
+  case notCreated(String, code: Int32)
 
   /// The reason and the remedy.
   package var description: String {
@@ -77,7 +84,9 @@ package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
     case .notAFolder(let path): "'\(path)' is not a folder; use another path"
     case .readOnly(let path): "'\(path)' is on a read-only file system; mount a writable volume, or use another folder"
     case .permissionDenied(let path): "permission denied for '\(path)'; change its permissions, or use another folder"
-    case .notCreated(let path): "cannot create the folder '\(path)'; create it yourself, or use another one"
+    case .notCreated(let path, let code):
+      "cannot create the folder '\(path)': \(String(cString: strerror(code)))"
+        .withRemedy(PrivateFile.Failure(call: "mkdir", code: code).remedy)
     }
   }
 }

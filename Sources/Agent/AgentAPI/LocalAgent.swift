@@ -203,7 +203,10 @@ package struct LocalAgent: Sendable {
       )
     case let error as IOError where error.errnoCode == EACCES || error.errnoCode == EPERM:
       CommandFailure(
-        .unavailable, "permission denied for \(socket); run the command as the agent's user, or as root")
+        .unavailable,
+        "permission denied for \(socket); run the command as the agent's user\(geteuid() == 0 ? "" : ", or as root")")
+    case _ where isBrokenConnection(error):
+      CommandFailure(.unavailable, "the agent at \(socket) closed the connection before it had answered; see its log")
     case _ where folder == Self.serviceDirectory:
       CommandFailure(.unavailable, "no agent answers at \(socket); \(Self.serviceRemedy)")
     default:
@@ -211,6 +214,14 @@ package struct LocalAgent: Sendable {
         .unavailable,
         "no agent answers at \(socket); start one with '\(ProgramName.current) agent', or set the same --data-dir as for the agent"
       )
+    }
+  }
+
+  private func isBrokenConnection(_ error: any Error) -> Bool {
+    switch error {
+    case let error as HTTPClientError: error == .remoteConnectionClosed
+    case let error as IOError: error.errnoCode == ECONNRESET || error.errnoCode == EPIPE
+    default: error as? HTTPParserError == .invalidEOFState
     }
   }
 

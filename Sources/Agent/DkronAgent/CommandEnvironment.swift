@@ -42,7 +42,7 @@ package struct CommandEnvironment: Sendable {
     do {
       return try Secret(argument).resolved(environment: variables, files: files)
     } catch {
-      throw CommandFailure(.configuration, "cannot read the secret: \(error.message); \(error.remedy)")
+      throw CommandFailure(.configuration, "cannot read the secret: \(error)")
     }
   }
 

@@ -112,8 +112,9 @@ extension StatusListeners {
     let showsMembers = configuration[Settings.httpAddress] != nil
     let address = StatusServer.Address.abstractSocket(name: name, showsMembers: showsMembers)
     if let error = await serve(at: address, onListening: { _ in recordStart(.commandSocket) }) {
-      let reason = (error as? ListenFailure)?.reason ?? "\(error)"
-      logger.warning("cannot create a socket for commands: \(reason); give each agent its own data-dir")
+      let failure = error as? ListenFailure
+      let remedy = failure?.isAddressInUse == true ? "give each agent its own data-dir" : ""
+      logger.warning("cannot create a socket for commands: \((failure?.reason ?? "\(error)").withRemedy(remedy))")
     }
   }
 }
@@ -179,7 +180,8 @@ extension StatusListeners {
       recordStart(.httpServer)
     }
     guard let error else { return }
-    let message = "cannot start the HTTP server at \(address) (http-addr): \(error)"
+    let cause = "\(error)".withRemedy((error as? NameResolutionError)?.remedy ?? "")
+    let message = "cannot start the HTTP server at \(address) (http-addr): \(cause)"
     guard configuration.origin(of: Settings.httpAddress.key) == .default else {
       throw CommandFailure(.unavailable, message)
     }

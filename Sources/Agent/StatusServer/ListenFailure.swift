@@ -1,15 +1,17 @@
 internal import Glibc
+internal import JoinPrimitives
 internal import NIOCore
 
 /// The reason why the status server cannot listen at an address.
 package struct ListenFailure: Error, Sendable, CustomStringConvertible {
   /// The cause.
   package let reason: String
-  /// The suggested remedy.
+  /// The suggested remedy; empty if the error points to none.
   package let remedy: String
+  package private(set) var isAddressInUse: Bool = false
 
   /// The reason with the remedy.
-  package var description: String { "\(reason); \(remedy)" }
+  package var description: String { reason.withRemedy(remedy) }
 
   /// Creates a failure from the error of SwiftNIO.
   init(_ error: any Error) {
@@ -19,7 +21,7 @@ package struct ListenFailure: Error, Sendable, CustomStringConvertible {
       self.init(reason: "the host '\(error.host)' has no address", remedy: "check its spelling")
     case is SocketAddressError:
       self.init(reason: "the address is invalid", remedy: "check its spelling")
-    default: self.init(reason: "\(error)", remedy: "use another address")
+    default: self.init(reason: "\(error)", remedy: "")
     }
   }
 
@@ -34,6 +36,7 @@ package struct ListenFailure: Error, Sendable, CustomStringConvertible {
       self.init(
         reason: "another program uses this address",
         remedy: "stop that program, which 'ss -ltnp' shows, or use another port")
+      isAddressInUse = true
     case EADDRNOTAVAIL:
       self.init(
         reason: "this machine has no such address", remedy: "use one that 'ip address' shows, or :PORT for all")
@@ -47,7 +50,7 @@ package struct ListenFailure: Error, Sendable, CustomStringConvertible {
     case EMFILE, ENFILE:
       self.init(reason: "too many files are open", remedy: "raise the limit of open files (ulimit -n)")
     case let code:
-      self.init(reason: String(cString: strerror(code)), remedy: "use another address")
+      self.init(reason: String(cString: strerror(code)), remedy: "")
     }
   }
 }

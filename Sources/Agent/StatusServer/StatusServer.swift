@@ -139,13 +139,14 @@ package struct StatusServer: Sendable {
     addHealthChecks(to: router)
     let access = AccessCheck(address: address, networks: allowedNetworks, ownNames: ownNames)
     addClusterPages(to: router.group().add(middleware: access))
-    if servesMetrics {
-      router.get("metrics") { [source] _, _ in
-        let text = PrometheusText.format(FormerNames.added(to: await source.metrics()))
-        return Response(
-          status: .ok, headers: [.contentType: PrometheusText.contentType],
-          body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+    router.get("metrics") { [source, servesMetrics] _, _ in
+      guard servesMetrics else {
+        throw HTTPError(.notFound, message: "metrics are off; set enable-prometheus to true, and restart the agent")
       }
+      let text = PrometheusText.format(FormerNames.added(to: await source.metrics()))
+      return Response(
+        status: .ok, headers: [.contentType: PrometheusText.contentType],
+        body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
     }
     // Only the agent's user can open the socket file.
     if case .socket = address { addCommands(to: router) }

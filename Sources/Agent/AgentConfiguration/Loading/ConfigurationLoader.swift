@@ -69,8 +69,8 @@ package struct ConfigurationLoader: Sendable {
     return configuration.replacing(try SidecarSource.values(in: file, context))
   }
 
-  /// Loads only `data-dir`; nil if it is not set. Errors in other settings do not matter if it is set, so that commands
-  /// reach an agent that still runs with an older configuration.
+  /// Loads only `data-dir`; nil if it is not set. Errors that cannot hide it do not matter, so that commands reach an
+  /// agent that still runs with an older configuration.
   package func loadDataDirectory(
     flags: [FlagValue] = [], configFile: String? = nil
   ) throws(ConfigurationError) -> String? {
@@ -80,7 +80,7 @@ package struct ConfigurationLoader: Sendable {
     var given: [String: ConfigNode] = (fromFile ?? [:]).merging(overriding) { $1 }
     SidecarSource(given, file: file, context)?.removeDkronResources(from: &given, &context)
     let node: ConfigNode? = given[setting.key]
-    if node != nil { context.problems = [] }
+    if node != nil || !Self.mayHideDataDirectory(file) { context.problems = [] }
     var values: [String: SettingValue] = [:]
     do throws(ValueError) {
       // Without a node, the default would be the directory of the systemd service that runs this command.
@@ -97,6 +97,14 @@ package struct ConfigurationLoader: Sendable {
       throw ConfigurationError(context.problems + [advice], logFormat: configuration[Settings.logFormat])
     }
     return node == nil ? nil : configuration[Settings.dataDirectory]
+  }
+
+  /// Returns whether the file cannot be read, or a key in it that has no effect may mean `data-dir`.
+  private static func mayHideDataDirectory(_ file: ConfigFile?) -> Bool {
+    // A key that is merely repeated hides no other one.
+    guard let file, let fields = try? FileSource.fields(of: file, uniqueKeys: []) else { return true }
+    let keys = fields.map { Settings.named($0.key)?.key ?? Settings.suggestion(for: $0.key) }
+    return keys.contains(Settings.dataDirectory.key)
   }
 
   /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.

@@ -18,11 +18,12 @@ extension DoctorReport {
       for warning in report.warnings { note(.lookupWarning, "\(report.entry): \(warning)") }
       if let error = report.error {
         findings.append(.failedLookups([Finding.Detail(report.entry, cause: error.message, remedy: error.remedy)]))
+        if case .query = entry.kind, ![.throttled, .serverFault].contains(error.code) { hasFailedQuery = true }
       } else if report.found == 0 {
+        // Without an explanation, the reasons for the skipped machines are all that is known.
         let detail = Finding.Detail(
           report.entry, cause: report.listsMachines ? "nothing found, not even this machine" : "nothing found",
-          remedy: "correct the entry, or "
-            + (report.listsMachines ? "start the machines that it looks for" : "wait until its source lists the nodes"))
+          remedy: report.explanation)
         findings.append(Finding(.nothingFound, "an entry finds no address", details: [detail]))
       }
     }

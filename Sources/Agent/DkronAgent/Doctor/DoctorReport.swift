@@ -94,6 +94,8 @@ package struct DoctorReport: Codable, Sendable {
   package var notChecked: String = "whether other nodes can reach this machine"
   /// What the tests and the agent have supplied so far.
   var findings: [Finding] = []
+  /// Whether a cloud query has failed in a way that may depend on the variables and files of the process.
+  var hasFailedQuery: Bool = false
 
   /// The diagnosis, also if an agent of 0.4.0 has made the tests.
   package var shownDiagnosis: Diagnosis {

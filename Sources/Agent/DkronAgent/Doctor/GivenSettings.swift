@@ -33,9 +33,13 @@ struct GivenSettings {
     typed.flags = flags.filter { $0.key != Settings.tags.key }
     typed.variables = variables
     Self.paths.request.withLock { $0 = typed }
+    Self.paths.firstFailure.withLock { $0 = nil }
     environment = CommandEnvironment(
       variables: Environment(own.variables.merging(variables) { $1 }, hostName: own.hostName), files: Self.files)
   }
+
+  /// Why the agent could not use a file or program that the user has named; nil if it could use all.
+  var unusableFile: String? { Self.paths.firstFailure.withLock { $0 } }
 
   /// Returns the configuration with which the agent would start if it had these settings too.
   func applied(to running: AgentConfiguration) async throws(RequestRejection) -> AgentConfiguration {
@@ -43,7 +47,7 @@ struct GivenSettings {
     do {
       return try await environment.load(flags: kept + flags, configFile: configFile ?? running.arguments.configFile)
     } catch {
-      throw Self.rejection(for: error)
+      throw Self.rejection(because: error.message)
     }
   }
 
@@ -54,27 +58,51 @@ struct GivenSettings {
 
   /// Returns the answer to settings that are invalid, or name a file that only the command can read. The command then
   /// runs the tests itself.
-  static func rejection(for failure: CommandFailure) -> RequestRejection {
-    .invalid("the agent cannot use yours (\(failure.message.prefix { $0 != ";" && $0 != "\n" }))")
+  static func rejection(because cause: String) -> RequestRejection {
+    .invalid("the agent cannot use yours (\(cause.prefix { $0 != ";" && $0 != "\n" }))")
   }
 }
 
 /// The files and programs of this machine, where a path that the user has typed means what it does for the command.
 private final class TypedPaths: FileSystem, CommandRunner {
+  private static let pipeOfCommand: FileError.Reason = .other("it belongs to the command")
+
   let request: Mutex<DoctorRequest?> = Mutex(nil)
+  /// The first of these paths that the agent lacks or may not use, with the cause.
+  let firstFailure: Mutex<String?> = Mutex(nil)
 
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     guard let typed = resolve(path) else { return try LocalFileSystem().read(path, limit: limit) }
-    if GivenSettings.namesPipe(path) { throw FileError(path: path, reason: .other("it belongs to the command")) }
-    return try LocalFileSystem().read(typed, limit: limit)
+    do throws(FileError) {
+      if GivenSettings.namesPipe(path) { throw FileError(path: path, reason: Self.pipeOfCommand) }
+      return try LocalFileSystem().read(typed, limit: limit)
+    } catch {
+      let shown = FileError.shownPath(typed)
+      switch error.reason {
+      case .denied: noteFailure("it may not read \(shown)")
+      case .notFound, Self.pipeOfCommand: noteFailure("it does not see \(shown)")
+      default: break
+      }
+      throw error
+    }
   }
 
   func run(_ command: Command) async throws(CommandError) -> [UInt8] {
-    var command: Command = command
     // A name without a slash is searched in PATH.
-    if command.program.contains("/") { command.program = resolve(command.program) ?? command.program }
-    return try await LocalCommandRunner().run(command)
+    guard command.program.contains("/"), let typed = resolve(command.program) else {
+      return try await LocalCommandRunner().run(command)
+    }
+    var command: Command = command
+    command.program = typed
+    do {
+      return try await LocalCommandRunner().run(command)
+    } catch {
+      if [.denied, .notFound].contains(error.reason) { noteFailure("it cannot run \(FileError.shownPath(typed))") }
+      throw error
+    }
   }
+
+  private func noteFailure(_ cause: String) { firstFailure.withLock { $0 = $0 ?? cause } }
 
   /// Returns the absolute path; nil unless the user has typed this one as a whole value.
   private func resolve(_ path: String) -> String? {

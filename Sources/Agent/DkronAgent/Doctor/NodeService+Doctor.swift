@@ -43,13 +43,20 @@ extension NodeService: ExaminedAgent {
     do {
       try await doctor.run(request.entries, with: tested)
     } catch let failure as CommandFailure {
-      throw GivenSettings.rejection(for: failure)
+      throw GivenSettings.rejection(because: given.unusableFile ?? failure.message)
     }
+    if doctor.report.hasFailedQuery, let cause = given.unusableFile { throw GivenSettings.rejection(because: cause) }
 
     let status: JoinStatus = await joinStatus()
     let others: [String] = changed + (request.entries.isEmpty ? [] : ["entries"])
     var report = doctor.report
     report.add(status, isTrial: !others.isEmpty)
+    if report.hasFailedQuery {
+      report.note(
+        .agent,
+        "the lookups have used the agent's variables and files, not yours; "
+          + "to test with yours, run '\(ProgramName.current) discover ENTRY'")
+    }
     report.settings =
       "those of the running agent '\(status.node)'"
       + (others.isEmpty ? "" : ", except for \(others.joined(separator: ", "))")

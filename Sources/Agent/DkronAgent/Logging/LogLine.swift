@@ -155,7 +155,7 @@ extension CommandFailure {
   package func formatted(as style: LogStyle) -> String {
     problems.map { problem in
       switch style.format {
-      case .text: style.withPriority("\(ProgramName.current): \(problem)\n", of: .critical)
+      case .text: style.withPriority("\(ProgramName.current): \(problem.escapingControlsInLines)\n", of: .critical)
       case .json: LogLine(level: .critical, message: problem, fields: [:]).formatted(as: style)
       }
     }.joined()

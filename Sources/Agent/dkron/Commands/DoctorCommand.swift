@@ -1,8 +1,6 @@
 import AgentAPI
 import ArgumentParser
 import DkronAgent
-import FoundationEssentials
-import JoinPrimitives
 
 struct DoctorCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -16,7 +14,7 @@ struct DoctorCommand: AsyncParsableCommand {
 
   @OptionGroup var config: ConfigFileOption
   @Flag(help: "Print one JSON object, with all seeds.") var json: Bool = false
-  @OptionGroup(visibility: .private) var flags: AgentFlags
+  @OptionGroup var flags: AgentFlags
   @Argument(help: "Addresses, DNS names or cloud queries.", completion: .entry) var entries: [String] = []
 
   func run() async throws {
@@ -27,9 +25,7 @@ struct DoctorCommand: AsyncParsableCommand {
     }
     if isTerminal { StandardError.write(DiscoverOutput.clearLine) }
     if json {
-      let encoder = JSONEncoder()
-      encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-      StandardOutput.write(String(decoding: try encoder.encode(report), as: UTF8.self).escapingControlsInJSON + "\n")
+      try StandardOutput.write(json: report)
     } else {
       StandardOutput.write(DoctorText(report, palette: .standard).text)
     }

@@ -32,12 +32,16 @@ struct Reload: AsyncParsableCommand {
   }
 
   /// Finds the agent. That already fails if a mistake in the file may hide `data-dir`.
-  private func agent() async throws(CommandFailure) -> LocalAgent {
-    do {
+  private func agent() async throws -> LocalAgent {
+    do throws(CommandFailure) {
       return try await local.agent()
     } catch {
       guard error.code == .configuration else { throw error }
-      throw CommandFailure(.configuration, problems: error.problems + ["nothing was reloaded"])
+      guard json else { throw CommandFailure(.configuration, problems: error.problems + ["nothing was reloaded"]) }
+      var refusal = ReloadResponse(isAccepted: false, file: local.config.path)
+      refusal.errors = error.problems
+      try StandardOutput.write(json: refusal)
+      throw CommandFailure(.configuration, "")
     }
   }
 

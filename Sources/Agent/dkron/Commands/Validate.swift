@@ -3,6 +3,7 @@ import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
+import JoinPrimitives
 import NodeAddress
 
 struct Validate: AsyncParsableCommand {
@@ -45,13 +46,13 @@ struct Validate: AsyncParsableCommand {
       failures += error.problems
     }
     guard failures.isEmpty else { throw CommandFailure(.configuration, problems: failures) }
-    StandardOutput.write(lines.map { "\($0)\n" }.joined())
+    StandardOutput.write(lines.map { "\($0.escapingControls)\n" }.joined())
   }
 
   /// Prints warnings, or with `--strict` returns them as failures.
   private func report(_ warnings: [String]) -> [String] {
     if strict { return warnings }
-    for warning in warnings { StandardError.write("warning: \(warning)\n") }
+    for warning in warnings { StandardError.write("warning: \(warning.escapingControls)\n") }
     return []
   }
 
