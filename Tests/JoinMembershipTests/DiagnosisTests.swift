@@ -55,4 +55,16 @@ struct DiagnosisTests {
     let text = #"{"kind":"new","severity":"note","summary":"news","details":[]}"#
     #expect(try JSONDecoder().decode(Finding.self, from: Data(text.utf8)).kind == .unknown)
   }
+
+  @Test(
+    "A detail does not repeat its subject",
+    arguments: [("db", "db: x", "x"), ("db:1", "db: x", "x"), ("db2", "db: x", "db: x"), ("db:a", "db: x", "db: x")])
+  func repeatedSubject(subject: String, cause: String, shown: String) {
+    #expect(Finding.Detail(subject, cause: cause).cause == shown)
+  }
+
+  @Test("An error without a remedy ends with its cause")
+  func noRemedy() {
+    #expect(MembershipError(.unavailable, "it failed", remedy: "").description == "it failed")
+  }
 }

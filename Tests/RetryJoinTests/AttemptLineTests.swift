@@ -242,14 +242,14 @@ struct AttemptLineTests {
         .init(entry: "10.0.0.5", reason: "1 found", kind: LoopEntry(text: "10.0.0.5").kind),
         .init(entry: "db.example", reason: "failed: x; do y", kind: LoopEntry(text: "db.example").kind),
       ],
-      seeds: "1 timed out", isOneShot: false)
+      seeds: "1 timed out", isOneShot: false, seedRemedies: ["timed out: do z"])
     #expect(
       "\(error)" == "gave up after 1 failed attempt in 1.5s | db.example: failed: x; do y | seeds: 1 timed out"
-        + " | check that members listen at these addresses, with the same key and cluster-label,"
+        + " | timed out: do z; correct the cause,"
         + " or raise or remove retry-max and retry-deadline")
     let withoutSeeds = RetryJoinExhausted(
       attempts: 1, elapsed: .zero, reasons: error.reasons, seeds: "", isOneShot: true)
     #expect(
-      withoutSeeds.remedy == "correct the entries; then run 'dkron join', or use retry-join instead of join")
+      withoutSeeds.remedy == "correct the cause; then run 'dkron join', or use retry-join instead of join")
   }
 }

@@ -31,4 +31,14 @@ struct CompleteLookupTests {
     _ = try? await lookup.run([second], joinPort: 7)
     #expect(second.lookupCount == lookups + 1)
   }
+
+  @Test(
+    "Only an entry with max= gets the advice to remove it",
+    arguments: [("provider=aws max=1", "remove max="), ("provider=aws", "see what 'dkron discover' skips")])
+  func partial(entry: String, remedy: String) async {
+    let failure = await #expect(throws: CompleteLookup.Failure.self) {
+      try await lookup.run([ScriptedSource(entry, .partial([.host(4)]))], joinPort: 7)
+    }
+    #expect(failure?.description == "\(entry): the results may be incomplete; \(remedy)")
+  }
 }

@@ -31,7 +31,7 @@ struct EmptyResultTests {
         loop.answer(index, [.host(UInt8(index + 2))])
         loop.finish([.host(UInt8(index + 2), port: 8946)], .refused)
       case .missingName:
-        loop.fail(index, DiscoveryError(NameResolutionError(name: "a", reason: .notFound), in: "dns", environment: [:]))
+        loop.fail(index, DiscoveryError(NameResolutionError(name: "a", reason: .notFound), in: "dns"))
       case .failure:
         loop.send(.lookupFinished(index, EntryReport(entry: "", found: 0, error: .missingFile, listsMachines: true)))
       }

@@ -16,7 +16,7 @@ struct MissingNameTests {
   }
 
   private static func error(_ name: String, _ reason: NameResolutionError.Reason = .notFound) -> DiscoveryError {
-    DiscoveryError(NameResolutionError(name: name, reason: reason), in: "dns", environment: [:])
+    DiscoveryError(NameResolutionError(name: name, reason: reason), in: "dns")
   }
 
   static let examples = [

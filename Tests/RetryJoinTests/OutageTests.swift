@@ -9,7 +9,7 @@ import Testing
 @Suite("Lookups that keep failing")
 struct OutageTests {
   private static let missing = DiscoveryError(
-    NameResolutionError(name: "a", reason: .notFound), in: "dns", environment: [:])
+    NameResolutionError(name: "a", reason: .notFound), in: "dns")
 
   /// Returns a node of a cluster so large that only its server is a sentinel. Only the lookup of "a" has failed, and no
   /// check is due.

@@ -68,7 +68,30 @@ struct PeersFileStoreTests {
         store.save(ClusterMemory(), at: 0)
         store.finish()
       }
-      #expect(message.hasSuffix("its folder join writable") && store.fault == nil)
+      #expect(message.hasSuffix("remove the file that has the name of the folder, or choose another data-dir"))
+      #expect(store.fault == nil)
     }
+  }
+
+  private struct FailingFiles: FileSystem {
+    let reason: FileError.Reason
+
+    func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] { throw FileError(path: path, reason: reason) }
+  }
+
+  @Test(
+    "The remedy for an unreadable file follows the system's error, and its path stays text",
+    arguments: [
+      (.denied, "give the folder and its files to this user"), (.tooLarge(limit: 1), "delete it"),
+      (.nameTooLong, "use a shorter node-name or data-dir"), (.other("Input/output error"), nil),
+    ] as [(FileError.Reason, String?)])
+  func readRemedy(reason: FileError.Reason, remedy: String?) {
+    let file = PeersFile(
+      dataDirectory: "/a\u{1B}b", nodeName: "a", files: FailingFiles(reason: reason), fingerprint: { .init(scope: "") },
+      wallClock: clock)
+    let store = PeersFileStore(file: file, logger: LogCapture().logger)
+    _ = store.recall()
+    #expect(store.fault?.remedy == remedy)
+    #expect(store.fault?.summary.hasPrefix(#"/a\u{1B}b/join/a.json "#) == true)
   }
 }

@@ -130,7 +130,7 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   public let code: Code
   /// The cause.
   public let message: String
-  /// The action that solves it.
+  /// The action that solves it; empty if the evidence points to none.
   public let remedy: String
 
   /// Creates an error from its kind, its cause and a remedy.
@@ -141,5 +141,5 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   }
 
   /// Message and remedy in one line.
-  public var description: String { "\(message); \(remedy)" }
+  public var description: String { message.withRemedy(remedy) }
 }

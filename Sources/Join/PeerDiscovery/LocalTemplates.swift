@@ -20,7 +20,8 @@ package enum LocalTemplates {
     do {
       interfaces = try NetworkInterface.list()
     } catch {
-      throw DiscoveryError(.unreachable, in: "template", "\(error)", remedy: "check the limits of this process")
+      let remedy = error.description.hasSuffix(Shortage.descriptors.cause) ? Shortage.descriptors.remedy : ""
+      throw DiscoveryError(.unreachable, in: "template", "\(error)", remedy: remedy)
     }
     do throws(TemplateError) {
       let hosts = try AddressTemplate.evaluateEndpoint(template, interfaces: interfaces)

@@ -50,6 +50,8 @@ public struct PeersFile: Sendable {
     var objection: String?
     /// Whether the file exists, but cannot be read.
     var isUnreadable: Bool = false
+    /// Why the system does not return the bytes of the file; nil if it does.
+    var fileError: FileError?
     /// The file that was read instead, because the host had another name.
     var formerPath: String?
 
@@ -142,7 +144,7 @@ public struct PeersFile: Sendable {
       let bytes = try InterruptibleFileSystem(files).read(path, limit: Self.sizeLimit)
       document = try JSONDecoder().decode(Document.self, from: Data(bytes))
     } catch let error as FileError {
-      return error.reason == .notFound ? nil : Content(objection: "\(error)", isUnreadable: true)
+      return error.reason == .notFound ? nil : Content(objection: "\(error)", isUnreadable: true, fileError: error)
     } catch {
       return Content(objection: "the file is invalid", isUnreadable: true)
     }

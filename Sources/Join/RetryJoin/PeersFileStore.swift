@@ -1,5 +1,7 @@
 import FoundationEssentials
 import JoinMembership
+import JoinPrimitives
+import LocalSystem
 import Logging
 import Synchronization
 
@@ -9,8 +11,8 @@ final class PeersFileStore: Sendable {
 
   private struct State {
     /// Why the file could not be read at the start, and the second at which that was.
-    var readFailure: (reason: String, time: Int64)?
-    var writeFailure: String?
+    var readFailure: (cause: String, remedy: String, time: Int64)?
+    var writeFailure: Finding?
     var isReadable: Bool = true
     /// The file of an earlier host name, which is removed after the first write.
     var formerPath: String?
@@ -34,15 +36,25 @@ final class PeersFileStore: Sendable {
 
   var fault: Finding? {
     let state: State = state.withLock { $0 }
-    if let failure = state.writeFailure { return Finding(.peersFile, explanation: failure) }
+    if let failure = state.writeFailure { return failure }
     guard let failure = state.readFailure, !state.isReadable || file.now - failure.time < Self.noticeTime else {
       return nil
     }
     return Finding(
-      .peersFile,
-      "cannot read \(file.path): \(failure.reason); this node has started without its saved peers and its memory of "
-        + "other clusters", remedy: state.isReadable ? "nothing more is needed" : "make the file readable, or delete it"
-    )
+      .peersFile, "\(failure.cause); this node has started without its saved peers and its memory of other clusters",
+      remedy: state.isReadable ? "nothing more is needed" : failure.remedy)
+  }
+
+  private var shownPath: String { file.path.escapingControls }
+
+  /// Returns the remedy for a file that cannot be read. Without an error of the system, its content is of no use.
+  private static func remedy(for error: FileError?) -> String {
+    guard let error else { return "delete it" }
+    return switch error.reason {
+    case .denied: "give the folder and its files to this user"
+    case .nameTooLong: "use a shorter node-name or data-dir"
+    default: error.remedy(or: "delete it")
+    }
   }
 
   /// Reads the memory at the start, and logs if all of it is lost.
@@ -52,7 +64,9 @@ final class PeersFileStore: Sendable {
     state.withLock { state in
       state.formerPath = content.formerPath
       state.isReadable = !content.isUnreadable
-      if content.isUnreadable { state.readFailure = (content.objection ?? "", file.now) }
+      guard content.isUnreadable else { return }
+      let cause = content.fileError?.description ?? "cannot read \(shownPath): \(content.objection ?? "")"
+      state.readFailure = (cause, Self.remedy(for: content.fileError), file.now)
     }
     return content.memory
   }
@@ -71,12 +85,12 @@ final class PeersFileStore: Sendable {
     if let reason = content.objection {
       logIgnored(reason)
     } else if !content.seeds.isEmpty {
-      log("dialing saved peers file=\(file.path) count=\(content.seeds.count) | the entries have brought no member")
+      log("dialing saved peers file=\(shownPath) count=\(content.seeds.count) | the entries have brought no member")
     }
     return content
   }
 
-  private func logIgnored(_ reason: String) { log("saved peers ignored file=\(file.path) | \(reason)") }
+  private func logIgnored(_ reason: String) { log("saved peers ignored file=\(shownPath) | \(reason)") }
 
   private func log(_ message: String) {
     let isNew = lastMessage.withLock { last in
@@ -99,8 +113,8 @@ final class PeersFileStore: Sendable {
         try file.store(memory, at: time)
         noteWrite()
       } catch {
-        let failure: String = "cannot write \(file.path): \(error); make data-dir and its folder join writable"
-        if state.withLock({ exchange(&$0.writeFailure, with: failure) }) == nil { logger.warning("\(failure)") }
+        let failure = Finding(.peersFile, "cannot write \(shownPath): \(error)", remedy: error.remedy)
+        if state.withLock({ exchange(&$0.writeFailure, with: failure) }) == nil { logger.warning("\(failure.message)") }
         await onFailure()
       }
     }

@@ -24,15 +24,16 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
   /// Whether there was only one attempt, as for `join`.
   @_documentation(visibility: internal)
   public let isOneShot: Bool
+  /// The remedies for the results of seeds that contain none. The other results have their own.
+  var seedRemedies: [String] = []
 
   /// The remedy.
   public var remedy: String {
-    let cause =
-      seeds.isEmpty
-      ? "correct the entries"
-      : "check that members listen at these addresses, with the same key and cluster-label"
-    if isOneShot { return "\(cause); then run '\(ProgramName.current) join', or use retry-join instead of join" }
-    return "\(cause), or raise or remove retry-max and retry-deadline"
+    let next =
+      isOneShot
+      ? "correct the cause; then run '\(ProgramName.current) join', or use retry-join instead of join"
+      : "correct the cause, or raise or remove retry-max and retry-deadline"
+    return (seedRemedies + [next]).joined(separator: "; ")
   }
 
   /// The error in one line.

@@ -26,7 +26,7 @@ package struct Finding: Sendable, Equatable, Codable {
 
     package init(_ subject: String, cause: String, remedy: String? = nil) {
       self.subject = subject.excerpt(limit: 200)
-      self.cause = cause.excerpt(limit: Finding.textLimit)
+      self.cause = cause.withoutSubject(subject).excerpt(limit: Finding.textLimit)
       self.remedy = remedy == "" ? nil : remedy?.excerpt(limit: Finding.textLimit)
     }
 
@@ -114,4 +114,15 @@ package struct Finding: Sendable, Equatable, Codable {
   }
 
   private static func join(_ cause: String, _ remedy: String?) -> String { remedy.map { "\(cause); \($0)" } ?? cause }
+}
+
+extension String {
+  /// Returns this cause without a leading `NAME: `, if it will follow the subject `NAME` or `NAME:PORT`.
+  package func withoutSubject(_ subject: String) -> String {
+    guard let separator = firstRange(of: ": ") else { return self }
+    let name = self[..<separator.lowerBound]
+    let isRepeated =
+      subject == name || subject.hasPrefix("\(name):") && UInt16(subject.dropFirst(name.count + 1)) != nil
+    return isRepeated ? String(self[separator.upperBound...]) : self
+  }
 }

@@ -33,12 +33,19 @@ package actor CompleteLookup {
         throw failure
       }
       if pages.isPartial {
-        let advice = "remove max=, or see what '\(ProgramName.current) discover' skips"
-        let remedy = pages.partialCause ?? report.warnings.first ?? advice
+        let remedy = pages.partialCause ?? Self.possibleCauses(in: report, of: source.entry).joined(separator: "; ")
         throw Failure(description: "\(source.entry.label): the results may be incomplete; \(remedy)")
       }
     }
     hold = Hold()
     return Set(pages.all?.map { HostPort($0.address, port: $0.port ?? joinPort) } ?? [])
+  }
+
+  /// Returns what may have cut a lookup short whose pages name no cause. A warning may be about something else.
+  private static func possibleCauses(in report: EntryReport, of entry: LoopEntry) -> [String] {
+    var causes = Array(report.warnings.prefix(2))
+    if entry.label.contains(" max=") { causes.append("remove max=") }
+    if causes.isEmpty || !report.skipped.isEmpty { causes.append("see what '\(ProgramName.current) discover' skips") }
+    return causes
   }
 }

@@ -111,7 +111,9 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     let reasons = entries.all.map { RetryJoinExhausted.Reason($0.reported(at: now)) }
     let results = lastReport.map { AttemptLine.describe($0.seeds) } ?? ""
     return .giveUp(
-      RetryJoinExhausted(attempts: failures, elapsed: elapsed, reasons: reasons, seeds: results, isOneShot: isOneShot))
+      RetryJoinExhausted(
+        attempts: failures, elapsed: elapsed, reasons: reasons, seeds: results, isOneShot: isOneShot,
+        seedRemedies: lastReport.map(AttemptLine.seedRemedies) ?? []))
   }
 
   /// Replaces the entries after their lookups and dials were cancelled. Returns whether they ask for other machines.

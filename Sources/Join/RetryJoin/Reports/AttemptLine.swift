@@ -64,6 +64,7 @@ package enum AttemptLine {
     switch report.conclusion {
     case .joined, .rejoinChecked: return nil
     case .alone where report.findsNothing:
+      if report.explainsEmptyResults { return nil }
       let subject: String = report.entries.count == 1 ? "the source lists" : "the sources list"
       return "\(subject) no node yet, not even this one; if that lasts, check the entries"
     case .alone:
@@ -71,20 +72,29 @@ package enum AttemptLine {
       return report.assumedPort.map { "\(hint): \($0.hint)" } ?? hint
     case .failed, .finishedLate: break
     }
-    var hints = [report.assumedPort?.hint].compactMap(\.self)
-    let seeds: SeedCounts = report.seeds
-    // Once a seed rejects this node, its own remedy counts. The others are probably just down.
-    if !report.hasOtherCluster {
-      if seeds.refused.count > 0 { hints.append(SeedOutcome.Result.refused.explanation) }
-      if seeds.timedOut.count > 0 { hints.append(SeedOutcome.Result.timedOut.explanation) }
-      let noRoute = SeedOutcome.Result.noRouteReason
-      if seeds.failed[noRoute] != nil, let remedy = SeedOutcome.Result.failed(reason: noRoute).remedy {
-        hints.append("no route: \(remedy)")
-      }
+    var hints = seedRemedies(report)
+    if !hints.isEmpty || !report.seeds.failed.isEmpty {
+      hints.append("'\(ProgramName.current) doctor' tests all seeds")
     }
-    if !hints.isEmpty || !seeds.failed.isEmpty { hints.append("'\(ProgramName.current) doctor' tests all seeds") }
-    if report.findsNothing { hints.insert("correct the entries, or start the machines that they look for", at: 0) }
+    if report.findsNothing, !report.explainsEmptyResults {
+      hints.insert("correct the entries, or start the machines that they look for", at: 0)
+    }
     return hints.isEmpty ? nil : hints.joined(separator: "; ")
+  }
+
+  /// Returns the remedies for the results of seeds that contain none, each after its cause.
+  static func seedRemedies(_ report: AttemptReport) -> [String] {
+    var remedies = [report.assumedPort?.hint].compactMap(\.self)
+    // Once a seed rejects this node, its own remedy counts. The others are probably just down.
+    if report.hasOtherCluster { return remedies }
+    let seeds = report.seeds
+    if seeds.refused.count > 0 { remedies.append(SeedOutcome.Result.refused.explanation) }
+    if seeds.timedOut.count > 0 { remedies.append(SeedOutcome.Result.timedOut.explanation) }
+    let noRoute = SeedOutcome.Result.noRouteReason
+    if seeds.failed[noRoute] != nil, let remedy = SeedOutcome.Result.failed(reason: noRoute).remedy {
+      remedies.append("no route: \(remedy)")
+    }
+    return remedies
   }
 
   /// Returns the entries to show. Addresses whose lookup succeeded are left out, because their seeds show the result.
@@ -182,7 +192,8 @@ extension AttemptLine {
   /// Describes the last result of an entry. Each cause is replaced by what `wordsForCause` returns, or left out.
   static func describe(_ entry: RetryJoinStatus.Entry, wordsForCause: (String) -> String?) -> String {
     if let error = entry.error {
-      return explained("lookup failed\(nextLookup(in: entry.heldFor))", by: wordsForCause(error))
+      let cause = error.withoutSubject(entry.entry)
+      return explained("lookup failed\(nextLookup(in: entry.heldFor))", by: wordsForCause(cause))
     }
     if let wait = entry.heldFor { return paused(for: wait) }
     guard let summary = entry.summary else { return "no answer yet" }

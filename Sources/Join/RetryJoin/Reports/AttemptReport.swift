@@ -82,6 +82,13 @@ package struct AttemptReport: Sendable, Equatable {
       }
   }
 
+  /// Whether each entry has found nothing, and its lookup says why.
+  var explainsEmptyResults: Bool {
+    entries.allSatisfy { entry in
+      if case .answered(let lookup) = entry.result { lookup.explanation != nil } else { false }
+    }
+  }
+
   /// Creates a report.
   package init(
     number: Int, conclusion: Conclusion, entries: [Entry] = [], peers: [Peer] = [], liveMembers: Int = 0,

@@ -74,7 +74,12 @@ extension RetryJoinStatus.Entry {
     if let failure { return Finding.Detail(entry, cause: failure.message, remedy: failure.remedy) }
     let words = AttemptLine.describe(self)
     if heldFor == nil, found == 0 {
-      return Finding.Detail(entry, cause: words, remedy: "correct the entry, or start the nodes that it looks for")
+      guard let explanation else {
+        return Finding.Detail(entry, cause: words, remedy: "correct the entry, or start the nodes that it looks for")
+      }
+      let end = "; \(explanation)"
+      guard words.hasSuffix(end) else { return Finding.Detail(entry, cause: words) }
+      return Finding.Detail(entry, cause: String(words.dropLast(end.count)), remedy: explanation)
     }
     guard heldFor == nil, let seeds else { return Finding.Detail(entry, cause: words) }
     if kind.address != nil, let result = seeds.onlyResult, case .failed = result { return result.detail(about: entry) }

@@ -50,6 +50,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package var hasOutage: Bool = false
     /// The error of the last lookup.
     var failure: DiscoveryError?
+    /// Why the last successful lookup has found nothing, and what to check. `summary` ends with it.
+    var explanation: String?
   }
 
   /// The result of an attempt or rejoin check, in the words of the log.

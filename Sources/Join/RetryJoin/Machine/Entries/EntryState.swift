@@ -34,7 +34,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// The error of the last lookup. Its words are created once, because the status is read often.
   private var lastFailure: (error: DiscoveryError, text: String)?
   /// The result of the last successful lookup.
-  private var lastAnswer: (found: Int, summary: String, hasSkippedPages: Bool)?
+  private var lastAnswer: (found: Int, summary: String, explanation: String?, hasSkippedPages: Bool)?
   private var hasWarnedOfNoMachine: Bool = false
   private var warnings: Set<String> = []
 
@@ -113,7 +113,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     lastFailure = report.error.map { ($0, $0.summary) }
     let isFirstRefusal = hold.record(report.error, at: now, using: &random)
     guard let (error, text) = lastFailure else {
-      lastAnswer = (report.found, report.summary, report.hasSkippedPages)
+      lastAnswer = (report.found, report.summary, report.explanation, report.hasSkippedPages)
       retry.recordSuccess()
       return nil
     }
@@ -156,6 +156,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
       entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.found,
       hasSkippedPages: lastAnswer?.hasSkippedPages ?? false, error: lastFailure?.text, heldFor: hold.remaining(at: now),
       summary: lastAnswer?.summary, seeds: seeds, age: lookedUpAt.map { isMember ? .zero : $0.duration(to: now) },
-      hasOutage: retry.explainsMissingJoin(at: now), failure: lastFailure?.error)
+      hasOutage: retry.explainsMissingJoin(at: now), failure: lastFailure?.error,
+      explanation: lastAnswer?.explanation)
   }
 }
