@@ -58,4 +58,26 @@ struct AddressSettingsTests {
       _ = try await AddressSettings(advertise: "eth0:8946").resolved(by: resolver, on: interfaces)
     }
   }
+
+  private struct FailingResolver: NameResolver {
+    let error: NameResolutionError
+
+    func addresses(of name: String, family: IPAddress.Family?, timeout: Duration) throws(NameResolutionError)
+      -> [IPAddress]
+    {
+      throw error
+    }
+  }
+
+  @Test("A failed lookup keeps its cause and its remedy", arguments: [NameResolutionError.Reason.notFound, .timedOut])
+  func failedLookup(_ reason: NameResolutionError.Reason) async {
+    let failure = NameResolutionError(
+      name: "me.example", reason: reason, configuration: ResolverConfiguration(parsing: "nameserver 10.0.0.53"))
+    let error = await #expect(throws: NodeAddressError.self) {
+      _ = try await AddressSettings(advertise: "me.example").resolved(by: FailingResolver(error: failure), on: [])
+    }
+    #expect(error?.description == "advertise-addr: \(failure); \(failure.remedy)")
+    #expect(error?.lookupRemedy == failure.remedy)
+    #expect(error?.isTemporary == true)
+  }
 }

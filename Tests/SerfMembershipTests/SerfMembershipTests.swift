@@ -1,6 +1,7 @@
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import MessagePack
 import SeedDialing
 import Testing
@@ -178,6 +179,33 @@ struct SerfMembershipTests {
       #expect(!agent.requests.contains { $0.command == "leave" || $0.command == "join" })
     }
     #expect(logs.text.contains("its node stays in the cluster"))
+  }
+
+  @Test("The agent may be given by a name")
+  func hostName() async throws {
+    try await FakeSerfAgent.serve(.init(members: [local])) { agent in
+      guard case .address(let address) = agent.address.host else { return }
+      var configuration = configuration(agent)
+      configuration.agent = HostPort(host: .name("serf.example"), port: agent.address.port)
+      configuration.resolver = ScriptedResolver(addresses: ["serf.example": [address]])
+      let session = try await SerfSession.open(configuration, clock: clock)
+      defer { session.close() }
+      #expect(try await session.members() == [local])
+    }
+  }
+
+  @Test(
+    "A missing name of the agent and failing name servers are two errors",
+    arguments: [
+      (.notFound, "serf.example has no address; check the spelling, or wait until the name is published"),
+      (.timedOut, "the name servers did not answer in time"),
+    ] as [(NameResolutionError.Reason, String)])
+  func failedLookup(reason: NameResolutionError.Reason, text: String) async {
+    var configuration = SerfMembershipConfiguration(
+      agent: HostPort(host: .name("serf.example"), port: nil), jitterSeed: 7)
+    configuration.resolver = ScriptedResolver(["serf.example": .failure(reason)])
+    let error = await #expect(throws: MembershipError.self) { try await SerfSession.open(configuration, clock: clock) }
+    #expect(error?.description == "cannot find the Serf agent at serf.example:7373: \(text)")
   }
 }
 

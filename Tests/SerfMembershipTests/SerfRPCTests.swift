@@ -185,7 +185,7 @@ struct SerfRPCTests {
     arguments: [
       SerfRPCError.unreachable(reason: "connection refused"), .closed(reason: "the agent closed it"),
       .authenticationRequired, .wrongKey, .rejected(command: "tags", reason: "too long"), .violation(reason: "x"),
-      .deadline(command: "join", after: .seconds(60)),
+      .deadline(command: "join", after: .seconds(60)), .noConnection(after: .seconds(5)),
     ])
   func errors(error: SerfRPCError) {
     let text = "\(error.membershipError(agent: HostPort(.loopbackV4, port: 7373)))"

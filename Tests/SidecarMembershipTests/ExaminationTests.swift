@@ -199,4 +199,18 @@ struct ExaminationTests {
     }
     #expect(result.seeds.map(\.isComplete) == [true, true, false, false, false])
   }
+
+  @Test(
+    "The remedy for a failed ping has only what its cause supports",
+    arguments: [
+      (.silent, "connected, but no answer in time; restart the node there if it hangs, or check the port"),
+      (
+        .unreachable("no file descriptor is free"),
+        "no file descriptor is free; raise the limit of open files (ulimit -n, LimitNOFILE=)"
+      ),
+      (.unreachable("the system says: No buffer space available"), "the system says: No buffer space available"),
+    ] as [(StreamRequest.Failure, String)])
+  func failedPing(failure: StreamRequest.Failure, message: String) {
+    #expect(SeedFault(failure, keys: ProgramKeys(ring: nil, origin: .setting("")), beside: nil).message == message)
+  }
 }

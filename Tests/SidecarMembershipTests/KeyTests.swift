@@ -74,15 +74,14 @@ struct KeyTests {
     #expect(remedy.contains("or sidecar-dkron-config to Dkron's file"))
   }
 
-  @Test("The remedy for a silent port names gossip over TLS")
-  func silentPort() {
-    let (failure, keys) = (StreamRequest.Failure.silent, ProgramKeys(ring: nil, origin: .setting("")))
-    for text in [
-      failure.error(of: .dkron, at: .host(1), keys: keys).remedy,
-      [failure.seedResult(keys: keys, beside: nil)].reasons,
-    ] {
-      #expect(text.contains("gossip over TLS") && text.contains("9094 for Alertmanager"))
-    }
+  @Test(
+    "The remedy for a silent port names gossip over TLS only if the program may be an Alertmanager",
+    arguments: [(Product.dkron, false, false), (.serf, true, false), (.memberlist, true, true)])
+  func silentPort(product: Product, forProgram: Bool, forSeed: Bool) {
+    let keys = ProgramKeys(ring: nil, origin: .setting(""))
+    let remedy = StreamRequest.Failure.silent.error(of: product, at: .host(1), keys: keys).remedy
+    #expect(remedy.contains("gossip over TLS") == forProgram)
+    #expect(StreamRequest.Failure.silenceRemedy(beside: product).contains("gossip over TLS") == forSeed)
   }
 
   @Test(

@@ -16,14 +16,20 @@ struct WatchingTests {
     try await network.sidecar.members().map { "\($0.name)=\($0.status)" }.joined(separator: " ")
   }
 
-  @Test("If a program stops answering, the address that has worked is not blamed")
-  func frozen() async throws {
+  @Test(
+    "If a program stops answering, the address that has worked is not blamed",
+    arguments: [
+      (.silent, "see its log, and restart it if it hangs"),
+      (.closed, "see its log; if it has restarted with another label, set cluster-label to that"),
+      (.unreachable("no file descriptor is free"), "raise the limit of open files (ulimit -n, LimitNOFILE=)"),
+    ] as [(StreamRequest.Failure, String)])
+  func frozen(failure: StreamRequest.Failure, remedy: String) async throws {
     let network = FakeNetwork(clusters: members(1...1, Tags.dkron()))
     try await network.pass(seconds: 1)
-    network.hosts.change { $0[1]?.failure = .silent }
+    network.hosts.change { $0[1]?.failure = failure }
     let error = await #expect(throws: MembershipError.self) { try await network.sidecar.readProgram() }
     #expect(error?.message.hasPrefix("cannot read Dkron at") == true)
-    #expect(error?.remedy == "see its log, and restart it if it hangs")
+    #expect(error?.remedy == remedy)
   }
 
   @Test("While the program is down, the sidecar says so once, and tries every second")

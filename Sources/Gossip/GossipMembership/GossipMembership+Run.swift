@@ -78,7 +78,7 @@ extension GossipMembership {
         """
         cannot bind the gossip port \(HostPort(address, port: configuration.port)): \
         \(SocketFailure.reason(of: error))
-        """, remedy: "set bind-addr to an address of this machine and a free port above 1023")
+        """, remedy: SocketFailure.bindRemedy(for: error, port: configuration.port))
     }
   }
 
@@ -106,14 +106,14 @@ extension GossipMembership {
         result = try await DetachedThread.result { Result { try self.loadKeys() } }
       } catch {
         throw MembershipError(
-          .unavailable, "cannot use the key ring \(file.path): \(error.cause)", remedy: error.remedy)
+          .unavailable, "cannot use the key ring \(file.path.escapingControls): \(error.cause)", remedy: error.remedy)
       }
       guard let result else { throw CancellationError() }
       return try result.get()
     }
     if let result { return result }
     throw MembershipError(
-      .unavailable, "cannot use the key ring \(file.path): it could not be read in time",
+      .unavailable, "cannot use the key ring \(file.path.escapingControls): it could not be read in time",
       remedy: "check the disk or network mount of data-dir")
   }
 
@@ -123,7 +123,7 @@ extension GossipMembership {
         label: configuration.label, configured: try configuration.key.map { try GossipKey($0) },
         file: configuration.keyRingFile, logger: logger)
     } catch let error as KeyRingFileError {
-      throw MembershipError(.denied, error.problem, remedy: KeyRingFileError.remedy)
+      throw MembershipError(.denied, error.problem, remedy: error.remedy)
     } catch {
       throw MembershipError(.denied, "\(error)", remedy: "create a key with 'dkron keygen', and use it for all members")
     }

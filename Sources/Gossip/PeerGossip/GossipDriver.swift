@@ -42,8 +42,8 @@ public final class GossipDriver: MembershipDriver {
       try await self.init(configuration, seeds: KnownSeeds(literals: []), logger: logger)
     } catch let error as NodeAddressError {
       throw MembershipError(
-        error.isTemporary ? .unavailable : .configuration, "cannot choose an address: \(error)",
-        remedy: "check bindAddress, advertiseAddress and the network of this machine")
+        error.isTemporary ? .unavailable : .configuration, "cannot choose an address: \(error.cause)",
+        remedy: error.lookupRemedy ?? "check bindAddress, advertiseAddress and the network of this machine")
     }
   }
 

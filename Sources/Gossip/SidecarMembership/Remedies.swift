@@ -1,6 +1,7 @@
 internal import GossipCore
 internal import GossipMembership
 internal import JoinMembership
+internal import SeedDialing
 
 // The words for a request that has failed.
 extension StreamRequest.Failure {
@@ -11,7 +12,12 @@ extension StreamRequest.Failure {
     let remedy: String =
       switch self {
       case .silent where hasWorked, .timedOut where hasWorked: "see its log, and restart it if it hangs"
-      case .refused, .timedOut, .unreachable: "start it, or set sidecar-addr to its gossip address"
+      case .closed where hasWorked: "see its log; if it has restarted with another label, set cluster-label to that"
+      case .refused, .timedOut: Self.startRemedy
+      case .unreachable(let reason): SocketFailure.remedy(for: reason, ifRemote: Self.startRemedy)
+      // The port is the usual one for gossip.
+      case .silent where ![.serf, .memberlist].contains(product):
+        "restart it if it hangs, or set sidecar-addr to its gossip address"
       case .silent:
         "set sidecar-addr to its gossip port, \(Self.usualPorts), turn off \(Self.gossipOverTLS), or restart it if it "
           + "hangs"
@@ -35,9 +41,7 @@ extension StreamRequest.Failure {
     case .timedOut: .timedOut
     case .unreachable: .failed(reason: cause)
     case .silent:
-      .failed(
-        reason: "\(cause); restart the node there if it hangs, use its gossip port, \(Self.usualPorts), turn off "
-          + "\(Self.gossipOverTLS), or check the MTU: the network may lose large packets")
+      .failed(reason: "\(cause); \(Self.silenceRemedy(beside: program?.product)); otherwise check the MTU")
     case .notGossip: .failed(reason: "\(cause); use the seed's gossip port, \(Self.usualPorts)")
     case .closed:
       .failed(
@@ -57,6 +61,14 @@ extension StreamRequest.Failure {
     }
   }
 
+  /// Returns the remedy for a seed that accepts a connection, and says nothing. Only Alertmanager gossips over TLS.
+  static func silenceRemedy(beside product: Product?) -> String {
+    product == .memberlist
+      ? "restart the node there if it hangs, check the port, or turn off \(gossipOverTLS)"
+      : "restart the node there if it hangs, or check the port"
+  }
+
+  private static let startRemedy: String = "start it, or set sidecar-addr to its gossip address"
   static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
   private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
   static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"

@@ -32,8 +32,8 @@ package struct SidecarConfiguration: Sendable {
       return PeerAddress(address, port: port)
     } catch {
       throw MembershipError(
-        .configuration, "cannot tell which node the sidecar is for: \(error)",
-        remedy: "set sidecar-addr to the gossip address of Dkron, Consul or Nomad")
+        .configuration, "cannot tell which node the sidecar is for: \(error.cause)",
+        remedy: error.lookupRemedy ?? "set sidecar-addr to the gossip address of Dkron, Consul or Nomad")
     }
   }
 

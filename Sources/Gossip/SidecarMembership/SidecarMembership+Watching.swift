@@ -64,7 +64,7 @@ extension SidecarMembership {
     } catch {
       try Task.checkCancellation()
       let failure: MembershipError =
-        error as? MembershipError ?? MembershipError(.unavailable, "\(error)", remedy: "check this machine")
+        error as? MembershipError ?? MembershipError(.unavailable, "\(error)", remedy: "")
       await handle(.readFailed(failure))
       throw failure
     }

@@ -14,8 +14,8 @@ package struct AddressSettings: Sendable, Equatable {
     self.advertise = advertise
   }
 
-  /// Returns the settings with an address instead of each host name. Throws `unresolved` if a name has no address yet,
-  /// or if no address of the name in `bind-addr` is on this machine.
+  /// Returns the settings with an address instead of each host name. Throws `lookupFailed` if a name has no address
+  /// yet, and `unresolved` if no address of the name in `bind-addr` is on this machine.
   func resolved(
     by resolver: any NameResolver, on interfaces: [NetworkInterface]
   ) async throws(NodeAddressError) -> AddressSettings {
@@ -55,7 +55,7 @@ package struct AddressSettings: Sendable, Equatable {
         let template = "{{ GetInterfaceIP \"\(name)\" }}" + (endpoint(in: value)?.port.map { ":\($0)" } ?? "")
         throw .invalid("\(key): \(name) is a network interface; write '\(template)'")
       }
-      throw .unresolved("\(key): \(error)")
+      throw .lookupFailed("\(key): \(error)", remedy: error.remedy)
     }
     let addresses = choose(found.filter { $0.family == .v4 } + found.filter { $0.family == .v6 })
     guard let address = addresses.first(where: { !$0.isLoopback }) ?? addresses.first else {

@@ -46,11 +46,13 @@ extension NodeAddresses {
         switch error {
         case .invalid: throw error
         case .noV4Address where waited >= shortTimeout: throw error
-        case .noAddress where waited >= timeout, .unresolved where waited >= timeout: throw error
-        case .noAddress where waited == .zero, .unresolved where waited == .zero:
+        case .noAddress where waited >= timeout, .unresolved where waited >= timeout,
+          .lookupFailed where waited >= timeout:
+          throw error
+        case .noAddress where waited == .zero, .unresolved where waited == .zero, .lookupFailed where waited == .zero:
           logger.warning("\(error); waiting up to \(GoDuration.format(timeout))")
         case .noV4Address where waited == .zero: logger.warning("\(error)")
-        case .noAddress, .noV4Address, .unresolved: break
+        case .noAddress, .noV4Address, .unresolved, .lookupFailed: break
         }
       }
       // Resolving a host name may take several seconds.

@@ -153,22 +153,30 @@ package enum NodeAddressError: Error, Equatable, CustomStringConvertible {
   case noV4Address
   /// A host name has no usable address yet.
   case unresolved(String)
+  /// The lookup of a host name has failed. The remedy may be empty.
+  case lookupFailed(String, remedy: String)
   /// A setting is invalid.
   case invalid(String)
 
-  package var description: String {
+  package var description: String { cause.withRemedy(lookupRemedy ?? "") }
+
+  /// What a failed lookup points to, which no general advice may replace; nil for other errors.
+  package var lookupRemedy: String? { if case .lookupFailed(_, let remedy) = self { remedy } else { nil } }
+
+  /// The description without `lookupRemedy`.
+  package var cause: String {
     switch self {
     case .noAddress: "this machine has no usable network address"
     case .noV4Address:
       "bind-addr 0.0.0.0 listens only on IPv4, but this machine has no IPv4 address; write '[::]' to listen on IPv6"
-    case .unresolved(let reason), .invalid(let reason): reason
+    case .unresolved(let reason), .lookupFailed(let reason, _), .invalid(let reason): reason
     }
   }
 
   /// Whether a later start may succeed with the same settings.
   package var isTemporary: Bool {
     switch self {
-    case .noAddress, .unresolved: true
+    case .noAddress, .unresolved, .lookupFailed: true
     case .noV4Address, .invalid: false
     }
   }

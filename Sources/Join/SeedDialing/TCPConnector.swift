@@ -7,9 +7,9 @@ internal import Synchronization
 package enum TCPConnector {
   /// Opens a connection. `configure` runs on the channel's event loop before the connect. If the task is cancelled, the
   /// function throws `CancellationError` at once, and closes the channel. After `timeout`, it throws
-  /// `ChannelError.connectTimeout`.
+  /// `ChannelError.connectTimeout`. If a name has `knownAddresses`, it is not looked up.
   package static func connect(
-    to host: HostPort.Host, port: UInt16, timeout: Duration = .seconds(60),
+    to host: HostPort.Host, port: UInt16, knownAddresses: [IPAddress] = [], timeout: Duration = .seconds(60),
     configure: @escaping @Sendable (any Channel) throws -> Void = { _ in }
   ) async throws -> any Channel {
     let attempt = ConnectAttempt()
@@ -18,6 +18,7 @@ package enum TCPConnector {
         guard attempt.begin(continuation) else { return }
         let bootstrap = ClientBootstrap(group: EventLoops.connections)
           .connectTimeout(TimeAmount(timeout))
+          .resolver(knownAddresses.isEmpty ? nil : KnownAddresses(addresses: knownAddresses))
           .channelInitializer { channel in
             attempt.adopt(channel)
             return channel.eventLoop.makeCompletedFuture { try configure(channel) }
@@ -45,6 +46,21 @@ package enum TCPConnector {
       } catch {
         return EventLoops.connections.makeFailedFuture(error)
       }
+    }
+  }
+}
+
+/// Gives SwiftNIO the addresses of a name, so that it still races the two families.
+private struct KnownAddresses: Resolver, Sendable {
+  let addresses: [IPAddress]
+
+  func initiateAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { targets(.v4, port: port) }
+  func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> { targets(.v6, port: port) }
+  func cancelQueries() {}
+
+  private func targets(_ family: IPAddress.Family, port: Int) -> EventLoopFuture<[SocketAddress]> {
+    EventLoops.connections.makeCompletedFuture {
+      try addresses.filter { $0.family == family }.map { try SocketAddress(ipAddress: "\($0)", port: port) }
     }
   }
 }

@@ -1,4 +1,6 @@
 package import JoinPrimitives
+internal import LocalSystem
+internal import NameResolution
 
 /// The address of the Serf agent, its key, and time limits.
 package struct SerfMembershipConfiguration: Sendable {
@@ -20,6 +22,8 @@ package struct SerfMembershipConfiguration: Sendable {
   package var refreshInterval = Duration.seconds(30)
   /// The seed of the random waits between connections.
   package var jitterSeed: UInt64
+  /// Looks up a host name in `agent`. Unlike that of SwiftNIO, its errors tell a missing name from failing servers.
+  var resolver: any NameResolver = SystemResolver()
 
   /// Creates a configuration.
   package init(

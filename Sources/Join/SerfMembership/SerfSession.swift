@@ -15,9 +15,10 @@ struct SerfSession: Sendable {
   {
     let agent = configuration.agent
     let key = try await BlockingExecutor.run { () throws(MembershipError) in try readKey(configuration) }
+    let addresses = try await lookUpAgent(configuration)
     return try await translatingErrors(agent) {
       let connection = try await SerfRPCConnection.open(
-        to: agent, deadline: configuration.connectDeadline,
+        to: agent, knownAddresses: addresses, deadline: configuration.connectDeadline,
         deadlines: .init(simple: configuration.commandDeadline, join: configuration.joinDeadline), clock: clock
       )
       do {
@@ -32,6 +33,19 @@ struct SerfSession: Sendable {
         connection.close()
         throw error
       }
+    }
+  }
+
+  /// Returns the addresses of the agent's host name; none if it is given by its address.
+  private static func lookUpAgent(_ configuration: SerfMembershipConfiguration) async throws -> [IPAddress] {
+    guard case .name(let name) = configuration.agent.host else { return [] }
+    do {
+      return try await configuration.resolver.addresses(of: name, family: nil, timeout: configuration.connectDeadline)
+    } catch {
+      if error.reason == .cancelled { throw CancellationError() }
+      let cause = error.description.withoutSubject(name)
+      throw MembershipError(
+        .unavailable, "cannot find the Serf agent at \(configuration.agent): \(cause)", remedy: error.remedy)
     }
   }
 

@@ -31,11 +31,10 @@ struct StubListener: Sendable {
         .bind(to: try SocketAddress(packedIPAddress: ByteBuffer(bytes: address.bytes), port: Int(port)))
         .get()
     } catch {
-      logger.warning(
-        """
-        cannot bind the stub's port \(endpoint): \(SocketFailure.reason(of: error)); to let other stubs join this one, \
-        set bind-addr to an address of this machine and a free port above 1023
-        """)
+      let cause = "cannot bind the stub's port \(endpoint): \(SocketFailure.reason(of: error))"
+      let remedy = SocketFailure.bindRemedy(for: error, port: port)
+      let advice = remedy.isEmpty ? "other stubs cannot join this one" : "to let other stubs join this one, \(remedy)"
+      logger.warning("\(cause); \(advice)")
       return nil
     }
   }

@@ -145,7 +145,8 @@ final class ClusterKeys: Sendable {
       file.remember(newKey)
       logger.info("new key in encrypt accepted", metadata: ["file": "\(file.path)"])
     } catch {
-      logger.warning("cannot store the new key in \(file.path): \(error.cause); make the data-dir writable")
+      let cause = "cannot store the new key in \(file.path.escapingControls): \(error.cause)"
+      logger.warning("\(cause.withRemedy(error.remedy))")
     }
   }
 
@@ -187,8 +188,7 @@ final class ClusterKeys: Sendable {
       }
       return KeyRingResponse(succeeded: isChanged, message: isChanged ? "" : "the keys have just changed; try again")
     } catch {
-      // The remedy of a file error applies only when the node starts.
-      return KeyRingResponse(succeeded: false, message: (error as? KeyRingFileError)?.problem ?? "\(error)")
+      return KeyRingResponse(succeeded: false, message: "\(error)")
     }
   }
 

@@ -1,4 +1,5 @@
 internal import FoundationEssentials
+internal import Glibc
 internal import JoinCryptography
 internal import JoinPrimitives
 internal import LocalSystem
@@ -32,18 +33,18 @@ package struct KeyRingFile: Sendable {
   /// Returns the key ring in the content of the file.
   package func decode(_ bytes: [UInt8]) throws(KeyRingFileError) -> KeyRing {
     guard let texts = try? JSONDecoder().decode([String].self, from: Data(SavedText.withoutComments(bytes))) else {
-      throw error("it is not a JSON array of keys")
+      throw damage("it is not a JSON array of keys")
     }
     var keys: [GossipKey] = []
     for (index, text) in texts.enumerated() {
       do {
         keys.append(try GossipKey(Secret(text)))
       } catch {
-        throw self.error("entry \(index + 1): \(error)")
+        throw damage("entry \(index + 1): \(error)")
       }
     }
     guard let ring = KeyRing(keys) else {
-      throw error("it has \(keys.count) keys instead of 1 to \(KeyRing.limit)")
+      throw damage("it has \(keys.count) keys instead of 1 to \(KeyRing.limit)")
     }
     return ring
   }
@@ -67,8 +68,10 @@ package struct KeyRingFile: Sendable {
       let document = try JSONEncoder().encode(ring.keys.map { $0.base64.reveal() })
       if let end = path.lastIndex(of: "/"), end > path.startIndex { try PrivateFile.makeFolder(String(path[..<end])) }
       try PrivateFile.write(Array(document), to: path)
+    } catch let failure as PrivateFile.Failure {
+      throw KeyRingFileError(path: path, failure)
     } catch {
-      throw self.error("\(error)")
+      throw KeyRingFileError(path: path, cause: "\(error)", remedy: "")
     }
   }
 
@@ -86,11 +89,16 @@ package struct KeyRingFile: Sendable {
     do {
       return try PrivateFile.read(path, limit: Self.sizeLimit)
     } catch {
-      throw self.error("\(error)")
+      if error.code == EFBIG { throw damage("it is larger than \(Self.sizeLimit) bytes") }
+      throw KeyRingFileError(path: path, error, isVisible: FileManager.default.fileExists(atPath: path))
     }
   }
 
-  private func error(_ cause: String) -> KeyRingFileError { KeyRingFileError(path: path, cause: cause) }
+  /// Returns the error for a file that can be read, but is no key ring.
+  private func damage(_ cause: String) -> KeyRingFileError {
+    KeyRingFileError(
+      path: path, cause: cause, remedy: "correct the file, or remove it and set encrypt to the cluster's current key")
+  }
 }
 
 /// A failure to read or store a key ring.
@@ -99,13 +107,33 @@ package struct KeyRingFileError: Error, Sendable, Hashable, CustomStringConverti
   package let path: String
   /// The cause.
   package let cause: String
+  /// What the cause points to; empty if it points to nothing.
+  package let remedy: String
+  /// Whether this user lacks a permission.
+  package private(set) var isDenied: Bool = false
+  /// False if the file may not exist at all.
+  private var isVisible: Bool = true
 
-  /// The remedy.
-  package static let remedy = "correct the file, or remove it and set encrypt to the cluster's current key"
+  init(path: String, cause: String, remedy: String) {
+    self.path = path
+    self.cause = cause
+    self.remedy = remedy
+  }
+
+  /// Creates the error for a failed system call. `isVisible` says whether this user can see that the file exists.
+  init(path: String, _ failure: PrivateFile.Failure, isVisible: Bool = true) {
+    let isHidden = failure.code == EACCES && !isVisible
+    self.init(path: path, cause: isHidden ? "this user may not enter its folder" : "\(failure)", remedy: failure.remedy)
+    isDenied = [EACCES, EPERM].contains(failure.code)
+    self.isVisible = !isHidden
+  }
 
   /// The file and the cause.
-  package var problem: String { "cannot use the key ring \(path): \(cause)" }
+  package var problem: String {
+    let start = isVisible ? "cannot use the key ring" : "cannot tell whether there is a key ring"
+    return "\(start) \(path.escapingControls): \(cause)"
+  }
 
   /// The file, the cause and the remedy.
-  package var description: String { "\(problem); \(Self.remedy)" }
+  package var description: String { problem.withRemedy(remedy) }
 }

@@ -1,7 +1,9 @@
 internal import GossipCore
 package import GossipMembership
 package import JoinMembership
+internal import JoinPrimitives
 internal import LocalSystem
+internal import SeedDialing
 
 /// Tests seeds as this node or a sidecar's program would meet them. It sends no member and no intent.
 package struct SeedExaminer: Sendable {
@@ -41,7 +43,7 @@ package struct SeedExaminer: Sendable {
         let isNew: Bool = configured.ring.map { file.isNew($0.primary) } ?? false
         return ((isNew ? [configured] : []) + [ProgramKeys(ring: ring, origin: .keyRingFile(file.path))], nil)
       } catch {
-        let remedy: String = "run this as the agent's user; if the error stays, \(KeyRingFileError.remedy)"
+        let remedy = (error.isDenied ? "run this as the agent's user; if the error stays, " : "") + error.remedy
         return ([configured], MembershipError(.denied, error.problem, remedy: remedy))
       }
     }
@@ -88,7 +90,9 @@ package struct SeedExaminer: Sendable {
       return (nil, SeedFault(failure, keys: client.keys, beside: program))
     } catch {
       try Task.checkCancellation()
-      return (nil, SeedFault(.unreachable, "cannot send a packet: \(error); check the limits of this machine"))
+      let reason = SocketFailure.reason(of: error)
+      let remedy = SocketFailure.remedy(for: reason, ifRemote: "")
+      return (nil, SeedFault(.unreachable, "cannot send a packet: \(reason)".withRemedy(remedy)))
     }
   }
 

@@ -2,6 +2,7 @@ internal import GossipMembership
 package import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
+internal import SeedDialing
 
 /// Something that is wrong with a seed or a member.
 package struct SeedFault: Sendable, Hashable {
@@ -57,15 +58,17 @@ package struct SeedFault: Sendable, Hashable {
   init(_ failure: StreamRequest.Failure, keys: ProgramKeys, beside program: ProgramState?) {
     let sameKey: String = keys.withOrigin("give all members the same key and cluster label")
     let usual = failure.seedResult(keys: keys, beside: program).detail(about: "").explanation
+    let pathRemedy = SeedOutcome.Result.failed(reason: SeedOutcome.Result.noRouteReason).remedy ?? ""
     self =
       switch failure {
       case .refused: SeedFault(.refused, usual)
       case .timedOut: SeedFault(.timedOut, usual)
-      case .unreachable:
-        SeedFault(
-          .unreachable,
-          "\(failure.cause); start that machine, open the port in its firewall, or check the address and the routes")
-      case .silent, .notGossip, .tooLong: SeedFault(.noGossip, usual)
+      case .unreachable(let reason):
+        SeedFault(.unreachable, reason.withRemedy(SocketFailure.remedy(for: reason, ifRemote: pathRemedy)))
+      // A ping and its answer are too small for a wrong MTU.
+      case .silent:
+        SeedFault(.noGossip, "\(failure.cause); \(StreamRequest.Failure.silenceRemedy(beside: program?.product))")
+      case .notGossip, .tooLong: SeedFault(.noGossip, usual)
       case .closed:
         SeedFault(
           .noGossip,

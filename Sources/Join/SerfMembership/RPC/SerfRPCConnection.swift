@@ -13,12 +13,14 @@ struct SerfRPCConnection: Sendable {
 
   /// Connects within `deadline`. Throws `SerfRPCError` or `CancellationError`.
   static func open(
-    to agent: HostPort, deadline: Duration, deadlines: SerfRPCCommand.Deadlines, clock: any Clock<Duration>
+    to agent: HostPort, knownAddresses: [IPAddress] = [], deadline: Duration, deadlines: SerfRPCCommand.Deadlines,
+    clock: any Clock<Duration>
   ) async throws -> SerfRPCConnection {
     let channel: (any Channel)?
     do {
       channel = try await withTimeLimit(deadline, clock: clock) {
-        try await TCPConnector.connect(to: agent.host, port: agent.port ?? 7373) { channel in
+        try await TCPConnector.connect(to: agent.host, port: agent.port ?? 7373, knownAddresses: knownAddresses) {
+          channel in
           try enableKeepAlive(on: channel)
           try channel.pipeline.syncOperations.addHandler(SerfRPCChannelHandler())
         }
@@ -31,7 +33,7 @@ struct SerfRPCConnection: Sendable {
       throw SerfRPCError.unreachable(reason: SocketFailure.reason(of: error))
     }
     guard let channel else {
-      throw SerfRPCError.unreachable(reason: "no answer within \(GoDuration.format(deadline))")
+      throw SerfRPCError.noConnection(after: deadline)
     }
     do {
       let handler = try await channel.eventLoop.submit {

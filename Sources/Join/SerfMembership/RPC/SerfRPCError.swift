@@ -1,10 +1,13 @@
 internal import JoinMembership
 internal import JoinPrimitives
+internal import SeedDialing
 
 /// An error of a connection to a Serf agent's RPC port.
 enum SerfRPCError: Error, Sendable, Hashable {
   /// The connection could not be opened.
   case unreachable(reason: String)
+  /// Nothing has accepted or refused the connection in time.
+  case noConnection(after: Duration)
   /// The connection has ended.
   case closed(reason: String)
   /// The agent requires a key.
@@ -25,7 +28,12 @@ enum SerfRPCError: Error, Sendable, Hashable {
     case .unreachable(let reason):
       return MembershipError(
         .unavailable, "\(place) cannot be reached: \(reason)",
-        remedy: "start it, or name its RPC address with --serf-rpc-addr"
+        remedy: SocketFailure.remedy(for: reason, ifRemote: "start it, or name its RPC address with --serf-rpc-addr")
+      )
+    case .noConnection(let time):
+      return MembershipError(
+        .unavailable, "\(place) cannot be reached: no answer within \(GoDuration.format(time))",
+        remedy: "check the address in --serf-rpc-addr, and open its port in firewalls"
       )
     case .closed(let reason):
       return MembershipError(
