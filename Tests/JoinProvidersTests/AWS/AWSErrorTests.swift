@@ -25,8 +25,8 @@ struct AWSErrorTests {
     }
   }
 
-  private static func accessKey(sessionToken: String? = nil) -> AWSIdentity {
-    let key = AccessKey(id: "AK", secret: Secret("s"), sessionToken: sessionToken.map { Secret($0) })
+  private static func accessKey(id: String = "AK", sessionToken: String? = nil) -> AWSIdentity {
+    let key = AccessKey(id: id, secret: Secret("s"), sessionToken: sessionToken.map { Secret($0) })
     return .accessKey(AccessKeyCredentials(key: key, origin: "profile ops"))
   }
 
@@ -61,7 +61,7 @@ struct AWSErrorTests {
     ErrorExample(400, "OptInRequired", .denied, "enable the region"),
     ErrorExample(400, "RegionDisabledException", .denied, "enable the region"),
     ErrorExample(400, "InvalidParameterValue", .configuration, "check some_setting"),
-    ErrorExample(400, "ClusterNotFoundException", .configuration, "check some_setting"),
+    ErrorExample(400, "ClusterNotFoundException", .configuration, "check ecs_cluster, the region and the account"),
     ErrorExample(400, "ValidationError", .configuration, "check some_setting"),
     ErrorExample(400, "SomethingNew", .badResponse, "check the options"),
     ErrorExample(403, "SomethingNew", .denied, "check the credentials"),
@@ -97,6 +97,39 @@ struct AWSErrorTests {
     let classification = try #require(
       try classify(.test(400, Format.ec2.body(code)), from: Self.accessKey(sessionToken: sessionToken)))
     #expect(classification.remedy.contains("renew the access key") == mayHaveExpired, "\(classification.remedy)")
+  }
+
+  @Test(
+    "The clock is a suspect only if the date of the response differs from it",
+    arguments: ["RequestExpired", "SignatureDoesNotMatch"], [("10:00:03", false), ("10:20:00", true)])
+  func clock(code: String, date: (time: String, isSuspect: Bool)) throws {
+    let response = ErrorResponse.test(
+      400, Format.ec2.body(code), headers: [("Date", "Mon, 23 Nov 2026 \(date.time) GMT")])
+    let classification = try #require(try classify(response, from: Self.accessKey(sessionToken: "t")))
+    #expect(classification.remedy.contains("clock") == date.isSuspect, "\(classification.remedy)")
+  }
+
+  @Test("A temporary access key without its session token is named", arguments: [nil, "t"])
+  func missingSessionToken(token: String?) throws {
+    let response = ErrorResponse.test(403, Format.sts.body("InvalidClientTokenId"))
+    let classification = try #require(try classify(response, from: Self.accessKey(id: "ASIA1", sessionToken: token)))
+    #expect(classification.remedy.hasPrefix("add the session token") == (token == nil))
+  }
+
+  @Test(
+    "The remedy for a refusal follows the cause that AWS names",
+    arguments: [
+      ("UnauthorizedOperation", "because no identity-based policy allows the action", "allow some:Action"),
+      (
+        "UnauthorizedOperation", "with an explicit deny in a service control policy",
+        "change the service control policy that denies it"
+      ),
+      ("AccessDenied", "because no permissions boundary allows the action", "allow it in the permissions boundary"),
+      ("Blocked", "This account is currently blocked", ""), ("PendingVerification", "It is being validated", ""),
+    ])
+  func refusal(code: String, message: String, remedy: String) throws {
+    let body = Format.ec2.body(code).replacing("service message", with: message)
+    #expect(try classify(.test(403, body))?.remedy == remedy)
   }
 
   @Test(

@@ -46,7 +46,7 @@ struct AWSMetadataTests {
     #expect(error.code == .unreachable)
     #expect(error.message.contains("cannot determine the region"))
     #expect(error.remedy.hasPrefix("add region=… to the entry"))
-    #expect(error.remedy.contains("hop limit"))
+    #expect(!error.remedy.contains("hop limit"))
     // One request for a token (IMDSv2), and one without a token (IMDSv1).
     #expect(transport.requests.count == 2)
 
@@ -203,7 +203,7 @@ struct AWSMetadataTests {
       #expect(transport.requests.first?.bypassesProxy == true)
     } else {
       let error = try #require(await lookup.failure(Self.entry, transport))
-      #expect(error.remedy.contains("add region="))
+      #expect(error.remedy == "add region=… to the entry")
     }
   }
 }

@@ -129,6 +129,7 @@ struct AWSRoleTests {
       error.message.contains("does not allow the access key from profile base to assume \(Self.role)"), "\(error)")
     #expect(error.remedy.contains("allow sts:AssumeRole on \(Self.role)"))
     #expect(error.remedy.contains("trust policy"))
+    #expect(error.remedy.contains("the external ID"))
     #expect(transport.requests.count == 1)
     #expect(!"\(error) \(lookup.log.text)".contains("canary"))
   }

@@ -32,6 +32,14 @@ struct AutoScalingGroupTests {
     #expect(transport.requests.last?.formValue("Filter.1.Value.1") == "workers")
   }
 
+  @Test("A metadata service without the ID of the instance says nothing about its group")
+  func withoutInstanceID() async throws {
+    let transport = ScriptedTransport { _ in .text(404) }
+    let error = try #require(await ProviderLookup().failure("\(Self.entry) asg=self", transport))
+    #expect(error.message.hasSuffix("the metadata service returned no instance ID or no region"))
+    #expect(error.remedy == "write the name of the group instead of asg=self")
+  }
+
   @Test("asg=self is an error if this instance does not belong to a group")
   func withoutGroup() async throws {
     let error = try #require(await ProviderLookup().failure("\(Self.entry) asg=self", FakeAWS.transport()))

@@ -47,16 +47,6 @@ struct EC2Tests {
     #expect(pages.addresses == ["10.0.0.1"])
   }
 
-  @Test("If the host name of a misspelled region cannot be resolved, the remedy mentions the spelling")
-  func unknownRegion() async throws {
-    let transport = ScriptedTransport { request throws(HTTPTransportError) in
-      throw HTTPTransportError(.unresolvable, "no address is known for the host of \(request.url)")
-    }
-    let error = try #require(await ProviderLookup().failure("\(Self.entry) region=eu-wset1", transport))
-    #expect(error.code == .unreachable)
-    #expect(error.remedy.contains("check the region 'eu-wset1', which looks misspelled"))
-  }
-
   // MARK: - Responses
 
   /// Returns the filter of an entry with these options.

@@ -133,9 +133,31 @@ struct ECSTests {
     #expect(pages.first?.rowCount == 10)
     #expect(
       pages.first?.skipped == [
-        "without a dedicated network interface": 1, "not running": 2, "without the tags": 1, "with invalid data": 2,
+        "without a dedicated network interface": 1, "not running": 1, "without an address yet": 1,
+        "without the tags": 1, "with invalid data": 2,
         "stopped during the lookup": 1, "not returned by DescribeTasks (SOME_REASON)": 1,
       ])
+  }
+
+  @Test(
+    "Only tasks without an interface of their own get the remedy for their network mode",
+    arguments: [
+      ("RUNNING", "", true), ("PROVISIONING", "", false),
+      ("PENDING", #"{"type":"ElasticNetworkInterface","status":"ATTACHING"}"#, false),
+    ])
+  func networkMode(status: String, attachment: String, isModeAtFault: Bool) async throws {
+    let transport = ScriptedTransport(
+      FakeECS.list("taskArns", [FakeECS.taskARN("one")], next: nil),
+      .text(
+        200,
+        """
+        {"tasks":[{"desiredStatus":"RUNNING","lastStatus":"\(status)","tags":[{"key":"dkron","value":"server"}],
+        "attachments":[\(attachment)]}]}
+        """))
+    let summary = try await ProviderLookup().report("\(Self.entry) ecs_cluster=jobs", transport).summary
+    #expect(summary.contains("use the network mode awsvpc") == isModeAtFault, "\(summary)")
+    #expect(summary.contains("service=ec2") == isModeAtFault)
+    #expect(summary.contains("1 without an address yet") != isModeAtFault)
   }
 
   @Test(

@@ -55,6 +55,17 @@ struct RegionSearchTests {
     }
   }
 
+  @Test("Regions that fail in different ways keep their own causes and remedies")
+  func differentFailures() async throws {
+    let transport = ScriptedTransport { request in
+      FakeAWS.error(403, request.url.contains("eu-test-2") ? "OptInRequired" : "UnauthorizedOperation")
+    }
+    let error = try #require(try await lookUp("regions=eu-test-1,eu-test-2,eu-test-3", transport).error)
+    #expect(error.message.hasPrefix("cannot search eu-test-2: the account cannot use region eu-test-2"))
+    #expect(error.message.contains("or correct region=; cannot search eu-test-1, eu-test-3: "))
+    #expect(error.remedy.hasPrefix("allow ec2:DescribeInstances"))
+  }
+
   @Test("An error thrown by the caller's `report` closure, or a cancellation, ends the search in all regions")
   func end() async throws {
     // Only the region eu-test-1 answers.

@@ -86,6 +86,31 @@ struct SavedLoginTests {
     #expect(!"\(error)".contains("canary"))
   }
 
+  @Test(
+    "The remedy for a login that cannot be read follows the system's error",
+    arguments: [FileError.Reason.denied, .timedOut, .other("Input/output error")])
+  func unreadable(reason: FileError.Reason) async throws {
+    let lookup = lookup(Self.session, [:])
+    lookup.files.fail(Self.sessionFile, reason)
+    let error = try #require(await lookup.failure(Self.entry, transport()))
+    #expect(error.message.contains("cannot read the saved login of profile ops"))
+    #expect(error.remedy == FileError(path: "", reason: reason).remedy(or: "run 'aws sso login --profile ops'"))
+  }
+
+  @Test("A token with a line break is named")
+  func lineBreak() async {
+    let lookup = lookup(Self.session, [Self.sessionFile: #"{"accessToken":"canary\nlogin"}"#])
+    let error = await lookup.failure(Self.entry, transport())
+    #expect(error?.message.contains("the saved login of profile ops contains a line break") == true)
+  }
+
+  @Test("If the portal forbids the role, the user may lack it")
+  func forbiddenRole() async {
+    let lookup = lookup(Self.session, [Self.sessionFile: Self.token()])
+    let error = await lookup.failure(Self.entry, transport(portalStatus: 403))
+    #expect(error?.remedy.hasSuffix("that the user has that role") == true)
+  }
+
   @Test("Without a login, the other credentials of the profile are used", arguments: [role + portal, role])
   func otherCredentials(config: String) async throws {
     var lookup = lookup(config + "credential_process = /bin/keys", [:])

@@ -62,22 +62,31 @@ struct AWSClient: Sendable {
   func send<Value: Sendable>(
     _ request: AWSRequest, as identity: AWSIdentity, read: (HTTPResponse) async throws -> Value
   ) async throws(DiscoveryError) -> Value {
-    do {
-      return try await CloudClient(aws.context, provider: AWS.declaration.name).perform {
-        httpRequest(for: request, as: identity)
-      } classify: { response in
-        AWSError(response).classification(of: response, to: request, from: identity, region: aws.region)
-      } read: { response in
-        try await read(response)
-      }
-    } catch {
-      guard error.code == .unreachable, !endpoint.isCustom else { throw error }
-      var error = error
-      let hint = aws.region.isWellFormed ? "" : ", which looks misspelled"
-      error.remedy =
-        "check the region '\(aws.region)'\(hint); \(error.remedy); on a machine without IPv4, add use_dualstack=true"
-      throw error
+    try await CloudClient(aws.context, provider: AWS.declaration.name).perform {
+      httpRequest(for: request, as: identity)
+    } classify: { response in
+      AWSError(response).classification(of: response, to: request, from: identity, region: aws.region)
+    } remedy: { error in
+      remedy(for: error)
+    } read: { response in
+      try await read(response)
     }
+  }
+
+  /// Returns a remedy if the settings that form the name of the endpoint can explain an error.
+  private func remedy(for error: HTTPTransportError) -> String? {
+    if endpoint.isCustom { return nil }
+    if error.isMissingName {
+      let check = "check the region '\(aws.region)'"
+      guard aws.region.isWellFormed else { return "\(check), which looks misspelled" }
+      // Not every region has these variants.
+      let variants = (aws.usesFIPS ? ["FIPS"] : []) + (aws.usesDualStack ? ["dual-stack"] : [])
+      let variant = variants.isEmpty ? "" : ", that it has \(variants.joined(separator: " ")) endpoints"
+      return "\(check)\(variant), and that the name servers resolve public names"
+    }
+    guard error.cause == .noRoute, !aws.usesDualStack else { return nil }
+    let usualRemedy = DiscoveryError(error, in: AWS.declaration.name).remedy
+    return "\(usualRemedy); on a machine without IPv4, add use_dualstack=true"
   }
 
   private func httpRequest(for request: AWSRequest, as identity: AWSIdentity) -> CloudRequest {

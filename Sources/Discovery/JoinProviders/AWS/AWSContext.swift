@@ -43,6 +43,11 @@ struct AWSContext: Sendable {
     credentialCache = context.cache.value("aws.credentials") { ExpiringValues(provider: AWS.declaration.name) }
   }
 
+  /// Whether to use endpoints whose cryptography complies with the US standard FIPS 140.
+  var usesFIPS: Bool {
+    (context.environment["AWS_USE_FIPS_ENDPOINT"] ?? profile["use_fips_endpoint"])?.lowercased() == "true"
+  }
+
   /// Returns a copy for requests to another region.
   func inRegion(_ region: AWSRegion) -> AWSContext {
     var copy = self
@@ -95,7 +100,7 @@ struct AWSContext: Sendable {
         error.code,
         "cannot determine the region: region=, AWS_REGION, AWS_DEFAULT_REGION and \(profile) do not set it, and "
           + error.message,
-        remedy: "add region=… to the entry, or \(error.remedy)")
+        remedy: "add region=… to the entry" + (error.remedy.isEmpty ? "" : ", or \(error.remedy)"))
     }
   }
 
@@ -112,9 +117,7 @@ struct AWSContext: Sendable {
       throw AWS.error(.configuration, "AWS_EC2_METADATA_DISABLED is true", remedy: "unset AWS_EC2_METADATA_DISABLED")
     }
     guard let region else {
-      throw AWS.error(
-        .badResponse, "the metadata service returned no valid region",
-        remedy: "check whether a proxy answered instead")
+      throw AWS.error(.badResponse, "the metadata service returned no valid region", remedy: "")
     }
     return region
   }

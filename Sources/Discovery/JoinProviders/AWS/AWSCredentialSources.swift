@@ -49,8 +49,10 @@ enum AWSCredentialSources {
     let (id, secret, token) = (options[AWS.accessKeyID], options[AWS.secretAccessKey], options[AWS.sessionToken])
     let origin = "\(options.origin(of: AWS.secretAccessKey))"
     return source("the entry", absenceReason: "it has no access_key_id") { () throws(DiscoveryError) in
-      try accessKey(id: id, secret: secret, token: token, names: ("access_key_id", "secret_access_key"))
-        .map { AccessKeyCredentials(key: $0, origin: origin) }
+      try accessKey(
+        id: id, secret: secret, token: token, names: ("access_key_id", "secret_access_key", "session_token")
+      )
+      .map { AccessKeyCredentials(key: $0, origin: origin) }
     }
   }
 
@@ -63,7 +65,7 @@ enum AWSCredentialSources {
         id: environment.credential("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"),
         secret: environment.credential("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY").map { Secret($0) },
         token: environment.credential("AWS_SESSION_TOKEN").map { Secret($0) },
-        names: ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
+        names: ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
       ).map { AccessKeyCredentials(key: $0, origin: "the environment") }
     }
   }
@@ -119,13 +121,16 @@ enum AWSCredentialSources {
   /// Creates an access key from settings; nil if they contain neither an ID nor a secret. Throws if the ID is invalid:
   /// it may be the secret access key, which must not be sent.
   static func accessKey(
-    id: String?, secret: Secret?, token: Secret?, names: (id: String, secret: String)
+    id: String?, secret: Secret?, token: Secret?, names: (id: String, secret: String, token: String)
   ) throws(DiscoveryError) -> AccessKey? {
     if let id, AWS.accessKeyID.parse(id) == nil {
       throw AWS.error(
         .configuration, "\(names.id) is not \(AWS.accessKeyID.spec.expectation)",
         remedy: "correct it, and check that it is not the secret access key")
     }
-    return try AccessKey(id: id, secret: secret, sessionToken: token, names: names, provider: AWS.declaration.name)
+    let key = try AccessKey(
+      id: id, secret: secret, sessionToken: token, names: (names.id, names.secret), provider: AWS.declaration.name)
+    try AWS.checkHeaderValue(key?.sessionToken, from: names.token)
+    return key
   }
 }

@@ -54,9 +54,7 @@ struct AWSEndpoint: Sendable, Equatable {
   /// Creates the endpoint of a service, for example `ec2`, from the first of these that sets one: the option, the
   /// environment or the profile. If none of them does, creates the default endpoint for the region.
   init(of service: String, option: AWSEndpoint?, in aws: AWSContext) throws(DiscoveryError) {
-    // The cryptography of FIPS endpoints complies with the US standard FIPS 140.
-    let fipsSetting = aws.context.environment["AWS_USE_FIPS_ENDPOINT"] ?? aws.profile["use_fips_endpoint"]
-    let isFIPS = fipsSetting?.lowercased() == "true"
+    let isFIPS = aws.usesFIPS
     let isDualStack = aws.usesDualStack
     var custom = option
     if custom == nil { custom = try Self.configuredEndpoint(of: service, in: aws) }

@@ -58,19 +58,41 @@ struct AWSError: Sendable {
     let serviceMessage = message.map { "\(code): \($0)" } ?? code
     let milliseconds = response.header("x-amz-retry-after").flatMap { UInt32($0) }
     let retryAfter = milliseconds.map { min(.milliseconds($0), Self.retryAfterLimit) }
-    return Self.table(request, identity, region).classification(
+    return Self.table(response, request, identity, region).classification(
       of: [code], serviceMessage: serviceMessage, retryAfter: retryAfter)
       ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
   }
 
-  private static func table(_ request: AWSRequest, _ identity: AWSIdentity, _ region: AWSRegion) -> ErrorTable {
+  /// Returns the remedy if AWS names the kind of policy that refuses a request, and a permission for the user or role
+  /// would not help.
+  ///
+  /// Messages: https://docs.aws.amazon.com/IAM/latest/UserGuide/troubleshoot_access-denied.html
+  private static func policyRemedy(_ response: ErrorResponse) -> String? {
+    // The excerpt of the message may end before these words.
+    let text = String(decoding: response.body, as: UTF8.self)
+    if let match = text.firstMatch(of: /with an explicit deny in an? ([A-Za-z -]{1,30}? (?:policy|boundary))/) {
+      return "change the \(match.output.1) that denies it"
+    }
+    let limit = /because no ((?:service control|session|VPC endpoint) policy|permissions boundary) allows/
+    return text.firstMatch(of: limit).map { "allow it in the \($0.output.1)" }
+  }
+
+  private static func table(
+    _ response: ErrorResponse, _ request: AWSRequest, _ identity: AWSIdentity, _ region: AWSRegion
+  ) -> ErrorTable {
     let clockRemedy = "set the clock of this machine, because AWS accepts a difference of at most five minutes"
+    // The date of the response can rule out the clock.
+    let isClockRight = response.clockSkew.map { abs($0) < 60 } ?? false
     let keyRemedy =
-      "check that the access key exists, is active and matches the secret access key, and that region \(region) is the "
-      + "right one and is enabled for the account"
+      identity.lacksSessionToken
+      ? "add the session token: an access key ID that begins with ASIA is temporary, and needs one"
+      : "check that the access key exists, is active and matches the secret access key, and that region \(region) is "
+        + "the right one and is enabled for the account"
     // EC2 also returns AuthFailure and RequestExpired for expired credentials.
     let expiryHint =
       identity.isTemporary ? "; if that does not help, the access key has expired: \(identity.expiryRemedy)" : ""
+    let expiredKeyRemedy = identity.isTemporary ? identity.expiryRemedy : ""
+    let clockHint = isClockRight ? "" : ", and check the clock of this machine"
     return ErrorTable(
       service: "region \(region)", credentials: identity.credentialsDescription, action: request.action,
       rows: [
@@ -86,11 +108,11 @@ struct AWSError: Sendable {
             "Unavailable", "ServerException", "IDPCommunicationError",
           ], statusPage: "the AWS health page"),
         .invalidCredentials(["ExpiredToken", "ExpiredTokenException"], remedy: identity.expiryRemedy),
-        .invalidCredentials(["RequestExpired"], remedy: clockRemedy + expiryHint),
+        .invalidCredentials(["RequestExpired"], remedy: isClockRight ? expiredKeyRemedy : clockRemedy + expiryHint),
         .invalidCredentials(["RequestTimeTooSkewed"], remedy: clockRemedy),
         .invalidCredentials(
           ["SignatureDoesNotMatch", "InvalidSignatureException", "IncompleteSignature"],
-          remedy: "check that the secret access key belongs to the access key ID, and check the clock of this machine"),
+          remedy: "check that the secret access key belongs to the access key ID\(clockHint)"),
         .invalidCredentials(["AuthFailure"], remedy: keyRemedy + expiryHint),
         .invalidCredentials(
           [
@@ -99,16 +121,19 @@ struct AWSError: Sendable {
           ], remedy: keyRemedy),
         .invalidCredentials(["InvalidIdentityToken", "IDPRejectedClaim"], remedy: request.permissionRemedy),
         .missingPermission(
-          ["UnauthorizedOperation", "AccessDenied", "AccessDeniedException"], remedy: request.permissionRemedy),
+          ["UnauthorizedOperation", "AccessDenied", "AccessDeniedException"],
+          remedy: policyRemedy(response) ?? request.permissionRemedy),
         .custom(
-          ["OptInRequired", "Blocked", "PendingVerification", "RegionDisabledException"], .denied,
+          ["OptInRequired", "RegionDisabledException"], .denied,
           "the account cannot use region \(region)",
           remedy: "enable the region and its services for the account, or correct region="),
+        .custom(["Blocked", "PendingVerification"], .denied, "the account cannot use region \(region)", remedy: ""),
+        .invalid(["ClusterNotFoundException"], remedy: "check ecs_cluster, the region and the account"),
         .invalid(
           [
             "InvalidParameterValue", "InvalidParameterCombination", "InvalidParameter", "MissingParameter",
             "FilterLimitExceeded", "UnknownParameter", "InvalidFilter", "ValidationError", "InvalidParameterException",
-            "ClientException", "ClusterNotFoundException", "MalformedPolicyDocument", "PackedPolicyTooLarge",
+            "ClientException", "MalformedPolicyDocument", "PackedPolicyTooLarge",
           ], remedy: "check \(request.settingsToCheck)"),
       ])
   }
@@ -125,6 +150,11 @@ extension AWSIdentity {
   /// Whether this is a temporary access key.
   fileprivate var isTemporary: Bool {
     if case .accessKey(let credentials) = self { credentials.key.sessionToken != nil } else { false }
+  }
+
+  /// Whether the ID is that of a temporary access key, but its session token is missing.
+  fileprivate var lacksSessionToken: Bool {
+    if case .accessKey(let credentials) = self { credentials.key.id.hasPrefix("ASIA") && !isTemporary } else { false }
   }
 
   /// The remedy if the credentials have expired.

@@ -21,11 +21,15 @@ struct EC2Metadata: Sendable {
     // Version 1 of the service works without a token.
     let v1DisabledVariable = "AWS_EC2_METADATA_V1_DISABLED"
     let hopLimitRemedy = "if this process runs in a container, set the metadata hop limit of the instance to 2"
+    let requiresToken = environment.isTrue(v1DisabledVariable)
+    // The hop limit affects only the response with the token. If a request without one gets no answer either, it is not
+    // the cause.
+    let enablingRemedy = "enable the metadata service if this is an EC2 instance"
     let service = InstanceMetadataClient.Service(
       name: "the metadata service of EC2", url: try Self.url(environment),
       lifetimeHeader: "X-aws-ec2-metadata-token-ttl-seconds", tokenHeader: "X-aws-ec2-metadata-token",
-      tokenRequiredBy: environment.isTrue(v1DisabledVariable) ? v1DisabledVariable : nil,
-      unreachableRemedy: "enable the metadata service; \(hopLimitRemedy)",
+      tokenRequiredBy: requiresToken ? v1DisabledVariable : nil,
+      unreachableRemedy: requiresToken ? "\(enablingRemedy); \(hopLimitRemedy)" : enablingRemedy,
       tokenTimeoutRemedy: "\(hopLimitRemedy), or run the container on the host network")
     client = InstanceMetadataClient(service, provider: AWS.declaration.name, in: context)
   }
@@ -184,15 +188,19 @@ struct ContainerCredentialsClient: Sendable {
   private static func token(in context: DiscoveryContext) throws(DiscoveryError) -> Secret? {
     let variable = "AWS_CONTAINER_AUTHORIZATION_TOKEN"
     guard let path = context.environment["\(variable)_FILE"] else {
-      return context.environment.credential(variable).map { Secret($0) }
+      let token = context.environment.credential(variable).map { Secret($0) }
+      try AWS.checkHeaderValue(token, from: variable)
+      return token
     }
     let file = try NamedFile(path, setting: "\(variable)_FILE", provider: AWS.declaration.name, in: context)
     let token = try file.text(limit: 64 << 10).trimming(while: \.isWhitespace)
     guard !token.isEmpty, !token.contains(where: \.isNewline) else {
       throw AWS.error(
-        .configuration, "\(variable)_FILE: \(file.path) must contain the token on a single line",
+        .configuration, "\(variable)_FILE: \(file.path.escapingControls) must contain the token on a single line",
         remedy: "check the program that writes the file")
     }
-    return Secret(String(token))
+    let secret = Secret(String(token))
+    try AWS.checkHeaderValue(secret, from: "\(variable)_FILE: \(file.path.escapingControls)")
+    return secret
   }
 }

@@ -15,7 +15,8 @@ struct AWSProfile: Sendable, CustomStringConvertible {
 
   /// Reads the profile that the option or the environment names, or else the profile `default`, which need not exist.
   init(option: String?, in context: DiscoveryContext) throws(DiscoveryError) {
-    let name = option ?? context.environment.first(of: ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"])
+    let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { context.environment[$0] != nil }
+    let name = option ?? variable.flatMap { context.environment[$0] }
     let isRequired = name != nil
     self.name = name ?? "default"
     isFromEntry = option != nil
@@ -25,9 +26,10 @@ struct AWSProfile: Sendable, CustomStringConvertible {
       try AWSSharedFile("~/.aws/config", variable: "AWS_CONFIG_FILE", isProfileRequired: isRequired, in: context),
     ]
     if isRequired, let reason = absenceReason {
+      let setting = option == nil ? variable : nil
       throw AWS.error(
         .configuration, "\(self) does not exist: \(reason)",
-        remedy: "correct profile= or AWS_PROFILE, or the paths in AWS_CONFIG_FILE and AWS_SHARED_CREDENTIALS_FILE")
+        remedy: "correct \(setting ?? "profile="), or the paths in AWS_CONFIG_FILE and AWS_SHARED_CREDENTIALS_FILE")
     }
   }
 
@@ -42,7 +44,7 @@ struct AWSProfile: Sendable, CustomStringConvertible {
   /// Why the profile does not exist; nil if it does.
   var absenceReason: String? {
     guard sections.isEmpty else { return nil }
-    return files.map { $0.readError ?? "\($0.path) does not contain \(self)" }.joined(separator: ", ")
+    return files.map { $0.readError ?? "\($0.path.escapingControls) does not contain \(self)" }.joined(separator: ", ")
   }
 
   /// The value of a setting; nil if it is missing or empty.
@@ -55,7 +57,7 @@ struct AWSProfile: Sendable, CustomStringConvertible {
         let key = try AWSCredentialSources.accessKey(
           id: section["aws_access_key_id"]?.reveal(), secret: section["aws_secret_access_key"],
           token: section["aws_session_token"] ?? section["aws_security_token"],
-          names: ("aws_access_key_id in \(self)", "aws_secret_access_key in \(self)"))
+          names: ("aws_access_key_id in \(self)", "aws_secret_access_key in \(self)", "aws_session_token in \(self)"))
         if let key { return key }
       }
       return nil
@@ -72,7 +74,7 @@ struct AWSProfile: Sendable, CustomStringConvertible {
       if let settings = files[1].sections["sso-session \(name)"] { return settings }
       throw AWS.error(
         .configuration,
-        "the sso_session of \(self) does not exist: \(files[1].path) does not contain "
+        "the sso_session of \(self) does not exist: \(files[1].path.escapingControls) does not contain "
           + "[sso-session \(UntrustedText.excerpt(name, limit: 60))]",
         remedy: "correct sso_session in \(self), or run 'aws configure sso'")
     }

@@ -1,6 +1,7 @@
 import CloudHTTP
 import CloudSigning
 import JoinDiscovery
+import JoinPrimitives
 
 /// The steps that lead from a profile to its credentials: the base credentials, then the roles to assume in order.
 ///
@@ -57,7 +58,8 @@ struct AWSProfileChain: Sendable, Equatable {
         names.contains(source.name) && (source.name != current.name || source["aws_access_key_id"] == nil)
       names.append(source.name)
       if isLoop {
-        throw Self.error("the source_profile settings form a loop: \(names.joined(separator: ", "))", current)
+        throw Self.error(
+          "the source_profile settings form a loop: \(names.joined(separator: ", ").escapingControls)", current)
       }
       current = source
     }
@@ -70,7 +72,7 @@ struct AWSProfileChain: Sendable, Equatable {
       if let setting = ["source_profile", "credential_source"].first(where: { current[$0] != nil }) {
         throw Self.error("\(current) has \(setting) without role_arn", current)
       }
-      guard let previousName = names.dropLast().last else { return nil }
+      guard let previousName = names.dropLast().last?.escapingControls else { return nil }
       throw Self.error("\(current), the source_profile of profile \(previousName), has no credentials", current)
     }
     self.init(profile: "\(profile)", baseProfile: "\(current)", base: base, roles: roles)

@@ -63,7 +63,7 @@ struct AWSRole: Sendable, Equatable {
     let request = AWSRequest.form(
       fields, action: "assume \(arn)",
       permissionRemedy: "allow sts:AssumeRole on \(arn) in the IAM policy of the access key's user or role, and name "
-        + "that user or role in the trust policy of \(arn)",
+        + "that user or role in the trust policy of \(arn); if both allow it, check the ARN and the external ID",
       settingsToCheck: "role_arn and external_id, and role_session_name and duration_seconds in the profile")
     let session = AWSSession(try AWSClient("sts", in: aws), credentials: signingCredentials)
     return try await session.send(request) { try await Self.credentials(in: $0, operation: operation, origin: origin) }
@@ -157,10 +157,11 @@ struct WebIdentity: Sendable, Equatable {
       let file = try NamedFile(tokenFile, setting: setting, provider: AWS.declaration.name, in: aws.context)
       guard let token = try file.text(limit: 20_000).split(whereSeparator: \.isWhitespace).first else {
         throw AWS.error(
-          .configuration, "\(setting): \(file.path) is empty", remedy: "check the program that writes the file")
+          .configuration, "\(setting): \(file.path.escapingControls) is empty",
+          remedy: "check the program that writes the file")
       }
       return try await role.assume(
-        origin: origin, in: aws, webIdentityToken: Secret(String(token)), file: tokenFile)
+        origin: origin, in: aws, webIdentityToken: Secret(String(token)), file: tokenFile.escapingControls)
     }
   }
 }

@@ -16,7 +16,8 @@ enum AutoScalingGroup {
       }
     } catch var error {
       error.message = "cannot determine the Auto Scaling group of this instance: \(error.message)"
-      error.remedy = "write the name of the group instead of asg=self, or \(error.remedy)"
+      error.remedy =
+        "write the name of the group instead of asg=self" + (error.remedy.isEmpty ? "" : ", or \(error.remedy)")
       throw error
     }
   }
@@ -27,11 +28,11 @@ enum AutoScalingGroup {
     }
     if let name = try await metadata.tag(tagKey) { return name }
     // Most instances do not allow access to their tags in the metadata service, but EC2 returns them, too.
-    if let id = try await metadata.instanceID(), let region = try await metadata.region(),
-      let name = try await name(ofGroupWith: id, session: AWSSession(.ec2, options, in: aws.inRegion(region)))
-    {
-      return name
+    guard let id = try await metadata.instanceID(), let region = try await metadata.region() else {
+      throw AWS.error(.configuration, "the metadata service returned no instance ID or no region", remedy: "")
     }
+    let session = try AWSSession(.ec2, options, in: aws.inRegion(region))
+    if let name = try await name(ofGroupWith: id, session: session) { return name }
     throw AWS.error(
       .configuration, "it does not belong to a group", remedy: "attach the instance to an Auto Scaling group")
   }

@@ -1,4 +1,5 @@
 import CloudHTTP
+import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
 
@@ -60,6 +61,8 @@ struct CredentialProcess: Sendable, Equatable {
         remedy: "change the program so that it prints Version, AccessKeyId and SecretAccessKey, and for temporary "
           + "access keys also SessionToken and Expiration")
     }
+    try AWS.checkHeaderValue(
+      credentials.key.sessionToken, from: "the SessionToken from the credential_process of \(origin)")
     return credentials
   }
 }

@@ -170,7 +170,7 @@ final class DescribeInstancesReader: XMLEventConsumer {
   /// The result for the current instance.
   private var result: RowResult {
     guard instance.matchingTagCount == tags.count else { return .skipped(SkipReason.withoutTags) }
-    guard instance.isRunning else { return .skipped("not running") }
+    guard instance.isRunning else { return .skipped(SkipReason.notRunning) }
     // The interfaces are in any order. The primary one is device 0 on card 0.
     let interfaces = instance.interfaces.sorted { ($0.cardIndex, $0.deviceIndex) < ($1.cardIndex, $1.deviceIndex) }
     let ipv6 = interfaces.flatMap(\.ipv6)

@@ -6,6 +6,8 @@ import JoinPrimitives
 struct ECSSearch: Sendable {
   /// The maximum number of clusters or tasks per request.
   private static let pageSize = 100
+  /// The reason to skip a task whose network mode is not `awsvpc`.
+  static let withoutInterface: String = "without a dedicated network interface"
 
   private let filter: MachineFilter
   /// The name or ARN of the cluster; nil means all clusters.
@@ -71,11 +73,12 @@ struct ECSSearch: Sendable {
     var page = SeedPage(descriptions.tasks, origin: origin) { task in
       guard filter.tags.allSatisfy(task.hasTag) else { return .skipped(SkipReason.withoutTags) }
       // The last status stays PENDING while one container waits for another, which may wait for the cluster.
-      guard task.desiredStatus == "RUNNING" else { return .skipped("not running") }
+      guard task.desiredStatus == "RUNNING" else { return .skipped(SkipReason.notRunning) }
       let (ipv4, ipv6) = (task.ipv4Addresses, task.ipv6Addresses)
       if ipv4.isEmpty, ipv6.isEmpty {
+        if task.lastStatus == "PROVISIONING" || task.hasInterface { return .skipped("without an address yet") }
         // In the network modes bridge and host, tasks share the addresses of their instance, which ECS does not return.
-        return .skipped(task.lastStatus == "PROVISIONING" ? "not running" : "without a dedicated network interface")
+        return .skipped(Self.withoutInterface)
       }
       return filter.result(
         name: task.id, hostName: task.hostName ?? "", privateAddresses: ipv4 + ipv6.filter(\.isPrivate),
@@ -190,6 +193,9 @@ extension ECSSearch {
     func hasTag(_ key: String, values: [String]) -> Bool {
       tags?.contains { $0.key == key && values.contains($0.value ?? "") } ?? false
     }
+
+    /// Whether the task has a network interface of its own, which may not be attached yet.
+    var hasInterface: Bool { attachments?.contains { $0.type == "ElasticNetworkInterface" } ?? false }
 
     var ipv4Addresses: [IPAddress] {
       IPAddress.all(in: details("privateIPv4Address") + interfaces.map(\.privateIpv4Address))

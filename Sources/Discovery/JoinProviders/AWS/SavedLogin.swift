@@ -68,6 +68,7 @@ enum SavedLogin: Sendable, Equatable {
       let folder: String = aws.context.environment["AWS_LOGIN_CACHE_DIRECTORY"] ?? "~/.aws/login/cache"
       let file: File<Key<String>> = try read(in: folder, digest: Digest.sha256(Array(session.utf8)), origin, aws)
       let expires: Date? = try checkedExpiry(file.accessToken.expiresAt, origin, aws)
+      try AWS.checkHeaderValue(file.accessToken.accessKey.sessionToken, from: "the saved login of \(origin)")
       return AccessKeyCredentials(key: file.accessToken.accessKey, expires: expires, origin: origin)
     case .identityCenter(let session, let region, let account, let role):
       return try await aws.cachedCredentials(from: "\(origin), \(session), \(account), \(role)") {
@@ -75,6 +76,7 @@ enum SavedLogin: Sendable, Equatable {
         let digest: [UInt8] = (try? DigestAlgorithm.sha1.digest(of: Array(session.utf8))) ?? []
         let file: File<String> = try read(in: "~/.aws/sso/cache", digest: digest, origin, aws)
         _ = try checkedExpiry(file.expiresAt, origin, aws)
+        try AWS.checkHeaderValue(Secret(file.accessToken), from: "the saved login of \(origin)")
         let key: Key<Double> = try await requestKey(
           of: [("account_id", account), ("role_name", role)], token: Secret(file.accessToken), origin,
           aws.inRegion(region))
@@ -93,7 +95,8 @@ enum SavedLogin: Sendable, Equatable {
       PortalResponse.self, from: CloudRequest(url: url), authorizedBy: .token(token, in: "x-amz-sso_bearer_token")
     ) { response in
       var classification = ErrorClassification(
-        statusOf: response, credentialsRemedy: "check sso_account_id and sso_role_name in \(origin)")
+        statusOf: response,
+        credentialsRemedy: "check sso_account_id and sso_role_name in \(origin), and that the user has that role")
       if response.status == 401 { (classification.code, classification.remedy) = (.noCredentials, remedy(origin)) }
       return classification
     }.roleCredentials
@@ -104,11 +107,16 @@ enum SavedLogin: Sendable, Equatable {
     in folder: String, digest: [UInt8], _ origin: String, _ aws: AWSContext
   ) throws(DiscoveryError) -> File<Token> {
     let path: String = aws.context.environment.expandingHome("\(folder)/\(Hex.encode(digest)).json")
-    var problem: String = "\(path) is damaged"
+    var problem: String = "\(path.escapingControls) is damaged"
     do {
       let bytes: [UInt8] = try aws.context.files.readUTF8(path, limit: CloudClient.textLimit)
       if let file = try? CloudJSON.decode(File<Token>.self, from: bytes, provider: AWS.declaration.name) { return file }
     } catch {
+      guard error.reason == .notFound else {
+        throw AWS.error(
+          .noCredentials, "cannot read the saved login of \(origin): \(error)",
+          remedy: error.remedy(or: remedy(origin)))
+      }
       problem = "\(error)"
     }
     throw AWS.error(.noCredentials, "\(origin) has no saved login: \(problem)", remedy: remedy(origin))
