@@ -116,6 +116,7 @@ struct AzureCertificateTests {
     let error = try #require(await lookup(file: file).failure(FakeAzure.entry, transport))
     #expect(error.code == .noCredentials)
     #expect(error.message.hasPrefix("AZURE_CLIENT_CERTIFICATE_PATH: /app.pem: "), "\(error.message)")
+    #expect(!error.remedy.contains("AZURE_CLIENT_CERTIFICATE_PASSWORD"))
     #expect(transport.requests.isEmpty)
   }
 }

@@ -306,5 +306,6 @@ struct AzureCredentialTests {
     let error = try #require(await lookup.failure(FakeAzure.entry, arcTransport()))
     #expect(error.code == .noCredentials)
     #expect(error.remedy.contains("cannot read the key of the Azure Arc agent"), "\(error)")
+    #expect(error.remedy.contains("the group himds") == (reason == .denied))
   }
 }

@@ -22,7 +22,11 @@ enum Azure: DiscoveryProvider {
     ],
     example: "provider=azure tag_name=dkron tag_value=server subscription_id=00000000-0000-0000-0000-000000000000",
     rowNoun: "interface"
-  ).whenEmpty { _ in .machines("check the spelling and case of the tag, and subscription_id") }
+  ).whenEmpty { _ in
+    .machines("check the spelling and case of the tag, and subscription_id")
+      .ifSkipped(AzureSearch.withoutMachine, "attach the interfaces to machines, or tag those that the machines use")
+      .ifSkipped(AzureSearch.ofStoppedMachine, "start the machines")
+  }
 
   static let tagName = ProviderOption.text("tag_name", "The name of the tag. Letter case does not matter.").alias(
     "tag_key")

@@ -19,6 +19,10 @@ struct AzureApplication: Sendable, Hashable {
   let tenantID: String
   let clientID: String
   let credential: ClientCredential
+  /// The options or variables that set these values, for remedies.
+  var tenantSetting: String = "tenant_id="
+  var clientSetting: String = "client_id="
+  var secretSetting: String = "secret_access_key"
 
   /// Requests an access token for the Azure Resource Manager.
   func requestToken(
@@ -73,9 +77,10 @@ struct AzureApplication: Sendable, Hashable {
         clientID: clientID, audience: url, at: context.wallClock.now, nonce: nonce,
         sendsChain: environment.isTrue(chainVariable) || environment[chainVariable] == "1")
     } catch {
+      let isEncrypted = [.encrypted, .wrongPassphrase].contains(error.code)
       throw Azure.error(
-        .noCredentials, "\(variable): \(path): \(error.message)",
-        remedy: "\(error.remedy); if the file is encrypted, set AZURE_CLIENT_CERTIFICATE_PASSWORD")
+        .noCredentials, "\(variable): \(path.escapingControls): \(error.message)",
+        remedy: error.remedy + (isEncrypted ? "; the passphrase is read from AZURE_CLIENT_CERTIFICATE_PASSWORD" : ""))
     }
   }
 }
@@ -93,12 +98,13 @@ extension AzureApplication {
       rows: [
         .invalidCredentials(
           ["AADSTS7000215"],
-          remedy: "give the value of the application's secret as secret_access_key, not the secret's ID"),
+          remedy: "give the value of the application's secret as \(secretSetting), not the secret's ID"),
         .invalidCredentials(["AADSTS7000222"], remedy: "create a new secret for the application: this one has expired"),
         .invalidCredentials(
           ["AADSTS7000218"], remedy: "give the application a secret, a certificate or a federated credential"),
         .invalidCredentials(["AADSTS7000112"], remedy: "enable the application in the tenant"),
-        .invalidCredentials(["AADSTS700016"], remedy: "correct client_id= or tenant_id=, and check environment="),
+        .invalidCredentials(
+          ["AADSTS700016"], remedy: "correct \(clientSetting) or \(tenantSetting), and check environment="),
         .invalidCredentials(
           ["AADSTS700027"],
           remedy: "upload the certificate to the application, and check that it matches the private key"
@@ -117,14 +123,13 @@ extension AzureApplication {
           ["AADSTS53003"], remedy: "allow the network of this machine in the conditional access policy"),
         .custom(
           ["AADSTS90002", "AADSTS900021", "AADSTS900023"], .configuration, "tenant \(tenantID) does not exist",
-          remedy: "correct tenant_id=, and check environment="),
+          remedy: "correct \(tenantSetting), and check environment="),
         .unavailable(["AADSTS90033"], statusPage: "the Azure status page"),
         // For all other error codes, the HTTP status decides.
         .throttled(["429"]),
         .invalidCredentials(
           ["400", "401", "403"],
-          remedy: "check tenant_id=, client_id= and the secret, or look up the error code at "
-            + "https://login.microsoftonline.com/error"),
+          remedy: "look up the error code at https://login.microsoftonline.com/error"),
       ])
     // The message begins with the error code: `AADSTS7000222: The provided client secret keys are expired.`
     let code = String(message.prefix { $0 != ":" })

@@ -82,6 +82,7 @@ extension AzureClient {
     let correlationID = response.header("x-ms-correlation-request-id")
       .map { "; correlation ID \(UntrustedText.excerpt($0))" }
     let excerpt = UntrustedText.excerpt(code: error.code, message: error.message, limit: 300) + (correlationID ?? "")
+    let isForScaleSet = response.url.contains("/resourceGroups/")
     let table = ErrorTable(
       service: "subscription \(subscription)", credentials: "the credentials from \(origin)",
       action: "search for machines",
@@ -89,15 +90,16 @@ extension AzureClient {
         .missingPermission(
           ["AuthorizationFailed", "LinkedAuthorizationFailed", "AuthorizationFailedOrResourceNotFound"],
           remedy: "grant the identity the Reader role on the subscription, and wait a few minutes"),
+        .invalidCredentials(["ExpiredAuthenticationToken"], remedy: "check the clock of this machine"),
         .invalidCredentials(
           [
-            "InvalidAuthenticationToken", "InvalidAuthenticationTokenAudience", "ExpiredAuthenticationToken",
-            "AuthenticationFailed", "AuthenticationFailedInvalidHeader", "AuthenticationFailedMissingToken",
-          ], remedy: "check environment= and AZURE_AUTHORITY_HOST, and the clock of this machine"),
+            "InvalidAuthenticationToken", "InvalidAuthenticationTokenAudience", "AuthenticationFailed",
+            "AuthenticationFailedInvalidHeader", "AuthenticationFailedMissingToken",
+          ], remedy: "check that environment=, endpoint= and AZURE_AUTHORITY_HOST belong to the same cloud"),
         .custom(
           ["InvalidAuthenticationTokenTenant"], .denied,
           "subscription \(subscription) and the credentials from \(origin) belong to different tenants",
-          remedy: "correct tenant_id= or subscription_id="),
+          remedy: "correct subscription_id=, or use credentials of its tenant"),
         .custom(
           ["SubscriptionNotFound", "InvalidSubscriptionId"], .configuration,
           "subscription \(subscription) does not exist, or the credentials from \(origin) have no access to it",
@@ -106,13 +108,14 @@ extension AzureClient {
           ["SubscriptionDisabled", "DisabledSubscription", "ReadOnlyDisabledSubscription"], .denied,
           "subscription \(subscription) is disabled", remedy: "enable it in the Azure portal"),
         .custom(
-          ["ResourceGroupNotFound", "ResourceNotFound", "ParentResourceNotFound", "NotFound"], .configuration,
+          ["ResourceGroupNotFound", "ResourceNotFound", "ParentResourceNotFound"] + (isForScaleSet ? ["NotFound"] : []),
+          .configuration,
           "subscription \(subscription) does not contain this scale set",
-          remedy: "correct resource_group= and vm_scale_set="),
+          remedy: "correct resource_group=, vm_scale_set= or subscription_id="),
         .custom(
           [
             "InvalidApiVersionParameter", "NoRegisteredProviderFound", "InvalidResourceType",
-            "InvalidResourceNamespace",
+            "InvalidResourceNamespace", "NotFound",
           ], .configuration, "\(response.url) does not support this request", remedy: "check environment= and endpoint="
         ),
         // 429 is not an error code but the HTTP status, which is looked up if no row contains the error code.

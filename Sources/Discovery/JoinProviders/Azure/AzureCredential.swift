@@ -91,7 +91,10 @@ extension AzureCredential {
       guard let tenantID = try id("AZURE_TENANT_ID", for: Azure.tenantID, preferring: options, in: context.environment),
         let clientID = try id("AZURE_CLIENT_ID", for: Azure.clientID, preferring: options, in: context.environment)
       else { return .absent(reason: "AZURE_TENANT_ID or AZURE_CLIENT_ID is not set") }
-      let application = AzureApplication(tenantID: tenantID, clientID: clientID, credential: credential(value))
+      var application = AzureApplication(
+        tenantID: tenantID, clientID: clientID, credential: credential(value), secretSetting: "AZURE_CLIENT_SECRET")
+      if options?[Azure.tenantID] == nil { application.tenantSetting = "AZURE_TENANT_ID" }
+      if options?[Azure.clientID] == nil { application.clientSetting = "AZURE_CLIENT_ID" }
       return .found(.application(application), origin: variable)
     }
   }
@@ -119,7 +122,9 @@ extension AzureCredential {
         _ = try await credential.token(for: cloud, in: context)
         return .found(credential, origin: identity.name)
       } catch {
-        if [.noCredentials, .unreachable].contains(error.code) { return .absent(reason: error.message) }
+        if error.code == .unreachable { return .absent(reason: error.message) }
+        // The service has answered, so the remedy for its identity applies.
+        if error.code == .noCredentials { return .absent(reason: error.summary) }
         throw error
       }
     }

@@ -14,6 +14,10 @@ struct AzureSearch {
     case flexibleScaleSet(resourceGroup: String, name: String, id: String)
   }
 
+  // The reasons to skip an interface that have a remedy.
+  static let withoutMachine: String = "not attached to a machine"
+  static let ofStoppedMachine: String = "of a machine that is not running"
+
   private let client: AzureClient
   private var target: Target
   private let filter: MachineFilter
@@ -104,8 +108,8 @@ struct AzureSearch {
       return .skipped("outside of the scale set")
     }
     hasMatch = true
-    guard let machine else { return .skipped("not attached to a machine") }
-    guard !stoppedMachines.contains(machine) else { return .skipped("of a machine that is not running") }
+    guard let machine else { return .skipped(Self.withoutMachine) }
+    guard !stoppedMachines.contains(machine) else { return .skipped(Self.ofStoppedMachine) }
     let addresses = interface.configurations
     let result = filter.result(
       // Without a host name, the filter would use the name of the machine, which may not be a host name.
@@ -132,7 +136,8 @@ struct AzureSearch {
     return switch target {
     case .tags where !hasInterface: "\(role), and subscription_id; \(scaleSets)"
     case .tags(_, .nic):
-      "interfaces do not inherit the tags of their machine: tag the interfaces, or add tag_on=vm; \(role)"
+      "interfaces do not inherit the tags of their machine: tag the interfaces, or add tag_on=vm; if they have "
+        + "the tag, check its spelling and case; \(role)"
     case .tags(_, .vm) where hasTaggedInterface:
       "a network interface has the tag, but no virtual machine: tag the machines, or write tag_on=nic; \(role)"
     case .tags: "check the spelling and case of the tag; \(role); \(scaleSets)"

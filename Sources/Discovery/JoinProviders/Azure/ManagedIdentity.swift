@@ -52,10 +52,12 @@ struct ManagedIdentity: Sendable, Hashable {
       }
       self.endpoint = endpoint
       secret = environment["IDENTITY_HEADER"].map { Secret($0) }
+      try Azure.checkHeaderValue(secret, from: "IDENTITY_HEADER")
       platform = secret == nil ? .arc : .appService
     } else if let endpoint = try Self.url(in: "MSI_ENDPOINT", of: environment) {
       self.endpoint = endpoint
       secret = environment["MSI_SECRET"].map { Secret($0) }
+      try Azure.checkHeaderValue(secret, from: "MSI_SECRET")
       platform = secret == nil ? .cloudShell : .machineLearning
       if secret != nil { clientID = clientID ?? environment["DEFAULT_IDENTITY_CLIENT_ID"] }
     } else {
@@ -163,6 +165,12 @@ struct ManagedIdentity: Sendable, Hashable {
       return ErrorClassification(
         code: .noCredentials, message: "cannot get a token for \(name) (\(message))",
         remedy: "assign a managed identity to \(platform.owner); if it has several, set AZURE_CLIENT_ID or client_id=")
+    // Azure answers so while it updates the service. Other clouds have a service at this address that always does.
+    case 404 where platform == .virtualMachine:
+      return ErrorClassification(
+        code: .serverFault,
+        message: "\(name) is not ready yet, or this machine is not in Azure (\(response.url) answered 404)",
+        remedy: "if it persists, add tenant_id=, client_id= and secret_access_key= to the entry", isTransient: true)
     case 404, 410:
       return ErrorClassification(
         code: .serverFault, message: "\(name) is not ready yet (\(response.url) answered \(response.status))",
@@ -201,7 +209,8 @@ extension ManagedIdentity {
     } catch {
       throw Azure.error(
         .noCredentials, "cannot read the key of the Azure Arc agent: \(error)",
-        remedy: "add the user of this process to the group himds")
+        remedy: error.reason == .denied
+          ? "add the user of this process to the group himds" : error.shortage?.remedy ?? "")
     }
   }
 }
