@@ -17,7 +17,8 @@ struct GoogleErrorTests {
     ErrorExample(403, "forbidden BILLING_DISABLED", .denied, "billing account"),
     ErrorExample(403, "forbidden", .denied, "Compute Viewer role (roles/compute.viewer)"),
     ErrorExample(403, "forbidden IAM_PERMISSION_DENIED", .denied, "compute.instances.list"),
-    ErrorExample(403, "forbidden USER_PROJECT_DENIED", .denied, "quota_project_id"),
+    ErrorExample(
+      403, "forbidden USER_PROJECT_DENIED", .denied, "GOOGLE_CLOUD_QUOTA_PROJECT sets it, or else quota_project_id"),
     ErrorExample(403, "insufficientPermissions ACCESS_TOKEN_SCOPE_INSUFFICIENT", .denied, "--scopes=cloud-platform"),
     ErrorExample(401, "authError", .denied, "still exists"),
     ErrorExample(401, "required", .denied, "still exists"),
@@ -51,30 +52,40 @@ struct GoogleErrorTests {
     #expect(classification.remedy.contains("create the credentials again"))
   }
 
-  static let tokenErrors = [
-    ErrorExample(
-      400, #"{"error":"invalid_grant","error_description":"expired"}"#, .denied, "the clock of this machine"),
-    ErrorExample(401, #"{"error":"invalid_client"}"#, .denied, "create the credentials file again"),
-    ErrorExample(400, #"{"error":"unauthorized_client"}"#, .denied, "create the credentials file again"),
-    ErrorExample(
-      403, FakeGoogle.errorBody("forbidden", "no", detail: "IAM_PERMISSION_DENIED"), .denied,
-      "Service Account Token Creator"),
-    ErrorExample(
-      403, FakeGoogle.errorBody("forbidden", "no", detail: "SERVICE_DISABLED"), .denied, "iamcredentials.googleapis.com"
-    ),
-    ErrorExample(503, #"{"error":"internal_failure"}"#, .serverFault, "no action needed", isTransient: true),
-  ]
+  @Test(
+    "The remedy for an error of a token endpoint depends on what was presented",
+    arguments: [
+      (.key, "invalid_grant", "the clock of this machine"), (.key, "invalid_client", "create the credentials file"),
+      (.key, "unauthorized_client", "create the credentials file"), (.key, "access_denied", nil),
+      (.login, "invalid_client", "application-default login"),
+      (.subjectToken, "invalid_grant", "the subject token is current"), (.subjectToken, "invalid_target", "audience"),
+      (.subjectToken, "unauthorized_client", nil), (.subjectToken, "PERMISSION_DENIED", nil),
+      (.subjectToken, "SERVICE_DISABLED", "enable sts.googleapis.com"),
+      (.impersonation, "IAM_PERMISSION_DENIED", "Service Account Token Creator"),
+      (.impersonation, "SERVICE_DISABLED", "enable iamcredentials.googleapis.com"),
+      (.impersonation, "NOT_FOUND", "service_account_impersonation_url"),
+    ] as [(ErrorTable.GoogleGrant, String, String?)])
+  func token(grant: ErrorTable.GoogleGrant, code: String, remedy: String?) throws {
+    // OAuth has its own format for its codes, which are in lower case.
+    let body = code == code.lowercased() ? #"{"error":"\#(code)"}"# : FakeGoogle.errorBody(code, "no")
+    let table = ErrorTable.tokenEndpoint("https://sts.example", account: "dk@p", grant: grant)
+    let classification = try #require(GoogleError.classify(.test(400, body), by: table))
+    #expect(classification.code == .denied)
+    #expect(remedy.map { classification.remedy.contains($0) } ?? classification.remedy.isEmpty, "\(classification)")
+  }
 
-  @Test("Each error of a token endpoint has a remedy", arguments: tokenErrors)
-  func token(example: ErrorExample) throws {
-    let table = ErrorTable.tokenEndpoint("https://sts.example", account: "dk@p", isUser: false)
+  @Test("A failure of the token endpoint itself is temporary")
+  func tokenServerFault() throws {
+    let example = ErrorExample(
+      503, #"{"error":"internal_failure"}"#, .serverFault, "no action needed", isTransient: true)
+    let table = ErrorTable.tokenEndpoint("https://sts.example", account: "dk@p", grant: .key)
     try example.check(GoogleError.classify(example.response, by: table))
   }
 
   @Test("If the login of a user has expired, the remedy is to log in again")
   func expiredLogin() throws {
     let response = ErrorResponse.test(400, #"{"error":"invalid_grant"}"#)
-    let table = ErrorTable.tokenEndpoint("https://sts.example", account: "the user", isUser: true)
+    let table = ErrorTable.tokenEndpoint("https://sts.example", account: "the user", grant: .login)
     let classification = try #require(GoogleError.classify(response, by: table))
     #expect(classification.message == "https://sts.example returned no token for the user (invalid_grant)")
     #expect(classification.remedy == "run gcloud auth application-default login again")

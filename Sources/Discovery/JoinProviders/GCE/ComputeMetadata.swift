@@ -89,8 +89,7 @@ struct ComputeMetadata: Sendable {
       if isFromGoogle || path.hasPrefix("universe/"), error.response?.status == 404 { return nil }
       if isFromGoogle || Task.isCancelled { throw error }
       throw GCE.error(
-        .unreachable, "cannot use the metadata server of Compute Engine: \(error.message)",
-        remedy: "add credentials_file=… and project_name=… to the entry, or run on an instance of Compute Engine")
+        .unreachable, "cannot use the metadata server of Compute Engine: \(error.message)", remedy: "")
     }
   }
 

@@ -68,6 +68,8 @@ enum GCE: DiscoveryProvider {
       ? "the entry means a label; for a network tag, write tag_value=TAG instead"
       : "tag_value means a network tag; for a label, write tag.NAME=VALUE instead"
     return .machines("\(kind); check the spelling and the project")
+      .ifSkipped(GCEInstance.inOtherZone, "correct zone_pattern, or remove it")
+      .ifSkipped(GCEInstance.withoutPrivateAddress, "to use their external IPv6 addresses, add addr_type=public_v6")
   }
 
   static func discover(
@@ -107,19 +109,21 @@ enum GCE: DiscoveryProvider {
     _ option: String?, _ credentials: GoogleCredentials, _ metadata: ComputeMetadata, _ environment: Environment
   ) async throws(DiscoveryError) -> String {
     if let option { return option }
+    var metadataProblem = "this is not an instance of Compute Engine"
     if credentials.isInstanceServiceAccount || metadata.isLikelyAvailable {
       do {
         return try validProjectID(try await metadata.projectID(), from: "the metadata server")
       } catch {
         // Without a metadata server, the environment or the credentials file may name the project.
         guard error.code == .unreachable, !credentials.isInstanceServiceAccount else { throw error }
+        metadataProblem = error.message
       }
     }
     if let id = environment["GOOGLE_CLOUD_PROJECT"] { return try validProjectID(id, from: "GOOGLE_CLOUD_PROJECT") }
     if let id = credentials.projectID { return try validProjectID(id, from: "project_id in the credentials file") }
     throw error(
       .configuration,
-      "the project is unknown: this is not an instance of Compute Engine, GOOGLE_CLOUD_PROJECT is not set, and the "
+      "the project is unknown: \(metadataProblem), GOOGLE_CLOUD_PROJECT is not set, and the "
         + "credentials file contains no project", remedy: "add project_name=… to the entry")
   }
 

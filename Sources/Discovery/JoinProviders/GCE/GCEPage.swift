@@ -45,7 +45,7 @@ struct GCEPage: Decodable, Sendable {
       let name = Self.zoneName(path)
       let isIncluded = includesZone(name)
       let zonePage = SeedPage(zone.instances ?? LossyArray([]), origin: origin) { instance in
-        isIncluded ? instance.result(for: selection, domain: "\(name).c.\(domain)") : .skipped("in another zone")
+        instance.result(for: selection, domain: "\(name).c.\(domain)", isInZone: isIncluded)
       }
       page.seeds += zonePage.seeds
       page.hosts += zonePage.hosts
@@ -94,6 +94,10 @@ struct GCEInstance: Decodable, Sendable {
     let ipv6AccessConfigs: [AccessConfig]?
   }
 
+  // The reasons to skip an instance that have a remedy.
+  static let inOtherZone: String = "in another zone"
+  static let withoutPrivateAddress: String = "without a private address"
+
   let name: String?
   let status: String?
   let tags: Tags?
@@ -101,13 +105,16 @@ struct GCEInstance: Decodable, Sendable {
   let networkInterfaces: [Interface]?
 
   /// Returns the seed of the instance, or the reason to skip it. `domain` is that of its zone in the internal DNS.
-  func result(for selection: GCESelection, domain: String) -> RowResult {
+  /// `isInZone` is whether `zone_pattern` accepts that zone.
+  func result(for selection: GCESelection, domain: String, isInZone: Bool) -> RowResult {
     if let tag = selection.tag, tags?.items?.contains(tag) != true { return .skipped(SkipReason.withoutTag) }
     guard selection.filter.accepts(tags: labels) else { return .skipped(SkipReason.withoutLabel) }
-    guard status == "RUNNING" else { return .skipped("not running") }
+    guard isInZone else { return .skipped(Self.inOtherZone) }
+    if status == "PROVISIONING" || status == "STAGING" { return .skipped("still starting") }
+    guard status == "RUNNING" else { return .skipped(SkipReason.notRunning) }
     let interfaces = networkInterfaces ?? []
     let privateAddresses: [IPAddress] = IPAddress.all(in: interfaces.map(\.networkIP) + interfaces.map(\.ipv6Address))
-    if selection.filter.usesDefaultAddress, privateAddresses.isEmpty { return .skipped("without a private address") }
+    if selection.filter.usesDefaultAddress, privateAddresses.isEmpty { return .skipped(Self.withoutPrivateAddress) }
     return selection.filter.result(
       name: name, hostName: name.map { "\($0).\(domain)" }, privateAddresses: privateAddresses,
       publicAddresses: IPAddress.all(

@@ -109,7 +109,7 @@ struct GCESearch {
       do throws(DiscoveryError) {
         page = try await get("zones", query: query, resource: "zones")
       } catch {
-        guard error.response?.status == 400 else { throw error }
+        guard error.response?.status == 400, error.message.contains("filter") else { throw error }
         throw GCE.error(
           .configuration, "zone_pattern=\(pattern.text) is invalid: \(error.message)",
           remedy: "write a regular expression in RE2 syntax, such as us-(west|east).*")

@@ -174,7 +174,7 @@ struct GoogleCredentialsFile {
 
   /// Creates an error. `problem` continues a sentence that begins with the path.
   private func error(_ problem: String, remedy: String = "download or create the file again") -> DiscoveryError {
-    GCE.error(.configuration, "\(path) \(problem)", remedy: remedy)
+    GCE.error(.configuration, "\(path.escapingControls) \(problem)", remedy: remedy)
   }
 }
 

@@ -82,7 +82,8 @@ extension ErrorTable {
         .missingPermission(
           ["USER_PROJECT_DENIED"],
           remedy: "grant the permission serviceusage.services.use on the quota project to the account of the "
-            + "credentials, or remove quota_project_id from the credentials file"),
+            + "credentials, or remove that project: GOOGLE_CLOUD_QUOTA_PROJECT sets it, or else quota_project_id "
+            + "in the credentials file"),
         .missingPermission(
           forbiddenCodes,
           remedy: "grant the Compute Viewer role (roles/compute.viewer) or the permission compute.\(resource).list on "
@@ -98,28 +99,52 @@ extension ErrorTable {
       ])
   }
 
+  /// What a request for a token presents.
+  enum GoogleGrant: Sendable {
+    case key, login, subjectToken, impersonation
+  }
+
   /// Explains the error codes of a token endpoint. `account` is the account that the token is for.
-  static func tokenEndpoint(_ url: String, account: String, isUser: Bool) -> ErrorTable {
-    let message = "\(url) returned no token for \(account)"
+  static func tokenEndpoint(_ url: String, account: String, grant: GoogleGrant) -> ErrorTable {
+    let invalidGrantCodes = ["invalid_grant", "invalid_rapt"]
+    let clientCodes = ["invalid_client", "unauthorized_client"]
+    let remedies: [(codes: [String], remedy: String)] =
+      switch grant {
+      case .key:
+        [
+          (
+            invalidGrantCodes,
+            "check that the account and its key still exist, and that the clock of this machine is correct"
+          ), (clientCodes, "create the credentials file again"),
+        ]
+      case .login: [(invalidGrantCodes + clientCodes, "run gcloud auth application-default login again")]
+      case .subjectToken:
+        [
+          (invalidGrantCodes, "check that the subject token is current, and has the provider's issuer and audience"),
+          (["invalid_target"], "check audience in the credentials file, and that its pool and provider are enabled"),
+          (["invalid_client"], "create the credentials file again"),
+          (disabledAPICodes, "run gcloud services enable sts.googleapis.com"),
+        ]
+      case .impersonation:
+        [
+          (
+            forbiddenCodes,
+            "grant the Service Account Token Creator role on \(account) to the account that impersonates it"
+          ), (disabledAPICodes, "run gcloud services enable iamcredentials.googleapis.com"),
+          (["NOT_FOUND"], "check the account in service_account_impersonation_url in the credentials file"),
+        ]
+      }
+    let otherCodes = [
+      "access_denied", "invalid_target", "invalid_scope", "invalid_request", "INVALID_ARGUMENT", "NOT_FOUND",
+      "UNAUTHENTICATED",
+    ]
+    let refusalCodes = invalidGrantCodes + clientCodes + forbiddenCodes + disabledAPICodes + otherCodes
+    // The first row with a code applies, so the last one contains the refusals without a remedy.
+    let refusals = (remedies + [(refusalCodes, "")]).map { codes, remedy in
+      Row.custom(codes, .denied, "\(url) returned no token for \(account)", remedy: remedy)
+    }
     return ErrorTable(
       service: url, credentials: account, action: "get a token",
-      rows: [
-        .throttled(rateLimitCodes, remedy: throttlingRemedy),
-        .custom(
-          ["invalid_grant", "invalid_rapt"], .denied, message,
-          remedy: isUser
-            ? "run gcloud auth application-default login again"
-            : "check that the account and its key still exist, and that the clock of this machine is correct"),
-        .custom(
-          forbiddenCodes, .denied, message,
-          remedy: "grant the Service Account Token Creator role on \(account) to the account that impersonates it"),
-        .custom(
-          disabledAPICodes, .denied, message, remedy: "run gcloud services enable iamcredentials.googleapis.com"),
-        .custom(
-          [
-            "invalid_client", "unauthorized_client", "access_denied", "invalid_target", "invalid_scope",
-            "invalid_request", "INVALID_ARGUMENT", "NOT_FOUND", "UNAUTHENTICATED",
-          ], .denied, message, remedy: "create the credentials file again, or use a service account key"),
-      ])
+      rows: [.throttled(rateLimitCodes, remedy: throttlingRemedy)] + refusals)
   }
 }

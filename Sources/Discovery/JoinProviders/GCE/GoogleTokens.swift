@@ -29,7 +29,10 @@ struct GoogleTokens: Sendable {
   /// Adds the token and the quota project to a request.
   func authorize(_ request: CloudRequest) async throws(DiscoveryError) -> CloudRequest {
     var request = try request.authorized(by: .bearer(try await currentToken()), provider: GCE.declaration.name)
-    let project: String? = context.environment["GOOGLE_CLOUD_QUOTA_PROJECT"] ?? credentials.quotaProject
+    let variable = "GOOGLE_CLOUD_QUOTA_PROJECT"
+    let project: String? = context.environment[variable] ?? credentials.quotaProject
+    let source = context.environment[variable] == nil ? "quota_project_id in the credentials file" : variable
+    try GCE.checkHeaderValue(project.map { Secret($0) }, from: source)
     if let project { request.headers.append(("x-goog-user-project", project)) }
     return request
   }
@@ -82,7 +85,7 @@ struct GoogleTokens: Sendable {
     }
     if isAccessToken { return BearerToken(secret: assertion, expires: JSONWebToken.expiryDate(of: assertion) ?? now) }
     return try await requestToken(
-      at: key.tokenURL, for: key.email,
+      at: key.tokenURL, for: key.email, grant: .key,
       form: [
         FormField("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"), .secret("assertion", assertion),
       ])
@@ -97,7 +100,7 @@ struct GoogleTokens: Sendable {
       form += [FormField("client_id", user.clientID), .secret("client_secret", user.clientSecret)]
     }
     return try await requestToken(
-      at: user.tokenURL, for: "the user", isUser: true, form: form, authorization: authorization)
+      at: user.tokenURL, for: "the user", grant: .login, form: form, authorization: authorization)
   }
 
   private func requestToken(
@@ -116,13 +119,14 @@ struct GoogleTokens: Sendable {
       form.append(FormField("options", String(decoding: options, as: UTF8.self)))
     }
     return try await requestToken(
-      at: account.tokenURL, for: account.audience, form: form,
+      at: account.tokenURL, for: account.audience, grant: .subjectToken, form: form,
       authorization: account.client.map { .basic(id: $0.id, key: $0.secret) })
   }
 
-  /// Requests a token from a token endpoint. `account` and `isUser` are for error messages.
+  /// Requests a token from a token endpoint. `account` and `grant` are for error messages.
   private func requestToken(
-    at url: String, for account: String, isUser: Bool = false, form: [FormField], authorization: Authorization? = nil
+    at url: String, for account: String, grant: ErrorTable.GoogleGrant, form: [FormField],
+    authorization: Authorization? = nil
   ) async throws(DiscoveryError) -> BearerToken {
     try await client.bearerToken { () throws(DiscoveryError) in
       let request = CloudRequest(
@@ -131,7 +135,7 @@ struct GoogleTokens: Sendable {
       guard let authorization else { return request }
       return try request.authorized(by: authorization, provider: GCE.declaration.name)
     } classify: {
-      GoogleError.classify($0, by: .tokenEndpoint($0.url, account: account, isUser: isUser))
+      GoogleError.classify($0, by: .tokenEndpoint($0.url, account: account, grant: grant))
     }
   }
 
@@ -159,7 +163,7 @@ struct GoogleTokens: Sendable {
         method: "POST", url: impersonation.url, headers: [("Content-Type", "application/json")], body: body
       ).authorized(by: .bearer(sourceToken), provider: GCE.declaration.name)
     } classify: {
-      GoogleError.classify($0, by: .tokenEndpoint($0.url, account: impersonation.email, isUser: false))
+      GoogleError.classify($0, by: .tokenEndpoint($0.url, account: impersonation.email, grant: .impersonation))
     }
     guard !response.accessToken.isEmpty else {
       throw GCE.error(

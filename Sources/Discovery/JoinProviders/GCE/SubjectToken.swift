@@ -16,11 +16,11 @@ extension ExternalAccount {
 
   /// Returns the subject token from its source.
   func subjectToken(in context: DiscoveryContext) async throws(DiscoveryError) -> Secret {
-    let text: String?
+    let text: String
     let location: String
     switch source {
     case .file(let path):
-      location = path
+      location = path.escapingControls
       do {
         text = String(decoding: try context.files.readUTF8(path, limit: CloudClient.textLimit), as: UTF8.self)
       } catch {
@@ -29,18 +29,28 @@ extension ExternalAccount {
     case .url(let url, let headers):
       location = url
       let headers = headers.sorted { $0.key < $1.key }.map { (name: $0.key, value: $0.value) }
-      text = try await CloudClient(context, provider: GCE.declaration.name).text(at: url, headers: headers)
+      for (name, value) in headers {
+        try GCE.checkHeaderValue(Secret(value), from: "the header \(name.escapingControls) in the credentials file")
+      }
+      let client = CloudClient(context, provider: GCE.declaration.name)
+      guard let body = try await client.text(at: url, headers: headers) else {
+        throw GCE.subjectTokenError("\(location) answered 404")
+      }
+      text = body
     case .aws(let request): return try await request.sign(audience: audience, in: context)
     case .program(let program): return try await program.run(for: self, in: context)
     }
 
-    var token = text
+    var token: String? = text
     if let subjectTokenField {
-      let fields = try? JSONDecoder().decode([String: OptionalString].self, from: Data((text ?? "").utf8))
+      let fields = try? JSONDecoder().decode([String: OptionalString].self, from: Data(text.utf8))
       token = fields?[subjectTokenField]?.value
     }
     guard let token = token?.trimming(while: \.isWhitespace), !token.isEmpty else {
-      throw GCE.subjectTokenError("\(location) contains no token")
+      let field = subjectTokenField.map { " in the field '\(UntrustedText.excerpt($0, limit: 60))'" } ?? ""
+      throw GCE.subjectTokenError(
+        "\(location) contains no token\(field)",
+        remedy: "check the program that provides it, or \(GCE.subjectTokenRemedy)")
     }
     return Secret(String(token))
   }
@@ -104,7 +114,9 @@ struct AWSSubjectToken: Sendable {
   func sign(audience: String, in context: DiscoveryContext) async throws(DiscoveryError) -> Secret {
     let (region, key) = try await regionAndKey(in: context)
     guard let url = URLParts(verificationURL.replacing("{region}", with: region)) else {
-      throw GCE.subjectTokenError("'\(UntrustedText.excerpt(region, limit: 60))' is not an AWS region")
+      throw GCE.subjectTokenError(
+        "'\(UntrustedText.excerpt(region, limit: 60))' is not an AWS region",
+        remedy: "set AWS_REGION to a region such as eu-west-1")
     }
     let signed = SigV4(key: key, region: region, service: "sts").sign(
       method: "POST", url: url.origin + url.target, headers: [("x-goog-cloud-target-resource", audience)], body: [],
@@ -122,8 +134,9 @@ struct AWSSubjectToken: Sendable {
     var region = environment.first(of: ["AWS_REGION", "AWS_DEFAULT_REGION"])
     var key: AccessKey?
     if let id = environment["AWS_ACCESS_KEY_ID"], let secret = environment["AWS_SECRET_ACCESS_KEY"] {
-      key = AccessKey(
-        id: id, secret: Secret(secret), sessionToken: environment["AWS_SESSION_TOKEN"].map { Secret($0) })
+      let token = environment.credential("AWS_SESSION_TOKEN").map { Secret($0) }
+      try GCE.checkHeaderValue(token, from: "AWS_SESSION_TOKEN")
+      key = AccessKey(id: id, secret: Secret(secret), sessionToken: token)
     }
     if let region, let key { return (region, key) }
 
