@@ -141,7 +141,7 @@ struct RealKubernetesTests {
       (Self.selector, Self.reader, .denied, "add namespace= to search only one namespace, or add a ClusterRole"),
       ("namespace=other \(Self.selector)", Self.reader, .denied, "allows list on pods in namespace other"),
       ("namespace=jobs \(Self.selector)", "{token: canary}", .denied, "renew the token"),
-      ("namespace=jobs \(Self.selector)", "{}", .denied, "allows list on pods in namespace jobs"),
+      ("namespace=jobs \(Self.selector)", "{}", .denied, "add a token"),
       // The value of a label cannot begin with a minus sign.
       (#"namespace=jobs label_selector="generation>-5""#, Self.reader, .configuration, "correct label_selector"),
       (#"namespace=jobs field_selector="spec.none=1""#, Self.reader, .configuration, "field_selector"),

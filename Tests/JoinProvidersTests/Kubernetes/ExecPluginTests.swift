@@ -144,5 +144,26 @@ import Testing
     #expect(error.code == code)
     #expect(error.message.contains("log in first"))
     #expect(error.remedy.contains(remedy), "\(error.remedy)")
+    #expect(error.remedy.contains("brew install") == (reason == .notFound))
+  }
+
+  @Test(
+    "The remedy for valid JSON that cannot be used follows its fault",
+    arguments: [
+      ("canary", "v1beta1", "set apiVersion of exec in the kubeconfig to client.authentication.k8s.io/v1beta1"),
+      ("canary", "v1alpha1", "update the program"),
+      (#"canary\n"#, "v1", "the token from the credential plugin contains a line break; write it on one line"),
+    ])
+  func unusableOutput(token: String, version: String, end: String) async throws {
+    let output = Self.credential(#"{"token":"\#(token)"}"#, version: version)
+    let error = try #require(await lookup(printing: output).failure(Self.entry))
+    #expect(error.description.hasSuffix(end), "\(error)")
+  }
+
+  @Test("If the server refuses what the plugin has printed, the remedy is about the identity")
+  func refusedIdentity() async {
+    let transport = ScriptedTransport { _ in FakeKubernetes.error(401, "Unauthorized") }
+    let error = await lookup(printing: Self.credential(#"{"token":"canary"}"#)).failure(Self.entry, transport)
+    #expect(error?.remedy.hasPrefix("check that the cluster knows the identity") == true)
   }
 }

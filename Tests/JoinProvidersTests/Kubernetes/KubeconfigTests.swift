@@ -275,7 +275,7 @@ import Testing
       ("server: https://a", HTTPTransportError.Code.tls, "add certificate-authority"),
       ("server: https://a\ncertificate-authority-data: eA==", .tls, "check that certificate-authority in the"),
       ("server: https://a\nproxy-url: http://b", .proxy, "correct the cluster's proxy-url"),
-      ("server: https://a", .proxy, "HTTPS_PROXY"), ("server: https://a", .refused, "listens there"),
+      ("server: https://a", .proxy, "NO_PROXY"), ("server: https://a", .refused, "listens there"),
     ])
   func connectionError(_ cluster: String, code: HTTPTransportError.Code, remedy: String) async throws {
     let transport = ScriptedTransport { _ throws(HTTPTransportError) in

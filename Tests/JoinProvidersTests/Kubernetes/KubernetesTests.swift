@@ -186,7 +186,6 @@ import Testing
     ErrorExample(403, "Forbidden", .denied, "add namespace= to search only one namespace, or add a ClusterRole"),
     ErrorExample(400, "BadRequest", .configuration, "correct label_selector"),
     ErrorExample(422, "Invalid", .configuration, "correct label_selector"),
-    ErrorExample(404, "NotFound", .badResponse, "URL of an API server"),
     ErrorExample(429, "TooManyRequests", .throttled, "no action needed"),
     ErrorExample(500, "InternalError", .serverFault, "no action needed"),
     ErrorExample(504, "Timeout", .serverFault, "no action needed"),

@@ -29,6 +29,10 @@ struct Cluster: Sendable {
   var credentials = Credentials.none
   /// The namespace of the context in the kubeconfig.
   var namespace: String?
+  /// Whether the settings are those of this pod's service account, and not those of a kubeconfig.
+  var isFromServiceAccount: Bool = false
+  /// Why the root certificates of the service account cannot be read; nil if they can.
+  var rootsError: FileError?
 
   var usesTLS: Bool { server.hasPrefix("https://") }
 
@@ -52,9 +56,14 @@ struct Cluster: Sendable {
     let authorization: Authorization
     switch credentials {
     case .none: return request
-    case .token(let token): authorization = .bearer(token)
+    case .token(let token):
+      try Kubernetes.checkHeaderValue(token, from: "the token in the kubeconfig")
+      authorization = .bearer(token)
     case .tokenFile(let path, let fallback):
-      authorization = .bearer(try Self.token(in: path, fallback: fallback, files: context.files))
+      let token = try token(in: path, fallback: fallback, files: context.files)
+      let source = token == fallback ? "the kubeconfig" : path.escapingControls
+      try Kubernetes.checkHeaderValue(token, from: "the token in \(source)")
+      authorization = .bearer(token)
     case .basic(let user, let password): authorization = .basic(user: user, password: password)
     case .plugin(let plugin):
       let credential = try await plugin.credential(in: context)
@@ -63,6 +72,7 @@ struct Cluster: Sendable {
         request.tls.privateKeyPEM = certificate.key.reveal()
       }
       guard let token = credential.token else { return request }
+      try Kubernetes.checkHeaderValue(token, from: "the token from the credential plugin")
       authorization = .bearer(token)
     }
     return try request.authorized(by: authorization, provider: Kubernetes.declaration.name)
@@ -80,22 +90,23 @@ struct Cluster: Sendable {
   }
 
   /// Reads the token in a file.
-  private static func token(
+  private func token(
     in path: String, fallback: Secret?, files: any FileSystem
   ) throws(DiscoveryError) -> Secret {
     let problem: String
+    let remedy: String
     do {
-      let text = String(decoding: try files.readUTF8(path, limit: tokenFileLimit), as: UTF8.self)
+      let text = String(decoding: try files.readUTF8(path, limit: Self.tokenFileLimit), as: UTF8.self)
       let words = text.split(whereSeparator: \.isWhitespace)
       if words.count == 1 { return Secret(String(words[0])) }
-      problem = "\(path) \(words.isEmpty ? "is empty" : "contains more than one word")"
+      problem = "\(path.escapingControls) \(words.isEmpty ? "is empty" : "contains more than one word")"
+      remedy = "write only the token into it, on one line"
     } catch {
       problem = "\(error)"
+      remedy = error.remedy(or: isFromServiceAccount ? "add kubeconfig=" : "correct tokenFile in the kubeconfig")
     }
     if let fallback { return fallback }
-    throw Kubernetes.error(
-      .noCredentials, "cannot read the token: \(problem)",
-      remedy: "check that the file contains one token, and that this process can read it")
+    throw Kubernetes.error(.noCredentials, "cannot read the token: \(problem)", remedy: remedy)
   }
 }
 
@@ -149,10 +160,12 @@ extension Cluster {
     guard let port = context.environment["KUBERNETES_SERVICE_PORT"] else {
       return .absent(reason: "KUBERNETES_SERVICE_PORT is not set")
     }
-    do {
+    do throws(FileError) {
       _ = try context.files.read("\(folder)/token", limit: tokenFileLimit)
     } catch {
-      return .absent(reason: "\(error)")
+      // The remedy of the chain is that for a token that is not mounted.
+      let remedy = error.reason == .notFound ? "" : error.remedy(or: "add kubeconfig=")
+      return .absent(reason: "\(error)".withRemedy(remedy))
     }
     let isIPv6 = host.contains(":")
     let server = isIPv6 ? "https://[\(host)]:\(port)" : "https://\(host):\(port)"
@@ -163,10 +176,12 @@ extension Cluster {
         remedy: "correct or unset these variables")
     }
     var cluster = Cluster(server: server, credentials: .tokenFile(path: "\(folder)/token", fallback: nil))
-    do {
+    cluster.isFromServiceAccount = true
+    do throws(FileError) {
       cluster.tls.rootsPEM = String(
         decoding: try context.files.read("\(folder)/ca.crt", limit: rootsFileLimit), as: UTF8.self)
     } catch {
+      cluster.rootsError = error
       context.logger.debug("k8s: \(error); using the root certificates of the system")
     }
     return .found(cluster, origin: "the service account of this pod")

@@ -7,7 +7,7 @@ import YAMLTree
 /// A credential plugin: a program that prints credentials for an API server
 /// (https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins).
 struct ExecPlugin: Sendable, Hashable {
-  private static let apiVersions = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"]
+  fileprivate static let apiVersions = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"]
 
   private let command: String
   private let arguments: [String]
@@ -107,7 +107,7 @@ struct ExecPlugin: Sendable, Hashable {
       case .denied, .notStarted: (.configuration, "run it by hand as the user of this process, and correct the problem")
       case .timedOut: (.timedOut, "run it by hand: it may be waiting for a login")
       case .exited, .killed, .tooMuchOutput:
-        (.noCredentials, "run it by hand with the environment of this process\(hint)")
+        (.noCredentials, "run it by hand with the environment of this process")
       case .cancelled: (.cancelled, "no action needed: the lookup was cancelled")
       }
     return Kubernetes.error(code, "the credential plugin failed: \(error)", remedy: error.remedy ?? remedy)
@@ -137,14 +137,19 @@ struct ExecCredential: Sendable {
 
   /// Reads the output of a program. Errors do not quote the output, because it contains secrets.
   init(json: [UInt8], apiVersion: String, program: String) throws(DiscoveryError) {
-    func error(_ problem: String) -> DiscoveryError {
-      Kubernetes.error(
-        .noCredentials, "the credential plugin \(program) \(problem)",
-        remedy: "run it by hand: it must print an ExecCredential as JSON, with a status")
+    func error(
+      _ problem: String, remedy: String = "run it by hand: it must print an ExecCredential as JSON, with a status"
+    ) -> DiscoveryError {
+      Kubernetes.error(.noCredentials, "the credential plugin \(program.escapingControls) \(problem)", remedy: remedy)
     }
     let response = try? CloudJSON.decode(Response.self, from: json, provider: Kubernetes.declaration.name)
     guard let response, response.kind == "ExecCredential" else { throw error("printed no ExecCredential") }
-    guard response.apiVersion == apiVersion else { throw error("printed an apiVersion other than \(apiVersion)") }
+    guard response.apiVersion == apiVersion else {
+      let version = ExecPlugin.apiVersions.first { $0 == response.apiVersion }
+      throw error(
+        "printed an apiVersion other than \(apiVersion)",
+        remedy: version.map { "set apiVersion of exec in the kubeconfig to \($0)" } ?? "update the program")
+    }
     guard let status = response.status else { throw error("printed no status") }
     token = status.token.flatMap { $0.isEmpty ? nil : Secret($0) }
     let chain = status.clientCertificateData ?? ""

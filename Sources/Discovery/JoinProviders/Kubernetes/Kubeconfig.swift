@@ -66,11 +66,11 @@ struct Kubeconfig {
       cluster.impersonationHeaders = try impersonationHeaders(of: user)
       cluster.credentials = try credentials(of: user, for: cluster, clusterSection: section)
     }
-    return (cluster, "context \(name) of \(paths.joined(separator: ", "))")
+    return (cluster, "context \(name) of \(paths.joined(separator: ", ").escapingControls)")
   }
 
   private func error(_ message: String, remedy: String) -> DiscoveryError {
-    Kubernetes.error(.configuration, "\(paths.joined(separator: ", ")): \(message)", remedy: remedy)
+    Kubernetes.error(.configuration, "\(paths.joined(separator: ", ").escapingControls): \(message)", remedy: remedy)
   }
 
   // MARK: - Cluster
@@ -94,7 +94,7 @@ struct Kubeconfig {
         remedy: "remove insecure-skip-tls-verify")
     }
     if let proxy = try section.secret("proxy-url") {
-      cluster.proxy = ProxyOverride(url: proxy, source: "proxy-url in \(section.path)")
+      cluster.proxy = ProxyOverride(url: proxy, source: "proxy-url in \(section.path.escapingControls)")
     }
     return cluster
   }

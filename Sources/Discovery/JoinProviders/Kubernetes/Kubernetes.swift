@@ -14,12 +14,7 @@ enum Kubernetes: DiscoveryProvider {
       .incompatible("service", with: ["label_selector", "field_selector", "tag.", "host_network"]), TLSSettings.rule,
     ],
     example: #"provider=k8s namespace=jobs label_selector="app=dkron,component=server""#, rowNoun: "pod"
-  ).whenEmpty { options in
-    .instances(
-      options[service] == nil
-        ? "check the spelling and case of the pods' labels (not their annotations), and the namespace"
-        : "check the name of the service, its selector and the namespace")
-  }
+  ).whenEmpty(emptyResult)
 
   static let kubeconfig = ProviderOption.file(
     "kubeconfig",
@@ -47,6 +42,20 @@ enum Kubernetes: DiscoveryProvider {
     "host_network", "Whether to use the address and ports of the pod's host.")
   static let addressType = ProviderOption<AddressType>.addressType(default: "the primary address of the pod")
   static let tls: TLSSettings = .init()
+
+  private static func emptyResult(_ options: ResolvedOptions) -> EmptyResult {
+    let annotation = "set the annotation auto-join-port to a port number, or to the name of a container's port"
+    return .instances(
+      options[service] == nil
+        ? "check the spelling and case of the pods' labels (not their annotations), and the namespace"
+        : "check the name of the service, its selector and the namespace"
+    )
+    .ifSkipped(PodSelection.notReady, "remove ready=true if the pods become ready only after they have joined")
+    .ifSkipped(PodSelection.withoutAddress, "if that persists, kubectl describe pod shows why they do not start")
+    .ifSkipped(Pod.withoutPort, annotation)
+    .ifSkipped(Pod.withoutHostPort, "\(annotation) that has a hostPort")
+    .ifSkipped(PodSelection.withoutHostName, "give the pods a hostname and a subdomain, or remove addr_type=hostname")
+  }
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void

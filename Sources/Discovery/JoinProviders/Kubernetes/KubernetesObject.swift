@@ -61,6 +61,11 @@ struct ObjectList<Object: KubernetesObject>: Decodable, Sendable {
 
 /// The options that select pods, and one address of each.
 struct PodSelection: Sendable {
+  // The reasons to skip a pod that have a remedy.
+  static let notReady: String = "not ready"
+  static let withoutAddress: String = "without an address yet"
+  static let withoutHostName: String = "without a host name"
+
   let filter: MachineFilter
   /// Whether to use the address and ports of the pod's host.
   let usesHostAddress: Bool
@@ -78,10 +83,10 @@ struct PodSelection: Sendable {
   func result(
     name: String?, hostName: String?, addresses: [IPAddress], port: UInt16?, isReady: Bool
   ) -> RowResult {
-    if requiresReady, !isReady { return .skipped("not ready") }
-    if addresses.isEmpty { return .skipped("without an address yet") }
-    // The empty host name is invalid, so a pod without a host name is skipped.
-    let result = filter.result(name: name, hostName: hostName ?? "", addresses: addresses)
+    if addresses.isEmpty { return .skipped(Self.withoutAddress) }
+    if requiresReady, !isReady { return .skipped(Self.notReady) }
+    if filter.addressType == .hostname, hostName == nil { return .skipped(Self.withoutHostName) }
+    let result = filter.result(name: name, hostName: hostName, addresses: addresses)
     return switch result {
     case .seed(let seed): .seed(Seed(seed.address, port: port, name: name, isReady: isReady))
     case .host(let host): .host(HostPort(host: host.host, port: port))

@@ -51,7 +51,9 @@ struct ObjectSearch<Object: KubernetesObject> {
       } catch {
         guard error.response?.status == 403 else { throw error }
         refusal.message += ", nor in namespace \(own)"
-        if cluster.usesTLS { refusal.remedy = "\(error.remedy); or \(refusal.remedy)" }
+        if error.remedy != refusal.remedy, !error.remedy.isEmpty, !refusal.remedy.isEmpty {
+          refusal.remedy = "\(error.remedy); or \(refusal.remedy)"
+        }
         throw refusal
       }
     }
@@ -154,17 +156,17 @@ struct ObjectSearch<Object: KubernetesObject> {
     case 403:
       classification.message =
         "\(cluster.server) does not allow the credentials from \(origin) to list \(objects) in \(place) (\(reason))"
-      classification.remedy =
-        namespace.map { "add a Role that allows list on \(objects) in namespace \($0), and a RoleBinding for it" }
-        ?? "add namespace= to search only one namespace, or add a ClusterRole that allows list on \(objects), and a "
-        + "ClusterRoleBinding for it"
+      // A response without a status is not from the API server, so no role would help.
+      classification.remedy = statusText.isEmpty ? "" : permissionRemedy(for: status?.message ?? "")
     case 400, 422:
       classification.code = .configuration
+      if statusText.isEmpty { break }
       classification.message = "\(cluster.server) rejected the query as invalid (\(reason))"
       classification.remedy = "correct label_selector, field_selector or tag.NAME, and put selectors in quotes"
     case 404:
       classification.message = "\(response.url) does not exist (\(reason))"
-      classification.remedy = "check that 'server' in the kubeconfig is the complete URL of an API server"
+      let urlRemedy = "check that 'server' in the kubeconfig is the complete URL of an API server"
+      classification.remedy = cluster.isFromServiceAccount ? "" : urlRemedy
     case 410:
       classification.message = "the list of \(objects) expired while it was being read (\(reason))"
       classification.remedy = "no action needed: the next attempt starts again; if this persists, narrow the selectors"
@@ -180,27 +182,56 @@ struct ObjectSearch<Object: KubernetesObject> {
     return classification
   }
 
+  /// Returns the remedy for the message with which the API server forbids a list.
+  private func permissionRemedy(for message: String) -> String {
+    if message.contains("cannot impersonate") {
+      return "allow the user to impersonate, or remove 'as' and its related keys from the kubeconfig"
+    }
+    if message.contains(#"User "system:anonymous""#) { return credentialRemedy }
+    let objects = Object.resourceName
+    return namespace.map { "add a Role that allows list on \(objects) in namespace \($0), and a RoleBinding for it" }
+      ?? "add namespace= to search only one namespace, or add a ClusterRole that allows list on \(objects), and a "
+      + "ClusterRoleBinding for it"
+  }
+
   /// The remedy for refused credentials.
   private var credentialRemedy: String {
     switch cluster.credentials {
-    case .none:
-      // There may be a client certificate.
-      "renew the client certificate in the kubeconfig, or add a token or an exec plugin to the user in the kubeconfig"
+    case .none where cluster.tls.certificatePEM != nil:
+      "check that the client certificate is current, and was issued for this cluster"
+    case .none: "add a token, a client certificate or an exec plugin to the user in the kubeconfig"
     case .token: "renew the token, with kubectl create token or a new kubeconfig"
-    case .tokenFile(let path, _): "check that \(path) contains a current token for this cluster"
+    case .tokenFile(let path, _): "check that \(path.escapingControls) contains a current token for this cluster"
     case .basic: "use a token, a certificate or an exec plugin: API servers no longer support passwords"
-    case .plugin: "run the credential plugin by hand, and log in if it asks you to"
+    case .plugin: "check that the cluster knows the identity that the credential plugin uses, or log in again"
     }
   }
 
-  /// Returns a remedy that names the setting of the kubeconfig to correct; nil if the usual remedy applies.
+  /// Returns a remedy that names the setting of the cluster to correct; nil if the usual remedy applies.
   private func remedy(for error: HTTPTransportError) -> String? {
-    switch (error.code, error.cause) {
-    case (_, .untrustedIssuer) where cluster.tls.rootsPEM != nil:
+    if cluster.isFromServiceAccount { return error.cause == .untrustedIssuer ? serviceAccountRootsRemedy : nil }
+    if error.code == .proxy, cluster.proxy != nil { return proxyRemedy(for: error.cause) }
+    return switch error.cause {
+    case .untrustedIssuer where cluster.tls.rootsPEM != nil:
       "check that certificate-authority in the kubeconfig, or cacert=, belongs to this cluster"
-    case (_, .untrustedIssuer): "add certificate-authority to the cluster in the kubeconfig, or set cacert="
-    case (_, .otherHostName): "set tls-server-name in the kubeconfig, or tls_server_name=, to a name in the certificate"
-    case (.proxy, _) where cluster.proxy != nil: "correct the cluster's proxy-url in the kubeconfig"
+    case .untrustedIssuer: "add certificate-authority to the cluster in the kubeconfig, or set cacert="
+    case .otherHostName: "set tls-server-name in the kubeconfig, or tls_server_name=, to a name in the certificate"
+    default: nil
+    }
+  }
+
+  /// Why the root certificates of the service account were not used, and what to do; nil if they were.
+  private var serviceAccountRootsRemedy: String? {
+    guard let error = cluster.rootsError, cluster.tls.rootsPEM == nil else { return nil }
+    return "\(error)".withRemedy(error.remedy(or: "set cacert="))
+  }
+
+  /// Returns the remedy for a failure of the proxy in the kubeconfig, to which NO_PROXY does not apply.
+  private func proxyRemedy(for cause: HTTPTransportError.Cause?) -> String? {
+    switch cause {
+    case .refusedByProxy: "let the proxy allow this host and port, or remove proxy-url from the kubeconfig"
+    case .unreachableByProxy: "check 'server' in the kubeconfig, and that the proxy can reach it"
+    case .notConnected, nil: "start the proxy, or correct the cluster's proxy-url in the kubeconfig"
     default: nil
     }
   }

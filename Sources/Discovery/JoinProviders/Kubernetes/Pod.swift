@@ -43,6 +43,9 @@ struct Pod: KubernetesObject {
 
   static let apiPath = "/api/v1"
   static let resourceName = "pods"
+  // The reasons to skip a pod whose annotation is wrong.
+  static let withoutPort: String = "with an annotation that names no port"
+  static let withoutHostPort: String = "with an annotation that names no host port"
 
   let metadata: ObjectMetadata?
   let spec: Spec?
@@ -61,7 +64,7 @@ struct Pod: KubernetesObject {
     let usesHost = selection.usesHostAddress
     let port = portAnnotation.flatMap { self.port($0, onHost: usesHost) }
     if port == nil, portAnnotation != nil {
-      return .skipped("with an annotation that names no \(usesHost ? "host port" : "port")")
+      return .skipped(usesHost ? Self.withoutHostPort : Self.withoutPort)
     }
     let podName = metadata?.dnsName(hostname: spec?.hostname, subdomain: spec?.subdomain)
     return selection.result(
