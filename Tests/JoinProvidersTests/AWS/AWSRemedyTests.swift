@@ -72,6 +72,7 @@ struct AWSRemedyTests {
   @Test(
     "A token that a header cannot carry is named by its source, and nothing is sent",
     arguments: [
+      (["AWS_ACCESS_KEY_ID": "canary\ncanary"], "", "AWS_ACCESS_KEY_ID contains a line break"),
       (
         ["AWS_ACCESS_KEY_ID": "AK", "AWS_SECRET_ACCESS_KEY": "canary", "AWS_SESSION_TOKEN": "canary\ncanary"], "",
         "AWS_SESSION_TOKEN contains a line break"

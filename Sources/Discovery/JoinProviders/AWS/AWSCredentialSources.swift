@@ -123,6 +123,7 @@ enum AWSCredentialSources {
   static func accessKey(
     id: String?, secret: Secret?, token: Secret?, names: (id: String, secret: String, token: String)
   ) throws(DiscoveryError) -> AccessKey? {
+    try AWS.checkHeaderValue(id.map { Secret($0) }, from: names.id)
     if let id, AWS.accessKeyID.parse(id) == nil {
       throw AWS.error(
         .configuration, "\(names.id) is not \(AWS.accessKeyID.spec.expectation)",
