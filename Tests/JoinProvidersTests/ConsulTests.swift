@@ -91,8 +91,9 @@ import Testing
     "An error response of an agent has the expected classification and remedy",
     arguments: [
       ErrorExample(403, "Permission denied: token lacks permission", .denied, "node:read"),
-      ErrorExample(403, "ACL not found", .denied, "node:read"),
-      ErrorExample(500, "rpc error making call: No path to datacenter", .configuration, "correct dc"),
+      ErrorExample(403, "ACL not found", .denied, "the token is mistyped, deleted"),
+      ErrorExample(
+        500, "rpc error making call: No path to datacenter", .configuration, "correct dc, or check that the servers"),
       ErrorExample(500, "No known Consul servers", .serverFault, "log of the agent", isTransient: true),
     ])
   func errors(_ example: ErrorExample) throws {

@@ -20,7 +20,7 @@ import Testing
     arguments: [
       ("", ["10.1.0.1", "10.1.0.2"], ["not running": 1]),
       ("location=hel1", ["10.1.0.2"], ["in another location": 2]),
-      ("network=2", ["10.2.0.1"], ["not running": 1, "without a private IPv4 address": 1]),
+      ("network=2", ["10.2.0.1"], ["not running": 1, "in another network": 1]),
       ("addr_type=public_v4", ["203.0.113.1"], ["not running": 1, "without a public IPv4 address": 1]),
       ("addr_type=public_v6", ["2001:db8:1::1"], ["not running": 1, "without a public IPv6 address": 1]),
       ("tag.role=server", ["10.1.0.1", "10.1.0.2"], ["without the label": 1]),

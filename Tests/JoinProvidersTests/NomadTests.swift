@@ -35,6 +35,7 @@ import Testing
     "An error response has the expected classification and remedy",
     arguments: [
       ErrorExample(403, "Permission denied", .denied, "read-job"),
+      ErrorExample(403, "ACL token expired", .denied, "expired"),
       ErrorExample(500, "No path to region", .configuration, "correct region"),
     ])
   func errors(_ example: ErrorExample) throws {

@@ -80,11 +80,11 @@ import Testing
   }
 
   @Test(
-    "After a 404, a 410 or no response, the remedy says that Equinix Metal was shut down, unless url= is set",
+    "After a 404, a 410 or a refusal to connect, the remedy is that Equinix Metal was shut down, unless url= is set",
     arguments: [true, false], [nil, 404, 410])
   func shutdown(isEquinixMetal: Bool, status: Int?) async throws {
     let transport = ScriptedTransport { _ throws(HTTPTransportError) in
-      guard let status else { throw HTTPTransportError(.unresolvable, "no address is known") }
+      guard let status else { throw HTTPTransportError(.refused, "the connection was refused") }
       return .text(status, #"{"errors":["Not found"]}"#)
     }
     let url = isEquinixMetal ? "" : " url=https://metal.example/"

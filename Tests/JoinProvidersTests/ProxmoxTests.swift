@@ -66,13 +66,17 @@ import Testing
   @Test(
     "A machine whose addresses cannot be read is skipped, and the others are found",
     arguments: [
-      (200, #"{"data":{"result":{"error":{"class":"CommandNotFound","desc":"disabled"}}}}"#, "without a guest agent"),
+      (
+        200, #"{"data":{"result":{"error":{"class":"CommandNotFound","desc":"disabled"}}}}"#,
+        "with a guest agent that refuses the request"
+      ),
       (
         500, #"{"data":null,"message":"VM 104 qmp command 'guest-network-get-interfaces' failed - got timeout\n"}"#,
         "without a guest agent"
       ),
       // Old versions do not repeat the message of the status line in the body.
-      (500, #"{"data":null}"#, "without a guest agent"),
+      (500, #"{"data":null}"#, "not readable because of an error"),
+      (500, #"{"data":null,"message":"No QEMU guest agent configured\n"}"#, "with the guest agent turned off"),
       (500, #"{"data":null,"message":"VM 104 is not running\n"}"#, "not running"),
       (
         500, #"{"data":null,"message":"Configuration file 'nodes/pve1/qemu-server/104.conf' does not exist\n"}"#,
@@ -85,7 +89,7 @@ import Testing
     let pages = try await ProviderLookup().run("\(Self.entry) tag_name=dkron", cluster)
     #expect(pages.addresses == ["10.0.0.1", "10.0.0.2", "10.0.0.4"])
     #expect(pages.skipped == ["not running": 1, "without the tag": 1].merging([reason: 1], uniquingKeysWith: +))
-    #expect(pages.contains(where: \.isPartial) == ["without a guest agent", "on an unreachable node"].contains(reason))
+    #expect(pages.contains(where: \.isPartial) != ["not running", "moved or deleted"].contains(reason))
     #expect(cluster.requests.count == 5, "the request is not repeated")
   }
 

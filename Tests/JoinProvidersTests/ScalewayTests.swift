@@ -131,7 +131,8 @@ import Testing
     let error = await ProviderLookup().failure(
       "\(Self.entry) region=de-ber", ScriptedTransport { _ in .text(404, unknown) })
     #expect(error?.code == .configuration)
-    #expect(error?.message == "the service has no zone of region=de-ber")
+    #expect(error?.message.hasPrefix("the service has no zone of region=de-ber: ") == true)
+    #expect(error?.message.hasSuffix("answered 404: unknown_resource: no such zone") == true)
   }
 
   @Test("If only the second page of a zone is missing, the lookup fails")

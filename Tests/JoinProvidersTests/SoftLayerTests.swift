@@ -118,7 +118,7 @@ import Testing
     arguments: [
       ErrorExample(401, "SoftLayer_Exception_InvalidLegacyToken", .denied, "username and api_key"),
       ErrorExample(500, "SoftLayer_Exception_InvalidLegacyToken", .denied, "username and api_key"),
-      ErrorExample(403, "SoftLayer_Exception_Public", .denied, "username and api_key"),
+      ErrorExample(403, "SoftLayer_Exception_Public", .denied, "permissions"),
       ErrorExample(
         500, "SoftLayer_Exception_WebService_RateLimitExceeded", .throttled, "no action needed", isTransient: true),
       ErrorExample(500, "SoftLayer_Exception_Public", .serverFault, "unless it persists", isTransient: true),

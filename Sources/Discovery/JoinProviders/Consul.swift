@@ -15,7 +15,12 @@ enum Consul: DiscoveryProvider {
     rules: [TLSSettings.rule],
     example: "provider=consul service=dkron tag=server",
     rowNoun: "instance"
-  ).whenEmpty { _ in .instances("check the name of the service, its tags (not its meta) and the data center") }
+  ).whenEmpty { _ in
+    .instances("check the name of the service, its tags (not its meta) and the data center")
+      .ifSkipped(notPassing, "see in Consul why the checks fail, or remove passing=true")
+  }
+
+  private static let notPassing: String = "not passing its health checks"
 
   static let service = ProviderOption.text("service", "The name of the service.").required
   static let tags = ProviderOption<[String]>.list("tag", "The tags that the instances must have. Default: any.")
@@ -59,7 +64,7 @@ enum Consul: DiscoveryProvider {
       let failing: [Instance] = others.removeElements { !$0.isPassing }
       func result(for instance: Instance) -> RowResult {
         guard instance.service.hasTags(tags) else { return .skipped(SkipReason.withoutTag) }
-        guard instance.isPassing || !requiresPassing else { return .skipped("not passing its health checks") }
+        guard instance.isPassing || !requiresPassing else { return .skipped(notPassing) }
         return instance.service.result(
           name: instance.node.name, nodeAddress: instance.node.address, isReady: instance.isPassing)
       }
@@ -88,9 +93,11 @@ enum Consul: DiscoveryProvider {
     guard !options.origin(of: token).isFromEntry, let path = context.environment[variable] else {
       return options[token]
     }
-    let text = try NamedFile(path, setting: variable, provider: declaration.name, in: context).text()
-      .trimming(while: \.isWhitespace)
-    return text.isEmpty ? options[token] : Secret(String(text))
+    let file = try NamedFile(path, setting: variable, provider: declaration.name, in: context)
+    let secret = Secret(String(try file.text().trimming(while: \.isWhitespace)))
+    if secret.isEmpty { return options[token] }
+    try secret.checkForHeader(source: "\(variable): \(file.shownPath)", provider: declaration.name)
+    return secret
   }
 
   static func classify(_ response: ErrorResponse) -> ErrorClassification? {

@@ -13,7 +13,10 @@ enum DigitalOcean: DiscoveryProvider {
     rules: [.requiredUnless("tag_name", anyOf: ["tag."]), TLSSettings.rule],
     example: "provider=digitalocean region=ams3 tag_name=dkron api_token=@env:DIGITALOCEAN_TOKEN",
     rowNoun: "droplet"
-  ).whenEmpty { .machines(withPlainTags: $0, "check the spelling of the tag, and the team of the token") }
+  ).whenEmpty {
+    .machines(withPlainTags: $0, "check the spelling of the tag, and the team of the token")
+      .ifSkipped(SkipReason.otherRegion, outside: region.spec)
+  }
 
   static let region = ProviderOption.text("region", "The slug of the region, for example ams3. Default: all.")
   static let tagName = ProviderOption.text("tag_name", "The tag of the droplets.")
@@ -45,8 +48,8 @@ enum DigitalOcean: DiscoveryProvider {
         guard tag.map(droplet.hasTag) ?? true, filter.accepts(anyCaseOfTags: droplet.tags) else {
           return .skipped(SkipReason.withoutTag)
         }
-        if let region, droplet.region?.slug != region { return .skipped("in another region") }
-        guard droplet.status == "active" else { return .skipped("not running") }
+        if let region, droplet.region?.slug != region { return .skipped(SkipReason.otherRegion) }
+        guard droplet.status == "active" else { return .skipped(SkipReason.notRunning) }
         return filter.result(
           name: droplet.name, privateAddresses: droplet.addresses(ofType: "private"),
           publicAddresses: droplet.addresses(ofType: "public"))

@@ -12,7 +12,12 @@ enum HetznerCloud: DiscoveryProvider {
       + MachineFilter.options + tls.specs,
     rules: [.onlyWith("network", "addr_type", value: "private_v4"), TLSSettings.rule],
     example: "provider=hcloud tag.role=dkron api_token=@env:HCLOUD_TOKEN", rowNoun: "server"
-  ).whenEmpty { _ in .machines("check the spelling and case of the labels, and the project of the token") }
+  ).whenEmpty { _ in
+    .machines("check the spelling and case of the labels, and the project of the token")
+      .ifSkipped(otherLocation, outside: location.spec).withNetworkRemedy
+  }
+
+  private static let otherLocation: String = "in another location"
 
   static let labelSelector = ProviderOption.text(
     "label_selector", #"The labels of the servers, in quotes: label_selector="env=test,role in (a,b)". Default: any."#)
@@ -56,12 +61,16 @@ enum HetznerCloud: DiscoveryProvider {
       let seedPage = SeedPage(page.content.servers, origin: "token from \(options.origin(of: apiToken))") { server in
         guard filter.accepts(tags: server.labels) else { return .skipped(SkipReason.withoutLabel) }
         let serverLocation = (server.location ?? server.datacenter?.location)?.name
-        guard serverLocation == location ?? serverLocation else { return .skipped("in another location") }
-        guard server.status == "running" else { return .skipped("not running") }
+        guard serverLocation == location ?? serverLocation else { return .skipped(otherLocation) }
+        guard server.status == "running" else { return .skipped(SkipReason.notRunning) }
         let privateAddresses = server.privateNetworks?.filter { $0.network == options[network] ?? $0.network }.map(\.ip)
-        return filter.result(
+        let result = filter.result(
           name: server.name, privateAddresses: IPAddress.all(in: privateAddresses),
           publicAddresses: IPAddress.all(in: server.publicNetwork?.addresses))
+        if case .skipped = result, privateAddresses?.isEmpty == true, server.privateNetworks?.isEmpty == false {
+          return .skipped(SkipReason.otherNetwork)
+        }
+        return result
       }
       try await report(seedPage)
       return page.content.meta?["pagination"]?.nextPage.map(pageURL)
@@ -70,9 +79,9 @@ enum HetznerCloud: DiscoveryProvider {
 
   /// Classifies an error response.
   static func classify(_ response: ErrorResponse) -> ErrorClassification {
-    var classification = ErrorClassification(
-      statusOf: response, credentialsRemedy: "check that api_token is complete and valid")
+    var classification = ErrorClassification(statusOf: response)
     switch response.status {
+    case 401: classification.remedy = "check that api_token is complete and valid"
     // A resource has changed during the request.
     case 409: classification.isTransient = true
     case 429: classification.retryAfter = response.retryAfter ?? response.delay(untilUnixTimeIn: "RateLimit-Reset")

@@ -15,6 +15,11 @@ enum Linode: DiscoveryProvider {
     rowNoun: "Linode"
   ).whenEmpty {
     .machines(withPlainTags: $0, "check the spelling and case of the tag, and the region; a Linode's label is no tag")
+      .ifSkipped(SkipReason.otherRegion, outside: region.spec)
+      .ifSkipped(outsideVPCs, "attach the members to a VPC and reboot them, or choose another addr_type")
+      .ifSkipped(
+        AddressType.privateV4.skipReason,
+        "give the members a private address, or choose another addr_type; an address in a VPC needs vpc=true")
   }
 
   static let region = ProviderOption.text("region", "The ID of the region, for example us-east. Default: all.")
@@ -36,6 +41,7 @@ enum Linode: DiscoveryProvider {
 
   /// The `addr_type` for private IPv4 addresses in VPCs only.
   private static let vpcAddressType: String = "vpc_v4"
+  private static let outsideVPCs: String = "without an address in a VPC"
   private static let credentialsRemedy =
     "check that api_token is valid and has the scope linodes:read_only, and ips:read_only for addresses in VPCs"
 
@@ -61,9 +67,9 @@ enum Linode: DiscoveryProvider {
         guard tag.map(linode.tags.contains) ?? true, filter.accepts(tags: linode.tags) else {
           return .skipped(SkipReason.withoutTag)
         }
-        guard linode.region == region ?? linode.region else { return .skipped("in another region") }
-        guard linode.status == "running" else { return .skipped("not running") }
-        if usesOnlyVPCs, vpcAddresses[linode.id] == nil { return .skipped("without an address in a VPC") }
+        guard linode.region == region ?? linode.region else { return .skipped(SkipReason.otherRegion) }
+        guard linode.status == "running" else { return .skipped(SkipReason.notRunning) }
+        if usesOnlyVPCs, vpcAddresses[linode.id] == nil { return .skipped(outsideVPCs) }
         let addresses: [IPAddress] = usesOnlyVPCs ? [] : IPAddress.all(in: linode.ipv4 + [linode.ipv6])
         // A VPC can use any range of addresses.
         return filter.result(

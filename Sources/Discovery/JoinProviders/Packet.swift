@@ -17,7 +17,10 @@ enum Packet: DiscoveryProvider {
     example: "provider=packet project=4a2c1e3d-0000-4000-8000-1f2e3d4c5b6a auth_token=@env:PACKET_AUTH_TOKEN "
       + "url=https://metal.example.com/v1/",
     rowNoun: "device"
-  ).whenEmpty { .machines(withPlainTags: $0, "check the spelling and case of the tag, and the project") }
+  ).whenEmpty {
+    .machines(withPlainTags: $0, "check the spelling and case of the tag, and the project")
+      .ifSkipped(otherFacility, outside: facilities.spec).ifSkipped(otherMetro, outside: metros.spec)
+  }
 
   static let project = ProviderOption.text("project", "The UUID of the project.")
     .required.environment("PACKET_PROJECT", "METAL_PROJECT_ID")
@@ -32,6 +35,8 @@ enum Packet: DiscoveryProvider {
   static let metros = ProviderOption<[String]>.list("metro", "Metros, for example am. Default: all.")
   static let tls: TLSSettings = .init()
 
+  private static let otherFacility: String = "in another facility"
+  private static let otherMetro: String = "in another metro"
   private static let shutdownRemedy =
     "Equinix Metal was shut down on 2026-06-30: set url= to another service, or remove the entry"
 
@@ -60,37 +65,47 @@ enum Packet: DiscoveryProvider {
         query: [("include", "facility,metro"), ("per_page", "100"), ("page", "\(number)")])
     }
 
-    do {
-      try await CloudClient(context, provider: declaration.name).pages(
-        of: Page.self, from: pageURL(1), authorizedBy: .token(try options.require(authToken), in: "X-Auth-Token"),
-        classify: classify
-      ) { page throws(DiscoveryError) in
-        let origin = "project \(project), token from \(options.origin(of: authToken))"
-        let seedPage = SeedPage(page.content.devices, origin: origin) { device in
-          guard tags.map(device.hasAny) ?? true, filter.accepts(tags: device.tags) else {
-            return .skipped(SkipReason.withoutTag)
-          }
-          if let facilities, !facilities.contains(device.facility?.code ?? "") {
-            return .skipped("in another facility")
-          }
-          if let metros, !metros.contains(device.metro?.code ?? "") { return .skipped("in another metro") }
-          guard device.state == "active" else { return .skipped("not running") }
-          return filter.result(
-            name: device.hostname, privateAddresses: device.addresses(arePublic: false),
-            publicAddresses: device.addresses(arePublic: true))
+    let authorization = Authorization.token(try options.require(authToken), in: "X-Auth-Token")
+    let isPublicService = ["https://api.equinix.com/", "https://api.packet.net/"].contains(
+      where: endpoint.base.hasPrefix)
+    let client = CloudClient(context, provider: declaration.name)
+
+    var number = 0
+    try await PaginationGuard.forEachPage(provider: declaration.name) { _ throws(DiscoveryError) in
+      number += 1
+      let request = try CloudRequest(url: pageURL(number), headers: [("Accept", "application/json")])
+        .authorized(by: authorization, provider: declaration.name)
+      let page = try await self.page(for: request, from: client, isPublicService: isPublicService)
+      let origin = "project \(project), token from \(options.origin(of: authToken))"
+      let seedPage = SeedPage(page.devices, origin: origin) { device in
+        guard tags.map(device.hasAny) ?? true, filter.accepts(tags: device.tags) else {
+          return .skipped(SkipReason.withoutTag)
         }
-        try await report(seedPage)
-        return page.content.meta?.hasNext == true ? pageURL(page.number + 1) : nil
+        if let facilities, !facilities.contains(device.facility?.code ?? "") { return .skipped(otherFacility) }
+        if let metros, !metros.contains(device.metro?.code ?? "") { return .skipped(otherMetro) }
+        guard device.state == "active" else { return .skipped(SkipReason.notRunning) }
+        return filter.result(
+          name: device.hostname, privateAddresses: device.addresses(arePublic: false),
+          publicAddresses: device.addresses(arePublic: true))
       }
-    } catch {
-      let isPublicService = ["https://api.equinix.com/", "https://api.packet.net/"].contains {
-        endpoint.base.hasPrefix($0)
-      }
-      let isGone = error.code == .unreachable || [404, 410].contains(error.response?.status)
-      guard isPublicService, isGone else { throw error }
-      var error = error
-      error.remedy = shutdownRemedy
-      throw error
+      try await report(seedPage)
+      return page.meta?.hasNext == true ? "\(number + 1)" : nil
+    }
+  }
+
+  /// Requests a page. Only a failure that shows the end of the public service gets the remedy for that.
+  private static func page(
+    for request: CloudRequest, from client: CloudClient, isPublicService: Bool
+  ) async throws(DiscoveryError) -> Page {
+    try await client.json(Page.self) { () -> CloudRequest in
+      request
+    } classify: { response in
+      var classification = classify(response)
+      if isPublicService, [404, 410].contains(response.status) { classification.remedy = shutdownRemedy }
+      return classification
+    } remedy: { error in
+      let isGone = error.isMissingName || error.code == .refused && error.cause != .noRoute
+      return isPublicService && isGone ? shutdownRemedy : nil
     }
   }
 

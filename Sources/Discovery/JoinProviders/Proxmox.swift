@@ -13,8 +13,21 @@ enum Proxmox: DiscoveryProvider {
     example: "provider=proxmox url=https://pve.example:8006 tag_name=dkron api_token=@env:PROXMOX_VE_API_TOKEN"
   ).whenEmpty {
     .machines(
-      withPlainTags: $0, form: "NAME-VALUE", "check the spelling of the tag, and which machines the token may see")
+      withPlainTags: $0, form: "NAME-VALUE", "check the spelling of the tag, and which machines the token may see"
+    )
+    .ifSkipped(unreachableNode, "check that their node runs, and that pvecm status lists it")
+    .ifSkipped(disabledAgent, "enable QEMU Guest Agent in their options, then stop and start them")
+    .ifSkipped(silentAgent, "check that qemu-guest-agent is installed in them, and that it runs")
+    .ifSkipped(refusingAgent, "allow the command guest-network-get-interfaces in their guest agent, or update it")
+    .ifSkipped(
+      unexplainedError, "test the guest agent of a virtual machine with qm agent ID ping, or see the node's log")
   }
+
+  private static let unreachableNode: String = "on an unreachable node"
+  private static let disabledAgent: String = "with the guest agent turned off"
+  private static let silentAgent: String = "without a guest agent"
+  private static let refusingAgent: String = "with a guest agent that refuses the request"
+  private static let unexplainedError: String = "not readable because of an error"
 
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", "The URL of a node, for example https://pve:8006.")
     .apiPath("api2/json").required.environment("PROXMOX_VE_ENDPOINT")
@@ -37,7 +50,7 @@ enum Proxmox: DiscoveryProvider {
     let machines = others.removeElements { $0.hasTags(tag, filter) && $0.status == "running" }
     var page = SeedPage(others, origin: "token from \(options.origin(of: apiToken))") { machine in
       guard machine.hasTags(tag, filter) else { return .skipped(SkipReason.withoutTag) }
-      return .skipped(machine.status == "unknown" ? "on an unreachable node" : "not running")
+      return .skipped(machine.status == "unknown" ? unreachableNode : SkipReason.notRunning)
     }
     if seesNothing { page.emptyCause = "the token sees no machines; give it the privilege VM.Audit" }
     page.rowCount += machines.count
@@ -47,7 +60,7 @@ enum Proxmox: DiscoveryProvider {
       do throws(DiscoveryError) {
         // Only a subnet shows that the members use a VPN.
         guard let addresses = try await api.addresses(of: machine, includingTunnels: !filter.subnets.isEmpty) else {
-          return .skipped("without a guest agent")
+          return .skipped(refusingAgent)
         }
         return filter.result(name: machine.name, addresses: addresses)
       } catch {
@@ -56,7 +69,7 @@ enum Proxmox: DiscoveryProvider {
       }
     }
     for result in results { page.add(result) }
-    page.markPartial(ifSkipped: "on an unreachable node", "without a guest agent")
+    page.markPartial(ifSkipped: unreachableNode, disabledAgent, silentAgent, refusingAgent, unexplainedError)
     try await report(page)
     if let failure = failures.first { throw failure }
   }
@@ -139,12 +152,14 @@ extension Proxmox {
       let message: String?
     }
     // The node that received the request uses these statuses if it cannot reach the node of the machine.
-    if (595...599).contains(response.status) { return "on an unreachable node" }
+    if (595...599).contains(response.status) { return unreachableNode }
     guard response.status == 500, let body = response.json(Body.self) else { return nil }
-    // Old versions of Proxmox VE send the message only in the status line. It is usually about the guest agent, like
-    // `QEMU guest agent is not running` and `VM 100 qmp command 'guest-network-get-interfaces' failed - got timeout`.
-    guard let message = body.message, !message.contains("guest") else { return "without a guest agent" }
-    if message.contains("not running") { return "not running" }
+    // Old versions of Proxmox VE send the message only in the status line.
+    guard let message = body.message else { return unexplainedError }
+    if message.contains("No QEMU guest agent configured") { return disabledAgent }
+    // `QEMU guest agent is not running`, or `VM 100 qmp command 'guest-network-get-interfaces' failed - got timeout`.
+    if message.contains("guest") { return silentAgent }
+    if message.contains("not running") { return SkipReason.notRunning }
     return message.contains("does not exist") ? "moved or deleted" : nil
   }
 }

@@ -15,6 +15,7 @@ enum SoftLayer: DiscoveryProvider {
     rowNoun: "virtual server"
   ).whenEmpty {
     .machines(withPlainTags: $0, "check the spelling of the tag, the data center, and which servers the user may see")
+      .ifSkipped(otherDataCenter, outside: datacenter.spec)
   }
 
   static let datacenter = ProviderOption.text(
@@ -35,6 +36,7 @@ enum SoftLayer: DiscoveryProvider {
     .environment("SL_ENDPOINT_URL", "SOFTLAYER_ENDPOINT_URL")
   static let tls: TLSSettings = .init()
 
+  private static let otherDataCenter: String = "in another data center"
   private static let pageSize = 100
   /// The properties of a virtual server that the response must contain.
   private static let objectMask =
@@ -79,9 +81,9 @@ enum SoftLayer: DiscoveryProvider {
           return .skipped(SkipReason.withoutTag)
         }
         if let datacenter, server.datacenter?.name?.lowercased() != datacenter.lowercased() {
-          return .skipped("in another data center")
+          return .skipped(otherDataCenter)
         }
-        guard server.powerState?.keyName == "RUNNING" else { return .skipped("not running") }
+        guard server.powerState?.keyName == "RUNNING" else { return .skipped(SkipReason.notRunning) }
         let ipv6Address = server.primaryNetworkComponent?.primaryVersion6IpAddressRecord?.ipAddress
         return filter.result(
           name: server.hostname, privateAddresses: IPAddress.all(in: [server.primaryBackendIpAddress]),
@@ -137,7 +139,7 @@ extension SoftLayer {
     guard let body = response.json(ErrorBody.self) else { return nil }
     if let classification = body.classification { return classification }
     var classification = ErrorClassification(statusOf: response, serviceMessage: body.message)
-    if classification.code == .denied { classification.remedy = credentialsRemedy }
+    if response.status == 401 { classification.remedy = credentialsRemedy }
     return classification
   }
 }

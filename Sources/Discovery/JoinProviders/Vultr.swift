@@ -15,7 +15,8 @@ enum Vultr: DiscoveryProvider {
     rowNoun: "instance"
   ).whenEmpty {
     .machines(
-      withPlainTags: $0, "check the spelling and case of the tag, and the region; an instance's label is no tag")
+      withPlainTags: $0, "check the spelling and case of the tag, and the region; an instance's label is no tag"
+    ).ifSkipped(SkipReason.otherRegion, outside: region.spec)
   }
 
   static let region = ProviderOption.text("region", "The ID of the region, for example ams. Default: all.")
@@ -108,8 +109,8 @@ extension Vultr {
       guard tag.map(instance.tags.contains) ?? true, filter.accepts(tags: instance.tags) else {
         return SkipReason.withoutTag
       }
-      guard instance.region == region ?? instance.region else { return "in another region" }
-      return instance.status == "active" && instance.powerStatus == "running" ? nil : "not running"
+      guard instance.region == region ?? instance.region else { return SkipReason.otherRegion }
+      return instance.status == "active" && instance.powerStatus == "running" ? nil : SkipReason.notRunning
     }
 
     private func result(for instance: Instance, inVPCs vpcAddresses: [String?]) -> RowResult {

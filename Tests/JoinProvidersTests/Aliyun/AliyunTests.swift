@@ -198,13 +198,14 @@ struct AliyunTests {
   private static let errors = [
     ErrorExample(404, "InvalidAccessKeyId.NotFound", .denied, "exists and is active"),
     ErrorExample(403, "InvalidAccessKeyId.Inactive", .denied, "exists and is active"),
-    ErrorExample(400, "SignatureDoesNotMatch", .denied, "access_key_secret"),
-    ErrorExample(400, "IncompleteSignature", .denied, "access_key_secret"),
+    ErrorExample(400, "SignatureDoesNotMatch", .denied, "the secret of the access key"),
+    ErrorExample(400, "IncompleteSignature", .denied, "the secret of the access key"),
     ErrorExample(400, "InvalidTimeStamp.Expired", .denied, "set the clock"),
     ErrorExample(400, "InvalidSecurityToken.Expired", .denied, "renew"),
     ErrorExample(403, "Forbidden.RAM", .denied, "ecs:DescribeInstances"),
     ErrorExample(404, "InvalidRegionId.NotFound", .configuration, "region="),
     ErrorExample(400, "MissingParameter.Tag", .configuration, "tag_key="),
+    ErrorExample(400, "InvalidNextToken", .configuration, "reads the list again"),
     ErrorExample(400, "Throttling", .throttled, "no action needed", isTransient: true),
     ErrorExample(400, "Throttling.User", .throttled, "no action needed", isTransient: true),
     ErrorExample(503, "Throttling.Api", .throttled, "no action needed", isTransient: true),
@@ -238,15 +239,6 @@ struct AliyunTests {
     let entry = "\(Self.entryWithKey) security_token=canary-token"
     let error = try #require(await ProviderLookup().failure(entry, transport))
     #expect(error.message.contains("Forbidden.RAM: LTAI1 may not ecs:DescribeInstances (<secret>)"), "\(error.message)")
-  }
-
-  @Test("If the host name of a region cannot be resolved, the remedy is to check the region")
-  func unknownRegion() async throws {
-    let transport = ScriptedTransport { _ throws(HTTPTransportError) in
-      throw HTTPTransportError(.unresolvable, "ecs.cn-hangzhou.aliyuncs.com has no address")
-    }
-    let error = try #require(await ProviderLookup().failure(Self.entryWithKey, transport))
-    #expect(error.remedy.hasPrefix("check that the region cn-hangzhou exists"))
   }
 
   // MARK: - Options

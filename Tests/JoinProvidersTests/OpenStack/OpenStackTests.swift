@@ -92,7 +92,8 @@ import Testing
   @Test(
     "An unknown region or interface is a configuration error that names the valid values",
     arguments: [
-      ("region=R3", "region 'R3'", "to one of: R1, R2"), ("interface=admin", "no admin endpoint", "interface="),
+      ("region=R3", "region 'R3'", "to one of: R1, R2"),
+      ("interface=admin", "no admin endpoint", "set interface= to public or internal"),
       ("interface=both", "interface must be public, internal or admin", "correct interface"),
     ])
   func unknownEndpoint(options: String, message: String, remedy: String) async throws {
@@ -140,8 +141,8 @@ import Testing
   @Test(
     "An error response from Keystone is reported with its cause and a remedy",
     arguments: [
-      ResponseError(401, .denied, "credentials from the entry", "check username, password, the domain"),
-      ResponseError(403, .denied, "no access to this project", "give the user a role"),
+      ResponseError(401, .denied, "credentials from the entry for the project 'PID'", "has a role in it"),
+      ResponseError(403, .denied, "answered 403", "permissions"),
       ResponseError(400, .configuration, "rejected the request for a token as invalid", "options for their domains"),
       ResponseError(404, .badResponse, "does not exist", "check auth_url"),
       ResponseError(429, .throttled, "too many requests", "no action needed"),
@@ -156,7 +157,7 @@ import Testing
   @Test(
     "An error response from Nova is reported with its cause and a remedy",
     arguments: [
-      ResponseError(401, .denied, "does not accept the token", "belong to the same cloud"),
+      ResponseError(401, .denied, "does not accept the token", "whose catalog names this endpoint"),
       ResponseError(403, .denied, "to list servers", "reader or member"),
       ResponseError(404, .badResponse, "does not exist", "compute endpoint"),
       ResponseError(413, .throttled, "service message", "no action needed"),

@@ -145,8 +145,9 @@ enum FakeTriton {
     arguments: [
       ErrorExample(401, "InvalidCredentials", .denied, "key_id is a key of account ops"),
       ErrorExample(401, "InvalidSignature", .denied, "key_id is a key of account ops"),
-      ErrorExample(403, "NotAuthorized", .denied, "allows listmachines"),
-      ErrorExample(404, "ResourceNotFound", .configuration, "the login name"),
+      ErrorExample(403, "NotAuthorized", .denied, "whether the account is enabled"),
+      ErrorExample(404, "ResourceNotFound", .configuration, "if it is right, check url"),
+      ErrorExample(404, "AccountDoesNotExist", .configuration, "the login name"),
       ErrorExample(449, "InvalidVersion", .configuration, "update"),
       ErrorExample(409, "InvalidArgument", .configuration, "check tag_key, tag_value and tag.NAME"),
       ErrorExample(420, "RequestThrottled", .throttled, "no action needed", isTransient: true),

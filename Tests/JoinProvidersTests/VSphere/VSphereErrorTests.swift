@@ -37,7 +37,7 @@ import Testing
     arguments: [
       (
         "/sdk", 404, "<html>service message</html>", DiscoveryError.Code.configuration,
-        "a standalone ESXi host has no tags"
+        "passes on requests for /sdk"
       ),
       ("/sdk", 503, "<html>service message</html>", .serverFault, "no action needed"),
       (

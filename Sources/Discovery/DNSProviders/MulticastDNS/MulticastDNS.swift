@@ -7,7 +7,10 @@ enum MulticastDNS: DiscoveryProvider {
     name: "mdns", title: "Multicast DNS", summary: "Finds the instances of a service in the local networks.",
     options: [service.spec, domain.spec, v4.spec, v6.spec], example: "provider=mdns service=_dkron._tcp",
     defaultTimeout: .seconds(5), rowNoun: "service instance"
-  ).whenEmpty { _ in .members("check the name of the service; multicast crosses no router, and most clouds drop it") }
+  ).whenEmpty { _ in
+    .members("check the name of the service; multicast crosses no router, and most clouds drop it")
+      .ifSkipped(MulticastResults.excluded, "correct subnet, addr_type, v4 or v6 in the entry")
+  }
 
   static let service = name("service", "The service, for example _dkron._tcp.").required
   static let domain = name("domain", "The domain of the service.", default: "local")
@@ -41,9 +44,7 @@ enum MulticastDNS: DiscoveryProvider {
         }
       }
     } catch {
-      throw Self.error(
-        error.reason == .cancelled ? .cancelled : .unreachable, "\(error)",
-        remedy: "check the network interfaces of this machine")
+      throw Self.error(error.reason == .cancelled ? .cancelled : .unreachable, "\(error)", remedy: remedy(for: error))
     }
     if let reportError { throw reportError }
     var page: SeedPage = results.remainder
@@ -53,6 +54,16 @@ enum MulticastDNS: DiscoveryProvider {
         + "service=_dkron._tcp"
     }
     try await report(page)
+  }
+
+  /// Returns the remedy for a query that was not sent. The failure ends in the words of the system.
+  private static func remedy(for error: NameResolutionError) -> String {
+    guard case .failed(let cause) = error.reason else { return "" }
+    if cause.hasSuffix(Shortage.descriptors.cause) { return Shortage.descriptors.remedy }
+    let isForbidden = cause.hasSuffix("Operation not permitted") || cause.hasSuffix("Permission denied")
+    return isForbidden
+      ? "allow UDP to port 5353 in the firewall or security policy of this machine"
+      : "check the network interfaces of this machine"
   }
 
   /// Creates an option for a part of the service's name. Programs announce any labels, not only those of RFC 6763.

@@ -11,6 +11,8 @@ struct MulticastResults {
     let port: UInt16
   }
 
+  /// The reason to skip an instance whose host has announced addresses, but none that the entry allows.
+  static let excluded: String = "with only addresses that the entry excludes"
   /// The maximum number of records. Further ones are ignored, because a faulty machine can send any number of them.
   private static let recordLimit = 100_000
 
@@ -24,6 +26,8 @@ struct MulticastResults {
   private var endpoints: [Endpoint: Set<IPAddress>] = [:]
   /// The addresses from all responses, by host name.
   private var hostAddresses: [DNSName: Set<IPAddress>] = [:]
+  /// The hosts with an address that was ignored.
+  private var hostsWithExcludedAddress: Set<DNSName> = []
   /// The addresses that `takeNewSeeds` has returned.
   private var reportedAddresses: [Endpoint: Set<IPAddress>] = [:]
 
@@ -48,7 +52,8 @@ struct MulticastResults {
         newEndpoints.insert(Endpoint(instance: record.name, host: host, port: port))
       case .address(let address) where families.contains(address.family) && isSuitable(address):
         newAddresses[record.name, default: []].insert(address)
-      case .address, .alias, .pointer, .service: break
+      case .address: hostsWithExcludedAddress.insert(record.name)
+      case .alias, .pointer, .service: break
       }
     }
     for endpoint in newEndpoints { endpoints[endpoint, default: []].formUnion(newAddresses[endpoint.host] ?? []) }
@@ -86,7 +91,9 @@ struct MulticastResults {
   var remainder: SeedPage {
     let results = openEndpoints.map { seeds(for: $0, at: addresses(of: $0)) }
     var page = SeedPage(seeds: results.flatMap(\.self), rowCount: results.count + namesWithoutEndpoint.count)
-    let emptyCount = results.count(where: \.isEmpty) + namesWithoutEndpoint.count
+    let excludedCount = openEndpoints.count { addresses(of: $0).isEmpty && hostsWithExcludedAddress.contains($0.host) }
+    if excludedCount > 0 { page.skip(Self.excluded, count: excludedCount) }
+    let emptyCount = results.count(where: \.isEmpty) - excludedCount + namesWithoutEndpoint.count
     if emptyCount > 0 { page.skip("without a usable address", count: emptyCount) }
     return page
   }

@@ -59,7 +59,7 @@ enum Aliyun: DiscoveryProvider {
       let page = try await client.instances(withTags: filter.tags, after: token)
       var seedPage = SeedPage(page.instances, origin: client.origin) { instance in
         guard filter.accepts(tags: instance.tagValues) else { return .skipped(SkipReason.withoutTag) }
-        guard instance.status == "Running" else { return .skipped("not running") }
+        guard instance.status == "Running" else { return .skipped(SkipReason.notRunning) }
         return filter.result(
           name: instance.name, hostName: instance.hostName, privateAddresses: instance.privateAddresses,
           publicAddresses: instance.publicAddresses)

@@ -66,8 +66,8 @@ struct AliyunClient {
     } classify: {
       Self.classify($0, region: region, origin: credentials.origin)
     } remedy: { error in
-      guard error.code == .unresolvable, endpoint == nil else { return nil }
-      return "check that the region \(region) exists, and that the name servers of this machine work"
+      guard error.isMissingName, endpoint == nil else { return nil }
+      return "check that the region \(region) exists; if it does, use name servers that know public names"
     }
   }
 }
@@ -111,7 +111,7 @@ extension AliyunClient {
           ["InvalidTimeStamp"], remedy: "set the clock of this machine, which is more than fifteen minutes off"),
         .invalidCredentials(
           ["SignatureDoesNotMatch", "IncompleteSignature", "InvalidSignature", "InvalidAccessKeySecret"],
-          remedy: "check access_key_secret, which does not belong to the access key ID"),
+          remedy: "check the secret of the access key, which does not belong to its ID"),
         .invalidCredentials(
           ["InvalidAccessKeyId", "MissingAccessKeyId", "InvalidAccessKey"],
           remedy: "check that the access key exists and is active"),
@@ -122,10 +122,9 @@ extension AliyunClient {
           ["InvalidRegionId", "InvalidRegion", "UnsupportedRegion"], .configuration, "region \(region) does not exist",
           remedy: "correct region=, for example to cn-hangzhou"),
         .invalid(
-          [
-            "MissingParameter", "InvalidParameter", "InvalidTagKey", "InvalidTagValue", "InvalidTag",
-            "InvalidNextToken",
-          ], remedy: "check tag_key=, tag_value= and tag.NAME= in the entry"),
+          ["MissingParameter", "InvalidParameter", "InvalidTagKey", "InvalidTagValue", "InvalidTag"],
+          remedy: "check tag_key=, tag_value= and tag.NAME= in the entry"),
+        .invalid(["InvalidNextToken"], remedy: "no action needed: the next attempt reads the list again"),
       ])
     return table.classification(of: [body.code], serviceMessage: serviceMessage)
       ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)

@@ -32,12 +32,21 @@ enum ExecList: DiscoveryProvider {
     } catch {
       throw Self.error(
         error.reason == .cancelled ? .cancelled : .badResponse, "\(error)",
-        remedy: error.reason == .notFound
-          ? "correct the name of the program, or write its full path"
-          : error.remedy ?? "run the program by hand as the user of this process, and correct the problem")
+        remedy: error.remedy ?? remedy(for: error.reason))
     }
     let list = try HostList(
       output, source: "the output of \(words[0])", path: options[HostList.path], provider: declaration.name)
     try await list.report(to: report)
+  }
+
+  private static func remedy(for reason: CommandError.Reason) -> String {
+    switch reason {
+    case .notFound: "correct the name of the program, or write its full path"
+    case .denied: "let this user run the program and enter its folders, or correct its path"
+    case .tooMuchOutput: "let it print only the members of one cluster"
+    case .cancelled: "no action needed"
+    case .notStarted, .exited, .killed, .timedOut:
+      "run the program by hand as the user of this process, and correct the problem"
+    }
   }
 }

@@ -42,7 +42,7 @@ enum HTTPList: DiscoveryProvider {
         secrets: url.query.map { [Secret($0)] } ?? []
       ).authorized(by: authorization, provider: declaration.name)
     } classify: {
-      classify($0)
+      classify($0, options)
     } read: { response in
       (try await response.body.collect(limit: CloudClient.pageLimit), response.header("Link") ?? "")
     }
@@ -65,15 +65,32 @@ enum HTTPList: DiscoveryProvider {
   }
 
   /// Explains an error response with the names of the options.
-  private static func classify(_ response: ErrorResponse) -> ErrorClassification {
+  private static func classify(_ response: ErrorResponse, _ options: ResolvedOptions) -> ErrorClassification {
     var classification = ErrorClassification(
-      statusOf: response, credentialsRemedy: "check token, or user and password")
+      statusOf: response, credentialsRemedy: credentialsRemedy(options, isForbidden: response.status == 403))
     switch response.status {
-    case 300..<400: classification.remedy = "write the URL that it redirects to in url="
-    case 400..<500 where classification.code == .badResponse: classification.remedy = "correct url="
+    case 300..<400:
+      classification.remedy = "write the URL that it redirects to in url=; if that is a login page, give credentials"
+    case 404, 410: classification.remedy = "correct url=, or publish the list there"
     case 500..<600: classification.remedy = "no action needed unless it persists; then see the log of the web server"
     default: break
     }
     return classification
+  }
+
+  /// Returns the remedy for a refusal, which names only the credentials that were sent. Some servers also answer wrong
+  /// or missing ones with the status 403.
+  private static func credentialsRemedy(_ options: ResolvedOptions, isForbidden: Bool) -> String {
+    if options[token] != nil {
+      let name = "the token from \(options.origin(of: token))"
+      return isForbidden ? "check that \(name) may read the list, and is valid" : "correct or renew \(name)"
+    }
+    if options[user] != nil {
+      let check = "check user, and the password from \(options.origin(of: password))"
+      return isForbidden ? "let the user read the list, or \(check)" : check
+    }
+    let addition = "add token=, or user= and password="
+    let remedy = isForbidden ? "let the web server show the list to this machine, or \(addition)" : addition
+    return options[url]?.query == nil ? remedy : "\(remedy); if the query of url= has a key, check that"
   }
 }

@@ -48,17 +48,19 @@ struct HostList: Sendable {
   init(
     _ bytes: [UInt8], isYAML: Bool = false, source: String, path: [String]?, provider: String
   ) throws(DiscoveryError) {
+    let source = source.escapingControls
     self.source = source
     self.provider = provider
     self.path = path
     // The usual cause is a failure, for example of a command in a script.
     if String(decoding: SavedText.utf8(bytes), as: UTF8.self).unicodeScalars.allSatisfy(\.separatesWords) {
-      throw error("\(source) is empty", remedy: "write [] if there are no hosts")
+      throw error("\(source) is empty", remedy: "check what should have written the hosts; write [] if there are none")
     }
     let text = String(decoding: SavedText.withoutComments(bytes, isPlainText: true), as: UTF8.self)
     let start: [Substring] = TextLine.Reader(text).prefix(2).map { $0.content.prefix(300) }
     if start.first?.hasPrefix("<") == true {
-      throw error("\(source) is a web page or XML", remedy: "use a list of hosts as plain text or JSON")
+      let login = provider == HTTPList.declaration.name ? "; if it is a login page, give credentials" : ""
+      throw error("\(source) is a web page or XML", remedy: "use a list of hosts as plain text or JSON\(login)")
     }
     if !isYAML, start.count == 1, start[0] != "[null]", AnsibleInventory.section(start[0]) != nil {
       throw error(
@@ -122,6 +124,8 @@ struct HostList: Sendable {
     try await report(page)
     if let mistake { throw mistake }
     if count > 0, !hasAddress {
+      // Only JSON and YAML have keys.
+      guard case .document = content else { throw error("\(source) contains no address", remedy: "") }
       let place = path.map { " at path=\(UntrustedText.excerpt($0.joined(separator: ".")))" } ?? ""
       throw error(
         "\(source) contains no address\(place)",

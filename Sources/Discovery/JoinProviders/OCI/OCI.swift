@@ -75,7 +75,7 @@ enum OCI: DiscoveryProvider {
       let interfaces = try await network.interfaces(of: matching.map(\.id), for: filter.addressType)
       var seedPage = SeedPage(instances, origin: client.origin) { instance in
         guard filter.accepts(tags: instance.tags) else { return .skipped(SkipReason.withoutTag) }
-        guard instance.isRunning else { return .skipped("not running") }
+        guard instance.isRunning else { return .skipped(SkipReason.notRunning) }
         let interfaces = interfaces[instance.id] ?? []
         // DNS does not know the display name, so an empty host name prevents its use.
         return filter.result(

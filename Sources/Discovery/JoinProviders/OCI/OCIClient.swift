@@ -19,8 +19,13 @@ struct OCIClient: Sendable {
     clockSkew = .of(OCI.declaration.name, service: "Oracle Cloud", in: context)
     (credentials, credentialsOrigin) = try await OCICredentials.chain(options).resolve(in: context)
     let name: String? = options[OCI.region] ?? credentials.region ?? context.environment["OCI_REGION"]
-    guard let region = name.flatMap(OCI.region.parse) else {
+    guard let name else {
       throw options.error("the region is missing", remedy: "add region=, for example region=us-ashburn-1")
+    }
+    guard let region = OCI.region.parse(name) else {
+      let source = credentials.region == nil ? "OCI_REGION" : credentialsOrigin
+      throw options.error(
+        "the region from \(source) is not a name such as us-ashburn-1", remedy: "correct it there, or add region=")
     }
     if region.count == 3, options[OCI.endpoint] == nil {
       throw options.error("the region \(region) is a short name", remedy: "write its full name, such as us-ashburn-1")
@@ -62,7 +67,7 @@ struct OCIClient: Sendable {
           CloudRequest(url: baseURL + path, headers: [("Accept", "application/json")]),
           at: clockSkew.serviceDate(from: http.context.wallClock))
       } classify: {
-        Self.classify($0, origin: credentialsOrigin)
+        Self.classify($0, origin: credentialsOrigin, hasAPIKey: credentials.token == nil)
       } read: { response in
         let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
         let content = try CloudJSON.decode(type, from: bytes, provider: OCI.declaration.name)
@@ -77,7 +82,7 @@ struct OCIClient: Sendable {
 
   /// Classifies an error response; returns nil if it is not from Oracle Cloud. `origin` is the source of the
   /// credentials.
-  static func classify(_ response: ErrorResponse, origin: String) -> ErrorClassification? {
+  static func classify(_ response: ErrorResponse, origin: String, hasAPIKey: Bool = true) -> ErrorClassification? {
     struct Body: Decodable {
       let code: String
       let message: String?
@@ -85,14 +90,14 @@ struct OCIClient: Sendable {
     guard let body = response.json(Body.self) else { return nil }
     let requestID = response.header("opc-request-id").map { "; request ID \(UntrustedText.excerpt($0))" } ?? ""
     let serviceMessage = UntrustedText.excerpt(code: body.code, message: body.message) + requestID
+    let keyCheck = hasAPIKey ? "that the API key belongs to the user and has this fingerprint, and " : ""
     let errors = ErrorTable(
       service: "Oracle Cloud", credentials: "the credentials from \(origin)", action: "list instances and their VNICs",
       rows: [
         .throttled(["TooManyRequests"]),
         .invalidCredentials(
           ["NotAuthenticated"],
-          remedy: "check that the API key belongs to the user and has this fingerprint, and that the clock of this "
-            + "machine is right"),
+          remedy: "check \(keyCheck)that the tenancy subscribes to the region\(response.clockRemedy)"),
         // The service also sends this code if the compartment does not exist.
         .missingPermission(
           ["NotAuthorizedOrNotFound", "NotAuthorized"],

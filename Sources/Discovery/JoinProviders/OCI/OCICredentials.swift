@@ -74,7 +74,11 @@ extension OCICredentials {
     do {
       key = try PrivateKey(pem: pem, passphrase: passphrase)
     } catch {
-      throw OCI.error(.configuration, "\(file.path): \(error.message)", remedy: error.remedy)
+      // Only a profile can have a passphrase, and only for a key in the format PEM.
+      let remedy =
+        error.code == .encrypted
+        ? "use a profile with pass_phrase and a key in the format PEM, or a key without a passphrase" : error.remedy
+      throw OCI.error(.configuration, "\(file.shownPath): \(error.message)", remedy: remedy)
     }
     keyID = "\(tenancy)/\(user)/\(fingerprint)"
   }
@@ -95,7 +99,8 @@ extension OCICredentials {
     Source(name: "the configuration file") { context throws(DiscoveryError) in
       let (path, name) = (options[OCI.configFile], options[OCI.profile])
       let file = try NamedFile(
-        path ?? "~/.oci/config", setting: "config_file", provider: OCI.declaration.name, in: context)
+        path ?? "~/.oci/config", setting: options.setting(of: OCI.configFile), provider: OCI.declaration.name,
+        in: context)
       let text: String
       do throws(FileError) {
         text = String(decoding: try context.files.readUTF8(file.path, limit: 1 << 20), as: UTF8.self)
@@ -106,11 +111,14 @@ extension OCICredentials {
         }
         return .absent(reason: "\(error)")
       }
-      let profile = try OCIProfile(name ?? "DEFAULT", in: text, path: file.path)
+      let profile = try OCIProfile(name, in: text, path: file.shownPath)
       if profile.settings["security_token_file"] != nil, profile.settings["user"] == nil {
         throw OCI.error(
           .configuration, "\(profile) has a session token, which is not supported",
           remedy: "create a profile with an API key: oci setup config")
+      }
+      for key in ["tenancy", "user", "fingerprint"] {
+        try profile.settings[key]?.checkForHeader(source: "\(key) in \(profile)", provider: OCI.declaration.name)
       }
       var credentials = try OCICredentials(
         tenancy: try profile.require("tenancy"), user: try profile.require("user"),
@@ -125,7 +133,7 @@ extension OCICredentials {
     do throws(DiscoveryError) {
       return .found(try await OCIInstancePrincipal(in: context).credentials(), origin: "the identity of this instance")
     } catch {
-      if error.code == .unreachable { return .absent(reason: error.message) }
+      if OCIInstancePrincipal.isOtherCloud(error) { return .absent(reason: error.message) }
       throw error
     }
   }
@@ -136,13 +144,15 @@ private struct OCIProfile: CustomStringConvertible {
   let settings: [String: Secret]
   let description: String
 
-  /// Reads a profile, which inherits the settings of the profile `DEFAULT`.
-  init(_ name: String, in text: String, path: String) throws(DiscoveryError) {
+  /// Reads a profile, which inherits the settings of the profile `DEFAULT`. Without a name, reads that one.
+  init(_ givenName: String?, in text: String, path: String) throws(DiscoveryError) {
+    let name = givenName ?? "DEFAULT"
     description = "profile \(UntrustedText.excerpt(name, limit: 60))"
     let sections = try INIFile(text, path: path, provider: OCI.declaration.name).sections
     guard sections.contains(where: { $0.name == name }) else {
       throw OCI.error(
-        .configuration, "\(path) does not contain \(description)", remedy: "correct profile= or OCI_CLI_PROFILE")
+        .configuration, "\(path) does not contain \(description)",
+        remedy: givenName == nil ? "choose one of its profiles with profile=" : "correct profile= or OCI_CLI_PROFILE")
     }
     settings = (sections.filter { $0.name == "DEFAULT" } + sections.filter { $0.name == name })
       .reduce(into: [:]) { $0.merge($1.settings) { $1 } }

@@ -32,6 +32,8 @@ struct OCIInstancePrincipal: Sendable {
     let token: String
   }
 
+  private static let failedProbe: String = "cannot use the metadata service of Oracle Cloud"
+
   private let context: DiscoveryContext
   private let clockSkew: ClockSkew
   private let cachedCredentials: ExpiringValue<OCICredentials>
@@ -42,7 +44,10 @@ struct OCIInstancePrincipal: Sendable {
     cachedCredentials = context.cache.value("oci.instance") { ExpiringValue(provider: OCI.declaration.name) }
   }
 
-  /// Returns a token with its key. Outside of Oracle Cloud, the error has the code `unreachable`.
+  /// Returns whether an error means that the metadata service has not described an instance of Oracle Cloud.
+  static func isOtherCloud(_ error: DiscoveryError) -> Bool { error.message.hasPrefix(failedProbe) }
+
+  /// Returns a token with its key.
   func credentials() async throws(DiscoveryError) -> OCICredentials {
     let now = clockSkew.serviceDate(from: context.wallClock)
     return try await cachedCredentials.value(now: now, margin: .seconds(120)) { () throws(DiscoveryError) in
@@ -89,7 +94,8 @@ struct OCIInstancePrincipal: Sendable {
       let error = error as? KeyError
       throw OCI.error(
         .noCredentials, "cannot use the certificate of this instance\(error.map { ": \($0.message)" } ?? "")",
-        remedy: error?.remedy ?? "use the API key of a user")
+        // Remedies for a missing or damaged key are about a file, but this one is from the metadata service.
+        remedy: error?.code == .unsupported ? error?.remedy ?? "" : "")
     }
   }
 
@@ -102,8 +108,11 @@ struct OCIInstancePrincipal: Sendable {
       try await client.json(TokenResponse.self) { () throws(DiscoveryError) in
         try credentials.sign(
           CloudRequest(method: "POST", url: url, body: body), at: clockSkew.serviceDate(from: context.wallClock))
-      } classify: {
-        OCIClient.classify($0, origin: "the identity of this instance")
+      } classify: { response in
+        var classification = OCIClient.classify(response, origin: "the identity of this instance")
+        // Neither an option nor a policy has a part in this request.
+        if classification?.code == .denied || classification?.code == .configuration { classification?.remedy = "" }
+        return classification
       }
     } recover: { error in
       clockSkew.adjust(after: error)
@@ -123,9 +132,8 @@ struct OCIInstancePrincipal: Sendable {
     } catch {
       // Other clouds have a metadata service at the same address, which refuses the request.
       if Task.isCancelled || error.code == .throttled || error.code == .serverFault { throw error }
-      throw OCI.error(
-        .unreachable, "cannot use the metadata service of Oracle Cloud: \(error.message)",
-        remedy: "run this program on an instance of Oracle Cloud, or use the API key of a user")
+      let failure = isProbe ? Self.failedProbe : "cannot read the identity of this instance"
+      throw OCI.error(.unreachable, "\(failure): \(error.message)", remedy: "")
     }
   }
 }

@@ -76,6 +76,7 @@ struct Keystone: Sendable {
     let token: KeystoneToken
     if case .token(let secret) = tokenRequest.credentials, tokenRequest.project == nil {
       // Without a project in the settings, the given token is used as is. This request returns its service catalog.
+      try secret.checkForHeader(source: "token from \(settings.origin)", provider: OpenStack.declaration.name)
       let request = try request("GET", "\(url)/auth/tokens", token: secret)
         .authorized(by: .token(secret, in: "X-Subject-Token"), provider: OpenStack.declaration.name)
       token = KeystoneToken(secret, try await send(request, for: TokenResponseV3.self).body)
@@ -94,7 +95,7 @@ struct Keystone: Sendable {
     for tokenRequest: KeystoneTokenRequest, at url: String
   ) async throws(DiscoveryError) -> KeystoneToken {
     let request = try request("POST", "\(url)/auth/tokens", body: tokenRequest.bodyV3())
-    let (response, token) = try await send(request, for: TokenResponseV3.self)
+    let (response, token) = try await send(request, for: TokenResponseV3.self, project: tokenRequest.project)
     guard let token, !token.isEmpty else { throw Self.missingToken }
     return KeystoneToken(token, response)
   }
@@ -105,7 +106,8 @@ struct Keystone: Sendable {
         .configuration, "version 2 of Keystone supports neither user IDs nor application credentials",
         remedy: "use username= and password=, or an auth_url that ends in /v3")
     }
-    let response = try await send(try request("POST", "\(url)/tokens", body: body), for: TokenResponseV2.self).body
+    let request = try request("POST", "\(url)/tokens", body: body)
+    let response = try await send(request, for: TokenResponseV2.self, project: tokenRequest.project).body
     guard !response.access.token.id.isEmpty else { throw Self.missingToken }
     return KeystoneToken(response)
   }
@@ -185,14 +187,15 @@ struct Keystone: Sendable {
     return try request.authorized(by: .token(token, in: "X-Auth-Token"), provider: OpenStack.declaration.name)
   }
 
-  /// Sends a request, and returns the decoded body of the response and the token in its header.
+  /// Sends a request, and returns the decoded body of the response and the token in its header. `project` is the one
+  /// that the request asks for.
   private func send<Body: Decodable & Sendable>(
-    _ request: CloudRequest, for type: Body.Type
+    _ request: CloudRequest, for type: Body.Type, project: KeystoneReference? = nil
   ) async throws(DiscoveryError) -> (body: Body, token: Secret?) {
     try await client.perform {
       request
     } classify: {
-      ErrorClassification(keystone: $0, settings)
+      ErrorClassification(keystone: $0, settings, project: project)
     } read: { response in
       let body = try await response.body.collect(limit: CloudClient.pageLimit)
       let token = response.header("X-Subject-Token").map { Secret($0) }

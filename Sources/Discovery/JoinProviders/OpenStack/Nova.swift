@@ -55,9 +55,10 @@ struct Nova: Sendable {
     }
     let endpoints = catalog.filter { $0.interface == settings.interface }
     guard var endpoint = endpoints.first else {
+      let others = ["public", "internal", "admin"].filter(catalog.map(\.interface).contains)
       throw OpenStack.error(
         .configuration, "the compute service has no \(settings.interface) endpoint",
-        remedy: "use another interface=: public, internal or admin")
+        remedy: others.isEmpty ? "add compute_endpoint=" : "set interface= to \(others.joined(separator: " or "))")
     }
     // Without a region in the settings, use RegionOne, which is the default name of a cloud's first region. If the
     // catalog does not contain it, use the first endpoint.
@@ -145,7 +146,7 @@ extension Nova {
     /// order of their names.
     func result(for filter: MachineFilter, network: String?) -> RowResult {
       let networks = (addresses ?? [:]).filter { network == nil || $0.key == network }.sorted { $0.key < $1.key }
-      if network != nil, networks.isEmpty { return .skipped("in another network") }
+      if network != nil, networks.isEmpty { return .skipped(SkipReason.otherNetwork) }
       let items = networks.flatMap { $0.value ?? [] }
       let fixed = IPAddress.all(in: items.filter { $0.type != "floating" }.map(\.text))
       let floating = IPAddress.all(in: items.filter { $0.type == "floating" }.map(\.text))

@@ -23,7 +23,8 @@ enum OpenStack: DiscoveryProvider {
   ).whenEmpty { _ in
     .machines(
       "the servers need the tag as metadata (a property), not as a tag of Nova; check its spelling and case, "
-        + "the project and the region")
+        + "the project and the region"
+    ).withNetworkRemedy
   }
 
   static let tagKey = ProviderOption.text("tag_key", "The metadata key that the servers must have.")
@@ -113,7 +114,7 @@ enum OpenStack: DiscoveryProvider {
       // The request cannot select servers by metadata: Nova allows that only to administrators.
       let seeds = SeedPage(page.servers, origin: "\(place), credentials from \(settings.origin)") { server in
         guard filter.accepts(tags: server.metadata) else { return .skipped(SkipReason.withoutTag) }
-        guard server.status == "ACTIVE" else { return .skipped("not running") }
+        guard server.status == "ACTIVE" else { return .skipped(SkipReason.notRunning) }
         return server.result(for: filter, network: network)
       }
       try await report(seeds)

@@ -1,11 +1,12 @@
 import JoinDiscovery
+import JoinPrimitives
 
 /// A cloud that `clouds.yaml` describes, with its secrets from `secure.yaml`.
 ///
 /// File format: https://docs.openstack.org/openstacksdk/latest/user/config/configuration.html
 struct OpenStackCloud: Sendable {
-  /// The path of `clouds.yaml`.
-  let path: String
+  /// The path of `clouds.yaml`, for messages.
+  let shownPath: String
   /// The name of the region; nil if neither the caller nor the file selects one.
   let region: String?
   /// The sections that may contain a setting of the cloud. The first one that does takes precedence.
@@ -23,13 +24,14 @@ struct OpenStackCloud: Sendable {
     }
     guard let cloud = try file.section("clouds")?.section(name) else {
       throw OpenStack.error(
-        .configuration, "\(file.path) has no cloud '\(shownName)'", remedy: "correct cloud= or OS_CLOUD")
+        .configuration, "\(file.path.escapingControls) has no cloud '\(shownName)'",
+        remedy: "correct cloud= or OS_CLOUD")
     }
     let secure = try Self.file("secure", variable: "OS_CLIENT_SECURE_FILE", in: context)
     let regionName = if let region { region } else { try cloud.text("region_name") }
     let regionSection = try Self.region(regionName, of: cloud)
     self.region = try regionSection?.text("name") ?? regionName
-    path = file.path
+    shownPath = file.path.escapingControls
 
     // In order of precedence: the settings of the region, those in `secure.yaml`, and those of the cloud itself.
     let sections = [

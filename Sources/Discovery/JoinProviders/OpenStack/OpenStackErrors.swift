@@ -2,8 +2,8 @@ import CloudHTTP
 import JoinDiscovery
 
 extension ErrorClassification {
-  /// Explains an error response from Keystone.
-  init(keystone response: ErrorResponse, _ settings: OpenStackSettings) {
+  /// Explains an error response from Keystone. `project` is the one that the request has asked for.
+  init(keystone response: ErrorResponse, _ settings: OpenStackSettings, project: KeystoneReference?) {
     self.init(openStack: response)
     let reason = response.openStackMessage ?? response.excerpt ?? "no explanation"
     // `retryingAfterRefusal` must not repeat the call: it would send the same credentials from the settings.
@@ -13,11 +13,10 @@ extension ErrorClassification {
     case 401,
       404 where settings.credentials.areMentioned(in: response.openStackMessage):
       code = .denied
-      message = "Keystone does not accept the credentials from \(settings.origin) (\(reason))"
-      remedy = settings.credentials.remedy
-    case 403:
-      message = "the credentials from \(settings.origin) have no access to this project (\(reason))"
-      remedy = "give the user a role in the project, for example reader"
+      let project = response.status == 401 ? project : nil
+      let scope = project.map { " for the project \($0.shownName)" } ?? ""
+      message = "Keystone does not accept the credentials from \(settings.origin)\(scope) (\(reason))"
+      remedy = settings.credentials.remedy(forRefusal: reason, hasProject: project != nil)
     case 400:
       code = .configuration
       message = "Keystone rejected the request for a token as invalid (\(reason))"
@@ -36,7 +35,10 @@ extension ErrorClassification {
     switch response.status {
     case 401:
       message = "\(response.url) does not accept the token from Keystone (\(reason))"
-      remedy = "check that compute_endpoint and auth_url belong to the same cloud; if they do, ask its operator"
+      remedy =
+        settings.computeEndpoint == nil
+        ? "ask the operator of the cloud, whose catalog names this endpoint"
+        : "check that compute_endpoint and auth_url belong to the same cloud; if they do, ask its operator"
     case 403:
       message = "Nova does not allow the credentials from \(settings.origin) to list servers (\(reason))"
       remedy = "give the user the role reader or member in the project"
@@ -69,6 +71,15 @@ extension ErrorResponse {
   }
 }
 
+extension KeystoneReference {
+  /// The ID or the name, for messages.
+  fileprivate var shownName: String {
+    switch self {
+    case .id(let text), .name(let text, domain: _): "'\(UntrustedText.excerpt(text, limit: 64))'"
+    }
+  }
+}
+
 extension KeystoneCredentials {
   /// Returns whether an error message from Keystone is about this kind of credentials.
   fileprivate func areMentioned(in message: String?) -> Bool {
@@ -80,9 +91,19 @@ extension KeystoneCredentials {
     }
   }
 
-  fileprivate var remedy: String {
+  /// Returns the remedy for a refusal. Unless Keystone runs with `insecure_debug`, its `reason` is the same for wrong
+  /// credentials, an unknown project and a missing role.
+  fileprivate func remedy(forRefusal reason: String, hasProject: Bool) -> String {
+    if reason.contains("has no access to project") { return "give the user a role in the project, for example reader" }
+    if reason.contains("password is expired") { return "change the password of the user" }
+    if reason.contains(/account is (locked|disabled)/) { return "ask the operator of the cloud to restore the account" }
+    guard hasProject else { return remedy }
+    return "\(remedy); otherwise, check that the project exists in its domain and that the user has a role in it"
+  }
+
+  private var remedy: String {
     switch self {
-    case .password: "check username, password, the domain of the user and the project"
+    case .password: "check username, password and the domain of the user"
     case .token: "renew the token, which may have expired, or use a password or an application credential instead"
     case .applicationCredential, .namedApplicationCredential:
       "check that the application credential exists and has not expired, and that this is its secret"

@@ -111,10 +111,10 @@ private struct OpenStackSources {
         .configuration, "auth_url is missing",
         remedy: "add auth_url=, set OS_AUTH_URL, or add cloud= to use clouds.yaml")
     }
-    let forRegion = cloud.region.map { " for region \($0)" } ?? ""
+    let forRegion = cloud.region.map { " for region \(UntrustedText.excerpt($0, limit: 60))" } ?? ""
     throw OpenStack.error(
-      .configuration, "\(cloud.path): the cloud has no auth_url\(forRegion)",
-      remedy: "add it there, or choose another region with region= or OS_REGION_NAME")
+      .configuration, "\(cloud.shownPath): the cloud has no auth_url\(forRegion)",
+      remedy: "add it there" + (cloud.region == nil ? "" : ", or choose another region with region= or OS_REGION_NAME"))
   }
 
   /// Returns the TLS settings in `clouds.yaml` that no option replaces.
@@ -198,7 +198,7 @@ private struct OpenStackSources {
   ) throws(DiscoveryError) -> (secret: Secret, origin: String)? {
     if source == .cloudsFile {
       guard let cloud, let text = try cloud.text(option.spec) else { return nil }
-      return (Secret(text), cloud.path)
+      return (Secret(text), cloud.shownPath)
     }
     let origin = options.origin(of: option)
     guard let value = options[option], origin.isFromEntry == (source == .entry) else { return nil }

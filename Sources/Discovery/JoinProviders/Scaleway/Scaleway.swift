@@ -45,7 +45,7 @@ enum Scaleway: DiscoveryProvider {
     let filter = try MachineFilter(options, addressType: addressType)
     let api = try ScalewayAPI(options, addressFamily: filter.addressType?.family, in: context)
     let query = serverQuery(options)
-    var unknownZoneCount = 0
+    var unknownZones: [DiscoveryError] = []
     for zone in region.zones {
       var zoneExists = false
       do {
@@ -57,12 +57,12 @@ enum Scaleway: DiscoveryProvider {
         // Status 404 on the first page: the zone does not exist. Either `ScalewayRegion` assumes too many zones, or
         // region= is wrong.
         guard error.response?.status == 404, !zoneExists else { throw error }
-        unknownZoneCount += 1
+        unknownZones.append(error)
       }
     }
-    guard unknownZoneCount < region.zones.count else {
+    if unknownZones.count == region.zones.count, let first = unknownZones.first {
       throw error(
-        .configuration, "the service has no zone of region=\(region.text)",
+        .configuration, "the service has no zone of region=\(region.text): \(first.message)",
         remedy: "use a region such as fr-par or a zone such as fr-par-1, and check url=")
     }
   }
@@ -90,7 +90,7 @@ enum Scaleway: DiscoveryProvider {
     let origin = "region \(try options.require(region).text), token from \(options.origin(of: token))"
     return SeedPage(servers, origin: origin) { server in
       guard hasTags(server) else { return .skipped(SkipReason.withoutTag) }
-      guard server.state == "running" else { return .skipped("not running") }
+      guard server.state == "running" else { return .skipped(SkipReason.notRunning) }
       // DNS may not know the name of the Instance, so an empty host name prevents its use.
       return filter.result(
         name: server.name, hostName: server.interfaces.first?.hostName ?? "",

@@ -40,5 +40,5 @@ struct AgentAddress: Sendable, CustomStringConvertible {
     return CloudClient(context, provider: provider)
   }
 
-  var description: String { socketPath.map { "unix://\($0)" } ?? endpoint.base }
+  var description: String { socketPath.map { "unix://\($0.escapingControls)" } ?? endpoint.base }
 }

@@ -23,7 +23,7 @@ struct INIFile: Sendable {
     /// Creates an error that does not show the line, which may contain a secret.
     func error(_ message: String, line: Int) -> DiscoveryError {
       DiscoveryError(
-        .configuration, in: provider, "\(path), line \(line): \(message)",
+        .configuration, in: provider, "\(path.escapingControls), line \(line): \(message)",
         remedy: "write a setting as key = value, and a section as [name]")
     }
 

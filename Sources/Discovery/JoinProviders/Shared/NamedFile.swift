@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 
 /// A file whose path is the value of an option or environment variable.
 struct NamedFile {
@@ -24,6 +25,9 @@ struct NamedFile {
     files = context.files
   }
 
+  /// The path of a file that exists, for messages.
+  var shownPath: String { path.escapingControls }
+
   /// Reads the file, which may have at most `limit` bytes, as a string.
   func text(limit: Int = 1 << 20) throws(DiscoveryError) -> String {
     String(decoding: try bytes(limit: limit), as: UTF8.self)
@@ -44,5 +48,12 @@ struct NamedFile {
     return DiscoveryError(
       .configuration, in: provider, "\(setting): \(error)",
       remedy: error.remedy(or: "correct \(setting)"))
+  }
+}
+
+extension ResolvedOptions {
+  /// Returns the key or the variable that sets an option.
+  func setting(of option: ProviderOption<String>) -> String {
+    if case .variable(let name) = origin(of: option) { name } else { option.spec.key }
   }
 }

@@ -40,12 +40,16 @@ extension ErrorClassification {
   /// Classifies an error response of a Consul or Nomad agent. `location` is the option for the data center or region.
   init(agentError response: ErrorResponse, credentialsRemedy: String, location: OptionSpec) {
     self.init(statusOf: response, credentialsRemedy: credentialsRemedy)
+    // The messages are `ACL not found`, `ACL token not found` and `ACL token expired`.
+    if code == .denied, response.excerpt?.contains(/ACL (token )?(not found|expired)/) == true {
+      remedy = "the token is mistyped, deleted, expired or from another cluster; \(credentialsRemedy)"
+    }
     guard code == .serverFault else { return }
     remedy = "no action needed unless it persists; then see the log of the agent"
     // The messages are `No path to datacenter` and `No path to region`.
     if response.excerpt?.contains("No path to ") == true {
       code = .configuration
-      remedy = "correct \(location.key)"
+      remedy = "correct \(location.key), or check that the servers of the agent are connected to those there"
       isTransient = false
     }
   }

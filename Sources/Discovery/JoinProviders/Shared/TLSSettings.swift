@@ -117,22 +117,38 @@ struct TLSSettings: Sendable {
     guard let path = options[rootsFolder], file == nil || options.origin(of: rootsFolder).isFromEntry else {
       return file
     }
-    let setting: String = Self.setting(rootsFolder, options)
+    let setting: String = options.setting(of: rootsFolder)
     let folder = try NamedFile(path, setting: setting, provider: options.provider, in: context)
     let pem: String = CertificateFolder(folder.path).pem(in: context.files, withSubfolders: true)
-    if pem.isEmpty {
-      throw options.error(
-        "\(setting): \(FileError.shownPath(folder.path)) is not a readable folder with PEM certificates",
-        remedy: "correct \(setting), or use cacert for a file")
-    }
+    if pem.isEmpty { throw Self.failure(of: folder, setting: setting, options, in: context) }
     return pem + (file ?? "")
+  }
+
+  /// Returns why a folder has yielded no certificates. An attempt to read it as a file gets the system's error.
+  private static func failure(
+    of folder: NamedFile, setting: String, _ options: ResolvedOptions, in context: DiscoveryContext
+  ) -> DiscoveryError {
+    let subject = "\(setting): \(FileError.shownPath(folder.path))"
+    do throws(FileError) {
+      _ = try context.files.read(folder.path, limit: CertificateFolder.sizeLimit)
+      return options.error("\(subject) is a file, not a folder", remedy: "use cacert for a file")
+    } catch {
+      return switch error.reason {
+      case .folder:
+        options.error(
+          "\(subject) has no file with PEM certificates that this user can read",
+          remedy: "put them there and let this user read them, or correct \(setting)")
+      case .notFound: options.error("\(subject) does not exist", remedy: "correct \(setting)")
+      default: folder.failure(error.reason)
+      }
+    }
   }
 
   private func text(
     of option: ProviderOption<String>, _ options: ResolvedOptions, in context: DiscoveryContext
   ) throws(DiscoveryError) -> String? {
     guard let path = options[option] else { return nil }
-    return try Self.text(at: path, setting: Self.setting(option, options), options, in: context)
+    return try Self.text(at: path, setting: options.setting(of: option), options, in: context)
   }
 
   private static func text(
@@ -140,11 +156,6 @@ struct TLSSettings: Sendable {
   ) throws(DiscoveryError) -> String {
     try NamedFile(path, setting: setting, provider: options.provider, in: context)
       .text(limit: CertificateFolder.sizeLimit)
-  }
-
-  /// Returns the key or the variable that sets an option.
-  private static func setting(_ option: ProviderOption<String>, _ options: ResolvedOptions) -> String {
-    if case .variable(let name) = options.origin(of: option) { name } else { option.spec.key }
   }
 
   @Sendable private static func parseFlag(_ text: String) -> Bool? {

@@ -37,7 +37,8 @@ struct YAMLSection: Sendable {
       self.init(root, path: path, provider: provider)
     } catch {
       throw DiscoveryError(
-        .configuration, in: provider, "\(path):\(error.position): \(error.message)", remedy: error.remedy)
+        .configuration, in: provider, "\(path.escapingControls):\(error.position): \(error.message)",
+        remedy: error.remedy)
     }
     try requireMapping(node, name: "the file")
   }
@@ -121,6 +122,7 @@ struct YAMLSection: Sendable {
   }
 
   private func error(at node: YAMLNode, _ message: String, remedy: String) -> DiscoveryError {
-    DiscoveryError(.configuration, in: provider, "\(path):\(node.position): \(message)", remedy: remedy)
+    DiscoveryError(
+      .configuration, in: provider, "\(path.escapingControls):\(node.position): \(message)", remedy: remedy)
   }
 }

@@ -45,7 +45,7 @@ enum TencentCloud: DiscoveryProvider {
       let page = try await client.instances(withTags: filter.tags, offset: counter.count)
       var seedPage = SeedPage(page.instances ?? LossyArray([]), origin: client.origin) { instance in
         guard filter.accepts(tags: instance.tagValues) else { return .skipped(SkipReason.withoutTag) }
-        guard instance.state == "RUNNING" else { return .skipped("not running") }
+        guard instance.state == "RUNNING" else { return .skipped(SkipReason.notRunning) }
         let ipv6Addresses = IPAddress.all(in: instance.ipv6Addresses)
         return filter.result(
           name: instance.name,

@@ -86,7 +86,7 @@ enum Triton: DiscoveryProvider {
           return try await signer.sign(
             CloudRequest(url: url, headers: headers), at: clockSkew.serviceDate(from: context.wallClock))
         } classify: {
-          classify($0, signer: signer.name)
+          classify($0, signer: signer.name, isSubUser: signer.user != nil)
         } read: { response in
           let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
           let machines = try CloudJSON.decode(LossyArray<TritonMachine>.self, from: bytes, provider: declaration.name)
@@ -111,7 +111,7 @@ enum Triton: DiscoveryProvider {
   ) -> SeedPage {
     var page = SeedPage(machines, origin: origin) { machine in
       guard filter.accepts(tags: machine.tags?.mapValues(\.text)) else { return .skipped(SkipReason.withoutTag) }
-      guard machine.state == "running" else { return .skipped("not running") }
+      guard machine.state == "running" else { return .skipped(SkipReason.notRunning) }
       let addresses = IPAddress.all(in: [machine.primaryIp] + (machine.ips ?? []))
       if filter.usesDefaultAddress, !addresses.isEmpty, !addresses.contains(where: \.isPrivate) {
         return .skipped(onlyPublicReason)
@@ -129,7 +129,7 @@ enum Triton: DiscoveryProvider {
   }
 
   /// Classifies an error response; nil if it is not from CloudAPI. `signer` is the name of the account or user.
-  static func classify(_ response: ErrorResponse, signer: String) -> ErrorClassification? {
+  static func classify(_ response: ErrorResponse, signer: String, isSubUser: Bool = false) -> ErrorClassification? {
     struct Body: Decodable {
       let code: String
       let message: String?
@@ -137,19 +137,25 @@ enum Triton: DiscoveryProvider {
     let body = response.json(Body.self)
     // CloudAPI uses the status 420 for too many requests. Such a response may have no body.
     guard body != nil || response.status == 420 else { return nil }
+    let accountRemedy = "check account: it is the login name, not the email address"
     let errors = ErrorTable(
       service: "the service", credentials: signer, action: "list machines",
       rows: [
         .throttled(["RequestThrottled", "420"]),
         .invalidCredentials(
           ["InvalidCredentials", "InvalidSignature", "InvalidHeader", "401"],
-          remedy: "check that key_id is a key of \(signer), that account and url belong together, and that "
-            + "the clock of this machine is right"),
+          remedy: "check that key_id is a key of \(signer), and that account and url belong together"
+            + response.clockRemedy),
         .missingPermission(
-          ["NotAuthorized", "403"], remedy: "give \(signer) a role with a policy that allows listmachines"),
+          ["NotAuthorized", "403"],
+          remedy: isSubUser
+            ? "give \(signer) a role with a policy that allows listmachines"
+            : "ask the operator of the service whether the account is enabled"),
         .custom(
-          ["ResourceNotFound", "AccountDoesNotExist"], .configuration, "the account does not exist",
-          remedy: "check account: it is the login name, not the email address"),
+          ["AccountDoesNotExist"], .configuration, "the account does not exist", remedy: accountRemedy),
+        .custom(
+          ["ResourceNotFound"], .configuration, "\(response.url) does not exist",
+          remedy: "\(accountRemedy); if it is right, check url"),
         .custom(
           ["InvalidVersion", "449"], .configuration, "the service does not support version 8 of CloudAPI",
           remedy: "ask its operator for an update"),

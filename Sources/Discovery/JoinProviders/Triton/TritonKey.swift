@@ -94,8 +94,10 @@ extension TritonKey {
   private static func keyFileSource(_ options: ResolvedOptions, _ id: TritonKeyID) -> Source {
     Source(name: "key_file") { (context) throws(DiscoveryError) in
       guard let path = options[Triton.keyFile] else { return .absent(reason: "it is not given") }
-      let file = try NamedFile(path, setting: "key_file", provider: Triton.declaration.name, in: context)
-      return .found(try configuredKey(Secret(try file.text(limit: fileLimit)), id, path: file.path), origin: file.path)
+      let setting = options.setting(of: Triton.keyFile)
+      let file = try NamedFile(path, setting: setting, provider: Triton.declaration.name, in: context)
+      let pem = Secret(try file.text(limit: fileLimit))
+      return .found(try configuredKey(pem, id, path: file.shownPath), origin: file.shownPath)
     }
   }
 
@@ -110,7 +112,7 @@ extension TritonKey {
         return .found(.agent(agent, key), origin: "the SSH agent")
       } catch {
         if error.code == .cancelled { throw DiscoveryError(error) }
-        return .absent(reason: error.message)
+        return .absent(reason: error.message.escapingControls)
       }
     }
   }
@@ -121,7 +123,7 @@ extension TritonKey {
       let path = context.environment.expandingHome("~/.ssh/\(name)")
       do {
         let pem = try context.files.readUTF8(path, limit: fileLimit)
-        return .found(try privateKey(Secret(String(decoding: pem, as: UTF8.self)), id), origin: path)
+        return .found(try privateKey(Secret(String(decoding: pem, as: UTF8.self)), id), origin: path.escapingControls)
       } catch let error as FileError {
         return .absent(reason: error.reason == .notFound ? "it does not exist" : "\(error)")
       } catch {
@@ -138,7 +140,12 @@ extension TritonKey {
       return try privateKey(pem, id)
     } catch {
       let place = path.map { "\($0): " } ?? ""
-      throw Triton.error(.configuration, "\(place)\(error.message)", remedy: error.remedy)
+      // No option takes a passphrase, and a key in the settings has priority over the SSH agent.
+      let remedy =
+        error.code == .encrypted
+        ? "use a key without a passphrase, or remove it from the settings and load it into an SSH agent with ssh-add"
+        : error.remedy
+      throw Triton.error(.configuration, "\(place)\(error.message)", remedy: remedy)
     }
   }
 

@@ -46,9 +46,15 @@ extension DiscoveryError {
   /// Creates the error for a failed request to an SSH agent. If it was cancelled, the error is the same as for a
   /// cancelled HTTP request.
   init(_ error: SSHAgentError) {
+    let remedy =
+      switch error.code {
+      case .refused: "unlock the agent, or load the key again with ssh-add"
+      case .unreachable: "check that it still runs, and does not wait for a confirmation"
+      case .malformed, .cancelled: ""
+      }
     self =
       error.code == .cancelled
       ? DiscoveryError(HTTPTransportError(.cancelled, error.message), in: Triton.declaration.name)
-      : Triton.error(.noCredentials, error.message, remedy: "unlock the agent, or load the key again with ssh-add")
+      : Triton.error(.noCredentials, error.message.escapingControls, remedy: remedy)
   }
 }

@@ -26,6 +26,11 @@ struct VSphereMachine: Sendable {
     }
   }
 
+  // The reasons to skip a machine that may be running.
+  static let forbidden: String = "not readable by this user"
+  static let unreadable: String = "not readable because of an error"
+  static let withoutNetwork: String = "without a network reported by VMware Tools"
+
   /// The ID, for example `vm-57`.
   var id = ""
   var name = ""
@@ -37,10 +42,10 @@ struct VSphereMachine: Sendable {
   /// Returns the seed for this machine, or why it is skipped.
   func result(for filter: MachineFilter) -> RowResult {
     if errors.contains("ManagedObjectNotFound") { return .skipped("deleted") }
-    if errors.contains("NoPermission") { return .skipped("not readable by this user") }
-    if !errors.isEmpty { return .skipped("not readable because of an error") }
-    guard powerState == "poweredOn" else { return .skipped("not running") }
-    guard !adapters.isEmpty else { return .skipped("without a network reported by VMware Tools") }
+    if errors.contains("NoPermission") { return .skipped(Self.forbidden) }
+    if !errors.isEmpty { return .skipped(Self.unreadable) }
+    guard powerState == "poweredOn" else { return .skipped(SkipReason.notRunning) }
+    guard !adapters.isEmpty else { return .skipped(Self.withoutNetwork) }
     return filter.result(name: name.isEmpty ? id : name, addresses: addresses)
   }
 
@@ -114,7 +119,7 @@ final class MachineReader: XMLEventConsumer {
   /// Returns the page that was read. Call this after the end of the document.
   func finish() throws(DiscoveryError) -> MachinePage {
     guard hasResponse else {
-      throw VSphere.error(.badResponse, "the response contains no properties", remedy: VCenter.hostRemedy)
+      throw VSphere.error(.badResponse, "the response contains no properties", remedy: VCenter.soapRemedy)
     }
     // Some servers report an ended session for each machine instead of failing.
     if !page.machines.isEmpty, page.machines.allSatisfy({ $0.errors.contains("NotAuthenticated") }) {

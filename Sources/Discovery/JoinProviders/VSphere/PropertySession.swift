@@ -55,7 +55,7 @@ struct PropertySession: Sendable {
       guard root["Body"]?["LoginResponse"] != nil, let cookie = cookies.first(where: { $0.hasPrefix(cookiePrefix) })
       else {
         throw VSphere.error(
-          .badResponse, "the response to the login contains no session cookie", remedy: VCenter.hostRemedy)
+          .badResponse, "the response to the login contains no session cookie", remedy: VCenter.soapRemedy)
       }
       return Secret(String(cookie.prefix { $0 != ";" }))
     }

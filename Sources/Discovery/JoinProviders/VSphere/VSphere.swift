@@ -15,7 +15,12 @@ enum VSphere: DiscoveryProvider {
     defaultTimeout: .seconds(600)
   ).whenEmpty { _ in
     .machines("assign the tag to the virtual machines themselves, and give the user the role Read-only on them")
+      .ifSkipped(otherObject, "assign the tag to the virtual machines themselves")
+      .ifSkipped(VSphereMachine.forbidden, "give the user the role Read-only on them")
+      .ifSkipped(VSphereMachine.withoutNetwork, "check that VMware Tools runs in them, and that they have an adapter")
   }
+
+  private static let otherObject: String = "not a virtual machine"
 
   static let tagName = ProviderOption.text("tag_name", "The name of the tag.").required
   static let categoryName = ProviderOption.text("category_name", "The name of the tag's category.").required
@@ -57,7 +62,7 @@ enum VSphere: DiscoveryProvider {
     let otherCount = objects.count - machineIDs.count
     if otherCount > 0 || machineIDs.isEmpty {
       var page = SeedPage(rowCount: otherCount, origin: center.origin)
-      if otherCount > 0 { page.skip("not a virtual machine", count: otherCount) }
+      if otherCount > 0 { page.skip(otherObject, count: otherCount) }
       try await report(page)
     }
     if machineIDs.isEmpty { return }
@@ -70,9 +75,7 @@ enum VSphere: DiscoveryProvider {
         let isExpected = unreadIDs.remove(machine.id) != nil
         page.add(isExpected ? machine.result(for: filter) : .skipped(SkipReason.withoutTag))
       }
-      page.markPartial(
-        ifSkipped: "not readable by this user", "not readable because of an error",
-        "without a network reported by VMware Tools")
+      page.markPartial(ifSkipped: VSphereMachine.forbidden, VSphereMachine.unreadable, VSphereMachine.withoutNetwork)
       page.warnings = filter.warnings(forPublicAddressesIn: page, keeping: "any")
       try await report(page)
     }

@@ -3,6 +3,8 @@ import JoinDiscovery
 
 extension VCenter {
   static let hostRemedy = "check that host= is a vCenter of version 6.5 or later; a standalone ESXi host has no tags"
+  /// The SOAP API is used only after the host has listed its tags, so it is a vCenter.
+  static let soapRemedy = "check that any proxy in between passes on requests for /sdk, with their cookies"
   static let endedSessionRemedy =
     "no action needed: the next attempt logs in again; if this persists, check what ends the sessions of this user"
   fileprivate static let loginRemedy =
@@ -77,7 +79,7 @@ extension ErrorClassification {
     self.init(statusOf: response, serviceMessage: reason.isEmpty ? nil : reason)
     if response.status == 404 {
       code = .configuration
-      remedy = VCenter.hostRemedy
+      remedy = VCenter.soapRemedy
     }
   }
 }
