@@ -20,10 +20,10 @@ struct EditDistanceTests {
     arguments: [
       ("regoin", "region"), ("tag_vlaue", "tag_value"), ("REGION", "region"), ("tagkey", "tag_key"), ("zone", nil),
       ("something_else", nil), (String(repeating: "region", count: 20), nil), ("ab", "aa"), ("ec2", nil),
-      ("asw", "aws"),
+      ("asw", "aws"), ("gcp", "gce"), ("aks", nil), ("host", nil), ("proto", nil), ("reason", nil),
     ] as [(String, String?)])
   func suggestion(word: String, expected: String?) {
-    let candidates = ["region", "tag_key", "tag_value", "ac", "aa", "gce", "aws", "k8s"]
+    let candidates = ["region", "tag_key", "tag_value", "ac", "aa", "gce", "aws", "k8s", "port"]
     #expect(nearestSpelling(of: word, among: candidates) == expected)
     #expect(nearestSpelling(of: word, among: [String]()) == nil)
   }

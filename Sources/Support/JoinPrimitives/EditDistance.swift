@@ -25,12 +25,19 @@ package func editDistance(_ left: String, _ right: String) -> Int {
   return previousRow[right.count]
 }
 
-/// Returns the candidate that is most similar to a misspelled word; nil if none is similar enough.
+/// Returns the candidate that is most similar to a misspelled word; nil if none is similar enough. One edit
+/// is allowed for every four characters.
 package func nearestSpelling(of word: String, among candidates: some Sequence<String>) -> String? {
   // A longer word would take too long to compare, and candidates are usually much shorter.
   guard word.unicodeScalars.count <= 64 else { return nil }
   let distances = candidates.map { (candidate: $0, distance: editDistance(word.lowercased(), $0.lowercased())) }
   guard let best = distances.min(by: { ($0.distance, $0.candidate) < ($1.distance, $1.candidate) }) else { return nil }
-  let maximumDistance = word.count < 4 ? 1 : max(2, word.count / 3)
-  return best.distance <= maximumDistance && best.distance < word.count ? best.candidate : nil
+  let maximumDistance = max(1, max(word.count, best.candidate.count) / 4)
+  guard best.distance <= maximumDistance, best.distance < word.count else { return nil }
+  return areDifferentAbbreviations(word.lowercased(), best.candidate.lowercased()) ? nil : best.candidate
+}
+
+/// Returns whether two very short words have different letters before their last one, as `aks` and `aws` do.
+private func areDifferentAbbreviations(_ left: String, _ right: String) -> Bool {
+  left.count < 4 && left.count == right.count && left.dropLast() != right.dropLast() && left.sorted() != right.sorted()
 }

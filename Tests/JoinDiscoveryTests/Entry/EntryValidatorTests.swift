@@ -53,10 +53,11 @@ struct EntryValidatorTests {
   }
 
   private static let providersAndKeys = [
-    // The value of tag_key is hidden, because any option of an unknown provider may be a secret.
+    // The values are hidden, because any option of an unknown provider may be a secret.
     Mistake(
-      "provider=dumym tag_key=a", .unknownProvider, "there is no provider 'dumym'", remedy: "did you mean dummy?",
-      column: 10, corrected: "provider=dummy tag_key=…"),
+      "provider=dumym tag_key=a tag_value=b", .unknownProvider, "there is no provider 'dumym'",
+      remedy: "did you mean dummy?",
+      column: 10, corrected: "provider=dummy tag_key=… tag_value=…"),
     Mistake(
       "provider=unknown-cloud", .unknownProvider, "there is no provider 'unknown-cloud'",
       remedy: "use one of dummy, basic",
@@ -179,11 +180,12 @@ struct EntryValidatorTests {
   func typos() throws {
     let keys =
       DummyProvider.declaration.options.flatMap { [$0.key] + $0.aliases }.filter { !$0.hasSuffix(".") } + ["provider"]
-    for key in keys {
+    // In a shorter key, one letter can make another word.
+    for key in keys where key.count > 3 {
       for misspelled in Self.misspellings(of: key) where !keys.contains(misspelled) {
         let text =
           key == "provider"
-          ? "\(misspelled)=dummy tag_key=a tag_value=b" : "provider=dummy \(misspelled)=x tag_key=a tag_value=b"
+          ? "\(misspelled)=dummy tag_key=a tag_value=b" : "provider=dummy \(misspelled)=x"
         do {
           let unknownKeys = try problems(text).filter { $0.code == .unknownKey }
           #expect(unknownKeys.count == 1, "\(text)")

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// A mistake in an entry, with its position, a correction and a remedy, all without secrets.
 public struct EntryError: Error, Sendable, Hashable {
   /// The kind of mistake.
@@ -32,28 +34,42 @@ public struct EntryError: Error, Sendable, Hashable {
   public let excerpt: String?
   /// The column of the mistake in the excerpt, counted from 1; nil if the mistake has no single position.
   public let column: Int?
-  /// The entry with the mistake corrected; nil if the correction is not certain.
+  /// The entry with the mistake corrected; nil if the correction is not certain, or the entry has other mistakes.
   public let corrected: String?
-  /// The remedy, on one line.
+  /// The same with its secrets.
+  let correctedText: Secret?
+  /// The remedy, on one line; empty if there is none.
   public let remedy: String
 
   init(
-    _ code: Code, _ message: String, in entry: RedactedEntry? = nil, corrected: String? = nil, remedy: String
+    _ code: Code, _ message: String, in entry: RedactedEntry? = nil, corrected: Correction? = nil, remedy: String
   ) {
     self.code = code
-    self.message = message
+    self.message = message.escapingControls
     let excerpt = entry.flatMap { $0.text.isEmpty ? nil : $0.excerpt }
     self.excerpt = excerpt?.line
     column = excerpt?.column
-    self.corrected = corrected
-    self.remedy = remedy
+    self.corrected = corrected?.redacted
+    correctedText = corrected?.text
+    self.remedy = remedy.escapingControls
+  }
+
+  /// Creates a copy without the corrected entry.
+  init(withoutCorrection error: EntryError) {
+    code = error.code
+    message = error.message
+    excerpt = error.excerpt
+    column = error.column
+    corrected = nil
+    correctedText = nil
+    remedy = error.remedy
   }
 
   /// Whether a reference cannot be read. It may work later or on another machine.
   package var isBrokenReference: Bool { code == .badReference || code == .referenceTimedOut }
 
   /// The message and the remedy, for logs.
-  public var summary: String { "\(message); \(remedy)" }
+  public var summary: String { message.withRemedy(remedy) }
 }
 
 extension EntryError: CustomStringConvertible {

@@ -93,9 +93,9 @@ public enum EntryList {
       // With spaces, the placeholder would be several words, and `RedactedEntry` would hide nearly all values.
       text = text.replacing(placeholder, with: placeholder.filter { !$0.isWhitespace })
     }
+    func array(of items: [String]) -> String { "[\(items.map(EntrySyntax.quoted).joined(separator: ", "))]" }
     let corrected = items(of: text).map { items in
-      let strings = items.map { EntrySyntax.quoted(RedactedEntry($0, using: registry).text) }
-      return "[\(strings.joined(separator: ", "))]"
+      Correction(array(of: items), redacted: array(of: items.map { RedactedEntry($0, using: registry).text }))
     }
     return EntryError(
       .malformed, message, corrected: corrected,
@@ -107,7 +107,11 @@ public enum EntryList {
     guard text.hasSuffix("]") else { return nil }
     let items = text.dropFirst().dropLast().split(separator: ",").map(EntrySyntax.trimmed)
     if items.isEmpty { return nil }
-    if items.allSatisfy({ !$0.hasPrefix("\"") && !$0.hasPrefix("'") }) { return items.flatMap(splitHosts) }
+    if items.allSatisfy({ !$0.hasPrefix("\"") && !$0.hasPrefix("'") }) {
+      // After a query, a comma may also continue its last value.
+      let isCertain = items.drop { !EntrySyntax.looksLikeQuery($0) }.dropFirst().allSatisfy(EntrySyntax.hasProviderKey)
+      return isCertain ? items.flatMap(splitHosts) : nil
+    }
     let areQuoted = ["\"", "'"].contains { quote in
       items.allSatisfy { $0.count > 1 && $0.hasPrefix(quote) && $0.hasSuffix(quote) }
     }

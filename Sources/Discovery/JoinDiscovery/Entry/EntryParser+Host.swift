@@ -30,7 +30,7 @@ extension EntryParser {
     }
     let words = text.split { $0.isWhitespace || $0 == "," }
     if words.count > 1 {
-      guard words.allSatisfy({ (try? HostPort(parsing: String($0))) != nil }) else {
+      guard words[0] != "provider", words.allSatisfy({ (try? HostPort(parsing: String($0))) != nil }) else {
         return error(
           "the entry is neither a host nor key=value pairs",
           remedy: "give one host, or a query that begins with provider=NAME")
@@ -40,13 +40,16 @@ extension EntryParser {
         return error("the entry contains several hosts", remedy: "give each host its own entry")
       }
       return error(
-        "the entry contains several hosts", corrected: words.joined(separator: ","),
+        "the entry contains several hosts", corrected: Correction(hosts: words.joined(separator: ",")),
         remedy: "separate hosts with commas, or give each its own entry")
     }
-    if let corrected = HostPort.addingMissingBrackets(to: text) {
+    if let corrected = HostPort.addingMissingBrackets(to: text),
+      case .address(let address)? = try? HostPort(parsing: corrected).host, !address.isUnassignable
+    {
       let alternative = IPAddress(text) == nil ? "" : ", or [\(text)] for an address without a port"
       return error(
-        "an IPv6 address with a port needs brackets", corrected: corrected, remedy: "write \(corrected)\(alternative)")
+        "an IPv6 address with a port needs brackets", corrected: Correction(hosts: corrected),
+        remedy: "write \(corrected)\(alternative)")
     }
     if text.contains("/"), Subnet(text) != nil {
       return error("the entry has a prefix length", remedy: "write the address of a member, without the part from '/'")
@@ -59,11 +62,10 @@ extension EntryParser {
     if text.contains("@") {
       return error("a host cannot have a user name or password", at: 0, remedy: "give only the host and its port")
     }
-    if let separator = text.firstRange(of: "://") {
-      let authority = text[separator.upperBound...].prefix { !"/?#".contains($0) }
+    if text.contains("://") {
       return error(
         "the entry is a URL, not a host", at: 0,
-        corrected: (try? HostPort(parsing: String(authority))).map(\.description),
+        corrected: memberInURL().map { Correction(hosts: $0.description) },
         remedy: "give only the host and its gossip port")
     }
     // For example `${SEED}`, `$(SEED)`, `$SEED`, `%SEED%` or `<address>`.
@@ -75,11 +77,32 @@ extension EntryParser {
     return nil
   }
 
+  /// Returns the host of a URL that names a member. Other URLs name a source of members, as in `dns://10.0.0.2/nodes`,
+  /// or the port of a web server.
+  private func memberInURL() -> HostPort? {
+    guard let separator = text.firstRange(of: "://") else { return nil }
+    let rest = text[separator.upperBound...]
+    let authority = rest.prefix { !"/?#".contains($0) }
+    guard let host = try? HostPort(parsing: String(authority)) else { return nil }
+    if host.port == 8946 { return host }
+    guard ["", "/"].contains(rest[authority.endIndex...]) else { return nil }
+    let schemes = host.port == nil ? ["tcp", "udp", "http", "https"] : ["tcp", "udp"]
+    return schemes.contains(text[..<separator.lowerBound].lowercased()) ? host : nil
+  }
+
+  /// Returns whether an invalid address is a name in brackets, or a host with two ports.
+  private static func beginsWithHost(_ text: String) -> Bool {
+    let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+    return parts.count <= 3 && !parts.contains("") && (try? HostPort(parsing: String(parts[0]))) != nil
+  }
+
   /// Returns the remedy, and the invalid part of the entry. The part is nil if something is missing instead.
   private static func explain(_ error: HostPortError) -> (invalidPart: String?, remedy: String) {
     switch error {
     case .empty: (nil, "write a host name or an IP address, with or without a port")
     case .missingBracket: (nil, "write an IPv6 address as [address]:port, and a name without brackets")
+    case .badAddress(let part) where beginsWithHost(part):
+      (part, "write the host without brackets, and at most one port")
     case .badAddress(let part): (part, "write four numbers from 0 to 255, or a full IPv6 address")
     case .badPort(let part): (part, "correct the port, or leave it out")
     case .badName(let part): (part, "correct the host name, which consists of letters, digits, '-', '_' and dots")

@@ -29,12 +29,13 @@ extension EntryParser {
         remedy: "begin the entry with provider=NAME, for example provider=aws")
     }
     let misspelled = mask.redactedKey(pairs[index].key)
-    pairs = pairs.map(mask.redacted)
+    var redacted = pairs.map(mask.redacted)
     pairs[index] = EntryPair(key: "provider", value: pairs[index].value)
+    redacted[index] = EntryPair(key: "provider", value: redacted[index].value)
     return error(
       "the entry has '\(misspelled)' instead of provider", code: .missingKey,
       at: scanned.wordPairs[index].key.range.lowerBound,
-      corrected: pairs.map(\.queryText).joined(separator: " "), remedy: "write provider=")
+      corrected: Correction(pairs, redacted: redacted), remedy: "write provider=")
   }
 
   private func syntaxError(
@@ -47,7 +48,12 @@ extension EntryParser {
     let (message, remedy) =
       switch error.kind {
       // For example, `provider=aws,region=eu-west-1`.
-      case .unquotedEquals where isProvider: ("\(place) contains '='", "separate the pairs with spaces, not commas")
+      case .unquotedEquals where Self.separator(before: error, in: scanned, mask: mask) == ",":
+        ("\(place) contains '='", "separate the pairs with spaces, not commas")
+      case .unquotedEquals where Self.isSecondEquals(error, in: scanned):
+        ("\(place) begins with '='", "write only one '=', or put the value in quotes if it begins with one")
+      case .unquotedEquals where isProvider || Self.separator(before: error, in: scanned, mask: mask) != nil:
+        ("\(place) contains '='", "separate the pairs with spaces")
       case .unquotedEquals: ("\(place) contains '=' and is not quoted", "put the value in quotes")
       case .unquotedBackslash: ("\(place) contains a backslash and is not quoted", "put the value in quotes")
       case .misplacedQuote where error.key == nil:
@@ -90,17 +96,37 @@ extension EntryParser {
     return self.error(message, at: error.position, corrected: correction(of: scanned, mask: mask), remedy: remedy)
   }
 
+  /// Returns the character that joins another pair to a value, as in `tag_key=a,tag_value=b`; nil if the `=` of the
+  /// error follows no key. A selector has pairs of its own.
+  private static func separator(
+    before error: ScannedQuery.SyntaxError, in scanned: ScannedQuery, mask: EntryMask
+  ) -> Unicode.Scalar? {
+    let before = scanned.scalars[..<error.position]
+    guard let index = before.lastIndex(where: { ",;&=".unicodeScalars.contains($0) }), before[index] != "=",
+      error.key?.hasSuffix("_selector") != true
+    else { return nil }
+    let key = String(String.UnicodeScalarView(before[(index + 1)...]))
+    return error.key == mask.likelyProviderKey || mask.declaration?.option(for: key) != nil ? before[index] : nil
+  }
+
+  /// Returns whether the `=` of the error directly follows that of its key, as in `tag_key==a`.
+  private static func isSecondEquals(_ error: ScannedQuery.SyntaxError, in scanned: ScannedQuery) -> Bool {
+    scanned.scalars[..<error.position].last == "="
+  }
+
   /// Returns whether an empty value may be advised. For most options it means the default, such as any tag.
   private func mayBeEmpty(_ key: String?, mask: EntryMask) -> Bool {
     guard let key, let option = mask.declaration?.option(for: key) else { return true }
     return option.allowsEmpty || option.isSecret || option.isCredentialID
   }
 
-  /// Returns the redacted query with corrected quotes and escapes, or nil if an error can only be corrected by hand.
-  private func correction(of scanned: ScannedQuery, mask: EntryMask) -> String? {
+  /// Returns the query with corrected quotes and escapes, or nil if an error can only be corrected by hand.
+  private func correction(of scanned: ScannedQuery, mask: EntryMask) -> Correction? {
     let isCorrectable = scanned.errors.allSatisfy { error in
       switch error.kind {
-      case .unquotedEquals: error.key != mask.likelyProviderKey
+      case .unquotedEquals:
+        error.key != mask.likelyProviderKey && Self.separator(before: error, in: scanned, mask: mask) == nil
+          && !Self.isSecondEquals(error, in: scanned)
       case .missingValue: error.key != mask.likelyProviderKey && mayBeEmpty(error.key, mask: mask)
       case .unquotedBackslash, .unknownEscape: true
       case .misplacedQuote: error.key != nil
@@ -108,7 +134,7 @@ extension EntryParser {
       }
     }
     guard isCorrectable else { return nil }
-    return scanned.entryPairs.map { pair in
+    let redacted = scanned.entryPairs.map { pair in
       // After a misplaced quote, it is not certain which value belongs to which key, so any value may be a secret.
       let mayShowValue = !scanned.isAmbiguous || pair.value.isEmpty || pair.key == mask.likelyProviderKey
       let redactedValue = mayShowValue ? mask.redacted(pair).value : mask.placeholder(for: pair.key)
@@ -118,5 +144,6 @@ extension EntryParser {
         originalNeedsQuotes ? EntrySyntax.quoted(redactedValue) : EntrySyntax.quotedIfNeeded(redactedValue)
       return "\(mask.redactedKey(pair.key))=\(correctedValue)"
     }.joined(separator: " ")
+    return Correction(scanned.entryPairs.map(\.queryText).joined(separator: " "), redacted: redacted)
   }
 }

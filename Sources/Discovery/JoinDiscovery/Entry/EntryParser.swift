@@ -45,7 +45,7 @@ struct EntryParser {
   }
 
   func error(
-    _ message: String, code: EntryError.Code = .malformed, at position: Int? = nil, corrected: String? = nil,
+    _ message: String, code: EntryError.Code = .malformed, at position: Int? = nil, corrected: Correction? = nil,
     remedy: String
   ) -> EntryError {
     let entry = RedactedEntry(text, caret: position, using: registry)
@@ -99,16 +99,16 @@ extension EntryParser {
           "write \" or ' instead, or put the whole value in quotes if \(scalar) belongs to it"
         )
       }
-    return error(message, at: firstIndex, corrected: redactedCorrection(corrected), remedy: remedy)
+    return error(message, at: firstIndex, corrected: correction(to: corrected), remedy: remedy)
   }
 
-  /// Returns the corrected entry without secrets, or nil if all of it would be hidden.
-  private func redactedCorrection(_ text: String) -> String? {
+  /// Returns the correction with this text, or nil if all of it would be hidden.
+  private func correction(to text: String) -> Correction? {
     // Quotes around a host are invalid, so the correction omits them.
     let host = text.filter { $0 != "\"" && $0 != "'" }
-    if (try? HostPort(parsing: host)) != nil { return host }
+    if (try? HostPort(parsing: host)) != nil { return Correction(hosts: host) }
     let redacted = RedactedEntry(text, using: registry).text
-    return redacted.contains(where: \.isLetter) ? redacted : nil
+    return redacted.contains(where: \.isLetter) ? Correction(text, redacted: redacted) : nil
   }
 
   /// Returns whether a typographic quote is between two letters, as in `O’Brien`.

@@ -36,11 +36,12 @@ extension EntryValidator {
           checked.warnings = HostInValue.warnings(in: part, using: registry)
           return checked
         } catch {
-          return CheckedEntry(entry: nil, problems: [error], isEmpty: part.allSatisfy(\.isWhitespace))
+          return CheckedEntry(
+            entry: nil, problems: [checkingCorrection(of: error)], isEmpty: part.allSatisfy(\.isWhitespace))
         }
       }
     } catch {
-      return [CheckedEntry(entry: nil, problems: [error])]
+      return [CheckedEntry(entry: nil, problems: [checkingCorrection(of: error)])]
     }
   }
 

@@ -4,7 +4,7 @@ public struct EntryValidator: Sendable {
   let registry: ProviderRegistry
   let environment: Environment
   let files: any FileSystem
-  private let checkTemplate: @Sendable (String) -> String?
+  let checkTemplate: @Sendable (String) -> String?
 
   /// Creates a validator. `checkTemplate` returns the mistake in an address template, as `mistake` or
   /// `mistake; remedy`, or nil if the template is valid.
@@ -21,6 +21,10 @@ public struct EntryValidator: Sendable {
   /// Returns all mistakes in an entry, including `@env:` and `@file:` references that cannot be read. A host
   /// is always valid, even if its name cannot be resolved yet.
   public func problems(in entry: JoinEntry) -> [EntryError] {
+    problemsWithUncheckedCorrections(in: entry).map(checkingCorrection)
+  }
+
+  func problemsWithUncheckedCorrections(in entry: JoinEntry) -> [EntryError] {
     switch entry.kind {
     case .host: return []
     case .query(let name, _): return QueryValidation(of: entry, provider: name, by: self).problems

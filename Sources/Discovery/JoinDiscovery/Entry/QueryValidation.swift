@@ -222,7 +222,7 @@ struct QueryValidation {
       + (registry.needingTrait.isEmpty ? "" : "; for the other providers, \(ProviderRegistry.traitRemedy)")
     report(
       .unknownProvider, "there is no provider '\(mask.redacted(pairs[index]).value)'", at: positions[index].value,
-      corrected: nearest.map { corrected(at: index, EntryPair(key: "provider", value: $0)) },
+      corrected: nearest.map { corrected(at: index, value: $0) },
       remedy: nearest.map { "did you mean \($0)?" } ?? alternatives)
   }
 
@@ -239,12 +239,16 @@ struct QueryValidation {
         remedy: "close the quotes of the entry before the next flag")
       return
     }
-    let nearest = declaration.nearestKey(to: pair.key)
+    let usedKeys = pairs.compactMap { declaration.canonicalKey(for: $0.key) }
+    // A key that the entry already has would be given twice.
+    let nearest = declaration.nearestKey(to: pair.key).flatMap { key in
+      usedKeys.contains { $0 == declaration.canonicalKey(for: key) } ? nil : key
+    }
     if let key = nearest.flatMap(declaration.canonicalKey) { misspelledKeys.insert(key) }
     let redacted = mask.redacted(pair)
     report(
       .unknownKey, "\(declaration.name) has no key '\(redacted.key)'", at: position,
-      corrected: nearest.map { corrected(at: index, EntryPair(key: $0, value: redacted.value)) },
+      corrected: nearest.map { corrected(at: index, key: $0) },
       remedy: nearest.map { "did you mean \($0)?" }
         ?? "use one of \(declaration.options.map(\.key.shownKey).joined(separator: ", "))")
   }
@@ -258,19 +262,22 @@ struct QueryValidation {
     let subject = UntrustedText.excerpt(isShown ? mask.redacted(pair).queryText : pair.key)
     report(
       .badValue, "\(subject) \(mistake)", at: positions[index].value,
-      corrected: nearest.map { corrected(at: index, EntryPair(key: pair.key, value: $0)) },
+      corrected: nearest.map { corrected(at: index, value: $0) },
       remedy: nearest.map { "did you mean \($0)?" } ?? "correct the value of \(pair.key)")
   }
 
-  /// Returns the redacted query with `pair` instead of the pair at `index`.
-  private func corrected(at index: Int, _ pair: EntryPair) -> String {
-    var corrected = pairs.map(mask.redacted)
-    corrected[index] = pair
-    return corrected.map(\.queryText).joined(separator: " ")
+  /// Returns the query with another key or value in the pair at `index`.
+  private func corrected(at index: Int, key: String? = nil, value: String? = nil) -> Correction {
+    func corrected(_ pairs: [EntryPair]) -> [EntryPair] {
+      var pairs = pairs
+      pairs[index] = EntryPair(key: key ?? pairs[index].key, value: value ?? pairs[index].value)
+      return pairs
+    }
+    return Correction(corrected(pairs), redacted: corrected(pairs.map(mask.redacted)))
   }
 
   private mutating func report(
-    _ code: EntryError.Code, _ message: String, at position: Int? = nil, corrected: String? = nil, remedy: String
+    _ code: EntryError.Code, _ message: String, at position: Int? = nil, corrected: Correction? = nil, remedy: String
   ) {
     let entry = RedactedEntry(text, caret: position, using: validator.registry)
     problems.append(EntryError(code, message, in: entry, corrected: corrected, remedy: remedy))

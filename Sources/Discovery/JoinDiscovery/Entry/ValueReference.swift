@@ -114,17 +114,17 @@ package enum ValueReference: Sendable, Hashable {
 package struct ReferenceError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The failure and its cause, without the value.
   package let message: String
-  /// The remedy.
+  /// The remedy; empty if there is none.
   package let remedy: String
   /// The code of the `EntryError` that reports this error.
   let code: EntryError.Code
 
   init(_ message: String, remedy: String, code: EntryError.Code = .badReference) {
-    self.message = message
+    self.message = message.escapingControls
     self.remedy = remedy
     self.code = code
   }
 
   /// The message and the remedy.
-  package var description: String { "\(message); \(remedy)" }
+  package var description: String { message.withRemedy(remedy) }
 }
