@@ -30,15 +30,28 @@ enum ArgumentSpelling {
       }
       (command, path) = (subcommand, "\(path) \(word)")
     }
-    var problems: [String] = arguments.prefix { $0 != "--" }.compactMap(pointer)
+    var problems: [String] = arguments.prefix { $0 != "--" }.compactMap { pointer(for: $0, of: command) }
     if GoFlagSyntax.acceptsSettings(arguments) { problems += GoFlagSyntax.misspellings(in: arguments) }
     return problems.isEmpty ? nil : CommandFailure(.usage, problems: problems)
   }
 
-  /// Returns the error for a flag of another program; nil for any other argument.
-  private static func pointer(for argument: String) -> String? {
+  /// Returns a message of ArgumentParser without its suggestion, unless that resembles the unknown flag. It allows
+  /// three edits in a word of any length, and so would suggest `--tag` for `--wan`.
+  static func checkingSuggestion(in message: String) -> String {
+    message.replacing(/(Unknown option '-+([^']*)')\. Did you mean '-+([^']*)'\?/) { match in
+      let (typed, suggested) = (String(match.2), String(match.3))
+      let isSimilar = suggested.hasPrefix(typed) || nearestSpelling(of: typed, among: [suggested]) != nil
+      return isSimilar ? match.0 : match.1
+    }
+  }
+
+  /// Returns the error for a flag of another program; nil for any other argument, and if the command has no `--config`.
+  private static func pointer(for argument: String, of command: any ParsableCommand.Type) -> String? {
     guard argument.hasPrefix("--") else { return nil }
     let name = String(argument.dropFirst(2).prefix { $0 != "=" && !$0.isWhitespace })
-    return otherFlags[name].map { "unknown flag --\(name); \($0)" }
+    guard let remedy = otherFlags[name] else { return nil }
+    // `--config` may also stand before a subcommand.
+    let hasConfig = !command.configuration.subcommands.isEmpty || command.helpMessage().contains("--config ")
+    return hasConfig ? "unknown flag --\(name); \(remedy)" : nil
   }
 }

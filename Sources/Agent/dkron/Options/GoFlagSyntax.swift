@@ -97,7 +97,7 @@ enum GoFlagSyntax {
         nonBooleans.contains(name) || booleans.contains(name)
         || ["help", "help-hidden", "json", unusedFlag].contains(name)
       guard !isKnown, let setting = Settings.suggestion(for: name).flatMap(Settings.named) else { return nil }
-      return "unknown flag --\(name); did you mean --\(setting.flag)?"
+      return "unknown flag --\(name.escapingControls); did you mean --\(setting.flag)?"
     }
   }
 
