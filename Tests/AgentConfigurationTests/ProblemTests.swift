@@ -22,6 +22,20 @@ struct ProblemTests {
     (FlagValue("retry-max", ["-1"]), "--retry-max: -1 is less than 0; write a number of 0 or more"),
     (FlagValue("retry-max", ["3", "many"]), "--retry-max: 'many' is not a whole number; write a number of 0 or more"),
     (FlagValue("retry-interval", ["30"]), "--retry-interval: '30' has no unit; did you mean '30s'?"),
+    (FlagValue("retry-interval", ["-1"]), "--retry-interval: '-1' is not a duration; write it like 30s, 1m30s or 2h"),
+    (FlagValue("retry-interval", ["1e3"]), "--retry-interval: '1e3' is not a duration; write it like 30s, 1m30s or 2h"),
+    (
+      FlagValue("retry-exhausted", ["wait"]),
+      "--retry-exhausted: invalid value 'wait'; use one of exit, continue, standalone"
+    ),
+    (
+      FlagValue("advertise-addr", ["8946"]),
+      "--advertise-addr: '8946' is only a port; write the address too, like 10.0.0.5:8946"
+    ),
+    (
+      FlagValue("encrypt", ["${KEY}"]),
+      "--encrypt: a placeholder was not replaced; write the key, or @env:NAME to read a variable"
+    ),
     (FlagValue("retry-interval", ["0s"]), "--retry-interval: 0s is shorter than 100ms; write 100ms or more"),
     (FlagValue("rejoin-interval", ["1ms"]), "--rejoin-interval: 1ms is shorter than 1s; write 1s or more, or 0s"),
     (
@@ -106,7 +120,20 @@ struct ProblemTests {
     (
       TestMachine.file("serf-rpc-auth: !canary\n"),
       "dkron.yml:1:16: serf-rpc-auth: expected a single value, found an unquoted word that begins with '!'; "
-        + "write a single value"
+        + "put it in quotes, or write the value that it stands for"
+    ),
+    (
+      TestMachine.file(#"{"tags": {}}, "retry-join": "a"}"#, at: "dkron.json"),
+      "dkron.json:1:13: unexpected text after the end of the value; "
+        + "check for a closing bracket that comes too early, or remove the text"
+    ),
+    (
+      TestMachine.file("retry-max: x", at: "a\u{1B}[2J\n.yml"),
+      #"a\u{1B}[2J\n.yml:1:12: retry-max: 'x' is not a whole number; write a number of 0 or more"#
+    ),
+    (
+      TestMachine(files: ["/a\nb": ""], environment: ["DKRON_ENCRYPT": "@file:/a\nb"]),
+      #"DKRON_ENCRYPT: the file /a\nb is empty; write the value into it"#
     ),
     (
       TestMachine.file("http-addr: ops:canary@http://10.0.0.5:8080\n"),
@@ -125,11 +152,11 @@ struct ProblemTests {
     ),
     (
       TestMachine(configFile: "/a/b.yml", denied: ["/a/b.yml"]),
-      "--config: /a/b.yml cannot be read by this user; run the program as a user who can read it, or name another file with --config"
+      "--config: /a/b.yml cannot be read by this user; let this user read the file and enter its folders, or name another file with --config"
     ),
     (
       TestMachine(denied: ["/etc/dkron/dkron.yml"]),
-      "/etc/dkron/dkron.yml cannot be read by this user; run the program as a user who can read it, "
+      "/etc/dkron/dkron.yml cannot be read by this user; let this user read the file and enter its folders, "
         + "or name another file with --config"
     ),
     (
@@ -148,6 +175,12 @@ struct ProblemTests {
   @Test("The error for an invalid or unreadable file contains the remedy", arguments: files)
   func fileError(_ machine: TestMachine, text: String) {
     #expect(machine.errorText == text)
+  }
+
+  @Test("A warning shows the control characters of a path as text")
+  func pathInWarning() throws {
+    let machine = TestMachine.file("colour: red", at: "a\u{1B}[2J\n.yml")
+    #expect(try machine.load().warnings == [#"a\u{1B}[2J\n.yml: ignored settings: colour (line 1)"#])
   }
 
   @Test("If the host name is not a valid node name, node-name is required")

@@ -21,7 +21,7 @@ struct SecretTagsTests {
   func notSent(_ machine: TestMachine) throws {
     let loaded = try machine.load()
     #expect(loaded[Settings.tags] == ["rack": "r7"])
-    #expect(loaded.warnings.count == 1 && loaded.warnings[0].contains("ignored the secret option"))
+    #expect(loaded.warnings.count { $0.contains("ignored the secret option") } == 1)
     #expect(!(loaded.warnings.joined() + ConfigurationPrinter.render(loaded)).contains("Y2Fu"))
   }
 

@@ -48,7 +48,8 @@ struct SecretTests {
     #expect(
       errorText
         == (message.isEmpty
-          ? "" : "DKRON_ENCRYPT: \(message); create a key with 'dkron keygen', and use it for all members"))
+          ? ""
+          : "DKRON_ENCRYPT: \(message); copy the key of the other members, or create one for all with 'dkron keygen'"))
   }
 
   @Test("An empty string for encrypt is an error in a file or flag, because gossip would not be encrypted")

@@ -32,7 +32,9 @@ package struct JSONReader {
     try readValue()
     skipWhitespace()
     guard index == bytes.count, let root = tree.root else {
-      throw error("unexpected text after the end of the value", remedy: "remove it")
+      throw error(
+        "unexpected text after the end of the value",
+        remedy: "check for a closing bracket that comes too early, or remove the text")
     }
     return root
   }

@@ -51,7 +51,7 @@ package struct YAMLReader {
       if tree.root != nil {
         throw YAMLError(
           "the file contains more than one document", at: start,
-          remedy: "remove the line '---' and everything after it")
+          remedy: "remove the line '---' to merge them, or remove one of them")
       }
     }
     switch event.type {

@@ -57,6 +57,10 @@ package struct ConfigurationLoader: Sendable {
     if configFile == nil, let warning = warningAboutUnreadFile(for: configuration, loadedFrom: file) {
       configuration.warnings.append(warning)
     }
+    if configuration.entries.isEmpty, let warning = file.flatMap(FileSource.warningAboutMisplacedEntries) {
+      configuration.warnings.append(warning)
+      configuration.toleratedWarnings.append(warning)
+    }
     let exposed = context.exposedFlags + context.exposedOptions
     if !exposed.isEmpty { configuration.warnings.append(AgentConfiguration.warning(aboutExposedSecrets: exposed)) }
     return configuration

@@ -64,7 +64,7 @@ struct EntryReader {
       do {
         add(context.validator.check(try JoinEntry(mapping: mapping, using: context.registry), depth), at: node)
       } catch {
-        report(node, error)
+        report(node, context.validator.checkingCorrection(of: error))
       }
     }
   }

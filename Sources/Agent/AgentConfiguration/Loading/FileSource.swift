@@ -36,8 +36,7 @@ enum FileSource {
     var nodes: [String: ConfigNode] = [:]
     var unused: [String] = []
     var fieldsByName: [String: ConfigField] = [:]
-    // Editors read `$schema`. Keys with the prefix `x-` only define YAML anchors.
-    for field in fields where field.key != "$schema" && !field.key.hasPrefix("x-") {
+    for field in fields where !field.isForOtherTools {
       guard let setting = Settings.named(field.key) else {
         if !field.value.isNull, let suggestion = Settings.suggestion(for: field.key) {
           context.problems.append(
@@ -70,7 +69,40 @@ enum FileSource {
   }
 }
 
+extension FileSource {
+  /// Returns a warning if the file has `retry-join` below the tags or inside a block that is ignored.
+  static func warningAboutMisplacedEntries(in file: ConfigFile) -> String? {
+    for block in (try? fields(of: file)) ?? [] where !block.isForOtherTools {
+      guard [nil, Settings.tags.key].contains(Settings.named(block.key)?.key), let field = retryJoin(in: block.value)
+      else { continue }
+      return "\(field.keyOrigin): \(field.shownKey) is inside '\(block.shownKey)', so it gives no entries; move it to "
+        + "the top level of the file"
+    }
+    return nil
+  }
+
+  /// Returns the first `retry-join` with a value, at any depth.
+  private static func retryJoin(in node: ConfigNode) -> ConfigField? {
+    switch node.content {
+    case .null, .scalar: break
+    case .sequence(let items):
+      for item in items {
+        if let found = retryJoin(in: item) { return found }
+      }
+    case .mapping(let fields):
+      for field in fields where !field.isForOtherTools && !field.value.isEmpty {
+        if Settings.named(field.key)?.key == Settings.retryJoin.key { return field }
+        if let found = retryJoin(in: field.value) { return found }
+      }
+    }
+    return nil
+  }
+}
+
 extension ConfigField {
+  /// Whether the key is `$schema`, which editors read, or has the prefix `x-`, and so only defines YAML anchors.
+  fileprivate var isForOtherTools: Bool { key == "$schema" || key.hasPrefix("x-") }
+
   /// The part of the key that messages may show.
   var shownKey: String { YAMLField.excerpt(of: key) }
 

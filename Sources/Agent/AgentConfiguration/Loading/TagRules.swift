@@ -29,7 +29,7 @@ enum TagRules {
       (settings.flatMap(\.names) + SchedulerSettings.secrets + providerOptions.flatMap { [$0.key] + $0.aliases })
         .map(Settings.canonical))
     let remedy =
-      if case .file = node.origin { "remove its indentation, or rename the tag" } else {
+      if case .file = node.origin { "move it out of tags, or rename the tag" } else {
         "set it as an option of its own, or rename the tag"
       }
     var options: [String] = []

@@ -1,4 +1,5 @@
 package import JoinDiscovery
+import JoinPrimitives
 
 /// The values of all settings, with their origins.
 package struct AgentConfiguration: Sendable {
@@ -8,8 +9,12 @@ package struct AgentConfiguration: Sendable {
   package let hasEmptyFile: Bool
   /// Keys in the file that have no effect, because a variable or a flag sets them too.
   package let overriddenKeys: [String]
-  /// Warnings for the operator, without secrets.
-  package internal(set) var warnings: [String] = []
+  /// Warnings for the operator, without secrets and control characters.
+  package internal(set) var warnings: [String] = [] {
+    didSet { warnings = warnings.map(\.escapingControls) }
+  }
+  /// Those of the warnings that `validate --strict` does not treat as errors, because the file may be meant that way.
+  package internal(set) var toleratedWarnings: [String] = []
   /// Whether the setting `server` of Dkron's scheduler is true.
   package internal(set) var isForDkronServer = false
   /// The flags and the value of `--config` from which it was loaded.
@@ -109,7 +114,7 @@ package struct SettingChange: Sendable, CustomStringConvertible {
   /// The key. The old and the new value follow, unless they are lists or mappings, or look the same without secrets.
   package var description: String {
     guard case .string(let old) = old, case .string(let new) = new, old != new else { return key }
-    return "\(key) (\(old ?? "not set") → \(new ?? "not set"))"
+    return "\(key) (\(old ?? "not set") → \(new ?? "not set"))".escapingControls
   }
 }
 

@@ -5,7 +5,8 @@ extension ConfigNode {
   /// Returns a single value without the whitespace around it, which the output of a command often has.
   func string() throws(ValueError) -> String {
     guard case .scalar(let text) = content else {
-      throw error("expected a single value, found \(kind)", remedy: "write a single value")
+      let remedy = hasYAMLTag ? "put it in quotes, or write the value that it stands for" : "write a single value"
+      throw error("expected a single value, found \(kind)", remedy: remedy)
     }
     return text.trimmed
   }
@@ -48,13 +49,14 @@ extension ConfigNode {
   /// Returns a duration in Go syntax that is at least `minimum`, or zero if `allowsZero` is true.
   func duration(atLeast minimum: Duration, allowsZero: Bool) throws(ValueError) -> Duration {
     let text = try string()
+    func isAllowed(_ value: Duration) -> Bool { value >= minimum || allowsZero && value == .zero }
     guard let value = GoDuration.parse(text) else {
-      if Double(text) != nil {
+      if Double(text) != nil, let seconds = GoDuration.parse("\(text)s"), isAllowed(seconds) {
         throw error("\(text.quotedExcerpt) has no unit", suggestion: "\(text)s", remedy: "write \(text)s")
       }
       throw error("\(text.quotedExcerpt) is not a duration", remedy: "write it like 30s, 1m30s or 2h")
     }
-    if value < minimum, !(allowsZero && value == .zero) {
+    if !isAllowed(value) {
       throw error(
         "\(GoDuration.format(value)) is shorter than \(GoDuration.format(minimum))",
         remedy: "write \(GoDuration.format(minimum)) or more" + (allowsZero ? ", or 0s" : ""))

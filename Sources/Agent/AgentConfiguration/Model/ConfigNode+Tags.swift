@@ -27,11 +27,15 @@ extension ConfigNode {
     case .sequence(let items):
       for item in items { tags += try item.tagList() }
     case .mapping(let fields):
-      // `YAMLReader` reads `tags: !x` as a mapping with the key `!x`.
-      if fields.contains(where: { $0.key.hasPrefix("!") }) {
+      if hasYAMLTag {
         throw error("expected tags, found \(kind)", remedy: "write name: value")
       }
       for field in fields {
+        if case .sequence = field.value.content, Settings.named(field.key)?.isRepeatable == true {
+          throw ValueError(
+            "\(field.shownKey) is inside the tags, and a tag cannot be a list",
+            remedy: "move it to the top level of the file", at: field.keyOrigin)
+        }
         tags.append((field.key, field.value.isNull ? "" : try field.value.string(), field.keyOrigin))
       }
     }

@@ -39,11 +39,15 @@ struct ConfigNode: Sendable {
     case .null: "nothing"
     case .scalar: "a single value"
     case .sequence: "a list"
-    // YAML reads an unquoted word that begins with '!' as the type of a value, and `YAMLReader` returns it as a key. It
-    // may be a password, so it is not shown.
-    case .mapping(let fields):
-      fields.contains { $0.key.hasPrefix("!") } ? "an unquoted word that begins with '!'" : "a mapping"
+    // The word may be a password, so it is not shown.
+    case .mapping: hasYAMLTag ? "an unquoted word that begins with '!'" : "a mapping"
     }
+  }
+
+  /// Whether the value is an unquoted word that begins with '!'. YAML reads it as the type of a value, and `YAMLReader`
+  /// returns it as a key.
+  var hasYAMLTag: Bool {
+    if case .mapping(let fields) = content { fields.contains { $0.key.hasPrefix("!") } } else { false }
   }
 
   /// Returns an error at the origin of this value.

@@ -22,9 +22,9 @@ package struct ConfigurationProblem: Error, Sendable, Hashable {
   ) {
     self.origin = origin
     self.key = key
-    self.message = message
+    self.message = message.escapingControls
     self.suggestion = suggestion
-    self.remedy = remedy
+    self.remedy = remedy.escapingControls
     self.details = details
   }
 

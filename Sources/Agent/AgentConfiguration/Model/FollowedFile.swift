@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// Dkron's configuration file, from which a sidecar takes some of its settings while it runs.
 package struct FollowedFile: Sendable {
   /// The path of the file.
@@ -17,7 +19,8 @@ extension AgentConfiguration {
   package func warningAboutDkronValues(unusedBy running: AgentConfiguration) -> String? {
     let keys = withDkronValues(of: running).changes(to: self).map(\.key)
     guard let dkronFile, !keys.isEmpty else { return nil }
-    return "\(dkronFile.path) has changed; the sidecar keeps its \(keys.joined(separator: " and ")) until Dkron "
-      + "restarts with other settings"
+    return
+      "\(dkronFile.path.escapingControls) has changed; the sidecar keeps its \(keys.joined(separator: " and ")) "
+      + "until Dkron restarts with other settings"
   }
 }

@@ -1,3 +1,4 @@
+import JoinPrimitives
 package import YAMLTree
 
 /// The place where the value of a setting is given.
@@ -24,7 +25,7 @@ extension SettingOrigin: CustomStringConvertible {
     switch self {
     case .flag(let name): "--\(name)"
     case .variable(let name): name
-    case .file(let path, let position): "\(path):\(position)"
+    case .file(let path, let position): "\(path.escapingControls):\(position)"
     case .default: "default"
     }
   }

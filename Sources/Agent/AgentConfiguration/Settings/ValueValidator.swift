@@ -30,9 +30,13 @@ enum ValueValidator {
 
   /// Checks a gossip key: an AES key in base64, as in Serf.
   static func checkEncryptionKey(_ text: String) throws(ValueError) {
+    if hasPlaceholder(text) || text.contains("{{") {
+      throw ValueError("a placeholder was not replaced", remedy: "write the key, or @env:NAME to read a variable")
+    }
     let remedy: String =
       ProgramName.isSidecar
-      ? "write the key that the program uses" : "create a key with 'dkron keygen', and use it for all members"
+      ? "write the key that the program uses"
+      : "copy the key of the other members, or create one for all with 'dkron keygen'"
     guard let key = Data(base64Encoded: text) else { throw ValueError("the key is not base64", remedy: remedy) }
     if ![16, 24, 32].contains(key.count) {
       throw ValueError("the key has \(key.count) bytes instead of 16, 24 or 32", remedy: remedy)
@@ -62,6 +66,9 @@ enum ValueValidator {
     do {
       address = try HostPort(parsing: text)
     } catch {
+      if let port = UInt16(text.trimmingPrefix(":")), port > 0 {
+        throw ValueError("'\(text)' is only a port", remedy: "write the address too, like 10.0.0.5:\(port)")
+      }
       throw addressError(error, in: text)
     }
     if let corrected = HostPort.addingMissingBrackets(to: text) { throw missingBrackets(corrected) }
