@@ -173,7 +173,10 @@ let package = Package(
       ["JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress", "SeedDialing", logging, nioCore, nioPosix]),
     Folder.join.library(
       "SerfMembership",
-      ["JoinMembership", "JoinPrimitives", "LocalSystem", "MessagePack", "SeedDialing", logging, nioCore]
+      [
+        "JoinMembership", "JoinPrimitives", "LocalSystem", "MessagePack", "NameResolution", "SeedDialing", logging,
+        nioCore,
+      ]
     ),
 
     Folder.discovery.library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
@@ -291,7 +294,8 @@ let package = Package(
     tests(
       "SerfMembership",
       [
-        "JoinMembership", "JoinPrimitives", "JoinTestKit", "MessagePack", "SeedDialing", "SerfMembership", nioCore,
+        "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", "MessagePack", "SeedDialing",
+        "SerfMembership", nioCore,
         nioPosix,
       ]
     ),

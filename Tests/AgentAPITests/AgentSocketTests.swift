@@ -40,6 +40,6 @@ struct AgentSocketTests {
   func invalidFolder() {
     let error = #expect(throws: AgentSocketError.self) { try AgentSocket(folder: "/proc/dkron/data") }
     // The permissions of /proc do not apply to root.
-    #expect(error == .notCreated("/proc/dkron") || error == .permissionDenied("/proc"))
+    #expect(error == .notCreated("/proc/dkron", code: ENOENT) || error == .permissionDenied("/proc"))
   }
 }

@@ -137,13 +137,24 @@ struct SettingsTests {
 
   @Test(
     "If an error may hide data-dir, no folder is guessed, and the remedy --data-dir works",
-    arguments: ["retry-join: [10.0.0.5\n", "data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n"])
+    arguments: [
+      "retry-join: [10.0.0.5\n", "data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n",
+      "data-dir: /a\ndata-dir: /b\n",
+    ])
   func hiddenDataDirectory(text: String) throws {
     var machine = TestMachine.file(text)
     let error = try #require(throws: ConfigurationError.self) { try machine.loadDataDirectory() }
     #expect(error.description.contains("dkron.yml:") && error.description.contains("with --data-dir"))
     machine.flags = [FlagValue("data-dir", ["/agent"])]
     #expect(try machine.loadDataDirectory() == "/agent")
+  }
+
+  @Test(
+    "An error that cannot hide data-dir leaves the default folder",
+    arguments: ["retry-jion: [10.0.0.5]\n", "log-level: info\nlog_level: debug\n", "log-level: a\nlog-level: b\n"])
+  func unhiddenDataDirectory(text: String) throws {
+    #expect(TestMachine.file(text).errorText != "")
+    #expect(try TestMachine.file(text).loadDataDirectory() == nil)
   }
 
   @Test("In a systemd service, the default of data-dir is the first state directory, but not for commands")

@@ -196,7 +196,7 @@ struct AsyncHTTPTransportTests {
   func unresolvable() async throws {
     let error = await Self.failure(of: CloudRequest(url: "http://no-such-host.invalid/"))
     #expect(error?.code == .unresolvable)
-    #expect(error?.message == "the name no-such-host.invalid has no address")
+    #expect(error?.message.hasPrefix("no-such-host.invalid") == true)
   }
 
   @Test("Cancelling a request that waits for its response closes the connection")

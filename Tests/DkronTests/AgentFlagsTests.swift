@@ -43,6 +43,12 @@ struct AgentFlagsTests {
     try Dump.parse(FlagsCommand._dumpHelp()).flags
   }
 
+  @Test("The help of each command lists all flags that have an effect")
+  func noHiddenFlags() throws {
+    let hidden = try CommandHelp.read(Dkron.self).hiddenFlags
+    #expect(hidden.subtracting(["h", "help"]) == [GoFlagSyntax.unusedFlag])
+  }
+
   @Test(
     "Plain arguments mean the same without ArgumentParser",
     arguments: [

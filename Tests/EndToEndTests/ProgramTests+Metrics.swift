@@ -137,7 +137,9 @@ extension ProgramTests {
     @Test("Without --enable-prometheus, the agent serves other pages but no metrics")
     func disabled() async throws {
       try await Program.withAgent { _, agent in
-        #expect(try await fetch("/metrics", from: agent).status.hasPrefix("404"))
+        let page = try await fetch("/metrics", from: agent)
+        #expect(page.status.hasPrefix("404"))
+        #expect(page.body.contains("enable-prometheus"))
         // Load balancers send HEAD requests.
         for path in ["/health", "/v1/"] {
           #expect(try await fetch(path, ["--head"], from: agent).status == "200 application/json")

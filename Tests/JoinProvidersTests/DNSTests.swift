@@ -105,34 +105,13 @@ import Testing
     #expect(await lookup.failure("provider=dns name=db.example resolver=10.0.0.53")?.code == code)
   }
 
-  @Test(
-    "The remedy for a missing name of a Kubernetes service begins with the readiness of its pods",
-    arguments: ["dns resolver=10.0.0.53 name", "dns type=srv name", "srv service=serf domain"],
-    [("dkron.jobs.svc.cluster.local", true), ("dkron.jobs.svc", true), ("dkron.example", false)])
-  func readiness(query: String, example: (name: String, isService: Bool)) async throws {
+  @Test("A name that the server of resolver= does not know is missing there")
+  func missingAtResolver() async throws {
     let lookup = ProviderLookup(dns: ScriptedDNSClient(failure: .notFound))
-    let error = try #require(await lookup.failure("provider=\(query)=\(example.name)"))
-    #expect(error.isMissingName && error.remedy.hasPrefix("a headless Kubernetes service") == example.isService)
-  }
-
-  @Test("In a pod, a short name may be a service too", arguments: [true, false])
-  func shortName(isInPod: Bool) {
-    let error = DiscoveryError(
-      NameResolutionError(name: "dkron", reason: .notFound), in: "dns",
-      environment: isInPod ? ["KUBERNETES_SERVICE_HOST": "10.0.0.1"] : [:])
-    #expect(error.remedy.contains("publishNotReadyAddresses") == isInPod)
-  }
-
-  @Test(
-    "The remedy for a name that Swarm or Consul may publish names the health check",
-    arguments: [
-      ("jobs", "Docker Swarm"), ("tasks.jobs", "Docker Swarm"), ("jobs.service.consul.", "Consul"),
-      ("jobs.example", nil),
-    ])
-  func healthCheck(name: String, publisher: String?) {
-    let remedy = DiscoveryError(NameResolutionError(name: name, reason: .notFound), in: "dns", environment: [:]).remedy
-    #expect(remedy.contains("health check") == (publisher != nil))
-    #expect(publisher.map { remedy.contains($0) } != false)
+    let error = try #require(await lookup.failure("provider=dns resolver=10.0.0.53 name=jobs.service.consul"))
+    #expect(error.isMissingName)
+    #expect(error.message == "jobs.service.consul has no address at the name server 10.0.0.53")
+    #expect(error.remedy.hasPrefix("check the spelling; Consul lists only healthy instances"))
   }
 
   @Test("SRV records are ordered by priority, and their weight decides how often each is the first of its group")

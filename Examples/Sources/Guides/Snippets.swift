@@ -22,7 +22,7 @@ func reportMissingSeeds(of entries: [String], with discovery: Discovery) async t
 func reportFailures(of entries: [String], with discovery: Discovery) async {
   for result in await discovery.lookUp(entries) {
     if let error = result.error {
-      print("cannot look up \(result.entry): \(error.message); \(error.remedy)")
+      print("cannot look up \(result.entry): \(error)")
     }
   }
 }

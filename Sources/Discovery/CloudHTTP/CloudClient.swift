@@ -180,7 +180,7 @@ public struct CloudClient: Sendable {
 
   private func displayURL(_ request: CloudRequest) -> String {
     guard let url = URLParts(request.url) else { return "the request's URL" }
-    return request.socketPath.map { "\(url.path) at unix://\($0)" } ?? url.originAndPath
+    return request.socketPath.map { "\(url.path) at unix://\($0.escapingControls)" } ?? url.originAndPath
   }
 
   private func cancellationError(for request: CloudRequest) -> DiscoveryError {

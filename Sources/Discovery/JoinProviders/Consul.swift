@@ -96,7 +96,7 @@ enum Consul: DiscoveryProvider {
     let file = try NamedFile(path, setting: variable, provider: declaration.name, in: context)
     let secret = Secret(String(try file.text().trimming(while: \.isWhitespace)))
     if secret.isEmpty { return options[token] }
-    try secret.checkForHeader(source: "\(variable): \(file.shownPath)", provider: declaration.name)
+    try checkHeaderValue(secret, from: "\(variable): \(file.shownPath)")
     return secret
   }
 

@@ -35,6 +35,12 @@ struct CommandHelp: Decodable {
     (arguments ?? []).filter { $0.shouldDisplay && !["help", "version"].contains($0.valueName) }
   }
 
+  /// The names of the flags that this command or a subcommand accepts, but leaves out of its help and completions.
+  var hiddenFlags: Set<String> {
+    let own = (arguments ?? []).filter { !$0.shouldDisplay }.flatMap { $0.names ?? [] }.map(\.name)
+    return Set(own).union((subcommands ?? []).flatMap(\.hiddenFlags))
+  }
+
   /// The subcommands that the help lists.
   var visibleSubcommands: [CommandHelp] { (subcommands ?? []).filter(\.shouldDisplay) }
 

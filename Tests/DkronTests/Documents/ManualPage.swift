@@ -93,7 +93,9 @@ enum ManualPage {
     var parts = [".SS \(escaped(path))", paragraph(command.abstract ?? "")]
     if let discussion = command.discussion { parts += [".PP", paragraph(discussion)] }
     var title: String?
-    for argument in command.visibleArguments where !common.contains(argument) {
+    // `doctor` has the options of the agent too, and says so.
+    let arguments = command.visibleArguments.filter { $0.setting == nil || command.commandName == "agent" }
+    for argument in arguments where !common.contains(argument) {
       if let section = argument.sectionTitle, section != title {
         parts += [".PP", ".I \(section):"]
         title = section

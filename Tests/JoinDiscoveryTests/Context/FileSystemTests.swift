@@ -56,9 +56,18 @@ struct FileSystemTests {
     "The remedy fits the reason why a file cannot be read",
     arguments: [
       (FileError.Reason.notFound, "create the file, or correct key_file"), (.tooLarge(limit: 4096), "correct key_file"),
-      (.denied, "run the program as a user who can read it, or correct key_file"), (.timedOut, FileError.timeoutRemedy),
+      (.denied, "let this user read the file and enter its folders, or correct key_file"),
+      (.timedOut, FileError.timeoutRemedy), (.folder, "correct key_file"),
+      (.brokenLink, "repair the link, or correct key_file"), (.other("Input/output error"), ""),
     ])
   func remedy(reason: FileError.Reason, remedy: String) {
     #expect(FileError(path: "/key", reason: reason).remedy(or: "correct key_file") == remedy)
+  }
+
+  @Test("Control characters in a path are shown as text")
+  func controls() {
+    let path = "/etc/\u{1B}[2Jkey.pem"
+    #expect(FileError(path: path, reason: .notFound).description == #"/etc/\u{1B}[2Jkey.pem does not exist"#)
+    #expect(FileError.shownPath(path) == #"/etc/\u{1B}[2Jkey.pem"#)
   }
 }

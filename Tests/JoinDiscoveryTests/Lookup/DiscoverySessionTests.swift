@@ -30,7 +30,9 @@ struct DiscoverySessionTests {
     let cache = SessionCache()
     // `DummyProvider` reads its script from the cache.
     _ = cache.value("dummy") { script }
-    let context = DiscoveryContext.test(clock: clock, resolver: resolver, cache: cache, logger: logs.logger)
+    let files = InMemoryFiles(["/etc/resolv.conf": "nameserver 10.0.0.53"])
+    let context = DiscoveryContext.test(
+      clock: clock, resolver: resolver, files: files, cache: cache, logger: logs.logger)
     return DiscoverySession(registry: .test, context: context, expandTemplate: expandTemplate)
   }
 
@@ -94,7 +96,7 @@ struct DiscoverySessionTests {
     try await clock.wake(sleepers: 1, after: .seconds(60))
     let report = try await lookup
     #expect(report.error?.code == .timedOut)
-    #expect(report.summary == "failed: no answer within 1m; check that the name servers can be reached")
+    #expect(report.summary.hasPrefix("failed: no answer within 1m"))
     #expect(report.elapsed == .seconds(60))
   }
 
@@ -268,7 +270,8 @@ struct DiscoverySessionTests {
     try await clock.waitForSleepers(count: 3)
     clock.advance(by: .seconds(90))
     let report = try await lookup
-    #expect(report.error?.message == "timed out after 1m30s while waiting for the name servers")
+    #expect(report.error?.message.hasSuffix("db.example: the name server 10.0.0.53 did not answer in time") == true)
+    #expect(report.error?.remedy.hasSuffix("correct /etc/resolv.conf") == true)
   }
 
   @Test("Pages that a provider reports after its deadline are ignored")

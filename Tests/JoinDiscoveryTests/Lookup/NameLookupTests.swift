@@ -77,7 +77,7 @@ struct NameLookupTests {
       (Answers("A and AAAA", both: serverFailure, v4: v4, v6: v6), "2 found"),
       (
         Answers("SERVFAIL for A, no AAAA", both: serverFailure, v4: serverFailure, v6: .failure(.notFound)),
-        "failed: db.example: server failure; check the name servers of this machine"
+        "failed: db.example: server failure"
       ),
     ])
   func separateAnswers(answers: Answers, summary: String) async throws {

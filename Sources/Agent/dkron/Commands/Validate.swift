@@ -25,7 +25,7 @@ struct Validate: AsyncParsableCommand {
       do {
         let loaded = try await environment.load(
           flags: [], configFile: config.path, skipsReferences: skipReferences)
-        failures += report(loaded.warnings)
+        failures += report(loaded.warnings, tolerating: loaded.toleratedWarnings)
         try NodeAddresses.checkLoopback(loaded)
         let isJoin = loaded[Settings.retryJoin].isEmpty && !loaded[Settings.joinOnce].isEmpty
         let count = loaded.entries.count
@@ -49,11 +49,13 @@ struct Validate: AsyncParsableCommand {
     StandardOutput.write(lines.map { "\($0.escapingControls)\n" }.joined())
   }
 
-  /// Prints warnings, or with `--strict` returns them as failures.
-  private func report(_ warnings: [String]) -> [String] {
-    if strict { return warnings }
-    for warning in warnings { StandardError.write("warning: \(warning.escapingControls)\n") }
-    return []
+  /// Prints warnings, or with `--strict` returns them as failures, except the tolerated ones.
+  private func report(_ warnings: [String], tolerating tolerated: [String] = []) -> [String] {
+    let failures = strict ? warnings.filter { !tolerated.contains($0) } : []
+    for warning in warnings where !failures.contains(warning) {
+      StandardError.write("warning: \(warning.escapingControls)\n")
+    }
+    return failures
   }
 
   /// Returns an error if the entry looks like a configuration file. Its name would be a valid host name.

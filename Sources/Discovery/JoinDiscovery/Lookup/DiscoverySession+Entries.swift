@@ -41,8 +41,10 @@ extension DiscoverySession {
       source: declaration?.name ?? name, timeout: timeout ?? declaration?.defaultTimeout ?? Self.hostTimeout,
       maximum: maximum, rowNoun: declaration?.rowNoun,
       waitingFor: {
-        files.firstPendingPath.map { ("the file \($0)", FileError.timeoutRemedy) }
-          ?? commands.runningProgram.map { ("the program \($0)", "run it by hand: it may be waiting for a login") }
+        files.firstPendingPath.map { ("the file \($0.escapingControls)", FileError.timeoutRemedy) }
+          ?? commands.runningProgram.map {
+            ("the program \($0.escapingControls)", "run it by hand: it may be waiting for a login")
+          }
       },
       emptyResult: { emptyResult.withLock { $0 } }
     ) { timeLimit, report throws(DiscoveryError) in

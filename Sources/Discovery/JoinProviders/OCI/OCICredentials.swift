@@ -118,7 +118,7 @@ extension OCICredentials {
           remedy: "create a profile with an API key: oci setup config")
       }
       for key in ["tenancy", "user", "fingerprint"] {
-        try profile.settings[key]?.checkForHeader(source: "\(key) in \(profile)", provider: OCI.declaration.name)
+        try OCI.checkHeaderValue(profile.settings[key], from: "\(key) in \(profile)")
       }
       var credentials = try OCICredentials(
         tenancy: try profile.require("tenancy"), user: try profile.require("user"),

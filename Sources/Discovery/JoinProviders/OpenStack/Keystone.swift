@@ -76,7 +76,7 @@ struct Keystone: Sendable {
     let token: KeystoneToken
     if case .token(let secret) = tokenRequest.credentials, tokenRequest.project == nil {
       // Without a project in the settings, the given token is used as is. This request returns its service catalog.
-      try secret.checkForHeader(source: "token from \(settings.origin)", provider: OpenStack.declaration.name)
+      try OpenStack.checkHeaderValue(secret, from: "token from \(settings.origin)")
       let request = try request("GET", "\(url)/auth/tokens", token: secret)
         .authorized(by: .token(secret, in: "X-Subject-Token"), provider: OpenStack.declaration.name)
       token = KeystoneToken(secret, try await send(request, for: TokenResponseV3.self).body)

@@ -22,7 +22,8 @@ struct MissingName {
     // The first label is the name of a host, whatever it looks like.
     if let index = labels.dropFirst().firstIndex(of: "svc") {
       let domain = Array(labels[(index + 1)...])
-      if cluster != nil || [[], ["cluster", "local"]].contains(domain) {
+      // A company's own names may contain this label too.
+      if domain.isEmpty || domain.last == "local" || domain == cluster?.domain {
         return remedy(forService: Array(labels[..<index]), in: domain)
       }
     }

@@ -1,0 +1,84 @@
+import JoinPrimitives
+import LocalSystem
+import Testing
+
+@Suite("The remedy for a name that cannot be resolved")
+struct MissingNameTests {
+  enum Machine: String {
+    case server = "nameserver 10.0.0.2"
+    case office = "nameserver 10.0.0.2\nsearch corp.example"
+    case container = "nameserver 127.0.0.11\noptions ndots:0"
+    case pod = "nameserver 10.96.0.10\nsearch jobs.svc.cluster.local svc.cluster.local cluster.local"
+    case podInOtherDomain = "nameserver 10.96.0.10\nsearch jobs.svc.corp.example svc.corp.example corp.example"
+    case podOnHostNetwork = "nameserver 10.0.0.2\nsearch ec2.internal"
+
+    var configuration: ResolverConfiguration {
+      var configuration = ResolverConfiguration(parsing: rawValue)
+      configuration.isInPod = [.pod, .podInOtherDomain, .podOnHostNetwork].contains(self)
+      return configuration
+    }
+  }
+
+  private func remedy(_ name: String, on machine: Machine) -> String {
+    NameResolutionError(name: name, reason: .notFound, configuration: machine.configuration).remedy
+  }
+
+  @Test(
+    "A mistake in the form of a service's name gets the name that works, and no other advice",
+    arguments: [
+      ("dkron.jobs.svc.cluster.local", Machine.podInOtherDomain, "dkron.jobs.svc.corp.example"),
+      ("a.dkron.web.svc.cluster.local", .podInOtherDomain, "a.dkron.web.svc.corp.example"),
+      ("dkron.jobs.svc.", .pod, "dkron.jobs.svc.cluster.local"),
+      ("dkron.svc.cluster.local", .pod, "dkron.jobs.svc.cluster.local"),
+      ("dkron.web.cluster.local", .pod, "dkron.web.svc.cluster.local"),
+    ])
+  func correction(name: String, machine: Machine, corrected: String) {
+    #expect(remedy(name, on: machine).hasSuffix("write \(corrected)"))
+  }
+
+  @Test(
+    "The advice follows /etc/resolv.conf",
+    arguments: [
+      ("dkron.jobs.svc.cluster.local", Machine.podOnHostNetwork, "ClusterFirstWithHostNet"),
+      ("dkron", .podOnHostNetwork, "ClusterFirstWithHostNet"),
+      ("dkron.jobs.svc.cluster.local", .server, "only the DNS of Kubernetes has such names"),
+      ("dkron.default.svc", .pod, "this pod is in jobs"),
+      ("dkron", .pod, "unless it is a service in jobs"),
+      ("tasks.jobs", .container, "Swarm lists only healthy containers"),
+      ("jobs", .container, "the same Docker network"),
+      ("jobs", .server, "has no search domain"),
+      ("jobs", .office, "has the search domains corp.example"),
+      ("jobs.service.consul.", .server, "forwarded to Consul"),
+    ])
+  func advice(name: String, machine: Machine, words: String) {
+    #expect(remedy(name, on: machine).contains(words))
+  }
+
+  @Test(
+    "Readiness is a suspect only if the cluster's DNS may have been asked for a service",
+    arguments: [
+      ("dkron.jobs.svc.cluster.local", Machine.pod, true), ("dkron.jobs", .pod, true), ("dkron", .pod, true),
+      ("a.dkron.jobs", .pod, true), ("ec2.eu-west-9.amazonaws.com", .pod, false), ("dkron", .podOnHostNetwork, false),
+      ("dkron.jobs.svc.cluster.local", .podInOtherDomain, false), ("dkron.jobs.svc.cluster.local", .server, false),
+      ("jobs.svc.example.com", .pod, false), ("db.jobs.svc.example.com", .server, false),
+    ])
+  func readiness(name: String, machine: Machine, isSuspect: Bool) {
+    #expect(remedy(name, on: machine).contains("publishNotReadyAddresses") == isSuspect)
+  }
+
+  @Test(
+    "Name servers that fail are named, with the place that they come from",
+    arguments: [
+      (
+        ResolverConfiguration(parsing: "nameserver 10.0.0.2\nnameserver 10.0.0.3"),
+        "the name servers 10.0.0.2 and 10.0.0.3", "correct /etc/resolv.conf"
+      ),
+      (ResolverConfiguration(parsing: "search corp.example"), "the name server 127.0.0.1", "which has none"),
+      (ResolverConfiguration(server: HostPort(.loopbackV4, port: 53)), "the name server 127.0.0.1:53", "resolver="),
+    ])
+  func failingServers(configuration: ResolverConfiguration, servers: String, place: String) {
+    let error = NameResolutionError(name: "db.example", reason: .timedOut, configuration: configuration)
+    #expect(error.description == "db.example: \(servers) did not answer in time")
+    #expect(error.remedy.hasSuffix(place))
+  }
+}
