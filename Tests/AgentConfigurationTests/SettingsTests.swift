@@ -139,7 +139,7 @@ struct SettingsTests {
     "If an error may hide data-dir, no folder is guessed, and the remedy --data-dir works",
     arguments: [
       "retry-join: [10.0.0.5\n", "data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n",
-      "data-dir: /a\ndata-dir: /b\n",
+      "data-dir: /a\ndata-dir: /b\n", "tags:\n  data-dir: /srv\nretry-jion: [a]\n",
     ])
   func hiddenDataDirectory(text: String) throws {
     var machine = TestMachine.file(text)
@@ -151,10 +151,19 @@ struct SettingsTests {
 
   @Test(
     "An error that cannot hide data-dir leaves the default folder",
-    arguments: ["retry-jion: [10.0.0.5]\n", "log-level: info\nlog_level: debug\n", "log-level: a\nlog-level: b\n"])
+    arguments: [
+      "# data-dir: /srv\nretry-jion: [10.0.0.5]\n", "log-level: info\nlog_level: debug\n",
+      "log-level: a\nlog-level: b\n",
+    ])
   func unhiddenDataDirectory(text: String) throws {
     #expect(TestMachine.file(text).errorText != "")
     #expect(try TestMachine.file(text).loadDataDirectory() == nil)
+  }
+
+  @Test("A gossip key that is wrapped over two lines is not to be replaced")
+  func wrappedKey() {
+    let errorText = TestMachine.file(#"encrypt: "MDEyMzQ1Njc4\nOWFiY2RlZg==""#).errorText
+    #expect(errorText.hasSuffix("encrypt: the key contains a line break; write it on one line"))
   }
 
   @Test("In a systemd service, the default of data-dir is the first state directory, but not for commands")

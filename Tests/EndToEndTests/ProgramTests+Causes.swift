@@ -79,7 +79,7 @@ extension ProgramTests {
       arguments: [
         (awsEntry, "AWS_SESSION_TOKEN"), (awsEntry, "AWS_ACCESS_KEY_ID"),
         ("provider=digitalocean tag_name=a", "DIGITALOCEAN_TOKEN"),
-        ("provider=http url=http://jobs.example/ token=@env:LIST_TOKEN", "LIST_TOKEN"),
+        ("provider=http url=https://jobs.example/ token=@env:LIST_TOKEN", "LIST_TOKEN"),
       ])
     func lineBreak(entry: String, variable: String) async throws {
       try await withNameServer(nil) { program, network in
@@ -143,25 +143,50 @@ extension ProgramTests {
     @Test(
       "doctor makes the tests itself if only the caller can use a file", .needs("setpriv"),
       arguments: [
-        ("provider=file file=private/hosts.txt", "it may not read"), ("exec=private/list", "it cannot run"),
-        ("provider=file file=hidden/hosts.txt", "it does not see"),
+        ("provider=file file=private/hosts.txt", "it cannot read private/hosts.txt"),
+        ("exec=private/list", "it cannot run private/list"), ("provider=file file=hunter2", "it cannot read <secret>"),
       ])
     func fileOfCaller(entry: String, reason: String) async throws {
       try await NetworkNamespaces.with("me") { network in
         try await Program.with { program in
           let address = "\(network["me"].address)"
-          for folder in ["private", "hidden"] { try program.write(address, to: "\(folder)/hosts.txt") }
+          try program.write(address, to: "private/hosts.txt")
+          chmod(try program.write(address, to: "hunter2"), 0)
           chmod(try program.write("#!/bin/sh\necho \(address)", to: "private/list"), 0o700)
           chmod("\(program.folder)/private", 0)
-          let restricted =
-            Program.isolated("--mount", script: "mount -t tmpfs none hidden")
-            + ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
+          let restricted = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
           try await GossipAgent.run(of: program, on: network["me"], ["--profile", "wan"], under: restricted) { agent in
             let result = try await DoctorResult.of(["--data-dir", "data", entry], in: program, on: agent.host)
-            #expect(result.settings.hasPrefix("this command's own, since the agent cannot use yours (\(reason) "))
+            #expect(result.settings == "this command's own, since the agent cannot use yours (\(reason))")
             #expect(result.seeds.map(\.name) == ["me"])
+            let typo = ["--data-dir", "data", "provider=file file=missing.txt"]
+            let missing = try await DoctorResult.of(typo, in: program, on: agent.host)
+            #expect(missing.settings.hasPrefix("those of the running agent"))
           }
         }
+      }
+    }
+
+    @Test("If the agent cannot read its own file, root is told whose permission is missing", .needs("setpriv"))
+    func fileOfAgent() async throws {
+      try await NetworkNamespaces.with("me") { network in
+        try await Program.with { program in
+          let path = try program.write("log-level: info", to: "a.yml")
+          let restricted = ["setpriv", "--bounding-set=-dac_override,-dac_read_search"]
+          try await GossipAgent.run(of: program, on: network["me"], ["--config", path], under: restricted) { agent in
+            chmod(path, 0)
+            let errors = try await agent.ask("reload").errors
+            #expect(errors.contains("cannot be read by the agent's user; let the agent's user read the file"))
+          }
+        }
+      }
+    }
+
+    @Test("A list that does not exist is named, however short its name is")
+    func missingList() async throws {
+      try await Program.with { program in
+        let result = try await program.run("discover", "provider=file file=hosts")
+        #expect(result.errors.hasPrefix("provider=file file=hosts: failed: the option file: hosts does not exist"))
       }
     }
 

@@ -18,7 +18,6 @@ extension ProgramTests {
     static let lines = [
       ("dkron ag", "agent"), ("dkron agent --retry-exh", "--retry-exhausted"),
       ("dkron agent --retry-exhausted st", "standalone"), ("dkron providers aw", "aws"),
-      ("dkron doctor --data-d", "--data-dir"),
     ]
 
     /// Loads the completion script in a shell, runs some commands there and returns the lines of their output.

@@ -226,6 +226,7 @@ extension ProgramTests {
         try await machine.withAgent("other", under: wrapper) { _ in
           let result = try await machine.run("members")
           #expect(result.errors.contains("no agent answers"), "\(result)")
+          #expect(result.errors.contains("another user runs one"))
         }
       }
     }

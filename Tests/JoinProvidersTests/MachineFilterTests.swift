@@ -29,6 +29,18 @@ struct MachineFilterTests {
   }
 
   @Test(
+    "A seed tells whether the entry has left the choice among several addresses to their order",
+    arguments: [
+      ("", ["10.0.0.5", "10.0.1.5"], true), ("", ["10.0.0.5", "10.0.0.5", "fd00::1", "203.0.113.1"], false),
+      ("subnet=10.0.0.0/8", ["10.0.0.5", "10.0.1.5"], false),
+    ])
+  func otherAddresses(options: String, addresses: [String], hasOthers: Bool) throws {
+    var page = SeedPage()
+    page.add(try filter(options).result(name: nil, addresses: IPAddress.all(in: addresses)))
+    #expect(page.seeds.map(\.hasOtherAddresses) == [hasOthers])
+  }
+
+  @Test(
     "One address of the requested type is chosen, and the first one in a subnet if only a subnet is given",
     arguments: [
       ("", "10.0.0.1"), ("addr_type=private_v4", "10.0.0.1"), ("addr_type=public_v4", "203.0.113.1"),

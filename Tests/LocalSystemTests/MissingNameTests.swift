@@ -30,6 +30,7 @@ struct MissingNameTests {
       ("a.dkron.web.svc.cluster.local", .podInOtherDomain, "a.dkron.web.svc.corp.example"),
       ("dkron.jobs.svc.", .pod, "dkron.jobs.svc.cluster.local"),
       ("dkron.svc.cluster.local", .pod, "dkron.jobs.svc.cluster.local"),
+      ("_gossip._tcp.dkron.svc.cluster.local", .pod, "dkron.jobs.svc.cluster.local"),
       ("dkron.web.cluster.local", .pod, "dkron.web.svc.cluster.local"),
     ])
   func correction(name: String, machine: Machine, corrected: String) {
@@ -42,6 +43,8 @@ struct MissingNameTests {
       ("dkron.jobs.svc.cluster.local", Machine.podOnHostNetwork, "ClusterFirstWithHostNet"),
       ("dkron", .podOnHostNetwork, "ClusterFirstWithHostNet"),
       ("dkron.jobs.svc.cluster.local", .server, "only the DNS of Kubernetes has such names"),
+      ("dkron.jobs.svc.cluster.local", .pod, "check that the service exists"),
+      ("_gossip._tcp.dkron.jobs.svc", .pod, "with a port named gossip"),
       ("dkron.default.svc", .pod, "this pod is in jobs"),
       ("dkron", .pod, "unless it is a service in jobs"),
       ("tasks.jobs", .container, "Swarm lists only healthy containers"),
@@ -64,6 +67,14 @@ struct MissingNameTests {
     ])
   func readiness(name: String, machine: Machine, isSuspect: Bool) {
     #expect(remedy(name, on: machine).contains("publishNotReadyAddresses") == isSuspect)
+  }
+
+  @Test(
+    "A name that only resembles that of a service gets no other name",
+    arguments: ["10-1-0-2.jobs.pod.cluster.local", "db.svc.corp.local", "dkron.jobs.svc.clusterset.local"],
+    [Machine.pod, .server])
+  func otherNames(name: String, machine: Machine) {
+    #expect(remedy(name, on: machine) == "check the spelling, or wait until the name is published")
   }
 
   @Test(

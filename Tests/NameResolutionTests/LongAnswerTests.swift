@@ -92,15 +92,40 @@ struct LongAnswerTests {
     }
   }
 
+  @Test("If only the system does not find a name, the name server is not said to lack it")
+  func unaskedServer() async throws {
+    try await Self.withServer(Example(testDescription: "", count: 3, found: 0)) { dns, _ in
+      let resolver = SystemResolver(clock: ManualClock(), threads: 1, dns: dns) { _, _ in .failure(.notFound) }
+      let error = await #expect(throws: NameResolutionError.self) {
+        try await resolver.addresses(of: "db", family: nil, timeout: .seconds(600))
+      }
+      #expect(error?.description.hasPrefix("db has no address on this machine, although there is one at") == true)
+      #expect(error?.remedy.hasSuffix("/etc/nsswitch.conf") == true)
+    }
+  }
+
+  @Test("A silent name server is named, but the failure is no timeout, after which a request would be repeated")
+  func silentServerAfterFailure() async throws {
+    try await withFakeNameServer(answering: { _ in [] }) { port in
+      let server = "\(ownAddress):\(port)"
+      let files = InMemoryFiles(["/etc/resolv.conf": "options timeout:1 attempts:1\nnameserver \(server)"])
+      let fallback = LongAnswerFallback(dns: DNSStubResolver(files: files), clock: ManualClock())
+      let outcome = await fallback.addresses(of: DNSName(labels: ["db"]), timeout: .seconds(600)) {
+        .failure(SystemResolver.serverFailure)
+      }
+      #expect(outcome.answer == .failure(.failed("the name server \(server) did not answer in time")))
+    }
+  }
+
   @Test("The name servers are asked while getaddrinfo still waits for TCP")
   func blockedLookup() async throws {
     try await Self.withServer(Example(testDescription: "", count: 40, found: 40)) { dns, _ in
       let fallback = LongAnswerFallback(dns: dns, clock: ImmediateClock())
-      let answer = await fallback.addresses(of: DNSName(labels: ["db"]), timeout: .seconds(60)) {
+      let outcome = await fallback.addresses(of: DNSName(labels: ["db"]), timeout: .seconds(60)) {
         await suspendUntilCancelled()
         return .failure(.cancelled)
       }
-      #expect(answer.map(\.count) == .success(40))
+      #expect(outcome.answer.map(\.count) == .success(40))
     }
   }
 
@@ -109,8 +134,10 @@ struct LongAnswerTests {
     try await withFakeNameServer(answering: { _ in [] }) { port in
       let files = InMemoryFiles(["/etc/resolv.conf": "options timeout:30\nnameserver \(ownAddress):\(port)"])
       let fallback = LongAnswerFallback(dns: DNSStubResolver(files: files), clock: ImmediateClock())
-      let answer = await fallback.addresses(of: DNSName(labels: ["db"]), timeout: .seconds(600)) { .failure(.notFound) }
-      #expect(answer == .failure(.notFound))
+      let outcome = await fallback.addresses(of: DNSName(labels: ["db"]), timeout: .seconds(600)) {
+        .failure(.notFound)
+      }
+      #expect(outcome.answer == .failure(.notFound))
     }
   }
 

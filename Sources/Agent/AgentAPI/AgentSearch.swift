@@ -64,12 +64,15 @@ package enum AgentSearch {
   }
 
   /// Returns whether another user runs an agent on this machine, which this user may not ask.
+  package static func hasAgentOfOtherUser() async -> Bool { geteuid() == 0 ? false : await onlyOtherUsersRunAgents() }
+
+  /// Returns whether agents run on this machine, but none as this user.
   ///
   /// Every user can read the command lines of all processes, and the paths of all sockets. Dkron itself is started with
   /// the same words, but has no such socket.
-  package static func hasAgentOfOtherUser() async -> Bool {
+  static func onlyOtherUsersRunAgents() async -> Bool {
     await BlockingExecutor.run {
-      guard geteuid() != 0, text(of: "/proc/net/unix").contains("/\(LocalAgent.socketName)\n") else { return false }
+      guard text(of: "/proc/net/unix").contains("/\(LocalAgent.socketName)\n") else { return false }
       let processes = names(in: "/proc").compactMap { Int32($0) }
       // The socket may be that of an agent of this user.
       if processes.contains(where: isOwnAgent) { return false }

@@ -81,11 +81,13 @@ package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
     switch self {
     case .tooLong(let bytes):
       "the path of the socket has \(bytes) bytes, but the limit is \(AgentSocket.pathLimit); use a shorter path"
-    case .notAFolder(let path): "'\(path)' is not a folder; use another path"
-    case .readOnly(let path): "'\(path)' is on a read-only file system; mount a writable volume, or use another folder"
-    case .permissionDenied(let path): "permission denied for '\(path)'; change its permissions, or use another folder"
+    case .notAFolder(let path): "'\(path.escapingControls)' is not a folder; use another path"
+    case .readOnly(let path):
+      "'\(path.escapingControls)' is on a read-only file system; mount a writable volume, or use another folder"
+    case .permissionDenied(let path):
+      "permission denied for '\(path.escapingControls)'; change its permissions, or use another folder"
     case .notCreated(let path, let code):
-      "cannot create the folder '\(path)': \(String(cString: strerror(code)))"
+      "cannot create the folder '\(path.escapingControls)': \(String(cString: strerror(code)))"
         .withRemedy(PrivateFile.Failure(call: "mkdir", code: code).remedy)
     }
   }

@@ -81,7 +81,7 @@ package struct LocalAgent: Sendable {
     do {
       return try await send(.GET, path, to: socket)
     } catch {
-      guard let (other, owner) = await findAbstractSocket() else { throw failure(for: error, after: timeout) }
+      guard let (other, owner) = await findAbstractSocket() else { throw await failure(for: error, after: timeout) }
       // Any user can listen at this name while the agent does not run.
       guard owner == 0 || owner == geteuid() else {
         throw CommandFailure(
@@ -90,7 +90,7 @@ package struct LocalAgent: Sendable {
       do {
         return try await send(.GET, path, to: other)
       } catch {
-        throw failure(for: error, after: timeout)
+        throw await failure(for: error, after: timeout)
       }
     }
   }
@@ -186,14 +186,14 @@ package struct LocalAgent: Sendable {
 
   /// Returns the failure for a request that the abstract socket does not serve.
   private func commandFailure(for error: any Error, after time: Duration) async -> CommandFailure {
-    if await findAbstractSocket() == nil { return failure(for: error, after: time) }
+    if await findAbstractSocket() == nil { return await failure(for: error, after: time) }
     return CommandFailure(
       .unavailable,
       "the agent cannot create its socket in data-dir, which this command needs; give it a writable data-dir")
   }
 
   /// Returns the failure for a request without a response. `time` was its limit.
-  private func failure(for error: any Error, after time: Duration) -> CommandFailure {
+  private func failure(for error: any Error, after time: Duration) async -> CommandFailure {
     switch error {
     case let error as AgentSocketError: CommandFailure(.configuration, "data-dir '\(folder)': \(error)")
     case _ where isTimeout(error):
@@ -209,12 +209,14 @@ package struct LocalAgent: Sendable {
       CommandFailure(.unavailable, "the agent at \(socket) closed the connection before it had answered; see its log")
     case _ where folder == Self.serviceDirectory:
       CommandFailure(.unavailable, "no agent answers at \(socket); \(Self.serviceRemedy)")
-    default:
-      CommandFailure(
-        .unavailable,
-        "no agent answers at \(socket); start one with '\(ProgramName.current) agent', or set the same --data-dir as for the agent"
-      )
+    default: CommandFailure(.unavailable, "no agent answers at \(socket); \(await Self.remedyWithoutAgent())")
     }
+  }
+
+  private static func remedyWithoutAgent() async -> String {
+    await AgentSearch.onlyOtherUsersRunAgents()
+      ? "another user runs one: name its folder with --data-dir, as that user or as root"
+      : "start one with '\(ProgramName.current) agent', or set the same --data-dir as for the agent"
   }
 
   private func isBrokenConnection(_ error: any Error) -> Bool {

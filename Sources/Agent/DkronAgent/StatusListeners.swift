@@ -87,7 +87,7 @@ extension StatusListeners {
   @Sendable func serveSocket() async {
     defer { recordStart(.commandSocket) }
     let folder = configuration[Settings.dataDirectory]
-    let problem = "cannot create \(LocalAgent.socketName) in data-dir '\(folder)'"
+    let problem = "cannot create \(LocalAgent.socketName) in data-dir '\(folder.escapingControls)'"
     if await LocalAgent(dataDirectory: folder).isRunning() {
       logger.warning("\(problem): another agent uses it; give each agent its own data-dir")
       return

@@ -23,7 +23,10 @@ enum Main {
     reserveStandardStreams()
     let arguments = GoFlagSyntax.normalize(Array(ProcessArguments.all.dropFirst()))
     let isAgent = arguments.first == AgentCommand._commandName
-    if isAgent { handleEarlySignals() }
+    if isAgent {
+      ProcessUser.setAgent()
+      handleEarlySignals()
+    }
     Runtime.start(isAgent: isAgent) { failure in
       let style: LogStyle = isAgent ? agentStyle(for: failure, arguments: arguments) : .text
       StandardError.write(failure.formatted(as: style))

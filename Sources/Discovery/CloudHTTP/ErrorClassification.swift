@@ -175,7 +175,7 @@ extension HTTPTransportError.Cause {
     case .unreachableByProxy:
       "check the name and the port, and that the service runs; if only this machine can reach it, add it to NO_PROXY"
     case .socket: "check the path of the socket, and that the service runs"
-    case .deniedSocket: "let this user open the socket, for example through its group"
+    case .deniedSocket: "let \(ProcessUser.name) open the socket, for example through its group"
     case .name(let error): error.remedy
     case .noRoute: "check the routes of this machine, or set HTTPS_PROXY if it needs a proxy"
     case .unreachableHost: "check the address, that the machine runs, and the firewalls on the path to it"

@@ -55,7 +55,7 @@ package struct SidecarConfiguration: Sendable {
       if error.reason == .notFound { return configured }
       let remedy: String =
         error.reason == .denied
-        ? "let this user read the file and enter its folders, for example with setfacl"
+        ? "let \(ProcessUser.name) read the file and enter its folders, for example with setfacl"
         : error.remedy(or: "use only encrypt")
       throw MembershipError(.denied, "cannot read sidecar-keyring-file: \(error)", remedy: remedy)
     }

@@ -11,8 +11,16 @@ struct LongAnswerFallback: Sendable {
     case delayEnded, recheckEnded
     /// The long answers of the name servers; empty if there are none.
     case direct([DNSAnswer])
+    /// The name servers have addresses in an answer that `getaddrinfo` could have used.
+    case shortAnswer
     /// How the name servers have failed.
     case directFailure(NameResolutionError.Reason)
+  }
+
+  struct Outcome: Sendable {
+    let answer: SystemResolver.Answer
+    /// Whether the name servers have an address that the system has not returned.
+    var isKnownToServers: Bool = false
   }
 
   /// How long `getaddrinfo` may take before the name servers are also asked directly.
@@ -28,7 +36,7 @@ struct LongAnswerFallback: Sendable {
   /// fail, the direct queries tell how, which the system does not.
   func addresses(
     of name: DNSName, timeout: Duration, system: @escaping @Sendable () async -> SystemResolver.Answer
-  ) async -> SystemResolver.Answer {
+  ) async -> Outcome {
     await withTaskGroup(of: Event.self) { group in
       defer { group.cancelAll() }
       group.addTask { .system(await system()) }
@@ -38,10 +46,11 @@ struct LongAnswerFallback: Sendable {
       }
       var failure: NameResolutionError.Reason?
       var directFailure: NameResolutionError.Reason?
+      var isKnownToServers = false
       var (hasAsked, hasEnded) = (false, false)
       for await event in group {
         switch event {
-        case .system(.success(let addresses)): return .success(addresses)
+        case .system(.success(let addresses)): return Outcome(answer: .success(addresses))
         case .system(.failure(let reason)):
           failure = reason
           guard reason == .notFound else { break }
@@ -51,6 +60,9 @@ struct LongAnswerFallback: Sendable {
           }
         case .delayEnded: break
         case .recheckEnded: hasEnded = true
+        case .shortAnswer:
+          isKnownToServers = true
+          hasEnded = true
         case .directFailure(let reason):
           directFailure = reason
           hasEnded = true
@@ -58,7 +70,7 @@ struct LongAnswerFallback: Sendable {
         case .direct(let answers):
           for answer in answers { await answer.warnIfTruncated() }
           let addresses: [IPAddress] = answers.flatMap(\.addresses)
-          return addresses.isEmpty ? .failure(DNSAnswer.emptyFailure) : .success(addresses)
+          return Outcome(answer: addresses.isEmpty ? .failure(DNSAnswer.emptyFailure) : .success(addresses))
         }
         if Task.isCancelled || failure != nil && hasEnded { break }
         if hasAsked { continue }
@@ -68,8 +80,8 @@ struct LongAnswerFallback: Sendable {
           await ShortageObserver.$current.withValue(nil) { await askDirectly(for: name, timeout: timeout) }
         }
       }
-      if failure == SystemResolver.serverFailure, let directFailure { return .failure(directFailure) }
-      return .failure(failure ?? .cancelled)
+      if failure == SystemResolver.serverFailure, let directFailure { failure = directFailure }
+      return Outcome(answer: .failure(failure ?? .cancelled), isKnownToServers: isKnownToServers)
     }
   }
 
@@ -83,9 +95,11 @@ struct LongAnswerFallback: Sendable {
     if let longName = answers.first(where: \.isLong)?.name { return .direct(answers.filter { $0.name == longName }) }
     for case .failure(let error) in results where error.configuration != nil {
       if case .failed = error.reason { return .directFailure(error.reason) }
-      if error.reason == .timedOut { return .directFailure(.timedOut) }
+      guard error.reason == .timedOut, let servers = error.configuration?.namedServers else { continue }
+      // The reason `timedOut` would mean that the caller's time is over, after which a request is repeated.
+      return .directFailure(.failed("\(servers) did not answer in time"))
     }
-    return .direct([])
+    return answers.contains { !$0.addresses.isEmpty } ? .shortAnswer : .direct([])
   }
 
   private func answer(to question: DNSQuestion, timeout: Duration) async -> Result<DNSAnswer, NameResolutionError> {

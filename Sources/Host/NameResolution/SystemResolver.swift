@@ -49,16 +49,20 @@ public final class SystemResolver: NameResolver {
   public func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
+    var outcome: LongAnswerFallback.Outcome?
     do {
       @Sendable func system() async -> Answer { await threads[family]?.answer(for: name) ?? .failure(.notFound) }
-      let answer: Answer? = try await withTimeLimit(timeout, clock: clock) {
-        guard family == nil, let fallback = self.fallback, let name = DNSName(name) else { return await system() }
+      outcome = try await withTimeLimit(timeout, clock: clock) {
+        guard family == nil, let fallback = self.fallback, let name = DNSName(name) else {
+          return LongAnswerFallback.Outcome(answer: await system())
+        }
         return await fallback.addresses(of: name, timeout: timeout, system: system)
       }
-      return Self.interleaved(try (answer ?? .failure(.timedOut)).get())
+      return Self.interleaved(try (outcome?.answer ?? .failure(.timedOut)).get())
     } catch {
-      let reason: NameResolutionError.Reason = error as? NameResolutionError.Reason ?? .cancelled
-      throw await failure(of: name, reason: reason)
+      var failure = await failure(of: name, reason: error as? NameResolutionError.Reason ?? .cancelled)
+      failure.isKnownToServers = outcome?.isKnownToServers == true
+      throw failure
     }
   }
 

@@ -51,7 +51,7 @@ final class PeersFileStore: Sendable {
   private static func remedy(for error: FileError?) -> String {
     guard let error else { return "delete it" }
     return switch error.reason {
-    case .denied: "give the folder and its files to this user"
+    case .denied: "give the folder and its files to \(ProcessUser.name)"
     case .nameTooLong: "use a shorter node-name or data-dir"
     default: error.remedy(or: "delete it")
     }

@@ -260,6 +260,14 @@ struct DiscoverySessionTests {
     #expect(report.elapsed == .seconds(elapsed))
   }
 
+  @Test("The result says that a machine has other addresses")
+  func otherAddresses() async throws {
+    var seeds = [try seed("10.0.0.5"), try seed("10.0.0.6")]
+    seeds[0].hasOtherAddresses = true
+    let report = try await lookUp(query, in: session(.pages([SeedPage(seeds: seeds, rowCount: 2)])))
+    #expect(report.summary == "2 found (2 machines read; 1 with other addresses, which subnet= selects)")
+  }
+
   @Test("If host names are not resolved in time, the error names the name servers")
   func slowNameServers() async throws {
     var page = SeedPage(rowCount: 1)
@@ -270,8 +278,9 @@ struct DiscoverySessionTests {
     try await clock.waitForSleepers(count: 3)
     clock.advance(by: .seconds(90))
     let report = try await lookup
-    #expect(report.error?.message.hasSuffix("db.example: the name server 10.0.0.53 did not answer in time") == true)
-    #expect(report.error?.remedy.hasSuffix("correct /etc/resolv.conf") == true)
+    #expect(report.error?.message.hasSuffix("while waiting for db.example at the name server 10.0.0.53") == true)
+    #expect(
+      report.error?.remedy.hasSuffix("/etc/resolv.conf; if it answers at all, allow more time with timeout=") == true)
   }
 
   @Test("Pages that a provider reports after its deadline are ignored")

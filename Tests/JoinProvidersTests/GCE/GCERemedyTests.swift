@@ -13,7 +13,7 @@ struct GCERemedyTests {
       ("zone_pattern=eu.*", instance, "correct zone_pattern, or remove it"),
       ("zone_pattern=eu.*", instance.replacing("dkron-server", with: "web"), "check the spelling and the project"),
       ("", instance.replacing("networkIP", with: "name"), "add addr_type=public_v6"),
-      ("", instance.replacing("RUNNING", with: "TERMINATED"), "start them"),
+      ("", instance.replacing("RUNNING", with: "TERMINATED"), "start those that are not running"),
       ("", instance.replacing("RUNNING", with: "STAGING"), "the instance's service account"),
     ])
   func skipped(options: String, instance: String, end: String) async throws {

@@ -12,7 +12,7 @@ import Testing
     arguments: [
       ("", 401, "add token=, or user= and password="),
       ("", 403, "let the web server show the list to this machine, or add token=, or user= and password="),
-      ("?key=canary", 401, "add token=, or user= and password=; if the query of url= has a key, check that"),
+      ("?canary", 401, "add token=, or user= and password=; if the query of url= has a key, check that"),
       (" token=canary", 401, "correct or renew the token from the entry"),
       (" token=canary", 403, "check that the token from the entry may read the list, and is valid"),
       (" user=me password=canary", 401, "check user, and the password from the entry"),

@@ -20,7 +20,10 @@ import Testing
         "digitalocean api_token=canary tag_name=a region=ams3",
         #"{"droplets":[{"status":"active","tags":["a"],"region":{"slug":"nyc1"}}]}"#, "correct region="
       ),
-      ("digitalocean api_token=canary tag_name=a", #"{"droplets":[{"status":"off","tags":["a"]}]}"#, "start them"),
+      (
+        "digitalocean api_token=canary tag_name=a", #"{"droplets":[{"status":"off","tags":["a"]}]}"#,
+        "start those that are not running"
+      ),
       ("linode api_token=canary region=us-west", linode, "correct region="),
       ("linode api_token=canary addr_type=vpc_v4", linode, "attach the members to a VPC"),
       ("linode api_token=canary", linode, "needs vpc=true"),

@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 import LocalSystem
 import YAMLTree
 
@@ -85,8 +86,9 @@ struct ConfigFile {
     let isHome = directory.hasSuffix("/.\(ProgramName.current)")
     return ConfigurationProblem(
       at: nil, "cannot search for a configuration file in \(directory): permission denied",
-      remedy: "give this user access to the folder, "
-        + (isHome ? "use --config FILE, or set HOME to the home folder of this user" : "or use --config FILE"))
+      remedy: "give \(ProcessUser.name) access to the folder, "
+        + (isHome ? "use --config FILE, or set HOME to the home folder of \(ProcessUser.name)" : "or use --config FILE")
+    )
   }
 
   private static func unreadable(_ error: FileError, at origin: SettingOrigin?) -> ConfigurationProblem {
@@ -94,12 +96,20 @@ struct ConfigFile {
     let alternative: String = isOwnFile ? "name another file with --config" : "set encrypt and sidecar-addr instead"
     let remedy: String =
       !isOwnFile && error.reason == .denied
-      ? "let this user read the file and enter its folders, for example with setfacl" : error.remedy(or: alternative)
+      ? "let \(ProcessUser.name) read the file and enter its folders, for example with setfacl"
+      : error.remedy(or: alternative)
     return ConfigurationProblem(at: origin, "\(error)", remedy: remedy)
   }
 
   /// Returns whether both are one file, or copies. The content also shows this across links and separate mounts.
   func isSame(as other: ConfigFile) -> Bool { path == other.path || bytes == other.bytes }
+
+  /// Returns whether the name of a setting, in any spelling, stands in a line that is no comment.
+  func mentions(_ key: String) -> Bool {
+    let lines = String(decoding: SavedText.utf8(bytes), as: UTF8.self).split(whereSeparator: \.isNewline)
+    let name = Settings.canonical(key)
+    return lines.lazy.map { Settings.canonical(String($0)) }.contains { !$0.hasPrefix("#") && $0.contains(name) }
+  }
 
   var isJSON: Bool { path.lowercased().hasSuffix(".json") }
 

@@ -103,12 +103,12 @@ package struct ConfigurationLoader: Sendable {
     return node == nil ? nil : configuration[Settings.dataDirectory]
   }
 
-  /// Returns whether the file cannot be read, or a key in it that has no effect may mean `data-dir`.
+  /// Returns whether the file cannot be read, or `data-dir` is misspelled or misplaced in it.
   private static func mayHideDataDirectory(_ file: ConfigFile?) -> Bool {
     // A key that is merely repeated hides no other one.
     guard let file, let fields = try? FileSource.fields(of: file, uniqueKeys: []) else { return true }
     let keys = fields.map { Settings.named($0.key)?.key ?? Settings.suggestion(for: $0.key) }
-    return keys.contains(Settings.dataDirectory.key)
+    return keys.contains(Settings.dataDirectory.key) || file.mentions(Settings.dataDirectory.key)
   }
 
   /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.

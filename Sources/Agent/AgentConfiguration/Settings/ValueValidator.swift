@@ -37,7 +37,12 @@ enum ValueValidator {
       ProgramName.isSidecar
       ? "write the key that the program uses"
       : "copy the key of the other members, or create one for all with 'dkron keygen'"
-    guard let key = Data(base64Encoded: text) else { throw ValueError("the key is not base64", remedy: remedy) }
+    guard let key = Data(base64Encoded: text) else {
+      if text.contains(where: \.isNewline) {
+        throw ValueError("the key contains a line break", remedy: "write it on one line")
+      }
+      throw ValueError("the key is not base64", remedy: remedy)
+    }
     if ![16, 24, 32].contains(key.count) {
       throw ValueError("the key has \(key.count) bytes instead of 16, 24 or 32", remedy: remedy)
     }

@@ -96,10 +96,13 @@ package struct Doctor {
     progress("checking the members")
     try await checkCluster(
       examiner, examination, from: local, connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
-    if configuration[Settings.membership] == .serf, !examiner.isEncrypted,
-      examination.seeds.contains(where: { $0.faults.first?.kind == .otherKey })
-    {
+    guard !examiner.isEncrypted, examination.seeds.contains(where: { $0.faults.first?.kind == .otherKey }) else {
+      return
+    }
+    if configuration[Settings.membership] == .serf {
       report.note(.configuration, "the Serf agent's key is not in this configuration; run this again with --encrypt")
+    } else if agent != nil, !report.examinesAgent {
+      report.note(.configuration, "the agent may have a key that this command lacks; add its --config or --encrypt")
     }
   }
 

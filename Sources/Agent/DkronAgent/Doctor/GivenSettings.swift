@@ -68,7 +68,7 @@ private final class TypedPaths: FileSystem, CommandRunner {
   private static let pipeOfCommand: FileError.Reason = .other("it belongs to the command")
 
   let request: Mutex<DoctorRequest?> = Mutex(nil)
-  /// The first of these paths that the agent lacks or may not use, with the cause.
+  /// The first of these paths that the agent may not use, with the cause.
   let firstFailure: Mutex<String?> = Mutex(nil)
 
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
@@ -77,12 +77,7 @@ private final class TypedPaths: FileSystem, CommandRunner {
       if GivenSettings.namesPipe(path) { throw FileError(path: path, reason: Self.pipeOfCommand) }
       return try LocalFileSystem().read(typed, limit: limit)
     } catch {
-      let shown = FileError.shownPath(typed)
-      switch error.reason {
-      case .denied: noteFailure("it may not read \(shown)")
-      case .notFound, Self.pipeOfCommand: noteFailure("it does not see \(shown)")
-      default: break
-      }
+      if [.denied, Self.pipeOfCommand].contains(error.reason) { noteFailure("it cannot read", path) }
       throw error
     }
   }
@@ -92,17 +87,20 @@ private final class TypedPaths: FileSystem, CommandRunner {
     guard command.program.contains("/"), let typed = resolve(command.program) else {
       return try await LocalCommandRunner().run(command)
     }
-    var command: Command = command
-    command.program = typed
+    var resolved: Command = command
+    resolved.program = typed
     do {
-      return try await LocalCommandRunner().run(command)
+      return try await LocalCommandRunner().run(resolved)
     } catch {
-      if [.denied, .notFound].contains(error.reason) { noteFailure("it cannot run \(FileError.shownPath(typed))") }
+      if error.reason == .denied { noteFailure("it cannot run", command.program) }
       throw error
     }
   }
 
-  private func noteFailure(_ cause: String) { firstFailure.withLock { $0 = $0 ?? cause } }
+  /// Takes the path as it was typed, since a secret would look like a path after the name of a folder.
+  private func noteFailure(_ cause: String, _ path: String) {
+    firstFailure.withLock { $0 = $0 ?? "\(cause) \(FileError.shownPath(path))" }
+  }
 
   /// Returns the absolute path; nil unless the user has typed this one as a whole value.
   private func resolve(_ path: String) -> String? {

@@ -8,8 +8,9 @@ struct DoctorCommand: AsyncParsableCommand {
     discussion: """
       This checks the configuration, the entries, and each seed: TCP, the key and label, UDP, the MTU and its cluster. \
       Then it checks the members, their RPC ports, and Dkron's leader and votes. It changes no cluster. If an agent \
-      runs, it uses that agent's settings; otherwise, it reads the configuration. To try a correction, give it other \
-      entries, or any option of the agent, such as --encrypt. Exit code 0: no problem was found; 1: there are problems.
+      runs, it uses that agent's settings; otherwise, it reads the configuration. --data-dir chooses among several \
+      agents. To try a correction, give it other entries, or any option of the agent, such as --encrypt. Exit code 0: \
+      no problem was found; 1: there are problems.
       """)
 
   @OptionGroup var config: ConfigFileOption

@@ -115,7 +115,7 @@ struct TransportErrorTranslator: Sendable {
     switch code {
     case ENOENT: ("does not exist", .socket)
     case ECONNREFUSED: ("refuses connections", .socket)
-    case EACCES: ("is not open to this user", .deniedSocket)
+    case EACCES: ("is not open to \(ProcessUser.name)", .deniedSocket)
     default: nil
     }
   }

@@ -79,7 +79,7 @@ public struct DiscoverySession: Sendable {
       }
     }
     let results = collector.results
-    error = await explained(results.error, unanswered: results.unansweredName) ?? error
+    error = await explained(results.error, unanswered: results.unansweredName, of: lookup) ?? error
     error = error.map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
     let meaning: EmptyResult? = lookup.emptyResult()
     let entryReport = EntryReport(
@@ -89,7 +89,7 @@ public struct DiscoverySession: Sendable {
       skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
       elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
       explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped),
-      listsMachines: meaning?.listsMachines == true)
+      listsMachines: meaning?.listsMachines == true, withOtherAddresses: results.withOtherAddresses)
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
   }
@@ -116,8 +116,10 @@ public struct DiscoverySession: Sendable {
     }
   }
 
-  /// Returns the error that has stopped a lookup. If it was waiting for a name then, the name servers are the cause.
-  private func explained(_ error: DiscoveryError?, unanswered query: PendingNames.Query?) async -> DiscoveryError? {
+  /// Returns the error that has stopped a lookup. If it was waiting for a name then, the name servers are a suspect.
+  private func explained(_ error: DiscoveryError?, unanswered query: PendingNames.Query?, of lookup: Lookup) async
+    -> DiscoveryError?
+  {
     guard let error, let query else { return error }
     var configuration = query.server.map(ResolverConfiguration.init(server:))
     if configuration == nil {
@@ -126,7 +128,11 @@ public struct DiscoverySession: Sendable {
       }
     }
     let silence = NameResolutionError(name: query.name, reason: .timedOut, configuration: configuration)
-    return DiscoveryError(.timedOut, in: error.provider, "\(error.message): \(silence)", remedy: silence.remedy)
+    // Earlier steps of a query may have used up most of its time.
+    let remedies = [silence.remedy, lookup.moreTimeRemedy.map { "if it answers at all, \($0)" } ?? ""]
+    return DiscoveryError(
+      .timedOut, in: error.provider, "\(error.message), while waiting for \(query.name)\(silence.askedServers)",
+      remedy: remedies.filter { !$0.isEmpty }.joined(separator: "; "))
   }
 
   private func run(

@@ -26,12 +26,14 @@ public struct EntryReport: Sendable, Equatable {
   /// Whether the entry is a query for a cloud's machines. Such a source lists a machine whether or not a node runs or
   /// is ready on it, so an empty result is a mistake.
   package let listsMachines: Bool
+  /// The number of seeds whose machine has other addresses too. The node may listen at one of those.
+  private let withOtherAddresses: Int
 
   /// Creates a report. Only an empty result uses `explanation`, which replaces a warning with the same text.
   package init(
     entry: String, found: Int, rowCount: Int? = nil, rowNoun: String = "machine", skipped: [String: Int] = [:],
     origin: String? = nil, warnings: [String] = [], error: DiscoveryError? = nil, elapsed: Duration = .zero,
-    hasSkippedPages: Bool = false, explanation: String? = nil, listsMachines: Bool = false
+    hasSkippedPages: Bool = false, explanation: String? = nil, listsMachines: Bool = false, withOtherAddresses: Int = 0
   ) {
     self.entry = entry
     self.found = found
@@ -49,6 +51,7 @@ public struct EntryReport: Sendable, Equatable {
     self.elapsed = elapsed
     self.hasSkippedPages = hasSkippedPages
     self.listsMachines = listsMachines
+    self.withOtherAddresses = withOtherAddresses
   }
 
   /// Compares all properties.
@@ -58,7 +61,7 @@ public struct EntryReport: Sendable, Equatable {
       && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
       && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
       && left.hasSkippedPages == right.hasSkippedPages && left.explanation == right.explanation
-      && left.listsMachines == right.listsMachines
+      && left.listsMachines == right.listsMachines && left.withOtherAddresses == right.withOtherAddresses
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
@@ -70,7 +73,8 @@ public struct EntryReport: Sendable, Equatable {
 
   private var foundSummary: String {
     let rest: String? = hasSkippedPages ? "list not read to its end, since this node has joined" : nil
-    let details = [rowSummary, skippedSummary, rest, origin].compactMap(\.self)
+    let choice = withOtherAddresses == 0 ? nil : "\(withOtherAddresses) with other addresses, which subnet= selects"
+    let details = [rowSummary, skippedSummary, choice, rest, origin].compactMap(\.self)
     return details.isEmpty ? "\(found) found" : "\(found) found (\(details.joined(separator: "; ")))"
   }
 

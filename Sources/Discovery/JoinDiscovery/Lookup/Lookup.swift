@@ -21,6 +21,9 @@ struct Lookup: Sendable {
   /// Runs the lookup, which may take as long as `timeLimit`.
   let run: @Sendable (_ timeLimit: Duration, _ report: @escaping PageHandler) async throws(DiscoveryError) -> Void
 
+  /// How to give the lookup more time; nil for hosts and templates, which have no options.
+  var moreTimeRemedy: String? { rowNoun == nil ? nil : "allow more time with timeout=" }
+
   func timeoutError(after timeLimit: Duration, pages: Int) -> DiscoveryError {
     let duration = GoDuration.format(timeLimit)
     if let (name, remedy) = waitingFor() {
@@ -28,9 +31,7 @@ struct Lookup: Sendable {
         .timedOut, in: source, "timed out after \(duration) while waiting for \(name)", remedy: remedy)
     }
     let progress = pages == 0 ? "no answer" : "only \(pages) \(pages == 1 ? "page" : "pages") of results"
-    let moreTime = "allow more time with timeout="
-    // Only a query has options.
-    let remedy = rowNoun == nil ? "" : pages == 0 ? "check that the service can be reached, or \(moreTime)" : moreTime
+    let remedy = moreTimeRemedy.map { pages == 0 ? "check that the service can be reached, or \($0)" : $0 } ?? ""
     return DiscoveryError(.timedOut, in: source, "\(progress) within \(duration)", remedy: remedy)
   }
 

@@ -7,6 +7,8 @@ final class ResultCollector: Sendable {
   struct Results {
     /// The number of seeds, without duplicates.
     var found = 0
+    /// The number of those seeds whose machine has other addresses too.
+    var withOtherAddresses = 0
     /// The number of rows in the responses, such as machines, including those that were skipped.
     var rowCount = 0
     /// The number of pages that the provider has read.
@@ -61,6 +63,7 @@ final class ResultCollector: Sendable {
         throw stop(&results, "the response has more than \(Self.seedLimit) addresses")
       }
       results.found += newPage.seeds.count
+      results.withOtherAddresses += newPage.seeds.count(where: \.hasOtherAddresses)
       if results.found == maximum { newPage.isPartial = true }
       results.rowCount += page.rowCount
       for (reason, count) in newPage.skipped {

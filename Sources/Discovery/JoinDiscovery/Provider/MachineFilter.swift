@@ -122,11 +122,14 @@ public struct MachineFilter: Sendable {
       case .publicV4, .publicV6: publicAddresses
       case .hostname, nil: privateAddresses + publicAddresses
       }
-    let address = candidates.first { address in
+    func isSuitable(_ address: IPAddress) -> Bool {
       (addressType?.family ?? address.family) == address.family
         && (subnets.isEmpty || subnets.contains { $0.contains(address) })
     }
-    return address.map { .seed(Seed($0, name: name)) } ?? .skipped(skipReason)
+    guard let address = candidates.first(where: isSuitable) else { return .skipped(skipReason) }
+    var seed = Seed(address, name: name)
+    seed.hasOtherAddresses = subnets.isEmpty && candidates.contains { $0 != address && isSuitable($0) }
+    return .seed(seed)
   }
 
   /// Returns the seed for a machine, or why it is skipped. The range of an address decides whether it is private.

@@ -16,7 +16,9 @@ package enum SkipReason {
   static let remedies: [String: String] = {
     let otherType = "choose another kind of address with addr_type"
     let otherNetwork = "correct subnet=, or attach the members to it"
-    var remedies = [notRunning: "start them", otherAddressType: otherType, otherSubnet: otherNetwork]
+    var remedies = [
+      notRunning: "start those that are not running", otherAddressType: otherType, otherSubnet: otherNetwork,
+    ]
     remedies[withoutAddress(of: nil, inSubnet: true)] = otherNetwork
     for type in AddressType.allCases {
       remedies[withoutAddress(of: type, inSubnet: false)] = otherType

@@ -42,7 +42,7 @@ enum ExecList: DiscoveryProvider {
   private static func remedy(for reason: CommandError.Reason) -> String {
     switch reason {
     case .notFound: "correct the name of the program, or write its full path"
-    case .denied: "let this user run the program and enter its folders, or correct its path"
+    case .denied: "let \(ProcessUser.name) run the program and enter its folders, or correct its path"
     case .tooMuchOutput: "let it print only the members of one cluster"
     case .cancelled: "no action needed"
     case .notStarted, .exited, .killed, .timedOut:

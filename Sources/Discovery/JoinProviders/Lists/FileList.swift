@@ -8,15 +8,19 @@ enum FileList: DiscoveryProvider {
     options: [file.spec, HostList.path.spec], example: "provider=file file=/etc/dkron/hosts.txt", rowNoun: "host"
   ).whenEmpty { _ in .members("write the hosts of the members into the file") }
 
-  static let file = ProviderOption.file(
-    "file", "The file with the hosts. It is YAML if its name ends in .yaml or .yml."
-  ).required
+  /// Unlike the path of a credential, this one is always shown: nobody gives a secret in its place.
+  static let file = ProviderOption<String>(
+    OptionSpec(
+      key: "file", summary: "The file with the hosts. It is YAML if its name ends in .yaml or .yml.",
+      placeholder: "FILE")
+  ) { $0 }.required
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let file = try NamedFile(
-      try options.require(file), setting: "the option file", provider: declaration.name, in: context)
+      try options.require(file), setting: "the option file", provider: declaration.name, in: context,
+      hidesUnusualPath: false)
     let list = try HostList(
       try file.bytes(limit: CloudClient.pageLimit),
       isYAML: [".yaml", ".yml"].contains(where: file.path.lowercased().hasSuffix),

@@ -7,11 +7,15 @@ struct NamedFile {
   let path: String
   /// The name of the option or variable.
   private let setting: String
+  /// Whether errors hide a path that does not look like one, since it may be the secret that the file should contain.
+  private let hidesUnusualPath: Bool
   private let provider: String
   private let files: any FileSystem
 
   /// Refers to the file at the path `value`. Throws if `value` is the content of a file instead of its path.
-  init(_ value: String, setting: String, provider: String, in context: DiscoveryContext) throws(DiscoveryError) {
+  init(_ value: String, setting: String, provider: String, in context: DiscoveryContext, hidesUnusualPath: Bool = true)
+    throws(DiscoveryError)
+  {
     guard !FileError.looksLikeContent(value) else {
       let isCertificate = value.contains("BEGIN CERTIFICATE") && !value.contains("PRIVATE KEY")
       throw DiscoveryError(
@@ -21,6 +25,7 @@ struct NamedFile {
     }
     path = context.environment.expandingHome(value)
     self.setting = setting
+    self.hidesUnusualPath = hidesUnusualPath
     self.provider = provider
     files = context.files
   }
@@ -44,7 +49,7 @@ struct NamedFile {
 
   /// Returns the error for a file that cannot be read. It contains the path unless the path looks like a secret.
   func failure(_ reason: FileError.Reason) -> DiscoveryError {
-    let error = FileError(path: FileError.shownPath(path), reason: reason)
+    let error = FileError(path: hidesUnusualPath ? FileError.shownPath(path) : path, reason: reason)
     return DiscoveryError(
       .configuration, in: provider, "\(setting): \(error)",
       remedy: error.remedy(or: "correct \(setting)"))

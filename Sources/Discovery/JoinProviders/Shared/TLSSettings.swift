@@ -136,8 +136,8 @@ struct TLSSettings: Sendable {
       return switch error.reason {
       case .folder:
         options.error(
-          "\(subject) has no file with PEM certificates that this user can read",
-          remedy: "put them there and let this user read them, or correct \(setting)")
+          "\(subject) has no file with PEM certificates that \(ProcessUser.name) can read",
+          remedy: "put them there and let \(ProcessUser.name) read them, or correct \(setting)")
       case .notFound: options.error("\(subject) does not exist", remedy: "correct \(setting)")
       default: folder.failure(error.reason)
       }

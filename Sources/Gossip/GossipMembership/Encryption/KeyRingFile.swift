@@ -123,7 +123,9 @@ package struct KeyRingFileError: Error, Sendable, Hashable, CustomStringConverti
   /// Creates the error for a failed system call. `isVisible` says whether this user can see that the file exists.
   init(path: String, _ failure: PrivateFile.Failure, isVisible: Bool = true) {
     let isHidden = failure.code == EACCES && !isVisible
-    self.init(path: path, cause: isHidden ? "this user may not enter its folder" : "\(failure)", remedy: failure.remedy)
+    self.init(
+      path: path, cause: isHidden ? "\(ProcessUser.name) may not enter its folder" : "\(failure)",
+      remedy: failure.remedy)
     isDenied = [EACCES, EPERM].contains(failure.code)
     self.isVisible = !isHidden
   }

@@ -63,7 +63,7 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// empty for an error that points to neither, such as that of a failing disk.
   package func remedy(or alternative: String) -> String {
     switch reason {
-    case .denied: "let this user read the file and enter its folders, or \(alternative)"
+    case .denied: "let \(ProcessUser.name) read the file and enter its folders, or \(alternative)"
     case .notFound: "create the file, or \(alternative)"
     case .timedOut: Self.timeoutRemedy
     case .brokenLink, .loopOfLinks: "repair the link, or \(alternative)"
@@ -77,7 +77,7 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     let path = Self.looksLikeContent(path) ? Secret.placeholder : path.escapingControls
     return switch reason {
     case .notFound: "\(path) does not exist"
-    case .denied: "\(path) cannot be read by this user"
+    case .denied: "\(path) cannot be read by \(ProcessUser.name)"
     case .tooLarge(let limit): "\(path) is larger than \(limit) bytes"
     case .timedOut: "\(path) could not be read in time"
     case .other(let cause): "\(path) cannot be read: \(cause)"

@@ -20,7 +20,7 @@ package enum PrivateFile {
     /// What the error points to, for a file in `data-dir`; empty if it points to nothing.
     package var remedy: String {
       switch code {
-      case EACCES, EPERM: "give the folder and its files to this user, or choose another data-dir"
+      case EACCES, EPERM: "give the folder and its files to \(ProcessUser.name), or choose another data-dir"
       case EROFS: "mount a writable volume there, or choose another data-dir"
       case ENOSPC, EDQUOT: "free some space there"
       case ENOTDIR: "remove the file that has the name of the folder, or choose another data-dir"

@@ -8,12 +8,17 @@ struct MissingName {
   private static let readinessRemedy: String = "if the service is headless, set its publishNotReadyAddresses"
   private static let dockerServer: HostPort? = try? HostPort(parsing: "127.0.0.11")
 
+  /// The labels of an SRV name before its domain, such as `_gossip._tcp`.
+  private let portLabels: [String]
+  /// The other labels.
   private let labels: [String]
   private let isAbsolute: Bool
   private let configuration: ResolverConfiguration?
 
   init(_ name: String, configuration: ResolverConfiguration?) {
-    labels = name.lowercased().split(separator: ".").map(String.init)
+    let all = name.lowercased().split(separator: ".").map(String.init)
+    portLabels = Array(all.prefix { $0.hasPrefix("_") })
+    labels = Array(all.dropFirst(portLabels.count))
     isAbsolute = name.hasSuffix(".")
     self.configuration = configuration
   }
@@ -23,7 +28,7 @@ struct MissingName {
     if let index = labels.dropFirst().firstIndex(of: "svc") {
       let domain = Array(labels[(index + 1)...])
       // A company's own names may contain this label too.
-      if domain.isEmpty || domain.last == "local" || domain == cluster?.domain {
+      if domain.isEmpty || domain == ["cluster", "local"] || domain == cluster?.domain {
         return remedy(forService: Array(labels[..<index]), in: domain)
       }
     }
@@ -57,9 +62,6 @@ extension MissingName {
   private struct Cluster {
     let namespace: String
     let domain: [String]
-
-    /// Returns the full name of a service, whose labels end with its namespace.
-    func name(of service: [String]) -> String { (service + ["svc"] + domain).joined(separator: ".") }
   }
 
   private var cluster: Cluster? {
@@ -67,6 +69,12 @@ extension MissingName {
     guard let own = domains.first(where: { $0.dropFirst().first == "svc" && domains.contains(Array($0.dropFirst())) })
     else { return nil }
     return Cluster(namespace: own[0], domain: Array(own.dropFirst(2)))
+  }
+
+  /// Returns the advice to write the full name of a service, whose labels end with its namespace.
+  private func correction(to service: [String], in cluster: Cluster) -> String {
+    let name = (service + ["svc"] + cluster.domain).joined(separator: ".")
+    return portLabels.isEmpty ? "write \(name)" : "after \(portLabels.joined(separator: ".")), write \(name)"
   }
 
   private var foreignDNSRemedy: String {
@@ -86,24 +94,25 @@ extension MissingName {
     }
     if service.count == 1 {
       return
-        "the name lacks the namespace: for that of this pod, write \(cluster.name(of: service + [cluster.namespace]))"
+        "the name lacks the namespace: for that of this pod, \(correction(to: service + [cluster.namespace], in: cluster))"
     }
     if domain != cluster.domain, !domain.isEmpty || isAbsolute {
       return
-        "the domain of this cluster is \(cluster.domain.joined(separator: ".")): write \(cluster.name(of: service))"
+        "the domain of this cluster is \(cluster.domain.joined(separator: ".")): \(correction(to: service, in: cluster))"
     }
     guard service.last == cluster.namespace else {
       return "check the namespace, since this pod is in \(cluster.namespace), and the name of the service; "
         + Self.readinessRemedy
     }
-    return "check the name of the service and its selector; \(Self.readinessRemedy)"
+    let port = portLabels.first.map { " with a port named \($0.dropFirst())" } ?? ""
+    return "check that the service exists\(port), and that its selector finds pods; \(Self.readinessRemedy)"
   }
 
   /// Returns the remedy for a name without `svc`, which the search domains of a pod complete.
   private func remedy(forShortNameIn cluster: Cluster) -> String {
     let service = Array(labels.dropLast(cluster.domain.count))
-    if service.count > 1, labels == service + cluster.domain {
-      return "the name of a service contains svc: write \(cluster.name(of: service))"
+    if service.count > 1, service.last != "pod", labels == service + cluster.domain {
+      return "the name of a service contains svc: \(correction(to: service, in: cluster))"
     }
     if labels.count == 1 {
       return "check the spelling, and add .NAMESPACE unless it is a service in \(cluster.namespace), "

@@ -38,6 +38,8 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
   public let reason: Reason
   /// The name servers that were asked; nil if they are unknown, or have no part in the failure.
   package var configuration: ResolverConfiguration?
+  /// Whether the name servers had an address when they were asked directly.
+  package var isKnownToServers: Bool = false
 
   /// Creates an error.
   public init(name: String, reason: Reason) {
@@ -58,6 +60,8 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
   public var description: String {
     let servers = configuration?.namedServers ?? "the name servers"
     return switch reason {
+    case .notFound where isKnownToServers:
+      "\(name) has no address on this machine, although there is one\(askedServers)"
     case .notFound: "\(name) has no address\(askedServers)"
     case .timedOut: "\(name): \(servers) did not answer in time"
     case .busy: "\(name): too many earlier lookups are still waiting for \(servers)"
@@ -66,12 +70,15 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
     }
   }
 
-  /// The end of a message about a missing record, which says who has missed it.
-  package var askedServers: String { configuration.map { " at \($0.namedServers)" } ?? "" }
+  /// The end of a message that says who was asked. Of several servers, the first one that answers decides.
+  package var askedServers: String {
+    configuration.map { " at the name server \($0.servers.map(\.description).joined(separator: " or "))" } ?? ""
+  }
 
   /// What the operator can do; empty if the evidence points to nothing.
   package var remedy: String {
     switch reason {
+    case .notFound where isKnownToServers: "if this persists, check the line hosts in /etc/nsswitch.conf"
     case .notFound: MissingName(name, configuration: configuration).remedy
     case .timedOut, .busy, .failed: configuration?.remedyForFailingServers ?? ""
     case .cancelled: ""

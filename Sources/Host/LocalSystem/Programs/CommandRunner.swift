@@ -129,7 +129,7 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
       switch reason {
       case .notFound:
         program.contains("/") ? "\(program) does not exist" : "\(program) was not found in PATH"
-      case .denied: "\(program) cannot be run by this user: permission denied"
+      case .denied: "\(program) cannot be run by \(ProcessUser.name): permission denied"
       case .notStarted(let cause): "\(program) cannot be started: \(cause)"
       case .exited(let code): "\(program) exited with code \(code)"
       case .killed(let signal): "\(program) was killed by signal \(signal)"
