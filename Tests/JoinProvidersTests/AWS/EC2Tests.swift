@@ -90,6 +90,22 @@ struct EC2Tests {
     #expect(pages.addresses + pages.flatMap(\.hosts).map { "\($0)" } == expected)
   }
 
+  @Test(
+    "The instance's own address is used, and a second network interface is noticed",
+    arguments: [(["10.0.0.5"], false), (["10.0.1.5", "10.0.0.5"], true)])
+  func secondInterface(addresses: [String], hasOthers: Bool) throws {
+    let interfaces = addresses.map { "<item><privateIpAddress>\($0)</privateIpAddress></item>" }
+    let response = """
+      <DescribeInstancesResponse><reservationSet><item><instancesSet><item><instanceState><name>running</name>
+      </instanceState><networkInterfaceSet>\(interfaces.joined())</networkInterfaceSet>
+      <privateIpAddress>10.0.0.5</privateIpAddress></item></instancesSet></item></reservationSet>
+      </DescribeInstancesResponse>
+      """
+    let page = try read([Array(response.utf8)], filter("")).page
+    #expect([page].addresses == ["10.0.0.5"])
+    #expect(page.seeds.map(\.hasOtherAddresses) == [hasOthers])
+  }
+
   /// Returns the XML of a network interface with IPv6 addresses. An asterisk marks the primary address.
   private static func interface(device: Int, card: Int, _ addresses: String...) -> String {
     let items = addresses.map { address in

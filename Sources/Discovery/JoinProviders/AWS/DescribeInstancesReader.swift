@@ -8,7 +8,7 @@ final class DescribeInstancesReader: XMLEventConsumer {
   private enum Field: UInt8 {
     case response, nextToken, instance, id, state, hostName
     case tag, tagKey, tagValue
-    case interface, deviceIndex, cardIndex, privateIPv4, publicIPv4
+    case interface, deviceIndex, cardIndex, privateIPv4, publicIPv4, interfaceIPv4
     case ipv6, ipv6Address, isPrimary, instanceIPv6
   }
 
@@ -20,6 +20,8 @@ final class DescribeInstancesReader: XMLEventConsumer {
     var hostName = ""
     /// The network interfaces. The first one stands for the instance itself, whose own addresses are the last choice.
     var interfaces = [NetworkInterface()]
+    /// The primary address of each interface, if the interfaces are not read whole.
+    var interfaceIPv4: [IPAddress] = []
   }
 
   private struct NetworkInterface {
@@ -52,14 +54,15 @@ final class DescribeInstancesReader: XMLEventConsumer {
     self.filter = filter
   }
 
-  /// The elements to read. Network interfaces are the largest part of a response, so they are read only if IPv6
-  /// addresses or those in a subnet are needed.
+  /// The elements to read. Network interfaces are the largest part of a response, so they are read whole only if
+  /// IPv6 addresses or those in a subnet are needed.
   var outline: XMLOutline {
     let privateIPv4 = XMLOutline.Element.leaf("privateIpAddress", Field.privateIPv4)
     let publicIPv4 = XMLOutline.Element.leaf("ipAddress", Field.publicIPv4)
     let address: [XMLOutline.Element] =
       switch filter.addressType {
-      case .privateV4? where filter.subnets.isEmpty: [privateIPv4]
+      case .privateV4? where filter.subnets.isEmpty:
+        [privateIPv4, .path("networkInterfaceSet", [.path("item", [.leaf("privateIpAddress", Field.interfaceIPv4)])])]
       case .publicV4? where filter.subnets.isEmpty: [publicIPv4]
       case .hostname?: [.leaf("privateDnsName", Field.hostName)]
       default:
@@ -144,6 +147,7 @@ final class DescribeInstancesReader: XMLEventConsumer {
     case .cardIndex: instance.interfaces[interface].cardIndex = Int(text()) ?? .max
     case .privateIPv4: if let address = IPAddress(text()) { instance.interfaces[interface].privateIPv4.append(address) }
     case .publicIPv4: if let address = IPAddress(text()) { instance.interfaces[interface].publicIPv4.append(address) }
+    case .interfaceIPv4: if let address = IPAddress(text()) { instance.interfaceIPv4.append(address) }
     case .instanceIPv6: if let address = IPAddress(text()) { instance.interfaces[interface].ipv6.append(address) }
     case .ipv6Address: ipv6.address = text()
     case .isPrimary: ipv6.isPrimary = text() == "true"
@@ -174,9 +178,12 @@ final class DescribeInstancesReader: XMLEventConsumer {
     // The interfaces are in any order. The primary one is device 0 on card 0.
     let interfaces = instance.interfaces.sorted { ($0.cardIndex, $0.deviceIndex) < ($1.cardIndex, $1.deviceIndex) }
     let ipv6 = interfaces.flatMap(\.ipv6)
+    var privateIPv4 = interfaces.flatMap(\.privateIPv4)
+    // These are never chosen. They only show that the instance has other addresses.
+    if !privateIPv4.isEmpty { privateIPv4 += instance.interfaceIPv4 }
     return filter.result(
       name: instance.id.isEmpty ? nil : instance.id, hostName: instance.hostName,
-      privateAddresses: interfaces.flatMap(\.privateIPv4) + ipv6.filter(\.isPrivate),
+      privateAddresses: privateIPv4 + ipv6.filter(\.isPrivate),
       publicAddresses: interfaces.flatMap(\.publicIPv4) + ipv6.filter(\.isPublic))
   }
 }

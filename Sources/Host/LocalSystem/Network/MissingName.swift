@@ -89,8 +89,10 @@ extension MissingName {
       guard let configuration, configuration.origin != .entry else {
         return domain.isEmpty ? "add the domain of the cluster, which is usually cluster.local" : missingService
       }
-      if configuration.isInPod { return foreignDNSRemedy }
-      return "only the DNS of Kubernetes has such names: run this in a pod, or forward them to it"
+      let outside = "only the DNS of Kubernetes has such names: run this in a pod, or forward them to it"
+      // A full name needs no search domain, so the server may be that of the cluster after all.
+      let otherCause = domain.isEmpty ? "" : "; if that server does ask the cluster, \(missingService)"
+      return (configuration.isInPod ? foreignDNSRemedy : outside) + otherCause
     }
     if service.count == 1 {
       return
