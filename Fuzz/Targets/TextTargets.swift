@@ -1,6 +1,7 @@
 import AgentConfiguration
 import JoinCryptography
 import JoinPrimitives
+import LocalSystem
 
 @testable import CloudHTTP
 @testable import JoinProviders
