@@ -44,7 +44,7 @@ import Testing
         "/category", 403,
         #"{"type":"com.vmware.vapi.std.errors.unauthorized","value":"#
           + #"{"messages":[{"default_message":"service message"}]}}"#,
-        .denied, "read access to tags"
+        .denied, "read access to tags, with the role Read-only as a global permission, and select 'Propagate"
       ),
       ("/category", 401, #"{"messages":[{"default_message":"service message"}]}"#, .denied, "logs in again"),
       (

@@ -149,7 +149,7 @@ enum Triton: DiscoveryProvider {
         .missingPermission(
           ["NotAuthorized", "403"],
           remedy: isSubUser
-            ? "give \(signer) a role with a policy that allows listmachines"
+            ? "give \(signer) a default role whose policy allows listmachines, and tag /my/machines with that role"
             : "ask the operator of the service whether the account is enabled"),
         .custom(
           ["AccountDoesNotExist"], .configuration, "the account does not exist", remedy: accountRemedy),

@@ -12,7 +12,8 @@ extension VCenter {
     + "locked nor expired"
 
   static func tagPermissionRemedy(user: String) -> String {
-    "give user \(user) read access to tags, with the role Read-only as a global permission"
+    "give user \(user) read access to tags, with the role Read-only as a global permission, "
+      + "and select 'Propagate to children'"
   }
 }
 
@@ -63,7 +64,8 @@ extension ErrorClassification {
         .custom(["NotAuthenticated"], .denied, "the vCenter has ended the session", remedy: VCenter.endedSessionRemedy),
         .missingPermission(
           ["NoPermission"],
-          remedy: "give user \(user) the role Read-only on the machines, or on their folder and its children"),
+          remedy:
+            "give user \(user) the role Read-only on the machines, or on their folder with 'Propagate to children'"),
         .custom(
           ["ManagedObjectNotFound"], .badResponse, "a machine was deleted during the lookup",
           remedy: "no action needed: the next attempt reads the list again"),
