@@ -156,14 +156,15 @@ package enum Settings {
   /// The gossip address of a sidecar's program, in the same form as `bindAddress`.
   package static let sidecarAddress: Setting<String?> = Setting.address(
     "sidecar-addr",
-    "The gossip address of the program for --membership sidecar, or only its port, such as :8301. Default: --bind-addr, "
-      + "or the address of this machine at which port 8946 is open.", check: ValueValidator.checkBindAddress
+    "For --membership sidecar, the gossip address of Dkron or the other service, or only its port, such as :8301. "
+      + "Default: --bind-addr, or the address of this machine at which port 8946 is open.",
+    check: ValueValidator.checkBindAddress
   ).usedOnly(by: .sidecar)
 
   /// The file in which a sidecar's program stores its keys.
   package static let sidecarKeyRingFile: Setting<String?> = Setting.file(
     "sidecar-keyring-file",
-    "The file in which the program stores its gossip keys. While it exists, it replaces --encrypt."
+    "The file in which Dkron or the other service stores its gossip keys. While it exists, it replaces --encrypt."
   ).usedOnly(by: .sidecar)
 
   /// The configuration file of the Dkron beside a sidecar.
