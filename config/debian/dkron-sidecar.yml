@@ -16,6 +16,6 @@ rejoin-interval: 1m
 # find. Without it, jobs stop when a second server is replaced under a new name.
 # sidecar-remove-dead-servers: 5m
 
-# For another program: its gossip port, and its key.
+# For Consul, Nomad, Serf or Alertmanager: its gossip port and its key.
 # sidecar-addr: ":8301"
 # encrypt: KEY

@@ -44,7 +44,7 @@ tests:
       - { series: 'dkron_members{job="dkron-last", status="failed"}', values: "0x175" }
       - { series: 'dkron_members{job="dkron-last", status="alive"}', values: "3x5 1x170" }
 
-      # The program of a sidecar restarts, and is not joined again. Another one stops, and a third one restarts quickly.
+      # The Dkron of a sidecar restarts, and is not joined again. Another one stops, and a third one restarts quickly.
       - { series: 'dkron_retry_join_phase{job="dkron-sidecar", phase="waiting"}', values: "0x5 1x20" }
       - { series: 'dkron_retry_join_isolations_total{job="dkron-sidecar"}', values: "0x5 1x20" }
       - { series: 'dkron_members{job="dkron-sidecar", status="failed"}', values: "0x25" }
@@ -140,7 +140,7 @@ tests:
   - name: each kind of problem raises one alert for its cluster
     interval: 1m
     input_series:
-      # A node has no problem. Another one has each problem for a minute too little.
+      # A node has no problem. Another one has each problem, but for a minute less than its alert waits.
       - { series: 'dkron_problems{job="dkron-healthy", kind="no_servers"}', values: "0x35" }
       - { series: 'dkron_problems{job="dkron-healthy", kind="unreachable"}', values: "0x35" }
       - { series: 'dkron_problems{job="dkron-healthy", kind="udp_blocked"}', values: "0x35" }
@@ -253,7 +253,7 @@ tests:
   - name: problems of leaders, votes, lost members and lookups raise one alert for each cause
     interval: 1m
     input_series:
-      # Each problem lasts a minute too little.
+      # Each problem ends a minute before its alert would fire.
       - { series: 'dkron_problems{job="dkron-short", instance="b", kind="no_leader"}', values: "0x5 1x2 0x20" }
       - { series: 'dkron_problems{job="dkron-short", instance="b", kind="several_leaders"}', values: "0x5 1x1 0x20" }
       - { series: 'dkron_problems{job="dkron-short", instance="b", kind="bootstrap_expect"}', values: "0x5 1x9 0x20" }

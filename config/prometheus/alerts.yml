@@ -55,8 +55,8 @@ groups:
             Correct the addresses that the other members advertise, or let this node reach them over UDP and TCP.
 
       # A node whose other members have all left may stay alone. If its only other member has failed, DkronMemberFailed
-      # is enough. A sidecar cannot tell these cases from a program that has restarted and forgotten its members.
-      # A program that is still starting cannot be joined: see DkronProgramUnavailable.
+      # is enough. A sidecar cannot tell these cases from a Dkron that has restarted and forgotten its members.
+      # A Dkron that is still starting cannot be joined: see DkronProgramUnavailable.
       # A node whose entries find nothing may be in the phase `alone`, so that only its problem shows it.
       - alert: DkronNotJoined
         expr: >-

@@ -3,7 +3,7 @@
 # The files are already stripped and compressed.
 %global __os_install_post %{nil}
 %global debug_package %{nil}
-# Both packages have the same program, so these links would conflict.
+# Both packages have the same executable, so these links would conflict.
 %global _build_id_links none
 %global _binary_payload w6.gzdio
 

@@ -39,6 +39,6 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           volumeMounts:
             - { name: sidecar-data, mountPath: /var/lib/dkron }
-      # Only root may write to the chart's volume. The entry finds all pods, so a new pod needs no memory.
+      # Only root may write to the chart's volume. The entry finds all pods, so a new pod needs no saved members.
       volumes:
         - { name: sidecar-data, emptyDir: {} }
