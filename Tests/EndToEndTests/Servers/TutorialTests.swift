@@ -17,7 +17,9 @@ private struct Step {
   }
 
   /// Whether the command only looks at something, so that a reader may repeat it.
-  var isRepeatable: Bool { command.starts(with: /grep |dkron (members|join-status|doctor|discover)\b/) }
+  var isRepeatable: Bool {
+    command.starts(with: /grep |curl |serf members\b|dkron (members|join-status|doctor|discover)\b/)
+  }
 
   /// Returns whether a text is the shown output, in which `…` stands for a part of a line, or alone for whole lines.
   func shows(_ text: String) throws -> Bool {
@@ -67,7 +69,7 @@ private struct Terminal {
   }
 }
 
-@Suite("The tutorial", .realTime, .needsNetworkNamespaces, .needs(Moto.python))
+@Suite("The tutorial", .realTime, .needsNetworkNamespaces, .needs("curl", "serf", Moto.python))
 struct TutorialTests {
   @Test("Each command prints what the page shows")
   func steps() async throws {
