@@ -56,11 +56,53 @@ extension ProviderDeclaration {
       "| option | value | default | environment | meaning |", "|---|---|---|---|---|",
     ]
     lines += options.compactMap(\.markdownRow)
-    let ownRules = rules.map(\.sentence).filter { !Self.commonRules.contains(where: $0.hasPrefix) }
+    let ownRules = rules.filter { !Self.commonRules.contains(where: $0.sentence.hasPrefix) }.summary
     if !ownRules.isEmpty { lines += [""] + ownRules.map { "- \($0.escapedForMarkdown)" } }
     let common = options.filter { $0.commonForm != nil }.map { $0.shownKeys[0] }
     lines += ["", "[Common options](README.md#common-options): \(OptionSpec.inlineCode(common))."]
     return lines.joined(separator: "\n") + "\n"
+  }
+}
+
+extension [OptionRule] {
+  /// The rules as sentences: what an entry must have, what its options depend on, and what it must not have. Similar
+  /// dependencies share a sentence.
+  fileprivate var summary: [String] {
+    var required: [String] = []
+    var dependencies: [(keys: [String], needs: [String])] = []
+    var pairs: [String] = []
+    var conflicts: [String] = []
+    func addDependency(of key: String, on need: String) {
+      if let index = dependencies.firstIndex(where: { $0.keys == [key] }) {
+        dependencies[index].needs.append(need)
+      } else if let index = dependencies.firstIndex(where: { $0.needs == [need] }) {
+        dependencies[index].keys.append(key)
+      } else {
+        dependencies.append(([key], [need]))
+      }
+    }
+    for rule in self {
+      switch rule {
+      case .requiredUnless(let key, let others):
+        required.append("Every entry needs \(Self.phrase([key] + others, "or")).")
+      case .together(let keys): pairs.append("\(Self.phrase(keys, "and")) must be used together.")
+      case .option(let key, let other): addDependency(of: key, on: other)
+      case .onlyWith(let key, let other, let value): addDependency(of: key, on: "\(other)=\(value)")
+      case .distinct(let key, let prefix): conflicts.append("\(key) and \(prefix)NAME cannot name the same tag.")
+      case .incompatible, .refused: conflicts.append(rule.sentence)
+      }
+    }
+    let needs = dependencies.map { keys, needs in
+      "\(Self.phrase(keys, "and")) \(keys.count == 1 ? "needs" : "need") \(Self.phrase(needs, "and"))."
+    }
+    return required + pairs + needs + conflicts
+  }
+
+  /// Returns the keys as a part of a sentence: `a, b or tag.NAME`.
+  private static func phrase(_ keys: [String], _ conjunction: String) -> String {
+    let names = keys.map { $0.hasSuffix(".") ? "\($0)NAME" : $0 }
+    guard names.count > 1, let last = names.last else { return names.joined() }
+    return "\(names.dropLast().joined(separator: ", ")) \(conjunction) \(last)"
   }
 }
 
