@@ -24,10 +24,27 @@ struct CommandHelp: Decodable {
     let sectionTitle: String?
     let shouldDisplay: Bool
     let isRepeating: Bool
+    let isOptional: Bool
+    let defaultValue: String?
+
+    var isPositional: Bool { kind == "positional" }
+
+    /// The text of the help, with the default value.
+    var summary: String {
+      [abstract, defaultValue.map { "Default: \($0)." }].compactMap(\.self).joined(separator: " ")
+    }
 
     /// The setting that belongs to a flag of `dkron agent`; nil for other flags. Only those of settings are in titled
     /// sections.
     var setting: AnySetting? { sectionTitle == nil ? nil : names?.first.flatMap { Settings.named($0.name) } }
+
+    /// Returns the argument as it is typed, such as `--timeout duration`. The closures add the markup.
+    func synopsis(flag: (String) -> String = { $0 }, value: (String) -> String) -> String {
+      let flags = (names ?? []).map { flag("--\($0.name)") }.joined(separator: ", ")
+      let placeholder = value(valueName ?? "")
+      if isPositional { return placeholder + (isRepeating ? "..." : "") }
+      return kind == "flag" ? flags : "\(flags) \(placeholder)"
+    }
   }
 
   /// The arguments that the help lists, except `--help` and `--version`.
@@ -43,6 +60,14 @@ struct CommandHelp: Decodable {
 
   /// The subcommands that the help lists.
   var visibleSubcommands: [CommandHelp] { (subcommands ?? []).filter(\.shouldDisplay) }
+
+  /// Returns the visible subcommands at all levels, in the order of the help, with paths such as `dkron keys list`.
+  func descendants(below parent: String = "dkron") -> [(path: String, command: CommandHelp)] {
+    visibleSubcommands.flatMap { command in
+      let path = "\(parent) \(command.commandName)"
+      return [(path, command)] + command.descendants(below: path)
+    }
+  }
 
   /// Returns the description of a command or of a group of options.
   static func read(_ type: any ParsableArguments.Type) throws -> CommandHelp {

@@ -26,6 +26,7 @@ struct GeneratedDocuments {
     let operation = Self.text(at: root.appending(path: "docs/operation.md")) ?? ""
     missingTexts = pages.problems
     var files = [
+      "docs/commands.md": try CommandsPage.text(),
       "docs/options.md": try OptionsPage.text(),
       "docs/dkron.1": try ManualPage.text(),
       "docs/operation.md": Self.endingWithExitCodes(operation),

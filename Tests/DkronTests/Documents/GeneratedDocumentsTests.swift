@@ -54,6 +54,7 @@ struct GeneratedDocumentsTests {
       #expect(
         documents.problems() == [
           "config/dkron.schema.json is missing; run 'scripts/generate-docs'",
+          "docs/commands.md is missing; run 'scripts/generate-docs'",
           "docs/dkron.1 is missing; run 'scripts/generate-docs'",
           "docs/operation.md is missing; run 'scripts/generate-docs'",
           "docs/options.md is out of date; run 'scripts/generate-docs'",
@@ -66,6 +67,33 @@ struct GeneratedDocumentsTests {
       let page = try String(contentsOf: root.appending(path: "docs/providers/gull.md"), encoding: .utf8)
       #expect(page.hasSuffix("\(ProviderPages.notice)\n\nNotes."))
     }
+  }
+
+  @Test(
+    "Text from the help stays text on the page of commands",
+    arguments: [
+      ("Use <name> or a|b, not *.", #"Use \<name\> or a\|b, not \*."#),
+      ("As --format json, or 'dkron keys use'.", "As `--format json`, or `dkron keys use`."),
+      ("The agent's --config, Dkron's $HOME/.dkron.", "The agent's `--config`, Dkron's `$HOME/.dkron`."),
+      ("Like 'dkron join --json', or @env:NAME.", "Like `dkron join --json`, or `@env:NAME`."),
+    ])
+  func commandText(help: String, markdown: String) {
+    #expect(CommandsPage.markdown(help) == markdown)
+  }
+
+  @Test("Rules that say the same about several options share a sentence")
+  func providerRules() {
+    let rules: [OptionRule] = [
+      .onlyWith("a", "mode", value: "x"), .onlyWith("b.", "mode", value: "x"), .option("c", needs: "a"),
+      .option("c", needs: "d"), .together(["e", "f"]), .requiredUnless("a", anyOf: ["b.", "c"]),
+    ]
+    let page = ProviderDeclaration(name: "a", title: "A", summary: "A.", options: [], rules: rules, example: "")
+      .markdown
+    #expect(
+      page.split(separator: "\n").filter { $0.hasPrefix("- ") } == [
+        "- Every entry needs a, b.NAME or c.", "- e and f must be used together.", "- a and b.NAME need mode=x.",
+        "- c needs a and d.",
+      ])
   }
 
   static let schemaParts = [

@@ -16,8 +16,8 @@ struct HelpExampleTests {
   private static let environment = Environment([:], hostName: "host-1")
 
   private static func commands() throws -> [CommandHelp] {
-    func all(in command: CommandHelp) -> [CommandHelp] { [command] + command.visibleSubcommands.flatMap(all) }
-    return all(in: try CommandHelp.read(Dkron.self))
+    let root = try CommandHelp.read(Dkron.self)
+    return [root] + root.descendants().map(\.command)
   }
 
   /// Returns all three texts, with each paragraph and each command line on one line.
@@ -137,6 +137,19 @@ struct HelpExampleTests {
         let isName = quoted.contains(line) && Dkron.message(for: error).hasPrefix("Missing expected argument")
         #expect(isName, "dkron \(line): \(error)")
       }
+    }
+  }
+
+  @Test("The page of commands has an example of each command, and each one is accepted")
+  func pageExamples() throws {
+    let page = try CommandsPage.text()
+    for (path, command) in try CommandHelp.read(Dkron.self).descendants() where command.visibleSubcommands.isEmpty {
+      #expect(page.contains("```sh\n\(path)"), "add an example of \(path) to CommandsPage.examples")
+    }
+    for line in CommandsPage.examples {
+      let words = line.matches(of: /'([^']*)'|\S+/).map { String($0.1 ?? $0.0) }
+      #expect(throws: Never.self, "\(line)") { _ = try Dkron.parseAsRoot(Array(words.dropFirst())) }
+      words.filter { $0.hasPrefix("provider=") }.forEach(expectValid(entry:))
     }
   }
 

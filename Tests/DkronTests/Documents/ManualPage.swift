@@ -12,7 +12,7 @@ enum ManualPage {
     }
     let root = try CommandHelp.read(Dkron.self)
     let common = try CommandHelp.read(LocalAgentOptions.self).visibleArguments
-    let commands = root.visibleSubcommands.map { section(for: $0, in: "dkron", omitting: common) }
+    let commands = root.descendants().map { section(for: $0.command, at: $0.path, omitting: common) }
     let parts =
       [introduction, paragraph(root.discussion ?? ""), ".SH COMMANDS"] + commands
       + [".SH COMMON OPTIONS", paragraph(commonOptionsNote)] + common.map(item)
@@ -40,7 +40,7 @@ enum ManualPage {
     .PP
     """#
 
-  private static let commonOptionsNote = """
+  static let commonOptionsNote = """
     Commands that read the configuration have the option `--config`. Those that talk to the agent on this machine also \
     have `--data-dir`. All commands have `--help`.
     """
@@ -87,9 +87,8 @@ enum ManualPage {
     """#
 
   private static func section(
-    for command: CommandHelp, in parent: String, omitting common: [CommandHelp.Argument]
+    for command: CommandHelp, at path: String, omitting common: [CommandHelp.Argument]
   ) -> String {
-    let path = "\(parent) \(command.commandName)"
     var parts = [".SS \(escaped(path))", paragraph(command.abstract ?? "")]
     if let discussion = command.discussion { parts += [".PP", paragraph(discussion)] }
     var title: String?
@@ -102,21 +101,13 @@ enum ManualPage {
       }
       parts.append(item(argument))
     }
-    return (parts + command.visibleSubcommands.map { section(for: $0, in: path, omitting: common) })
-      .joined(separator: "\n")
+    return parts.joined(separator: "\n")
   }
 
   private static func item(_ argument: CommandHelp.Argument) -> String {
-    let value = "\\fI\(escaped(argument.valueName ?? ""))\\fP"
-    let names = (argument.names ?? []).map { "\\fB\(escaped("--\($0.name)"))\\fP" }
-    let tag =
-      switch argument.kind {
-      case "flag": names.joined(separator: ", ")
-      case "option": "\(names.joined(separator: ", ")) \(value)"
-      default: value + (argument.isRepeating ? "..." : "")
-      }
+    let tag = argument.synopsis(flag: { "\\fB\(escaped($0))\\fP" }, value: { "\\fI\(escaped($0))\\fP" })
     let variable = argument.setting.map { "\n.TQ\n.B \($0.variable)" } ?? ""
-    return item(tag + variable, paragraph(argument.abstract ?? ""))
+    return item(tag + variable, paragraph(argument.summary))
   }
 
   private static func item(_ tag: String, _ text: String) -> String { ".TP\n\(tag)\n\(text)" }
