@@ -32,12 +32,12 @@ struct WatchingTests {
     #expect(error?.remedy == remedy)
   }
 
-  @Test("While the program is down, the sidecar says so once, and tries every second")
+  @Test("While the program is down, the sidecar says so once, and tries again")
   func down() async throws {
     let network = FakeNetwork([2: FakeNode(.init("seed", at: 2))])
     let reason = "cannot read Dkron at 10.0.0.1:8946: connection refused; start it, or set sidecar-addr to its"
     try await network.watch { events in
-      #expect(try await network.readAgain() == .seconds(1))
+      #expect(try await network.readAgain() == .milliseconds(50))
       #expect(await network.join(2).reasons.hasPrefix(reason))
       #expect(network[2]?.requests == 0)
       await #expect(throws: MembershipError.self) { try await network.sidecar.members() }
@@ -46,6 +46,37 @@ struct WatchingTests {
       #expect(await events.next() == .available)
       #expect(await network.sidecar.localMember?.name == "me")
       #expect(network.log.texts(.warning).count == 1)
+    }
+  }
+
+  @Test("A program that is absent or starting is read more often, but only for ten seconds", arguments: [true, false])
+  func hurry(isStarting: Bool) async throws {
+    let starting = FakeNode(.init("me", at: 1, tags: Tags.dkron().filter { $0.key != "port" }))
+    let network = FakeNetwork(isStarting ? [:] : [1: FakeNode(Self.me)])
+    try await network.watch { _ in
+      for _ in 0..<60 { try await network.readAgain() }
+      #expect(try await network.readAgain { $0[1] = isStarting ? starting.withSerf() : nil } == .seconds(1))
+      var pauses: [Duration] = []
+      for _ in 0..<60 { pauses.append(try await network.readAgain()) }
+      let short = pauses.prefix { $0 < .seconds(1) }
+      #expect(short.first == .milliseconds(50))
+      #expect(short.count == 42)
+      #expect(short.reduce(.zero, +) < .seconds(11))
+      #expect(pauses.dropFirst(short.count).allSatisfy { $0 == .seconds(1) })
+    }
+  }
+
+  @Test(
+    "A program that answers, or that refuses the sidecar, is not read more often",
+    arguments: [nil, .otherKey] as [StreamRequest.Failure?])
+  func noHurry(failure: StreamRequest.Failure?) async throws {
+    let network = FakeNetwork([:])
+    try await network.watch { _ in
+      try await network.readAgain {
+        $0[1] = FakeNode(Self.me)
+        $0[1]?.failure = failure
+      }
+      #expect(try await network.readAgain() == .seconds(1))
     }
   }
 

@@ -15,7 +15,7 @@ extension SidecarMembership {
         await handle(.tick)
         // A member that does not answer must not delay the reads.
         for action in step(.tickEnded) { group.addTask { await self.perform(action) } }
-      } while (try? await clock.sleep(for: SidecarStateMachine.tick)) != nil
+      } while (try? await clock.sleep(for: machine.pause(at: stopwatch.elapsed))) != nil
     }
   }
 

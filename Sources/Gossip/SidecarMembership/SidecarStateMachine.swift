@@ -7,7 +7,7 @@ internal import JoinPrimitives
 /// It takes an event and the time, and returns actions. It keeps no seeds: those belong to the retry loop.
 package struct SidecarStateMachine: Sendable {
   package enum Event: Sendable {
-    /// A `tick` has passed.
+    /// A `pause` has passed.
     case tick
     /// The requests of a tick have ended.
     case tickEnded
@@ -44,6 +44,7 @@ package struct SidecarStateMachine: Sendable {
   }
 
   package static let tick: Duration = .seconds(1)
+  private static let shortestPause: Duration = .milliseconds(50)
   /// The time between two pings of a program on this machine. Its socket shows an end or a restart much more cheaply.
   private static let pingInterval: Duration = .seconds(5)
   /// The wait for a join after the program was found. Usually, the retry loop has joined by then.
@@ -64,6 +65,8 @@ package struct SidecarStateMachine: Sendable {
   /// The other live members that can be asked.
   private var contacts: [NodeState] = []
   private var isStarting: Bool = false
+  /// When the program was first found absent, or first found starting.
+  private var waitingSince: Duration = .zero
   private var nextRead: Duration = .zero
   private var nextPing: Duration = .zero
   private var socket: Int?
@@ -103,6 +106,15 @@ package struct SidecarStateMachine: Sendable {
   func fault(at now: Duration) -> Finding? {
     guard let failure else { return program.flatMap { reachability.fault(of: $0, at: now) } }
     return isStarting ? Finding(.programStarting, failure.message, remedy: failure.remedy, delay: .seconds(60)) : nil
+  }
+
+  /// Returns the time until the next tick.
+  ///
+  /// A program that has just gone or is starting will probably be ready soon, and gets no work until it is joined. So
+  /// the pause is a tenth of the wait so far, which adds about 30 reads to its first ten seconds.
+  func pause(at now: Duration) -> Duration {
+    guard failure?.code == .unavailable else { return Self.tick }
+    return min(max((now - waitingSince) / 10, Self.shortestPause), Self.tick)
   }
 
   /// The name of the seed that was joined last, unless something has happened that needs another join.
@@ -194,8 +206,10 @@ package struct SidecarStateMachine: Sendable {
   }
 
   private mutating func record(_ error: MembershipError, isStarting: Bool, _ now: Duration) -> [Action] {
+    if failure == nil || isStarting != self.isStarting { waitingSince = now }
+    self.isStarting = isStarting
     // A program logs an error for each request with a wrong key or label.
-    (nextRead, self.isStarting) = (now + (error.code == .unavailable ? Self.tick : .seconds(5)), isStarting)
+    nextRead = now + (error.code == .unavailable ? Self.tick : .seconds(5))
     guard exchange(&failure, with: error)?.message != error.message else { return [] }
     return [.warn("waiting for the program | \(error)"), .emit(.unavailable(reason: error.description))]
   }
