@@ -32,7 +32,7 @@ struct DoctorText {
       report.config ?? "no file", membership == "gossip" ? nil : "membership \(membership)", key,
     ]
     let node: String? = report.node.map { node in
-      node.product.map { "program: \($0) \(Self.name(node.name)) advertises \(node.address)" }
+      node.product.map { "this node: \($0) \(Self.name(node.name)) advertises \(node.address)" }
         ?? "this node: \(Self.name(node.name)) \(node.isRunning ? "advertises" : "would advertise") \(node.address)"
     }
     return [settings, "configuration: " + facts.compactMap(\.self).joined(separator: ", ")] + [node].compactMap(\.self)

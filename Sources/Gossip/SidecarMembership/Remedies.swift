@@ -92,7 +92,7 @@ extension StreamRequest.Failure {
     case .encrypted: "it encrypts, but the sidecar has no key"
     case .notEncrypted: "it does not encrypt, but the sidecar has a key"
     case .tooLong: "its state has more than \(StreamRequest.answerLimit >> 20) MiB or 131,072 members"
-    case .notGossip(let detail): "the answer is no gossip (\(detail))"
+    case .notGossip(let detail): "the answer is not gossip (\(detail))"
     case .rejected(let text): "it answered '\(text.prefix(200))'"
     }
   }
