@@ -92,6 +92,6 @@ def with_dkron() -> None:
         shell("podman kill dkron-sidecar-two-1; podman container cleanup dkron-sidecar-two-1")
         old.run("start two")
     with step("upgrade", check):
-        follow("upgrading.md", "The Compose file of 0.2.0")
-        answer = follow("upgrading.md", "The Compose file of 0.2.0", block=1)
+        follow("upgrading-early-versions.md", "The Compose file of 0.2.0")
+        answer = follow("upgrading-early-versions.md", "The Compose file of 0.2.0", block=1)
         expect("success create tick" in answer, f"the answer is {answer}")

@@ -10,7 +10,7 @@ import kubernetes
 from commands import eventually, expect, follow, shell, step
 
 LONGEST_ROLLOUT_PAUSE = 10
-UPGRADE = "upgrading.md", "The Kubernetes files of 0.2.0"
+UPGRADE = "upgrading-early-versions.md", "The Kubernetes files of 0.2.0"
 
 
 def check_agents() -> None:
