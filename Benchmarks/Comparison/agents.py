@@ -74,6 +74,11 @@ def status_field(process: Path, field: str) -> int:
     return int((process / "status").read_text().partition(f"\n{field}:")[2].split()[0])
 
 
+def cpu_seconds(pid: int) -> float:
+    # The clock that clock_getcpuclockid returns on Linux. Unlike schedstat, it includes threads that have ended.
+    return time.clock_gettime(~pid << 3 | 2)
+
+
 class Agent:
     """A running agent. Its name is its address."""
 
@@ -101,8 +106,7 @@ class Agent:
                 self.failed_joins += 1
 
     def cpu_seconds(self) -> float:
-        # The clock that clock_getcpuclockid returns on Linux. Unlike schedstat, it includes threads that have ended.
-        return time.clock_gettime(~self.process.pid << 3 | 2)
+        return cpu_seconds(self.process.pid)
 
     def wake_ups(self) -> Counter[str]:
         """Returns the voluntary context switches so far, by the ID of each living thread."""

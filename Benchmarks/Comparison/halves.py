@@ -39,9 +39,9 @@ class Half:
 
 
 @contextmanager
-def namespace() -> Iterator[int]:
-    """Yields the ID of a process that holds a new network namespace."""
-    command = ["unshare", "--net", "sh", "-c", "echo; exec sleep infinity"]
+def namespace(*options: str) -> Iterator[int]:
+    """Yields the ID of a process that holds a new network namespace. `options` of `unshare` add other kinds."""
+    command = ["unshare", "--net", *options, "sh", "-c", "echo; exec sleep infinity"]
     with subprocess.Popen(command, stdout=subprocess.PIPE) as holder:
         try:
             assert holder.stdout

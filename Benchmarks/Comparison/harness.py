@@ -25,6 +25,8 @@ class Settings:
     runs: int | None = None
     # Groups such as `joins`, and parts of groups such as `joins/late`.
     selection: Sequence[str] = ()
+    # The program of the scheduler, for the group `dkron`.
+    real_dkron: Path | None = None
 
     def includes(self, part: str) -> bool:
         return part in self.selection or part.partition("/")[0] in self.selection

@@ -84,11 +84,11 @@ def ec2_rows(size: int, costs: tuple[Cost, Cost]) -> list[Row]:
 
 def bundle_variables(certificates: Certificates) -> dict[str, dict[str, str]]:
     """Returns the variables of each lookup with a CA bundle, by the name of its work."""
-    work = f"10 instances, {certificates.root_count} roots"
+    work = f"10 instances, `AWS_CA_BUNDLE` has {certificates.root_count} public CAs"
     # Without AWS_SDK_LOAD_CONFIG, go-discover ignores AWS_CA_BUNDLE.
     together = {"AWS_CA_BUNDLE": str(certificates.roots_and_ca), "AWS_SDK_LOAD_CONFIG": "1"}
     apart = {"AWS_CA_BUNDLE": str(certificates.roots), "SSL_CERT_FILE": str(certificates.ca)}
-    return {f"{work} and the CA in `AWS_CA_BUNDLE`": together, f"{work} there, the CA in `SSL_CERT_FILE`": apart}
+    return {f"{work} and the server's": together, f"{work} and `SSL_CERT_FILE` the server's": apart}
 
 
 def plot(costs: Mapping[int, tuple[Cost, Cost]]) -> str:

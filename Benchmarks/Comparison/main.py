@@ -7,6 +7,7 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
+import builtin_join
 import calls
 import clean_clone
 import cluster
@@ -31,6 +32,7 @@ GROUPS = {
     "calls": calls.measure,
     "throttling": throttling.measure,
     "scale": scale.measure,
+    "dkron": builtin_join.measure,
     "tests": clean_clone.measure,
 }
 SYSTEM_CONFIGURATION = "/etc/dkron"
@@ -71,11 +73,14 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     for name in ("--dkron", "--discover", "--scratch"):
         parser.add_argument(name, type=Path, required=True)
+    parser.add_argument("--real-dkron", type=Path)
     parser.add_argument("--runs", type=int)
     parser.add_argument("--print", action="store_true")
     parser.add_argument("selection", nargs="+")
     options = parser.parse_args()
-    settings = Settings(options.dkron, options.discover, options.scratch, options.runs, options.selection)
+    settings = Settings(
+        options.dkron, options.discover, options.scratch, options.runs, options.selection, options.real_dkron
+    )
 
     # The groups change routes, filters and mounts. In a new network namespace, no interface has an address yet.
     if run("ip", "-oneline", "address"):

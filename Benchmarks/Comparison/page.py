@@ -1,4 +1,4 @@
-"""Writes the figures of a group into docs/performance.md, and its method into docs/internals/benchmarks.md."""
+"""Writes the figures of a group into their page, and its method into docs/internals/benchmarks.md."""
 
 import os
 import platform
@@ -10,6 +10,7 @@ from harness import REPOSITORY, run, say
 from results import BenchmarkError, Report, markdown
 
 FIGURES = "docs/performance.md"
+CONTRIBUTORS_FIGURES = "docs/internals/figures.md"
 METHOD = "docs/internals/benchmarks.md"
 PACKAGES = {"go-discover (2019)": "golang-github-hashicorp-go-discover-dev", "Serf": "serf"}
 
@@ -29,10 +30,16 @@ def figures(report: Report) -> str:
     return "\n\n".join([*tables, *plots])
 
 
+def figures_page(group: str) -> str:
+    return CONTRIBUTORS_FIGURES if group in ("counts", "tests") else FIGURES
+
+
 def method(report: Report) -> str:
     facts = [f"Runs: {', '.join(report.runs)}.", f"Machine: {machine()}."]
     if package := PACKAGES.get(report.peer):
         facts.append(f"Peer: {report.peer}, package version {run('dpkg-query', '-W', '-f=${Version}', package)}.")
+    elif report.peer_version:
+        facts.append(f"Peer: {report.peer} {report.peer_version}.")
     items = (textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts)
     return "\n".join(["```sh", *report.commands, "```", "", *items])
 
@@ -51,14 +58,14 @@ def split_page(page: str, group: str) -> tuple[str, str]:
 
 def check(group: str) -> None:
     """Fails unless both pages have a place for the group."""
-    for page in (FIGURES, METHOD):
+    for page in (figures_page(group), METHOD):
         split_page(page, group)
 
 
 def write(group: str, report: Report) -> None:
-    for page, text in ((FIGURES, figures(report)), (METHOD, method(report))):
+    for page, text in ((figures_page(group), figures(report)), (METHOD, method(report))):
         before, after = split_page(page, group)
         (REPOSITORY / page).write_text(f"{before}\n\n{text}\n\n{after}")
-    say(f"wrote the figures of {group} into {FIGURES}")
+    say(f"wrote the figures of {group} into {figures_page(group)}")
     for name, image in report.plots.items():
         (REPOSITORY / FIGURES).with_name(name).write_text(image)

@@ -82,6 +82,8 @@ class Report:
     grid: list[list[str]] = field(default_factory=list)
     # Whether the grid has the figures of all rows, which then only add the targets.
     grid_shows_rows: bool = False
+    # The version of a peer that is no Debian package.
+    peer_version: str = ""
     # Why rows are missing. Such a report is only printed.
     errors: list[str] = field(default_factory=list)
 

@@ -30,7 +30,7 @@ def idle_rows(settings: Settings, size: int) -> list[Row]:
     target = IDLE_CPU if size == max(SIZES) else None
     return [
         Row(f"{work}, CPU", "ms/s", own.cpu_ms_per_second, peer.cpu_ms_per_second, target),
-        Row(f"{work}, CPU added to its program", "ms/s", program.cpu_ms_per_second - peer.cpu_ms_per_second),
+        Row(f"{work}, CPU added to the agent beside it", "ms/s", program.cpu_ms_per_second - peer.cpu_ms_per_second),
         Row(f"{work}, private memory", "MB", own.private_mb, peer.private_mb),
     ]
 

@@ -2,7 +2,7 @@ import Glibc
 import JoinPrimitives
 import JoinSimulation
 
-// simulate-clusters compare|record FILE COUNT [FIRST]: plays COUNT seeds with our agents and with the own join.
+// simulate-clusters compare|record FILE COUNT [FIRST]: plays COUNT seeds with our agents and with the built-in join.
 //
 // It compares their endings with those in FILE, or records them there. It prints the story of a single seed, and of
 // each that fails or ends worse than recorded.
@@ -51,7 +51,7 @@ await (first..<(first + count)).concurrently(limit: sysconf(Int32(_SC_NPROCESSOR
   if showsStory { print((["seed \(seed): \(comparison.result)"] + comparison.lines).joined(separator: "\n  ")) }
 }
 
-print("right with the own join: \(ownJoinSample.count { $0 }) of a sample of \(ownJoinSample.count)")
+print("right with the built-in join: \(ownJoinSample.count { $0 }) of a sample of \(ownJoinSample.count)")
 for (ending, number) in counts.sorted(by: { $0.value > $1.value }) { print("\(ending): \(number) of \(count)") }
 print("failures: \(failures)")
 print("changed endings: \(changes)")
