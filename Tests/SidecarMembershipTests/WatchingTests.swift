@@ -80,6 +80,21 @@ struct WatchingTests {
     }
   }
 
+  @Test("A read that breaks off during a wait is repeated after a second, and further ones after five")
+  func brokenRead() async throws {
+    let network = FakeNetwork([:])
+    try await network.pass(seconds: 1)
+    try await network.pass(seconds: 1) {
+      $0[1] = FakeNode(Self.me)
+      $0[1]?.failure = .closed
+    }
+    try await network.pass(seconds: 1)
+    try await network.pass(seconds: 4) { $0[1]?.failure = nil }
+    #expect(await network.sidecar.localMember == nil)
+    try await network.pass(seconds: 1)
+    #expect(await network.sidecar.localMember?.name == "me")
+  }
+
   @Test(
     "A restart between two reads is noticed, and a member that fails is no restart",
     arguments: [

@@ -208,8 +208,10 @@ package struct SidecarStateMachine: Sendable {
   private mutating func record(_ error: MembershipError, isStarting: Bool, _ now: Duration) -> [Action] {
     if failure == nil || isStarting != self.isStarting { waitingSince = now }
     self.isStarting = isStarting
-    // A program logs an error for each request with a wrong key or label.
-    nextRead = now + (error.code == .unavailable ? Self.tick : .seconds(5))
+    // A program logs an error for each request with a wrong key or label. But the first such failure during a wait may
+    // only mean that the read has met the program's exit or start.
+    let isWaiting: Bool = error.code == .unavailable || failure?.code == .unavailable
+    nextRead = now + (isWaiting ? Self.tick : .seconds(5))
     guard exchange(&failure, with: error)?.message != error.message else { return [] }
     return [.warn("waiting for the program | \(error)"), .emit(.unavailable(reason: error.description))]
   }
