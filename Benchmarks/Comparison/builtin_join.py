@@ -2,6 +2,7 @@
 
 import math
 import re
+from collections import defaultdict
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -137,36 +138,50 @@ SCENARIOS = [
 Results = dict[tuple[str, Setup], list[list[float]]]
 
 
-def play(settings: Settings, scenario: Scenario, setup: Setup, phase: float) -> list[float]:
-    name = f"dkron/{scenario.part}, {setup}"
-    try:
-        with deployment(settings, setup) as cluster:
+class Runs:
+    """Plays scenarios, and collects their figures."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.results: Results = defaultdict(list)
+        self.repeated: list[str] = []
+        self.errors: list[str] = []
+        self._settings = settings
+
+    def play_all(self, selected: Sequence[Scenario], at_once: int) -> None:
+        with ThreadPoolExecutor(at_once) as pool:
+            futures = [
+                pool.submit(self._record, scenario, setup, (index + 0.5) / runs)
+                for scenario in selected
+                for runs in [self._settings.runs or scenario.runs]
+                for index in range(runs)
+                for setup in SETUPS
+            ]
+            try:
+                for future in futures:
+                    future.result()
+            finally:
+                pool.shutdown(cancel_futures=True)
+
+    def _record(self, scenario: Scenario, setup: Setup, phase: float) -> None:
+        name = f"`{scenario.part}` ({setup})"
+        for failures in (self.repeated, self.errors):
+            try:
+                values = in_own_network(partial(self._play, scenario, setup, phase)).result()
+            except BenchmarkError as error:
+                say(f"dkron: cannot measure {name}: {error}")
+                failures.append(name)
+            else:
+                say(f"dkron: {name}: {', '.join(f'{value:.2f}' for value in values)}")
+                self.results[scenario.part, setup].append(values)
+                return
+
+    def _play(self, scenario: Scenario, setup: Setup, phase: float) -> list[float]:
+        with deployment(self._settings, setup) as cluster:
             values = scenario.play(cluster, phase)
-    except BenchmarkError as error:
-        raise BenchmarkError(f"cannot measure {name}: {error}") from error
-    say(f"{name}: {', '.join(f'{value:.2f}' for value in values)}")
-    return values
-
-
-def play_all(settings: Settings, selected: Sequence[Scenario], at_once: int) -> Results:
-    def isolated(scenario: Scenario, setup: Setup, phase: float) -> list[float]:
-        return in_own_network(partial(play, settings, scenario, setup, phase)).result()
-
-    results: Results = {}
-    with ThreadPoolExecutor(at_once) as pool:
-        futures = [
-            ((scenario.part, setup), pool.submit(isolated, scenario, setup, (index + 0.5) / runs))
-            for scenario in selected
-            for runs in [settings.runs or scenario.runs]
-            for index in range(runs)
-            for setup in SETUPS
-        ]
-        try:
-            for key, future in futures:
-                results.setdefault(key, []).append(future.result())
-        finally:
-            pool.shutdown(cancel_futures=True)
-    return results
+            cluster.check_processes()
+            if setup.has_sidecars and math.isinf(values[0]):
+                say("\n".join(line for machine in cluster.machines for line in machine.log_ends()))
+            return values
 
 
 def grid(selected: Sequence[Scenario], results: Results) -> list[list[str]]:
@@ -182,7 +197,7 @@ def verdicts(results: Results) -> list[Row]:
     with_sidecars = [values for (_, setup), runs in results.items() if setup.has_sidecars for values in runs]
     failures = sum(math.isinf(values[0]) for values in with_sidecars)
     rows = [Row("runs with sidecars that have not recovered", "", failures, target=FAILED_RECOVERIES)]
-    if ("new-worker", SETUPS[0]) in results:
+    if all(("new-worker", setup) in results for setup in SETUPS):
         medians = {setup: median(values[0] for values in results["new-worker", setup]) for setup in SETUPS}
         slowest = max(value for setup, value in medians.items() if setup.has_sidecars)
         lag = slowest - min(value for setup, value in medians.items() if not setup.has_sidecars)
@@ -196,14 +211,18 @@ def measure(settings: Settings) -> Report:
     if not (version := re.search(r"^Version: (\S+)", output, re.MULTILINE)):
         raise BenchmarkError(f"cannot use {settings.real_dkron}: it shows no version of Dkron; correct REAL_DKRON")
     selected = [scenario for scenario in SCENARIOS if settings.includes(f"dkron/{scenario.part}")]
-    results = play_all(settings, [s for s in selected if not s.needs_quiet], CLUSTERS_AT_ONCE)
-    results |= play_all(settings, [s for s in selected if s.needs_quiet], len(SETUPS))
+    runs = Runs(settings)
+    runs.play_all([scenario for scenario in selected if not scenario.needs_quiet], CLUSTERS_AT_ONCE)
+    runs.play_all([scenario for scenario in selected if scenario.needs_quiet], len(SETUPS))
+    measured = [scenario for scenario in selected if all((scenario.part, setup) in runs.results for setup in SETUPS)]
+    counts = [f"{settings.runs or scenario.runs} of `{scenario.part}`" for scenario in selected]
     return Report(
         "Dkron",
         ["REAL_DKRON=PATH scripts/bench --only dkron"],
-        verdicts(results),
-        [f"{settings.runs or scenario.runs} of `{scenario.part}`" for scenario in selected],
-        grid=grid(selected, results),
+        verdicts(runs.results),
+        counts + [f"one of {name} was repeated" for name in runs.repeated],
+        grid=grid(measured, runs.results),
         grid_shows_rows=True,
         peer_version=version[1],
+        errors=[f"cannot measure {name}: a run has failed twice, see above" for name in runs.errors],
     )

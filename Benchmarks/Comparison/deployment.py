@@ -131,10 +131,13 @@ class Deployment:
             return math.inf
         return max(later - earlier for earlier, later in itertools.pairwise([since, *self._job_times(since)]))
 
+    def check_processes(self) -> None:
+        if ended := next(filter(Machine.has_exited, self.machines), None):
+            raise BenchmarkError("\n".join([f"a process on {ended.name} has ended:", *ended.log_ends()]))
+
     def expect(self, event: str, condition: Callable[[], object]) -> None:
         def is_over() -> object:
-            if ended := next(filter(Machine.has_exited, self.machines), None):
-                raise BenchmarkError("\n".join([f"a process on {ended.name} has ended:", *ended.log_ends()]))
+            self.check_processes()
             return condition()
 
         if not wait_for(is_over):

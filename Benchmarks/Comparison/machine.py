@@ -13,6 +13,7 @@ from typing import Any
 from cloud import CREDENTIALS
 from harness import Settings, run
 from lan import Host
+from results import BenchmarkError
 
 KEY = "YSBrZXkgZm9yIHRoZSBiZW5jaG1hcmsncyBnb3NzaXA="
 JOB = {
@@ -94,8 +95,12 @@ class Machine:
         return {m["Name"] for m in self._request("GET", "/v1/members") or [] if m["statusText"] == "alive"}
 
     def voters(self) -> set[str]:
+        """Empty if the server does not tell them."""
         command = [str(self._real_dkron), "raft", "list-peers", f"--rpc-addr={self.host.address}:6868"]
-        table = run(*command, folder=self._folder, environment=self._settings.environment)
+        try:
+            table = run(*command, folder=self._folder, environment=self._settings.environment)
+        except BenchmarkError:
+            return set()
         return {line.split()[1] for line in table.splitlines() if line.endswith("true") and ":6868" in line}
 
     def log_ends(self) -> list[str]:

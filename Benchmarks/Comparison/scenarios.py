@@ -10,7 +10,7 @@ from pathlib import Path
 
 import permission
 from agents import cpu_seconds, status_field
-from deployment import PATIENCE, Deployment, wait_for
+from deployment import Deployment, wait_for
 from lan import DEAD_ADDRESSES, cut
 from machine import Machine
 
@@ -41,7 +41,7 @@ def new_worker(cluster: Deployment, phase: float, dead_seeds: bool = False) -> l
     leader = build_without_worker(cluster)
     worker = cluster.create()
     entries = [*DEAD_ADDRESSES, cluster.entry] if dead_seeds else [cluster.entry]
-    # A sidecar that comes first has to notice Dkron's start, which is the slower case.
+    # A sidecar that comes first has to notice Dkron's start, which takes longer than finding it ready.
     start = cluster.boot(worker, entries, delay=3 * phase)
     return [first_job(leader, worker, start)]
 
@@ -89,8 +89,10 @@ def all_servers_replaced(cluster: Deployment, phase: float, delay: float = 0) ->
     time.sleep(delay)
     start = time.time()
     cluster.add_servers(3)
-    wait_for(cluster.add_job, limit=start + PATIENCE - time.time())
-    return [cluster.next_job(since=start)]
+    # An earlier run could still be one that the old leader had sent.
+    ready = time.time()
+    wait_for(cluster.add_job)
+    return [ready - start + cluster.next_job(since=ready)]
 
 
 def servers_crash_in_turn(cluster: Deployment, phase: float) -> list[float]:
@@ -135,6 +137,7 @@ def failover(cluster: Deployment, phase: float) -> list[float]:
         time.sleep(50)
     cluster.lan.point(name, cluster.found_addresses())
     has_merged = wait_for(lambda: cluster.servers[0].name in standby.servers[0].live_members(), step=1)
+    standby.check_processes()
     return [float(has_merged)]
 
 
