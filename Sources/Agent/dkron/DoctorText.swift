@@ -2,6 +2,7 @@ import AgentAPI
 import DkronAgent
 import JoinDiscovery
 import JoinMembership
+import LocalSystem
 
 /// The output of `dkron doctor`. It has 80 columns, and about one screen for any number of seeds.
 struct DoctorText {
@@ -96,7 +97,8 @@ struct DoctorText {
     let findings = FindingText(palette: palette, width: Self.width).text(of: diagnosis)
     let (count, aside) = Self.result(of: diagnosis)
     let next: String? = report.node.flatMap {
-      diagnosis.severity == nil ? "; while this node runs, test that on one of them with 'doctor \($0.address)'" : nil
+      diagnosis.severity == nil
+        ? "; while this node runs, test that on one of them with '\(ProgramName.current) doctor \($0.address)'" : nil
     }
     let result = Self.paragraphs(["\(count)\(aside). Not checked: \(report.notChecked)\(next ?? "")."])
     let denial = "This user may not ask the running agent; run doctor as the user of that agent."

@@ -90,10 +90,12 @@ struct DebianPackageTests {
       try await eventually("the sidecar's result") { (try? await machine.run("dkron-sidecar", "join-status")) != nil }
       try await machine.run("systemctl", "reload", "dkron-sidecar")
 
+      #expect(try await !machine.run("dkron-sidecar", "doctor").contains("the service"))
+      try await machine.run("systemctl", "stop", "dkron-sidecar")
+      #expect(try await machine.run("dkron-sidecar", "doctor").contains("note: the service does not run"))
       // Root can still read the file for which the service fails.
-      #expect(try await !machine.run("dkron-sidecar", "doctor").contains("the service does not run"))
       try await machine.run("sh", "-ec", "gpasswd --delete dkron-sidecar dkron; ! systemctl restart dkron-sidecar")
-      #expect(try await machine.run("dkron-sidecar", "doctor").contains("warning: the service does not run"))
+      #expect(try await machine.run("sh", "-c", "! dkron-sidecar doctor").contains("problem: the service has failed"))
 
       try await machine.run("dpkg", "--purge", "dkron-sidecar")
       #expect(try await machine.run("find", "/", "-xdev", "-name", "*dkron-sidecar*") == "")

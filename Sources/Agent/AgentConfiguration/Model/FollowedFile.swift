@@ -20,7 +20,7 @@ extension AgentConfiguration {
     let keys = withDkronValues(of: running).changes(to: self).map(\.key)
     guard let dkronFile, !keys.isEmpty else { return nil }
     return
-      "\(dkronFile.path.escapingControls) has changed; the sidecar keeps its \(keys.joined(separator: " and ")) "
-      + "until Dkron restarts with other settings"
+      "\(dkronFile.path.escapingControls) has changed, but the sidecar keeps its \(keys.joined(separator: " and ")) "
+      + "until Dkron restarts with other settings; to apply the change, restart Dkron"
   }
 }

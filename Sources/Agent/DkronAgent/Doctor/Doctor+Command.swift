@@ -3,6 +3,7 @@ internal import AgentConfiguration
 internal import FoundationEssentials
 internal import JoinDiscovery
 internal import JoinMembership
+internal import LocalSystem
 
 /// A running agent, as far as the tests need it. Each function returns nil if the agent does not tell.
 protocol ExaminedAgent: Sendable {
@@ -55,10 +56,7 @@ extension Doctor {
       var report = try await testHere(
         since: isDenied ? "the agent runs as another user" : "no agent runs with the data-dir \(folder)", in: folder,
         isDenied: isDenied)
-      if !isDenied, folder == LocalAgent.serviceDirectory {
-        // The service has another user and other variables, so it can fail although these tests pass.
-        report.note(.agent, "the service does not run; \(LocalAgent.serviceRemedy)")
-      }
+      if !isDenied, folder == LocalAgent.serviceDirectory { report.findings.append(await stoppedService()) }
       return report.concluded()
     }
 
@@ -87,6 +85,22 @@ extension Doctor {
     }
     let reason: String = [200, 404].contains(response.status) ? "the agent is another release" : response.errorMessage
     return try await testHere(since: reason, in: folder, beside: agent).concluded()
+  }
+
+  /// Returns a problem if systemd says that the service has failed, and otherwise a note. The service has another user
+  /// and other variables, so it can fail although the tests of this command pass.
+  private static func stoppedService() async -> Finding {
+    let name = ProgramName.current
+    let question = Command(
+      program: "systemctl", arguments: ["is-failed", "--quiet", "\(name).service"],
+      environment: ["PATH": "/usr/bin:/bin"], timeout: answerTime)
+    guard (try? await LocalCommandRunner().run(question)) != nil else {
+      return Finding(.agent, explanation: "the service does not run; \(LocalAgent.serviceRemedy)", severity: .note)
+    }
+    return Finding(
+      .agent,
+      explanation: "the service has failed; correct the cause that 'sudo journalctl -u \(name)' shows, and then run "
+        + "'sudo systemctl start \(name)'")
   }
 
   /// `--node-name` describes a node of its own, for example one that is yet to start.

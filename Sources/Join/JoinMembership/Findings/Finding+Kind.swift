@@ -28,6 +28,7 @@ extension Finding {
     case agentHangs = "agent_hangs"
     case noNetwork = "no_network"
     case configuration
+    case agent
     case severalClusters = "several_clusters"
     case nothingFound = "nothing_found"
     case otherKey = "other_key"
@@ -51,7 +52,6 @@ extension Finding {
     case unusedEntries = "unused_entries"
     case lookupWarning = "lookup_warning"
     case alone
-    case agent
     /// A kind that only a later release knows.
     case unknown
 
