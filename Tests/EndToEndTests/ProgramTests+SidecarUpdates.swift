@@ -94,7 +94,7 @@ extension ProgramTests {
     @Test("A file that is edited before Dkron restarts changes nothing, and no command asks to restart the sidecar")
     func earlyEdit() async throws {
       let old = Values(key: Self.keys[0])
-      let warning = "until Dkron restarts with other settings"
+      let warning = "until Dkron restarts with other settings; to apply the change, restart Dkron"
       try await withSidecar(of: old) { setup, _ in
         try await setup.withCluster(old) {
           try setup.write(Values(key: Self.keys[1], port: 7002))
