@@ -85,8 +85,9 @@ class PatchTests(unittest.TestCase):
         self.assertEqual(list(patched_spec(ARCHIVE)), ["template"])
         self.assertEqual(patched_spec(FOLDER)["podManagementPolicy"], "Parallel")
 
-    def test_folder_keeps_its_probe(self) -> None:
-        self.assertEqual(dkron_container(FOLDER)["readinessProbe"], {"httpGet": {"path": "/v1/leader"}})
+    def test_probe_of_the_folder_must_succeed_twice(self) -> None:
+        expected = {"httpGet": {"path": "/v1/leader"}, "successThreshold": 2}
+        self.assertEqual(dkron_container(FOLDER)["readinessProbe"], expected)
 
     def test_sidecar_replaces_the_join(self) -> None:
         for chart in ARCHIVE, FOLDER:

@@ -21,7 +21,7 @@ patches:
             ask() { timeout 2 wget -qO- "127.0.0.1:8080/v1/$1"; }
             for _ in $(seq 20); do ask isleader && ask busy | grep -q "\"$HOSTNAME\"" || break; sleep 1; done
             timeout 5 dkron leave & sleep 2; dkron leave; wait
-  # The script removes the next line if the servers have a probe of their own.
+  # If the servers have a probe of their own, the script puts repeat-probe.yml in this file's place.
   - { path: probe.yml, target: { kind: StatefulSet, labelSelector: helm.sh/chart=dkron-2.0.3 } }
   # A worker has no probe. A rollout must not stop the old one before the new one has joined.
   - target: { kind: Deployment, labelSelector: helm.sh/chart=dkron-2.0.3 }
