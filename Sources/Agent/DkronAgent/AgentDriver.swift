@@ -73,7 +73,12 @@ extension GossipDriver: AgentDriver {
   func findings() async -> [Finding] {
     let addresses = monitor.addresses
     let isForeign = !addresses.advertisedAddress.isOnMachine(with: addresses.interfaceAddresses)
-    // The node knows only its address, not the settings that it came from.
+    let faults = await node.findings().map { advised($0, about: addresses, isForeign: isForeign) }
+    return faults + (isForeign ? [.foreignAddress(addresses.advertisedAddress)] : [])
+  }
+
+  /// Adds what the node cannot know about an unproven address: the settings that it came from.
+  private func advised(_ finding: Finding, about addresses: NodeAddresses, isForeign: Bool) -> Finding {
     let unproven = Finding.Detail.unprovenAddress(addresses.advertised, of: "this node")
     let doubt =
       if addresses.advertisedAddress.isLoopback {
@@ -85,12 +90,9 @@ extension GossipDriver: AgentDriver {
       } else { "" }
     let advice = Finding.Detail(
       unproven.subject, cause: unproven.cause + doubt, remedy: "check \(monitor.advertisedSource)")
-    let faults = await node.findings().map { finding in
-      var finding = finding
-      finding.details = finding.details.map { $0 == unproven ? advice : $0 }
-      return finding
-    }
-    return faults + (isForeign ? [.foreignAddress(addresses.advertisedAddress)] : [])
+    var finding = finding
+    finding.details = finding.details.map { $0 == unproven ? advice : $0 }
+    return finding
   }
 }
 

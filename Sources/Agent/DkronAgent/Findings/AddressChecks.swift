@@ -13,6 +13,7 @@ struct AddressChecks: Sendable {
   private static let askInterval: Duration = .seconds(30)
 
   private var missedSeeds: Finding?
+  private var isAlone: Bool = false
   /// Whether another live member advertises the same address.
   private var hasTwin: Bool = false
   /// Another node answers at the advertised address.
@@ -23,12 +24,13 @@ struct AddressChecks: Sendable {
 
   mutating func update(_ view: ClusterView?) {
     guard let view, let node = view.node else { return }
-    hasTwin = view.live.values.contains { $0.name != node.name && $0.endpoint == node.endpoint }
+    let others = view.live.values.lazy.filter { $0.name != node.name }
+    isAlone = others.isEmpty
+    hasTwin = others.contains { $0.endpoint == node.endpoint }
   }
 
   mutating func run(on node: ClusterNode, with configuration: AgentConfiguration, at now: Duration) async {
     if node.takeLookupNews() || missedSeeds != nil { missedSeeds = await Self.missedSeeds(of: node) }
-    let isAlone = node.status.liveMembers == 0
     guard isAlone || hasTwin, [.gossip, .sidecar].contains(configuration[Settings.membership]),
       let local = await node.driver.localMember, await mayShareAddress(local, of: node)
     else {

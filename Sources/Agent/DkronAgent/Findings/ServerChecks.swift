@@ -31,8 +31,12 @@ struct ServerChecks: Sendable {
 
   mutating func run(on node: ClusterNode, connectTimeout: Duration, at now: Duration) async {
     guard hasMembers else { return }
-    let client = VoteClient(connectTimeout: connectTimeout)
-    await votes.advance(to: now).concurrently(client.ask) { votes.record($1, of: $0.id, at: now) }
+    let due = votes.advance(to: now)
+    // Usually no call is due, and even an empty task group is a noticeable part of an idle agent's work.
+    if !due.isEmpty {
+      let client = VoteClient(connectTimeout: connectTimeout)
+      await due.concurrently(client.ask) { votes.record($1, of: $0.id, at: now) }
+    }
     guard let sidecar = node.agentDriver?.voteReceiver else { return }
     let leadership = votes.leaderships.first
     await sidecar.note(leadership, saved: saved)
