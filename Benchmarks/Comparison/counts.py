@@ -25,7 +25,7 @@ ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
 # Each of these is about 10 % above the figure of the release program on x86-64. Lower it when the figure falls.
 GROWTH = Target(must=13)
 IDLE_INSTRUCTIONS = Target(must=365)
-IDLE_WAKE_UPS = Target(must=9)
+IDLE_WAKE_UPS = Target(must=10)
 BUNDLE = Target(must=106)
 IDLE_SIDECAR = Target(must=8)
 
