@@ -29,10 +29,11 @@ def count(output: str, situation: str, size: int) -> int:
 
 def measure(settings: Settings) -> Report:
     output = (settings.scratch / COUNTS).read_text()
-    report = Report("peer", ["scripts/count-lookups"], runs=["1, in simulated time"], grid_shows_rows=True)
+    report = Report("peer", ["scripts/count-lookups"], runs=["1, in simulated time"])
     report.grid = [["lookups of all nodes together", *(f"{size:,} nodes" for size in SIZES)]]
     for situation, work in SITUATIONS.items():
         counts = {size: count(output, situation, size) for size in SIZES}
         report.grid.append([work, *map(number, counts.values())])
-        report.rows += [Row(f"lookups of {size:,} nodes in {work}", "", counts[size], target=LOOKUPS) for size in SIZES]
+        for size in SIZES:
+            report.grid_rows.append(Row(f"lookups of {size:,} nodes in {work}", "", counts[size], target=LOOKUPS))
     return report

@@ -27,9 +27,11 @@ FORMING_LIMIT = 300
 # The CPU seconds that other programs may take during the start without a warning.
 FOREIGN_CPU_LIMIT = 3
 
-FORMING = Target(must=1.0, goal=0.5, is_ratio=True, guard="counts/start", ceiling=3)
-START_CPU = Target(must=0.6, goal=0.4, is_ratio=True, guard="counts/start")
-IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True, guard="counts/idle")
+# The figures of a start vary much. `counts/start` has a tighter limit for its work.
+FORMING = Target(must=1.5, goal=0.5, is_ratio=True)
+START_CPU = Target(must=1.0, goal=0.4, is_ratio=True)
+FORMING_TRAFFIC = Target(must=1.3, is_ratio=True)
+IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True)
 RESIDENT = Target(must=24, goal=15)
 PRIVATE = Target(must=0.7, goal=0.5, is_ratio=True)
 IDLE_TRAFFIC = Target(must=1.0, goal=0.8, is_ratio=True)
@@ -38,7 +40,7 @@ IDLE_TRAFFIC = Target(must=1.0, goal=0.8, is_ratio=True)
 FIGURES = {
     "forming": (f"{SIZE} agents start at once: until all see all", "s", FORMING),
     "start_cpu": (f"CPU of all in the first {START_SECONDS} s", "s", START_CPU),
-    "forming_traffic": ("traffic of all until all see all", "MB", None),
+    "forming_traffic": ("traffic of all until all see all", "MB", FORMING_TRAFFIC),
     "idle_cpu": ("idle member, CPU", "ms/s", IDLE_CPU),
     "resident": ("idle member, resident memory", "MB", RESIDENT),
     "private": ("idle member, private memory", "MB", PRIVATE),
@@ -149,5 +151,5 @@ def measure(settings: Settings) -> Report:
     for name, (work, unit, target) in FIGURES.items():
         own, peer = ([figures[name] for figures in side if name in figures] for side in zip(*rounds))
         notes = (forming_range(own), forming_range(peer)) if name == "forming" else ("", "")
-        report.rows.append(Row(work, unit, median(own), median(peer), target, notes))
+        report.rows.append(Row(work, unit, median(own), median(peer), target=target, notes=notes))
     return report

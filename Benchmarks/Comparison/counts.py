@@ -20,7 +20,7 @@ from results import Report, Row, Target, number
 from wire import exchange, state
 
 START = Target(must=54, goal=40)
-ROUTES_CPU = Target(must=1.5, goal=1.1, guard="counts/routes", ceiling=2.5)
+ROUTES_CPU = Target(must=1.5, goal=1.1)
 ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
 # Each of these is about 10 % above the figure of the release program on x86-64. Lower it when the figure falls.
 GROWTH = Target(must=13)

@@ -121,9 +121,13 @@ class Deployment:
         return all(server.live_members() >= names for server in self.servers)
 
     def next_job(self, since: float) -> float:
-        """Waits for a run of the job after a moment, and returns the seconds from then; infinite if there is none."""
-        wait_for(lambda: self._job_times(since), limit=since + PATIENCE - time.time())
-        return min(self._job_times(since), default=math.inf) - since
+        """Returns the seconds from a moment until each worker has run the job; infinite if one never does."""
+
+        def next_run(worker: Machine) -> float:
+            return min((moment for moment in worker.job_times() if moment > since), default=math.inf)
+
+        wait_for(lambda: all(map(math.isfinite, map(next_run, self.workers))), limit=since + PATIENCE - time.time())
+        return max(map(next_run, self.workers)) - since
 
     def longest_pause(self, since: float) -> float:
         """Waits for one more run of the job, and returns its longest gap after a moment; infinite if there is none."""
@@ -144,12 +148,13 @@ class Deployment:
             logs = [line for machine in self.machines for line in machine.log_ends()]
             raise BenchmarkError("\n".join([f"the cluster has not {event} after {PATIENCE} s:", *logs]))
 
-    def build(self, servers: int = 3) -> None:
-        """Starts some servers and a worker, and waits until the job runs."""
+    def build(self, servers: int = 3, workers: int = 1) -> None:
+        """Starts some servers and workers, and waits until the job runs."""
         self.add_servers(servers)
-        worker = self.add()
+        for _ in range(workers):
+            self.add()
         self.expect("taken the job", self.add_job)
-        self.expect("run the job", lambda: len(worker.job_times()) >= 3 and self.is_whole())
+        self.expect("run the job", lambda: all(len(w.job_times()) >= 3 for w in self.workers) and self.is_whole())
 
     def _job_times(self, since: float) -> list[float]:
         return sorted(moment for worker in self.workers for moment in worker.job_times() if moment > since)

@@ -27,6 +27,8 @@ class Settings:
     selection: Sequence[str] = ()
     # The program of the scheduler, for the group `dkron`.
     real_dkron: Path | None = None
+    # Whether `discover` is the old go-discover of Debian, and not the program in GO_DISCOVER.
+    has_debian_discover: bool = False
 
     def includes(self, part: str) -> bool:
         return part in self.selection or part.partition("/")[0] in self.selection

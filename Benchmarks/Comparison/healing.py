@@ -182,6 +182,7 @@ def measure(settings: Settings) -> Report:
         for name, runs in [("dkron members", members), ("Serf with sidecars", sidecars)]:
             work = f"a partition of {PARTITION_SECONDS} s ends: until all see all, {name}"
             times = times_of(f"partition, {name}", runs)
-            report.rows.append(Row(work, "s", median(times), median(peer), PARTITION, (span(times), span(peer))))
+            notes = (span(times), span(peer))
+            report.rows.append(Row(work, "s", median(times), median(peer), target=PARTITION, notes=notes))
         report.runs.append(f"{partitions} partitions for each kind of cluster (Serf alone: {peers})")
     return report

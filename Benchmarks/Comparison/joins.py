@@ -22,8 +22,11 @@ SLOW_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=slow-10000
 # A lookup has ended if it has requested no page for so long.
 QUIET_SECONDS = 4
 
+LATE_JOIN_MEDIAN = Target(must=0.6)
 LATE_JOIN = Target(must=1, goal=0.3)
 SILENT_JOIN = Target(must=0.5, goal=0.15)
+REFUSED_CPU = Target(must=20)
+REFUSED_MEMORY = Target(must=130)
 PAGES = Target(must=1, goal=1)
 
 
@@ -138,22 +141,23 @@ def measure(settings: Settings) -> Report:
             for interval, program in [("its default", serf), ("`-retry-interval=1s`", Serf("-retry-interval=1s"))]:
                 peer = late_joins(settings, program, count)
                 work = f"join a seed that starts 3 to 12 s late (Serf with {interval})"
-                report.rows.append(Row(f"{work}, median", "s", median(own), median(peer)))
-                report.rows.append(Row(f"{work}, maximum", "s", max(own), max(peer), LATE_JOIN))
+                report.rows.append(Row(f"{work}, median", "s", median(own), median(peer), target=LATE_JOIN_MEDIAN))
+                report.rows.append(Row(f"{work}, maximum", "s", max(own), max(peer), target=LATE_JOIN))
             report.runs.append(f"{count} with a late seed")
 
         if settings.includes("joins/silent"):
             count = settings.runs or SILENT_RUNS
             times = [silent_join(settings, dkron, SILENT_SEEDS, round(at)) for at in spread(0, SILENT_SEEDS, count)]
             work = f"one live seed among {SILENT_SEEDS} silent ones (Serf: behind one)"
-            report.rows.append(Row(work, "s", median(times), silent_join(settings, serf, 1, 1), SILENT_JOIN))
+            report.rows.append(Row(work, "s", median(times), silent_join(settings, serf, 1, 1), target=SILENT_JOIN))
             report.runs.append(f"{count} with silent seeds (Serf: 1)")
 
         if settings.includes("joins/refused"):
             count = settings.runs or 1
             cpu, memory = zip(*(refused_attempt(settings) for _ in range(count)))
             work = f"first attempt with {REFUSING_SEEDS:,} seeds that refuse"
-            report.rows += [Row(f"{work}, CPU", "s", median(cpu)), Row(f"{work}, peak memory", "MB", median(memory))]
+            report.rows.append(Row(f"{work}, CPU", "s", median(cpu), target=REFUSED_CPU))
+            report.rows.append(Row(f"{work}, peak memory", "MB", median(memory), target=REFUSED_MEMORY))
             report.runs.append(f"{count} with seeds that refuse")
 
         if settings.includes("joins/pages"):

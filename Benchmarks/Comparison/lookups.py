@@ -10,22 +10,29 @@ from cloud import CREDENTIALS, Certificates, local_cloud
 from fleets import private_address
 from harness import SOURCES, Settings, run, say, uncache
 from plot import Panel, log_log_plot
-from results import BenchmarkError, Report, Row, Target
+from results import BenchmarkError, Guard, Report, Row, Target
 
-PEER = "go-discover (2019)"
+PEER = "go-discover"
 EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
 PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
 
 # The runs of dkron and of the peer, by the size of the fleet. The shortest lookups vary most, so they need many.
 RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (5, 5), 100_000: (3, 1)}
 
-SMALL_CPU = Target(must=0.8, goal=0.5, is_ratio=True)
-SMALL_MEMORY = Target(must=26, goal=20)
-BUNDLE_CPU = Target(must=1.1, goal=0.7, is_ratio=True, guard="counts/bundle")
-LARGE_CPU = Target(must=0.1, goal=0.05, is_ratio=True)
-LARGE_MEMORY = Target(must=40, goal=25)
-PACKET_CPU = Target(must=0.3, goal=0.1, is_ratio=True)
-EC2_TARGETS = {10: (SMALL_CPU, SMALL_MEMORY), 10_000: (LARGE_CPU, LARGE_MEMORY), 100_000: (LARGE_CPU, LARGE_MEMORY)}
+# The limits for each size. Debian's go-discover is from 2019, and needs more CPU than a current one.
+CPU_RATIO_TO_DEBIAN = {10: 0.8, 100: 0.45, 1_000: 0.12, 10_000: 0.1, 100_000: 0.1}
+CPU_RATIO_TO_CURRENT = {10: 1.1, 100: 0.8, 1_000: 0.3, 10_000: 0.2, 100_000: 0.2}
+CPU_RATIO_GOALS = {10: 0.5, 10_000: 0.05, 100_000: 0.05}
+PEAK_MEMORY = {
+    10: Target(must=26, goal=15),
+    100: Target(must=28),
+    1_000: Target(must=28),
+    10_000: Target(must=40, goal=25),
+    100_000: Target(must=40, goal=25),
+}
+PACKET_CPU_TO_DEBIAN = Target(must=0.3, goal=0.1, is_ratio=True)
+PACKET_CPU_TO_CURRENT = Target(must=0.4, goal=0.1, is_ratio=True)
+BUNDLE_CPU = Guard("counts/bundle")
 
 
 @dataclass(frozen=True)
@@ -72,20 +79,23 @@ def compare(settings: Settings, query: str, size: int, variables: Mapping[str, s
     return own, peer
 
 
-def cpu_row(work: str, costs: tuple[Cost, Cost], target: Target | None) -> Row:
-    return Row(f"{work}, CPU", "ms", costs[0].cpu_ms, costs[1].cpu_ms, target)
+def cpu_row(work: str, costs: tuple[Cost, Cost], target: Target | Guard) -> Row:
+    return Row(f"{work}, CPU", "ms", costs[0].cpu_ms, costs[1].cpu_ms, target=target)
 
 
-def ec2_rows(size: int, costs: tuple[Cost, Cost]) -> list[Row]:
+def ec2_rows(settings: Settings, size: int, costs: tuple[Cost, Cost]) -> list[Row]:
     work = f"{size:,} EC2 instances"
-    cpu, memory = EC2_TARGETS.get(size, (None, None))
-    return [cpu_row(work, costs, cpu), Row(f"{work}, peak memory", "MB", costs[0].peak_mb, costs[1].peak_mb, memory)]
+    ratios = CPU_RATIO_TO_DEBIAN if settings.has_debian_discover else CPU_RATIO_TO_CURRENT
+    return [
+        cpu_row(work, costs, Target(must=ratios[size], goal=CPU_RATIO_GOALS.get(size), is_ratio=True)),
+        Row(f"{work}, peak memory", "MB", costs[0].peak_mb, costs[1].peak_mb, target=PEAK_MEMORY[size]),
+    ]
 
 
 def bundle_variables(certificates: Certificates) -> dict[str, dict[str, str]]:
     """Returns the variables of each lookup with a CA bundle, by the name of its work."""
     work = f"10 instances, `AWS_CA_BUNDLE` has {certificates.root_count} public CAs"
-    # Without AWS_SDK_LOAD_CONFIG, go-discover ignores AWS_CA_BUNDLE.
+    # Without AWS_SDK_LOAD_CONFIG, Debian's go-discover ignores AWS_CA_BUNDLE.
     together = {"AWS_CA_BUNDLE": str(certificates.roots_and_ca), "AWS_SDK_LOAD_CONFIG": "1"}
     apart = {"AWS_CA_BUNDLE": str(certificates.roots), "SSL_CERT_FILE": str(certificates.ca)}
     return {f"{work} and the server's": together, f"{work} and `SSL_CERT_FILE` the server's": apart}
@@ -112,14 +122,16 @@ def measure(settings: Settings) -> Report:
         with certificates.installed():
             sizes = [size for size in RUNS if settings.includes(f"lookups/{size}")]
             costs = {size: compare(settings, EC2_QUERY, size, {}) for size in sizes}
-            report.rows += [row for size in sizes for row in ec2_rows(size, costs[size])]
+            report.rows += [row for size in sizes for row in ec2_rows(settings, size, costs[size])]
             if len(sizes) == len(RUNS):
                 report.plots["performance-lookups.svg"] = plot(costs)
             if settings.includes("lookups/packet"):
                 devices = compare(settings, PACKET_QUERY, 10_000, {})
-                report.rows.append(cpu_row("10,000 Packet devices", devices, PACKET_CPU))
+                target = PACKET_CPU_TO_DEBIAN if settings.has_debian_discover else PACKET_CPU_TO_CURRENT
+                report.rows.append(cpu_row("10,000 Packet devices", devices, target))
 
         if settings.includes("lookups/bundle"):
-            for work, variables in bundle_variables(certificates).items():
-                report.rows.append(cpu_row(work, compare(settings, EC2_QUERY, 10, variables), BUNDLE_CPU))
+            # A go-discover that reads AWS_CA_BUNDLE trusts nothing else, so it can make only the first of these lookups.
+            work, variables = next(iter(bundle_variables(certificates).items()))
+            report.rows.append(cpu_row(work, compare(settings, EC2_QUERY, 10, variables), BUNDLE_CPU))
     return report

@@ -16,10 +16,11 @@ from lan import Host
 from results import BenchmarkError
 
 KEY = "YSBrZXkgZm9yIHRoZSBiZW5jaG1hcmsncyBnb3NzaXA="
+# Each run goes to all workers.
 JOB = {
     "name": "clock",
     "schedule": "@every 1s",
-    "tags": {"kind": "worker:1"},
+    "tags": {"kind": "worker"},
     "executor": "shell",
     "executor_config": {"shell": "true", "command": "date +%s.%N >>runs"},
 }
@@ -76,6 +77,16 @@ class Machine:
     def has_exited(self) -> bool:
         """Whether Dkron or the sidecar has ended by itself."""
         return any(process.poll() is not None for process in self.processes.values())
+
+    def process_ids(self) -> list[int]:
+        """Returns those of Dkron and any sidecar, and of the processes that they have started: Dkron's plug-ins."""
+        sessions = {process.pid for process in self.processes.values()}
+        found = []
+        for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+            with suppress(ProcessLookupError):
+                if os.getsid(pid) in sessions:
+                    found.append(pid)
+        return found
 
     def job_times(self) -> list[float]:
         """Returns the times at which the job has run here, on the clock of `time.time`."""

@@ -49,7 +49,7 @@ def run_group(settings: Settings, group: str, writes_page: bool) -> list[str]:
         raise BenchmarkError("\n".join(report.errors))
     if writes_page:
         page.write(group, report)
-    return [f"a must is missed: {row.work}" for row in report.rows if row.is_failure]
+    return [f"a must is missed: {row.work}" for row in report.failures]
 
 
 def run_groups(settings: Settings, writes_page: bool) -> list[str]:
@@ -57,6 +57,9 @@ def run_groups(settings: Settings, writes_page: bool) -> list[str]:
     groups = [group for group in GROUPS if any(part.partition("/")[0] == group for part in settings.selection)]
     # A part of a group would remove the other rows from the page.
     written = [group for group in groups if writes_page and group in settings.selection]
+    if "lookups" in written and settings.has_debian_discover:
+        say("lookups: the figures are only printed, since Debian's go-discover is old; to write them, set GO_DISCOVER")
+        written.remove("lookups")
     for group in written:
         page.check(group)
     failures = []
@@ -74,12 +77,19 @@ def main() -> int:
     for name in ("--dkron", "--discover", "--scratch"):
         parser.add_argument(name, type=Path, required=True)
     parser.add_argument("--real-dkron", type=Path)
+    parser.add_argument("--debian-discover", action="store_true")
     parser.add_argument("--runs", type=int)
     parser.add_argument("--print", action="store_true")
     parser.add_argument("selection", nargs="+")
     options = parser.parse_args()
     settings = Settings(
-        options.dkron, options.discover, options.scratch, options.runs, options.selection, options.real_dkron
+        options.dkron,
+        options.discover,
+        options.scratch,
+        options.runs,
+        options.selection,
+        options.real_dkron,
+        options.debian_discover,
     )
 
     # The groups change routes, filters and mounts. In a new network namespace, no interface has an address yet.

@@ -12,7 +12,6 @@ from results import BenchmarkError, Report, markdown
 FIGURES = "docs/performance.md"
 CONTRIBUTORS_FIGURES = "docs/internals/figures.md"
 METHOD = "docs/internals/benchmarks.md"
-PACKAGES = {"go-discover (2019)": "golang-github-hashicorp-go-discover-dev", "Serf": "serf"}
 
 
 def machine() -> str:
@@ -36,8 +35,8 @@ def figures_page(group: str) -> str:
 
 def method(report: Report) -> str:
     facts = [f"Runs: {', '.join(report.runs)}.", f"Machine: {machine()}."]
-    if package := PACKAGES.get(report.peer):
-        facts.append(f"Peer: {report.peer}, package version {run('dpkg-query', '-W', '-f=${Version}', package)}.")
+    if report.peer == "Serf":
+        facts.append(f"Peer: Serf, package version {run('dpkg-query', '-W', '-f=${Version}', 'serf')}.")
     elif report.peer_version:
         facts.append(f"Peer: {report.peer} {report.peer_version}.")
     items = (textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts)

@@ -1,8 +1,7 @@
 """The rows of the benchmark, their targets, and the table that shows them."""
 
-import math
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 
 
 class BenchmarkError(Exception):
@@ -13,13 +12,17 @@ class BenchmarkError(Exception):
 class Target:
     """Upper limits for a figure of dkron: in the unit of its row, or as multiples of the peer's figure."""
 
+    # The benchmark fails beyond this limit.
     must: float
     goal: float | None = None
     is_ratio: bool = False
-    # For a figure that depends on the machine's load: the part of `counts` that fails the benchmark in its place.
-    guard: str | None = None
-    # Beyond this, a guarded row fails too. No count shows a longer wait for a timer.
-    ceiling: float = math.inf
+
+
+@dataclass(frozen=True)
+class Guard:
+    """Takes the place of a target if a figure varies too much. It names the part of `counts` that limits the work."""
+
+    part: str
 
 
 @dataclass(frozen=True)
@@ -28,7 +31,8 @@ class Row:
     unit: str
     dkron: float
     peer: float | None = None
-    target: Target | None = None
+    _: KW_ONLY
+    target: Target | Guard
     # What follows the figures of dkron and of the peer in parentheses, such as their ranges.
     notes: tuple[str, str] = ("", "")
 
@@ -38,9 +42,7 @@ class Row:
 
     @property
     def is_failure(self) -> bool:
-        """Whether the row misses its must, or its ceiling if a count guards it."""
-        target = self.target
-        return target is not None and not self._is_within(target.ceiling if target.guard else target.must)
+        return isinstance(self.target, Target) and not self._is_within(self.target.must, self.target.is_ratio)
 
     @property
     def figure(self) -> str:
@@ -49,22 +51,24 @@ class Row:
     def cells(self) -> list[str]:
         peer = "" if self.peer is None else f"{number(self.peer)} {self.unit}"
         ratio = "" if self.ratio is None else f"{number(self.ratio)}x"
-        limits = [self._must_verdict(self.target), self._verdict(self.target.goal)] if self.target else ["", ""]
         figures = [f"{figure} ({note})" if note else figure for figure, note in zip([self.figure, peer], self.notes)]
-        return [self.work, *figures, ratio, *limits]
+        return [self.work, *figures, ratio, *self._verdicts()]
 
-    def _is_within(self, limit: float) -> bool:
-        figure = self.ratio if self.target and self.target.is_ratio else self.dkron
+    def _is_within(self, limit: float, is_ratio: bool) -> bool:
+        figure = self.ratio if is_ratio else self.dkron
         return figure is not None and figure <= limit
 
-    def _with_unit(self, limit: float) -> str:
-        return f"{limit:g}x" if self.target and self.target.is_ratio else f"{limit:g} {self.unit}".rstrip()
+    def _verdicts(self) -> list[str]:
+        """Returns the cells of the columns `must` and `goal`."""
+        if isinstance(self.target, Guard):
+            return [f"guarded by {self.target.part}", ""]
+        return [self._verdict(limit, self.target.is_ratio) for limit in (self.target.must, self.target.goal)]
 
-    def _verdict(self, limit: float | None) -> str:
-        return "" if limit is None else f"{self._with_unit(limit)}: {'yes' if self._is_within(limit) else 'NO'}"
-
-    def _must_verdict(self, target: Target) -> str:
-        return self._verdict(target.must) + (f" (guard: {target.guard})" if target.guard else "")
+    def _verdict(self, limit: float | None, is_ratio: bool) -> str:
+        if limit is None:
+            return ""
+        text = f"{limit:g}x" if is_ratio else f"{limit:g} {self.unit}".rstrip()
+        return f"{text}: {'yes' if self._is_within(limit, is_ratio) else 'NO'}"
 
 
 @dataclass
@@ -80,21 +84,24 @@ class Report:
     plots: dict[str, str] = field(default_factory=dict)
     # Figures without targets, as a table with its own heading.
     grid: list[list[str]] = field(default_factory=list)
-    # Whether the grid has the figures of all rows, which then only add the targets.
-    grid_shows_rows: bool = False
+    # The figures of the grid again, with their targets. These rows are printed, but not written into a page.
+    grid_rows: list[Row] = field(default_factory=list)
     # The version of a peer that is no Debian package.
     peer_version: str = ""
     # Why rows are missing. Such a report is only printed.
     errors: list[str] = field(default_factory=list)
 
+    @property
+    def failures(self) -> list[Row]:
+        return [row for row in self.grid_rows + self.rows if row.is_failure]
+
     def tables(self, *, with_targets: bool) -> list[list[list[str]]]:
-        if self.grid_shows_rows and not with_targets:
-            return [self.grid]
         return [table for table in (self.grid, self._table(with_targets=with_targets)) if table]
 
     def _table(self, *, with_targets: bool) -> list[list[str]]:
         """Returns the heading and the rows, without the columns that are empty."""
-        table = [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in self.rows)]
+        rows = self.grid_rows + self.rows if with_targets else self.rows
+        table = [["work", "dkron", self.peer, "ratio", "must", "goal"], *(row.cells() for row in rows)]
         if not with_targets:
             table = [cells[:-2] for cells in table]
         return [list(cells) for cells in zip(*(column for column in zip(*table) if any(column[1:])))]

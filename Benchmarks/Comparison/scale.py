@@ -2,6 +2,7 @@
 
 import socket
 import time
+from dataclasses import replace
 from statistics import median
 
 from agents import PORT, Agent, Agents, Dkron
@@ -22,6 +23,12 @@ PING_RUNS = 5
 # The agent's two event loops may take streams in turns.
 PING_STREAMS = 4
 
+# These limits depend on the number of members.
+JOIN_CPU_MS = {100: 1.4, 1_000: 1.7, 10_000: 2, 60_000: 2.3}
+STATE_CPU_MS = {100: 1.9, 1_000: 7, 10_000: 80, 60_000: 450}
+STATE_KB = {100: 1.9, 1_000: 13, 10_000: 145, 60_000: 940}
+MEMORY_MB = {100: 5, 1_000: 6.5, 10_000: 18, 60_000: 80}
+NEWCOMER_KB = {100: 7, 1_000: 8.5, 10_000: 10, 60_000: 11.5}
 PING_WAIT = Target(must=50, goal=2)
 
 
@@ -46,7 +53,12 @@ def newcomer_gossip(settings: Settings, size: int) -> Row:
         # The invented members answer no ping, so a few have failed by now.
         if (known := len(agents.ask_for_members(newcomer))) < 0.8 * size:
             raise agents.failure(newcomer, f"lists only {known:,} of {size:,} members")
-    return Row(f"a new member sends over UDP in its first {GOSSIP_SECONDS} s", "kB", kilobytes)
+    return Row(
+        f"a new member sends over UDP in its first {GOSSIP_SECONDS} s",
+        "kB",
+        kilobytes,
+        target=Target(NEWCOMER_KB[size]),
+    )
 
 
 def run_round(settings: Settings, size: int) -> list[Row]:
@@ -71,10 +83,10 @@ def run_round(settings: Settings, size: int) -> list[Row]:
         agents.expect(agent, "logged all new members", 60, lambda: set(new) <= agent.members.keys())
         change = (agent.cpu_seconds() - before) / CHANGES
     return [
-        Row("one more joins, CPU", "ms", change * 1000),
-        Row("send the full state, CPU", "ms", state_seconds * 1000),
-        Row("size of the full state", "kB", state_bytes / 1024),
-        Row("private memory after that", "MB", memory),
+        Row("one more joins, CPU", "ms", change * 1000, target=Target(JOIN_CPU_MS[size])),
+        Row("send the full state, CPU", "ms", state_seconds * 1000, target=Target(STATE_CPU_MS[size])),
+        Row("size of the full state", "kB", state_bytes / 1024, target=Target(STATE_KB[size])),
+        Row("private memory after that", "MB", memory, target=Target(MEMORY_MB[size])),
         newcomer_gossip(settings, size),
     ]
 
@@ -119,6 +131,8 @@ def measure(settings: Settings) -> Report:
             columns = [run_round(settings, size) for size in SIZES]
             report.grid = [["members", *map(number, SIZES)]]
             report.grid += [[rows[0].work, *(row.figure for row in rows)] for rows in zip(*columns)]
+            for size, rows in zip(SIZES, columns):
+                report.grid_rows += [replace(row, work=f"{size:,} members: {row.work}") for row in rows]
             report.runs += [f"{CHANGES} joins (mean)", f"{READS} full states", "1 new member"]
         if settings.includes("scale/pings"):
             count = settings.runs or PING_RUNS

@@ -11,12 +11,18 @@ from pathlib import Path
 import permission
 from agents import cpu_seconds, status_field
 from deployment import Deployment, wait_for
+from harness import say
 from lan import DEAD_ADDRESSES, cut
 from machine import Machine
+from stand_ins import stand_ins
 
 # The period of Dkron's attempts to join, and of Serf's attempts to reach failed members.
 RETRY_SECONDS = 30
 IDLE_SECONDS = 60
+LARGE_CLUSTER = 120
+NEW_WORKERS = 3
+# A new worker that exits does so about 5 s after its join.
+TRIAL_SECONDS = 20
 
 
 def build_without_worker(cluster: Deployment) -> Machine:
@@ -82,7 +88,8 @@ def rolling_restart(cluster: Deployment, phase: float) -> list[float]:
 
 
 def all_servers_replaced(cluster: Deployment, phase: float, delay: float = 0) -> list[float]:
-    cluster.build()
+    """The old job is lost with the servers. A new one shows that the workers have followed."""
+    cluster.build(workers=3)
     time.sleep(phase)
     for server in cluster.servers:
         cluster.remove(server)
@@ -141,12 +148,36 @@ def failover(cluster: Deployment, phase: float) -> list[float]:
     return [float(has_merged)]
 
 
+def large_cluster(cluster: Deployment, phase: float) -> list[float]:
+    """Returns the number of new workers that have exited, or that run no jobs."""
+    cluster.add_servers(1)
+    cluster.expect("taken the job", cluster.add_job)
+    server = cluster.servers[0]
+    failures = 0
+    with stand_ins(cluster.lan.add_host(), LARGE_CLUSTER - 1, seed=server.host):
+        cluster.expect("listed all members", lambda: len(server.live_members()) == LARGE_CLUSTER)
+        # The gossip about the stand-ins must have ended, as in a cluster that has run for a while.
+        time.sleep(30)
+        for _ in range(NEW_WORKERS):
+            worker = cluster.add()
+            time.sleep(TRIAL_SECONDS)
+            is_working = not worker.has_exited() and max(worker.job_times(), default=0) > time.time() - 5
+            if not is_working:
+                failures += 1
+                say("\n".join(worker.log_ends()))
+            cluster.remove(worker)
+            # Until the server has noticed the crash, it sends runs to that worker.
+            cluster.expect("lost its worker", lambda: len(server.live_members()) <= LARGE_CLUSTER)
+    return [failures]
+
+
 def idle(cluster: Deployment, phase: float) -> list[float]:
-    """Returns the CPU in ms/s and the private memory in MB of a worker's Dkron and sidecar together."""
+    """Returns the CPU in ms/s and the private memory in MB of a worker: Dkron, its plug-ins and any sidecar."""
     build_without_worker(cluster)
-    pids = [process.pid for process in cluster.add().processes.values()]
+    worker = cluster.add()
     cluster.expect("listed its worker", cluster.is_whole)
     time.sleep(15)
+    pids = worker.process_ids()
     before = sum(map(cpu_seconds, pids))
     time.sleep(IDLE_SECONDS)
     cpu = (sum(map(cpu_seconds, pids)) - before) * 1000 / IDLE_SECONDS

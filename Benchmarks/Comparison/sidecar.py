@@ -17,7 +17,9 @@ IDLE_SECONDS = 120
 # The seconds between the starts of two clusters, which would otherwise slow each other.
 START_GAP = 5
 
-IDLE_CPU = Target(must=1.3, goal=0.5, is_ratio=True, guard="counts/sidecar", ceiling=2)
+IDLE_CPU = {1_000: Target(must=1.7, is_ratio=True), 10_000: Target(must=1.3, goal=0.5, is_ratio=True)}
+ADDED_CPU = Target(must=3.5)
+IDLE_MEMORY = {1_000: Target(must=1.25, is_ratio=True), 10_000: Target(must=1.6, is_ratio=True)}
 JOIN_BYTES = Target(must=2, goal=1, is_ratio=True)
 ASKING_WORKERS = Target(must=8, goal=1)
 WAITING_LOOKUPS = Target(must=1.1, goal=0.5, is_ratio=True)
@@ -27,11 +29,11 @@ def idle_rows(settings: Settings, size: int) -> list[Row]:
     with idle_cluster(settings, Sidecar(settings), size) as cluster:
         own, program, peer = idle_usage(cluster, IDLE_SECONDS)
     work = f"idle among {size:,} members"
-    target = IDLE_CPU if size == max(SIZES) else None
+    added_cpu = program.cpu_ms_per_second - peer.cpu_ms_per_second
     return [
-        Row(f"{work}, CPU", "ms/s", own.cpu_ms_per_second, peer.cpu_ms_per_second, target),
-        Row(f"{work}, CPU added to the agent beside it", "ms/s", program.cpu_ms_per_second - peer.cpu_ms_per_second),
-        Row(f"{work}, private memory", "MB", own.private_mb, peer.private_mb),
+        Row(f"{work}, CPU", "ms/s", own.cpu_ms_per_second, peer.cpu_ms_per_second, target=IDLE_CPU[size]),
+        Row(f"{work}, CPU added to the agent beside it", "ms/s", added_cpu, target=ADDED_CPU),
+        Row(f"{work}, private memory", "MB", own.private_mb, peer.private_mb, target=IDLE_MEMORY[size]),
     ]
 
 
@@ -40,7 +42,7 @@ def join_rows(settings: Settings) -> list[Row]:
     # holds a copy of each socket.
     own = in_own_network(partial(load.join_kilobytes, settings, has_sidecar=True)).result()
     peer = in_own_network(partial(load.join_kilobytes, settings, has_sidecar=False)).result()
-    return [Row(f"{SERVERS} servers send for a worker's join", "kB", own, peer, JOIN_BYTES)]
+    return [Row(f"{SERVERS} servers send for a worker's join", "kB", own, peer, target=JOIN_BYTES)]
 
 
 def removal_rows(settings: Settings) -> list[Row]:
@@ -50,7 +52,8 @@ def removal_rows(settings: Settings) -> list[Row]:
 
 def waiting_rows(settings: Settings) -> list[Row]:
     own, peer = load.waiting_lookups(settings)
-    return [Row("lookups of a node without a server, after its first minute", "a minute", own, peer, WAITING_LOOKUPS)]
+    work = "lookups of a node without a server, after its first minute"
+    return [Row(work, "a minute", own, peer, target=WAITING_LOOKUPS)]
 
 
 def measure(settings: Settings) -> Report:

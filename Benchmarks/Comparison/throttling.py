@@ -11,5 +11,5 @@ LAST_JOIN = Target(must=1.5, goal=1.1, is_ratio=True)
 def measure(settings: Settings) -> Report:
     output = (settings.scratch / COUNTS).read_text()
     work = f"{SIZE:,} nodes boot at once: until the last has joined"
-    row = Row(work, "s", count(output, "last-join", SIZE), count(output, "least-time", SIZE), LAST_JOIN)
+    row = Row(work, "s", count(output, "last-join", SIZE), count(output, "least-time", SIZE), target=LAST_JOIN)
     return Report("the least possible", ["scripts/count-lookups"], [row], runs=["1, in simulated time"])
