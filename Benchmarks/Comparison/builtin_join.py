@@ -15,7 +15,7 @@ from network import in_own_network
 from results import BenchmarkError, Report, Row, Target
 from scenario_table import SCENARIOS, Scenario
 
-# The limits of the single figures are in the table of the scenarios.
+# These two limits span several runs or setups. All others are in scenario_table.py.
 NEW_WORKER_LAG = Target(must=0.7, goal=0)
 FAILED_RECOVERIES = Target(must=0)
 
@@ -87,12 +87,12 @@ def has_results(scenario: Scenario, results: Results) -> bool:
     return all((scenario.part, setup) in results for setup in scenario.setups)
 
 
-def median_rows(scenario: Scenario, setup: Setup, results: Results) -> list[Row]:
-    """Compares the medians of a setup with sidecars with those of the built-in join that has the same entry."""
+def compared_rows(scenario: Scenario, setup: Setup, results: Results) -> list[Row]:
+    """Compares the figures of a setup with sidecars with those of the built-in join that has the same entry."""
     rows = []
     sides = results[scenario.part, setup], results[scenario.part, replace(setup, has_sidecars=False)]
     for index, figure in enumerate(scenario.figures):
-        own, peer = (median(values[index] for values in runs) for runs in sides)
+        own, peer = (figure.summary([values[index] for values in runs]) for runs in sides)
         if figure.target:
             work = f"{scenario.part} ({setup}): {figure.meaning}"
             rows.append(Row(work, figure.unit, own, peer if math.isfinite(peer) else None, target=figure.target))
@@ -106,7 +106,7 @@ def verdicts(results: Results) -> list[Row]:
     for scenario in SCENARIOS:
         for setup in scenario.setups:
             if setup.has_sidecars and has_results(scenario, results):
-                rows += median_rows(scenario, setup, results)
+                rows += compared_rows(scenario, setup, results)
     if all(("new-worker", setup) in results for setup in SETUPS):
         medians = {setup: median(values[0] for values in results["new-worker", setup]) for setup in SETUPS}
         slowest = max(value for setup, value in medians.items() if setup.has_sidecars)

@@ -27,7 +27,7 @@ FORMING_LIMIT = 300
 # The CPU seconds that other programs may take during the start without a warning.
 FOREIGN_CPU_LIMIT = 3
 
-# The figures of a start vary much. `counts/start` has a tighter limit for its work.
+# The next three figures vary a lot. `counts/start` limits a start's instructions more tightly.
 FORMING = Target(must=1.5, goal=0.5, is_ratio=True)
 START_CPU = Target(must=1.0, goal=0.4, is_ratio=True)
 FORMING_TRAFFIC = Target(must=1.3, is_ratio=True)

@@ -131,7 +131,7 @@ def measure(settings: Settings) -> Report:
                 report.rows.append(cpu_row("10,000 Packet devices", devices, target))
 
         if settings.includes("lookups/bundle"):
-            # A go-discover that reads AWS_CA_BUNDLE trusts nothing else, so it can make only the first of these lookups.
+            # With AWS_CA_BUNDLE, go-discover ignores SSL_CERT_FILE, so it can make only the first lookup.
             work, variables = next(iter(bundle_variables(certificates).items()))
             report.rows.append(cpu_row(work, compare(settings, EC2_QUERY, 10, variables), BUNDLE_CPU))
     return report

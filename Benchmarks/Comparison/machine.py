@@ -79,7 +79,7 @@ class Machine:
         return any(process.poll() is not None for process in self.processes.values())
 
     def process_ids(self) -> list[int]:
-        """Returns those of Dkron and any sidecar, and of the processes that they have started: Dkron's plug-ins."""
+        """Returns the IDs of all processes on this machine: Dkron, its plug-ins and any sidecar."""
         sessions = {process.pid for process in self.processes.values()}
         found = []
         for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):

@@ -20,10 +20,14 @@ class Figure:
     meaning: str
     # Empty for a count.
     unit: str
-    # The limit for the median with sidecars, with either entry. A ratio compares it with the built-in join.
+    # The limit for the `summary` with sidecars, with either entry. A ratio compares it with the built-in join.
     target: Target | None
     # For a count: the number of cases in each run.
     cases: int = 1
+
+    def summary(self, values: Sequence[float]) -> float:
+        """Returns the median of the runs, or the worst run of a count."""
+        return median(values) if self.unit else max(values)
 
     def cell(self, values: Sequence[float]) -> str:
         """Returns a count, or else the median and the range of the runs that have recovered, and how many have not."""

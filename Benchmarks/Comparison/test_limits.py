@@ -44,7 +44,8 @@ class LimitTests(unittest.TestCase):
         figures = results(scenario, sidecars=[0], built_in=[3])
         self.assertFalse(fails(figures))
         self.assertEqual(grid([scenario], figures)[1][2:], ["0 of 3", "not run", "3 of 3", "not run"])
-        self.assertTrue(fails(results(scenario, sidecars=[1], built_in=[3])))
+        figures[scenario.part, scenario.setups[0]] += [[0], [1]]
+        self.assertTrue(fails(figures))
 
     def test_each_go_discover_has_its_own_limit(self) -> None:
         costs = Cost(cpu_ms=150, peak_mb=27), Cost(cpu_ms=1000, peak_mb=100)
