@@ -1,4 +1,4 @@
-"""Checks with invented figures that the limits can fail the benchmark. The stage `benchmarks` runs these tests."""
+"""Checks with invented figures that the limits can fail the benchmark. The stage `linters` runs these tests."""
 
 import math
 import unittest
