@@ -56,7 +56,8 @@ let package = Package(
     program("PeerList", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"], [hummingbird]),
     program("Sidecar", of: "ee3f8fd", ["PeerDiscovery", "PeerGossip"]),
 
-    // The other examples of this release are those of the one before. ec2792d and af180deb have the same examples.
+    // The other examples of this release are those of the one before. Those of ec2792d, af180deb and 3f4e8a8f use
+    // the same declarations.
     program("WithoutClouds", of: "bac610e", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
     program("WrappedDriver", of: "bac610e", ["PeerDiscovery", "PeerGossip"], [lifecycle]),
     guides(of: "bac610e"),
