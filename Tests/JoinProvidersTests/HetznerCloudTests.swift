@@ -40,4 +40,14 @@ import Testing
     #expect(error.code == .configuration)
     #expect(error.message.contains("network"))
   }
+
+  @Test("A throttled lookup does not wait until the budget of requests is full again")
+  func rateLimit() async throws {
+    // The header contains a Unix time, one hour after the response.
+    let transport = ScriptedTransport { _ in .text(429, headers: [("RateLimit-Reset", "1795431600")]) }
+    let error = try #require(await ProviderLookup().failure("provider=hcloud api_token=canary-token", transport))
+    #expect(error.code == .throttled)
+    #expect(error.retryAfter == nil)
+    #expect(transport.requests.count == 3)
+  }
 }

@@ -78,13 +78,15 @@ enum HetznerCloud: DiscoveryProvider {
   }
 
   /// Classifies an error response.
+  ///
+  /// The header `RateLimit-Reset` is ignored, because it says when the whole budget of requests is available again. By
+  /// default, the next request is allowed after a second (Hetzner's API reference, "Rate Limiting").
   static func classify(_ response: ErrorResponse) -> ErrorClassification {
     var classification = ErrorClassification(statusOf: response)
     switch response.status {
     case 401: classification.remedy = "check that api_token is complete and valid"
     // A resource has changed during the request.
     case 409: classification.isTransient = true
-    case 429: classification.retryAfter = response.retryAfter ?? response.delay(untilUnixTimeIn: "RateLimit-Reset")
     default: break
     }
     return classification
