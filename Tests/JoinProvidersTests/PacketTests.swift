@@ -102,10 +102,9 @@ import Testing
       ErrorExample(410, #"{"error":"first; second"}"#, .configuration, "another service"),
       ErrorExample(422, #"{"error":"first; second"}"#, .configuration, "UUID"),
       ErrorExample(429, "{}", .throttled, "no action needed", isTransient: true),
-      // The header contains a Unix time, one minute after the response.
+      // The header contains a Unix time, one hour after the response, and causes no wait.
       ErrorExample(
-        429, "{}", headers: [("X-RateLimit-Reset", "1795428060")], .throttled, "no action needed", isTransient: true,
-        retryAfter: .seconds(60)),
+        429, "{}", headers: [("X-RateLimit-Reset", "1795431600")], .throttled, "no action needed", isTransient: true),
       ErrorExample(503, #"{"error":"first; second"}"#, .serverFault, "unless it persists", isTransient: true),
     ])
   func errors(_ example: ErrorExample) throws {

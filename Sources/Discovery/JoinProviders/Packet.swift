@@ -110,6 +110,9 @@ enum Packet: DiscoveryProvider {
   }
 
   /// Classifies an error response.
+  ///
+  /// The header `X-RateLimit-Reset` is ignored, because it may be later than the next allowed request. Packet's Go
+  /// client does not wait for it either.
   static func classify(_ response: ErrorResponse) -> ErrorClassification {
     struct Body: Decodable {
       let errors: [String]?
@@ -131,7 +134,6 @@ enum Packet: DiscoveryProvider {
     case 422:
       classification.code = .configuration
       classification.remedy = "set project= to the UUID of the project"
-    case 429: classification.retryAfter = response.retryAfter ?? response.delay(untilUnixTimeIn: "X-RateLimit-Reset")
     default: break
     }
     return classification
