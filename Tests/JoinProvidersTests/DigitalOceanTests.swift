@@ -72,6 +72,15 @@ import Testing
       ErrorExample(
         429, "too_many_requests", headers: [("ratelimit-reset", "1795428600")], .throttled, "no action needed",
         isTransient: true, retryAfter: .seconds(600)),
+      // This machine's clock is nine minutes behind that of the service.
+      ErrorExample(
+        429, "too_many_requests",
+        headers: [("ratelimit-reset", "1795428600"), ("Date", "Mon, 23 Nov 2026 10:09:00 GMT")], .throttled,
+        "no action needed", isTransient: true, retryAfter: .seconds(60)),
+      // The limit per minute sends both headers.
+      ErrorExample(
+        429, "too_many_requests", headers: [("ratelimit-reset", "1795428600"), ("retry-after", "29")], .throttled,
+        "no action needed", isTransient: true, retryAfter: .seconds(29)),
       ErrorExample(
         429, "too_many_requests", headers: [("ratelimit-reset", "soon")], .throttled, "no action needed",
         isTransient: true),

@@ -21,10 +21,12 @@ extension ErrorResponse {
   }
 
   /// Returns the time until the date in a header, at most one hour; nil if the date is missing or has passed. Some
-  /// services send such a date, in seconds since 1970, instead of `Retry-After`.
+  /// services send such a date, in seconds since 1970, instead of `Retry-After`. It is compared with the `Date` header,
+  /// because this machine's clock may be wrong.
   package func delay(untilUnixTimeIn name: String) -> Duration? {
     guard let date = header(name).flatMap(Double.init), date.isFinite else { return nil }
-    let seconds = date - receivedAt.timeIntervalSince1970
+    let now = header("Date").flatMap(HTTPDate.parse) ?? receivedAt
+    let seconds = date - now.timeIntervalSince1970
     return seconds > 0 ? .seconds(min(seconds, Self.maximumRetryAfter / .seconds(1))) : nil
   }
 

@@ -69,6 +69,8 @@ enum DigitalOcean: DiscoveryProvider {
     case 422:
       classification.code = .configuration
       classification.remedy = "check tag_name: a tag consists of letters, digits, colons, dashes and underscores"
+    // The limit per minute sends `Retry-After`. At the hourly limit, requests are refused until `ratelimit-reset`,
+    // when the oldest one stops counting (DigitalOcean's API reference, "Rate Limit").
     case 429: classification.retryAfter = response.retryAfter ?? response.delay(untilUnixTimeIn: "ratelimit-reset")
     default: break
     }
