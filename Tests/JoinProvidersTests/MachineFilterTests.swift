@@ -48,6 +48,9 @@ struct MachineFilterTests {
       ("subnet=192.168.0.0/16", "192.168.0.1"), ("subnet=203.0.113.0/24,10.0.0.0/8", "10.0.0.1"),
       ("subnet=2001:db8::/32", "2001:db8::1"), ("addr_type=private_v4 subnet=192.168.0.0/16", "192.168.0.1"),
       ("addr_type=private_v4 subnet=203.0.113.0/24", "without a private IPv4 address in the subnet"),
+      ("addr_type=public_v4 subnet=10.0.0.0/8", "without a public IPv4 address in the subnet"),
+      ("addr_type=private_v6 subnet=2001:db8::/32", "without a private IPv6 address in the subnet"),
+      ("addr_type=public_v6 subnet=fd00::/8", "without a public IPv6 address in the subnet"),
       ("subnet=172.16.0.0/12", "without an address in the subnet"),
       ("subnet=0.0.0.0/0", "10.0.0.1"), ("subnet=::/0", "fd00::1"),
     ])
