@@ -154,10 +154,13 @@ struct ECSTests {
         {"tasks":[{"desiredStatus":"RUNNING","lastStatus":"\(status)","tags":[{"key":"dkron","value":"server"}],
         "attachments":[\(attachment)]}]}
         """))
-    let summary = try await ProviderLookup().report("\(Self.entry) ecs_cluster=jobs", transport).summary
+    let report = try await ProviderLookup().report("\(Self.entry) ecs_cluster=jobs", transport)
+    let summary = report.summary
     #expect(summary.contains("use the network mode awsvpc") == isModeAtFault, "\(summary)")
     #expect(summary.contains("service=ec2") == isModeAtFault)
     #expect(summary.contains("1 without an address yet") != isModeAtFault)
+    let reason = isModeAtFault ? "without a dedicated network interface" : "without an address yet"
+    #expect(report.skipped.map(\.reason) == [reason])
   }
 
   @Test(

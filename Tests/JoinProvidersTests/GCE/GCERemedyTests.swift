@@ -10,16 +10,21 @@ struct GCERemedyTests {
   @Test(
     "An empty result has the remedy for the reason to skip the instances",
     arguments: [
-      ("zone_pattern=eu.*", instance, "correct zone_pattern, or remove it"),
-      ("zone_pattern=eu.*", instance.replacing("dkron-server", with: "web"), "check the spelling and the project"),
-      ("", instance.replacing("networkIP", with: "name"), "add addr_type=public_v6"),
-      ("", instance.replacing("RUNNING", with: "TERMINATED"), "start those that are not running"),
-      ("", instance.replacing("RUNNING", with: "STAGING"), "the instance's service account"),
+      ("zone_pattern=eu.*", instance, "in another zone", "correct zone_pattern, or remove it"),
+      (
+        "zone_pattern=eu.*", instance.replacing("dkron-server", with: "web"), "without the tag",
+        "check the spelling and the project"
+      ),
+      ("", instance.replacing("networkIP", with: "name"), "without a private address", "add addr_type=public_v6"),
+      ("", instance.replacing("RUNNING", with: "TERMINATED"), "not running", "start those that are not running"),
+      ("", instance.replacing("RUNNING", with: "STAGING"), "still starting", "the instance's service account"),
+      ("", instance.replacing("RUNNING", with: "PROVISIONING"), "still starting", "the instance's service account"),
     ])
-  func skipped(options: String, instance: String, end: String) async throws {
+  func skipped(options: String, instance: String, reason: String, end: String) async throws {
     let page = #"{"items":{"zones/us-east1-b":{"instances":[\#(instance)]},"zones/europe-west1-b":{}}}"#
     let transport = FakeGoogle.transport(api: { _ in .text(200, page) })
     let report = try await ProviderLookup().report("\(Self.entry) \(options)", transport)
+    #expect(report.skipped.map(\.reason) == [reason])
     #expect(report.summary.hasSuffix(end), "\(report)")
   }
 

@@ -14,18 +14,20 @@ struct KubernetesRemedyTests {
   @Test(
     "An empty result has the remedy for the reason to skip the pods",
     arguments: [
-      ("ready=true", "", "10.0.0.1", "remove ready=true"), ("ready=true", "", "", "kubectl describe pod"),
-      ("", "serf", "10.0.0.1", "set the annotation auto-join-port"),
-      ("host_network=true", "serf", "10.0.0.1", "that has a hostPort"),
-      ("addr_type=hostname", "", "10.0.0.1", "a hostname and a subdomain"),
+      ("ready=true", "", "10.0.0.1", "not ready", "remove ready=true"),
+      ("ready=true", "", "", "without an address yet", "kubectl describe pod"),
+      ("", "serf", "10.0.0.1", "with an annotation that names no port", "set the annotation auto-join-port"),
+      ("host_network=true", "serf", "10.0.0.1", "with an annotation that names no host port", "that has a hostPort"),
+      ("addr_type=hostname", "", "10.0.0.1", "without a host name", "a hostname and a subdomain"),
     ])
-  func skipped(options: String, port: String, address: String, remedy: String) async throws {
+  func skipped(options: String, port: String, address: String, reason: String, remedy: String) async throws {
     let pods = """
       {"items":[{"metadata":{"name":"d","annotations":{"dkron.hashicorp.com/auto-join-port":"\(port)"}},
       "status":{"phase":"Pending","podIP":"\(address)"}}]}
       """
     let report = try await FakeKubernetes.lookupInPod.report(
       "\(Self.entry) \(options)", ScriptedTransport(.text(200, pods)))
+    #expect(report.skipped.map(\.reason) == [reason])
     #expect(report.summary.contains(remedy), "\(report)")
   }
 

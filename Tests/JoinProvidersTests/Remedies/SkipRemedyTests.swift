@@ -96,6 +96,7 @@ import Testing
     ]
     let report = try await ProviderLookup(dns: ScriptedDNSClient(multicastResponses: [records]))
       .report("provider=mdns service=_dkron._tcp \(option)")
+    #expect(report.skipped.map(\.reason) == ["with only addresses that the entry excludes"])
     #expect(report.explanation == "correct subnet, addr_type, v4 or v6 in the entry")
   }
 }
