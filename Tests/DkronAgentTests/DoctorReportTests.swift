@@ -1,4 +1,6 @@
 import AgentAPI
+import Foundation
+import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import Testing
@@ -85,5 +87,15 @@ struct DoctorReportTests {
     #expect(report.concluded().problems.map(\.kind) == lasting)
     #expect(report.concluded().warnings.count == 1 - lasting.count)
     #expect(report.votes.flatMap(\.leaders) == (lasting.isEmpty ? ["s1"] : []))
+  }
+
+  @Test("Its JSON has the number of skipped machines by reason")
+  func skipped() throws {
+    let entry = try JoinEntry.parse("a.example")
+    let result = EntryReport(entry: "a.example", found: 1, rowCount: 3, skipped: ["still starting": 2])
+    var report = DoctorReport()
+    report.add([(entry: entry, report: result)])
+    let text = String(decoding: try JSONEncoder().encode(report.concluded()), as: UTF8.self)
+    #expect(text.contains(#""skipped":{"still starting":2}"#), "\(text)")
   }
 }

@@ -54,6 +54,16 @@ struct DiscoverOutputTests {
     #expect((object["entries"] as? [Any])?.count == 1)
   }
 
+  @Test("The JSON has the reason and the count of the skipped machines")
+  func skipped() async {
+    let terminal = Terminal()
+    let output = DiscoverOutput(format: .json, showsProgress: false, out: terminal.write, err: terminal.write)
+    await output.begin(entryCount: 1)
+    await output.end([EntryReport(entry: "a", found: 0, rowCount: 2, skipped: ["still starting": 2])])
+    let text = terminal.lines.joined(separator: "\n")
+    #expect(text.contains(#""skipped":[{"count":2,"reason":"still starting"}]"#), "\(text)")
+  }
+
   @Test(
     "Each format contains the port, brackets and name that its readers expect, and no address twice",
     arguments: [
