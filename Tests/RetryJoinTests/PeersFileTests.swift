@@ -52,7 +52,7 @@ struct PeersFileTests {
     }
   }
 
-  @Test("A file is ignored if it belongs to another configuration or machine, or if its time is wrong")
+  @Test("A file is ignored if it belongs to another configuration or machine, or if it is too old")
   func ignored() throws {
     try withFolder {
       try file().store(peers)
@@ -62,8 +62,16 @@ struct PeersFileTests {
       #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
       clock.advance(by: .seconds(1))
       #expect(file().load().objection == "the file is older than 72 hours")
-      clock.advance(by: .seconds(-80 * 3600))
-      #expect(file().load().objection == "the time in the file is in the future")
+    }
+  }
+
+  @Test("A clock that is behind loses no peers", arguments: [120, 50 * 365 * 86400])
+  func clockBehind(seconds: Int) throws {
+    try withFolder {
+      try file().store(peers)
+      clock.advance(by: .seconds(-seconds))
+      #expect(file().seeds == [.host(2, port: 8946), .host(3, port: 9000)])
+      #expect(file().load().memory.peersTime == 0)
     }
   }
 
@@ -83,15 +91,14 @@ struct PeersFileTests {
     }
   }
 
-  @Test("A file with an impossible time is ignored", arguments: [Int64.min, .max])
+  @Test("An impossible time in a file is either too old, or counts as the present", arguments: [Int64.min, .max])
   func impossibleTime(written: Int64) throws {
     try withFolder {
       try file().store(peers)
       let fingerprint = PeersFile.Fingerprint(scope: "abc").current
       let text = #"{"version":2,"fingerprint":"\#(fingerprint)","written":\#(written),"peers":["10.0.0.2:8946"]}"#
       try text.write(toFile: file().path, atomically: false, encoding: .utf8)
-      let reason = written < 0 ? "the file is older than 72 hours" : "the time in the file is in the future"
-      #expect(file().load().objection == reason)
+      #expect(file().load().objection == (written < 0 ? "the file is older than 72 hours" : nil))
     }
   }
 

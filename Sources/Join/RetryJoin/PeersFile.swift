@@ -158,13 +158,12 @@ public struct PeersFile: Sendable {
     let (fingerprint, now): (Fingerprint, Int64) = (fingerprint(), now)
     let hasSameEntries: Bool = (document.version == 1 ? fingerprint.earlier : fingerprint.accepted)
       .contains(document.fingerprint)
-    // `now - time` could overflow, since the file may contain any number. A clock that is set back forgets no stranger.
+    // A time in the future counts as the present, because the clock can be behind after a boot. `now - time` could
+    // overflow, since the file may contain any number.
     let age: (Int64) -> Int64? = { $0 < now - ClusterMemory.lifetime ? nil : min($0, now) - now }
     var content = Content()
     if !hasSameEntries {
       content.objection = "the file belongs to another configuration or machine"
-    } else if document.written > now {
-      content.objection = "the time in the file is in the future"
     } else if let time = age(document.peersSeen ?? document.written) {
       let peers: [HostPort] = document.peers.prefix(ClusterMemory.peerLimit).compactMap { try? HostPort(parsing: $0) }
       content.memory.peers = Set(peers)
