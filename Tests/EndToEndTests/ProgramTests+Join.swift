@@ -78,6 +78,15 @@ extension ProgramTests {
       }
     }
 
+    @Test("The limit of 256 entries also holds for one argument with commas")
+    func entryLimit() async throws {
+      try await Program.withAgent { program, agent in
+        try await agent.waitForLine(containing: "HTTP server started")
+        let result = try await program.ask("join", (1...257).map { "\(ownAddress):\($0)" }.joined(separator: ","))
+        #expect(result.status == .code(78) && result.errors.contains("invalid number of entries"), "\(result)")
+      }
+    }
+
     @Test("An agent stops without waiting for a manual join")
     func stopWhileJoining() async throws {
       try await withFakeHTTPServer(answering: { _ in .silence }) { cloud in

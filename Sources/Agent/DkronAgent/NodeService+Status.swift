@@ -64,6 +64,8 @@ extension NodeService: StatusSource {
     } catch {
       throw RequestRejection.invalid(error.message)
     }
+    // One string of the request can contain many entries.
+    guard entries.count <= JoinRequest.entryLimit else { throw RequestRejection.invalid(JoinRequest.countError) }
     guard let node = runningNode else {
       throw RequestRejection.busy("this node has no address yet; try again later")
     }

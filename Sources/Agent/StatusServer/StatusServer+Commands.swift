@@ -30,7 +30,7 @@ extension StatusServer {
     router.post("v1/join") { [source] request, _ in
       let join = try await Self.decode(JoinRequest.self, from: request, example: #"{"entries": ["10.0.0.5"]}"#)
       guard (1...JoinRequest.entryLimit).contains(join.entries.count) else {
-        throw HTTPError(.badRequest, message: "invalid number of entries; send 1 to \(JoinRequest.entryLimit)")
+        throw HTTPError(.badRequest, message: JoinRequest.countError)
       }
       guard (1...JoinRequest.maximumMilliseconds).contains(join.milliseconds ?? 1) else {
         throw HTTPError(.badRequest, message: "invalid timeout_ms; use 1 to \(JoinRequest.maximumMilliseconds)")

@@ -2,6 +2,8 @@
 package struct JoinRequest: Codable, Sendable {
   /// The maximum number of entries.
   package static let entryLimit = 256
+  /// The error for a request without entries, or with too many.
+  package static let countError = "invalid number of entries; send 1 to \(entryLimit)"
   /// The maximum timeout in milliseconds.
   package static let maximumMilliseconds = 600_000
 

@@ -8,6 +8,8 @@ struct EntryReader {
   private let key: String
   private var context: ConfigurationContext
   private var entries: [ConfiguredEntry] = []
+  /// The number of entries so far, valid or not. One string can contain many.
+  private var count = 0
   private var emptyCount = 0
   private var depth: EntryValidator.Depth { context.skipsReferences ? .values : .references }
 
@@ -15,6 +17,13 @@ struct EntryReader {
   static func entries(in node: ConfigNode, key: String, _ context: inout ConfigurationContext) -> [ConfiguredEntry] {
     var reader = EntryReader(key: key, context: context)
     reader.read(node)
+    guard reader.count <= maximumCount else {
+      context.problems.append(
+        ConfigurationProblem(
+          at: node.origin, key: key, "there are more than \(maximumCount) entries",
+          remedy: "use a DNS name or a cloud query instead"))
+      return []
+    }
     context = reader.context
     return reader.entries
   }
@@ -22,13 +31,7 @@ struct EntryReader {
   private mutating func read(_ node: ConfigNode) {
     switch node.content {
     case .null: break
-    case .sequence(let items):
-      if items.count > Self.maximumCount {
-        report(
-          node, "there are more than \(Self.maximumCount) entries", remedy: "use a DNS name or a cloud query instead")
-      } else {
-        for item in items { readItem(item) }
-      }
+    case .sequence(let items): for item in items { readItem(item) }
     case .scalar, .mapping: readItem(node)
     }
     if emptyCount > 0 {
@@ -38,9 +41,12 @@ struct EntryReader {
   }
 
   private mutating func readItem(_ node: ConfigNode) {
+    guard count <= Self.maximumCount else { return }
     switch node.content {
     case .null: emptyCount += 1
-    case .sequence: report(node, "expected an entry, found a list", remedy: "write each entry as a string or a mapping")
+    case .sequence:
+      count += 1
+      report(node, "expected an entry, found a list", remedy: "write each entry as a string or a mapping")
     case .scalar(let text):
       // A block string can contain a YAML list.
       if text.hasPrefix("- "), let root = try? YAMLReader.read(Array(text.utf8)),
@@ -50,10 +56,13 @@ struct EntryReader {
         return
       }
       // As in Dkron, hosts may follow a query in flags and variables.
-      for entry in context.validator.read(text, checking: depth, splitsTrailingHosts: !node.origin.isFile) {
-        if entry.isEmpty { emptyCount += 1 } else { add(entry, at: node) }
-      }
+      let all = context.validator.read(text, checking: depth, splitsTrailingHosts: !node.origin.isFile)
+      let given = all.filter { !$0.isEmpty }
+      count += given.count
+      emptyCount += all.count - given.count
+      for entry in given { add(entry, at: node) }
     case .mapping(let fields):
+      count += 1
       let mapping: [(key: String, value: MappingValue)]
       do {
         mapping = try Self.mapping(fields)
