@@ -44,4 +44,10 @@ struct PrometheusTextTests {
       PrometheusText.format([family])
         == "# HELP a A \"quoted\"\\nback\\\\slash.\n# TYPE a gauge\na{l=\"\\\"x\\\"\\n\\\\\u{0301}é\"} 1\n")
   }
+
+  @Test("The control characters in a member's tag do not reach a terminal")
+  func controlCharacters() {
+    let family = MetricFamily("a", "A.", by: "l", [("\u{1B}[31m\r\u{202E}", 1)])
+    #expect(PrometheusText.format([family]).hasSuffix(#"a{l="\\u{1B}[31m\\r\\u{202E}"} 1"# + "\n"))
+  }
 }

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// Formats metrics in the text format of Prometheus, version 0.0.4.
 enum PrometheusText {
   static let contentType = "text/plain; version=0.0.4; charset=utf-8"
@@ -24,6 +26,8 @@ enum PrometheusText {
       case "\\": escaped += "\\\\"
       case "\n": escaped += "\\n"
       case "\"" where quotes: escaped += "\\\""
+      // The format allows other control characters, but a terminal would obey them.
+      case _ where scalar.isControl: escaped += "\\" + scalar.escaped(asASCII: true)
       default: escaped.unicodeScalars.append(scalar)
       }
     }
