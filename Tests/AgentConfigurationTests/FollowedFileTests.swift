@@ -65,6 +65,7 @@ struct FollowedFileTests {
     arguments: [
       (nil, "theirs.yml does not exist"), ("encrypt: canary", "theirs.yml:1:10: "),
       ("encrypt: \"canary", "theirs.yml:1:"), ("bind-addr: ':99999'", "theirs.yml:1:12: "),
+      ("bind-addr: 127.0.0.1:7001\n  canary0123456789abcdeQ==", "theirs.yml:1:12: "),
     ] as [(String?, String)])
   func mistakes(dkron: String?, expected: String) throws {
     let running = try machine(dkron: Self.old).load()

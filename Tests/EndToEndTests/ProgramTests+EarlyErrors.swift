@@ -51,6 +51,17 @@ extension ProgramTests {
       let message: String
     }
 
+    @Test(
+      "An error about the arguments does not repeat a gossip key",
+      arguments: [["keys"], ["keys", "list"], ["members"]])
+    func gossipKey(arguments: [String]) async throws {
+      try await Program.with { program in
+        let result = try await program.run(arguments + [Release.firstKey])
+        #expect(result.status == .code(64))
+        #expect(result.errors.contains("<secret>") && !result.errors.contains(Release.firstKey), "\(result)")
+      }
+    }
+
     @Test("Each error is a line of text or a JSON object", arguments: cases)
     func format(_ example: Case) async throws {
       try await Program.with { program in

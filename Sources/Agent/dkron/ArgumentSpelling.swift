@@ -26,7 +26,8 @@ enum ArgumentSpelling {
         let names: [String] = subcommands.map { $0._commandName }
         let meant: String? = names.first { $0 == otherCommands[word] } ?? nearestSpelling(of: word, among: names)
         let remedy: String = meant.map { "did you mean '\($0)'?" } ?? "'\(path) --help' lists all"
-        return CommandFailure(.usage, "unknown subcommand '\(UntrustedText.excerpt(word, limit: 60))'; \(remedy)")
+        let shown = UntrustedText.excerpt(Secret.withoutGossipKeys(word), limit: 60)
+        return CommandFailure(.usage, "unknown subcommand '\(shown)'; \(remedy)")
       }
       (command, path) = (subcommand, "\(path) \(word)")
     }
@@ -35,10 +36,12 @@ enum ArgumentSpelling {
     return problems.isEmpty ? nil : CommandFailure(.usage, problems: problems)
   }
 
-  /// Returns a message of ArgumentParser without its suggestion, unless that resembles the unknown flag. It allows
-  /// three edits in a word of any length, and so would suggest `--tag` for `--wan`.
-  static func checkingSuggestion(in message: String) -> String {
-    message.replacing(/(Unknown option '-+([^']*)')\. Did you mean '-+([^']*)'\?/) { match in
+  /// Returns a message of ArgumentParser without gossip keys, since it quotes the arguments that it does not expect.
+  ///
+  /// Also removes its suggestion, unless that resembles the unknown flag. ArgumentParser allows three edits in a word
+  /// of any length, and so would suggest `--tag` for `--wan`.
+  static func corrected(_ message: String) -> String {
+    Secret.withoutGossipKeys(message).replacing(/(Unknown option '-+([^']*)')\. Did you mean '-+([^']*)'\?/) { match in
       let (typed, suggested) = (String(match.2), String(match.3))
       let isSimilar = suggested.hasPrefix(typed) || nearestSpelling(of: typed, among: [suggested]) != nil
       return isSimilar ? match.0 : match.1

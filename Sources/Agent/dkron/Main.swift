@@ -54,16 +54,16 @@ enum Main {
       let message: String
       if isAgent {
         let style: LogStyle = agentStyle(for: failure, arguments: arguments)
-        let cause = ArgumentSpelling.checkingSuggestion(in: Dkron.message(for: error))
+        let cause = ArgumentSpelling.corrected(Dkron.message(for: error))
         let usageError = style.format == .json ? CommandFailure(.usage, cause) : nil
         message =
           (failure ?? usageError)?.formatted(as: style)
-          ?? style.withPriority(ArgumentSpelling.checkingSuggestion(in: Dkron.fullMessage(for: error)), of: .critical)
+          ?? style.withPriority(ArgumentSpelling.corrected(Dkron.fullMessage(for: error)), of: .critical)
         // A supervisor must see that the agent has failed, even if no program reads the message.
         ExitWatchdog(logger: nil).expectExit(within: .seconds(1), after: failure ?? CommandFailure(.usage, ""))
       } else {
         message =
-          failure?.formatted(as: .text) ?? ArgumentSpelling.checkingSuggestion(in: Dkron.fullMessage(for: error))
+          failure?.formatted(as: .text) ?? ArgumentSpelling.corrected(Dkron.fullMessage(for: error))
       }
       if !message.isEmpty { StandardError.write(message.hasSuffix("\n") ? message : message + "\n") }
       LocalCommandRunner.killAll()

@@ -131,21 +131,21 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The string after `]` is not a colon with a port.
   case unexpectedSuffix(String)
 
-  /// The reason. Text before an `@` is masked, because the string may be a URL with a password.
+  /// The reason. A gossip key is masked, and so is text before an `@`, because it may be the password in a URL.
   public var description: String {
     switch self {
     case .empty: "the host is empty"
     case .missingBracket: "the closing bracket of the IPv6 address is missing"
-    case .badAddress(let text): "'\(Self.maskingUser(text))' is not a valid IP address"
+    case .badAddress(let text): "'\(Self.masked(text))' is not a valid IP address"
     case .badPort(""): "the port after the colon is missing"
-    case .badPort(let text): "'\(Self.maskingUser(text))' is not a port from 1 to 65535"
-    case .badName(let text): "'\(Self.maskingUser(text))' is not a valid host name"
-    case .unexpectedSuffix(let text): "unexpected '\(Self.maskingUser(text))' after the address"
+    case .badPort(let text): "'\(Self.masked(text))' is not a port from 1 to 65535"
+    case .badName(let text): "'\(Self.masked(text))' is not a valid host name"
+    case .unexpectedSuffix(let text): "unexpected '\(Self.masked(text))' after the address"
     }
   }
 
-  private static func maskingUser(_ text: String) -> String {
-    text.lastIndex(of: "@").map { Secret.placeholder + text[$0...] } ?? text
+  private static func masked(_ text: String) -> String {
+    Secret.withoutGossipKeys(text.lastIndex(of: "@").map { Secret.placeholder + text[$0...] } ?? text)
   }
 }
 

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// A value of a YAML or JSON file, with its position.
 ///
 /// Files may contain secrets, so a node prints only its kind.
@@ -64,6 +66,7 @@ package struct YAMLField: Sendable, Hashable {
   /// Returns the part of a key that messages may show. It ends at the first character that is unusual in a key, because
   /// in an invalid file a secret may follow.
   package static func excerpt(of key: String) -> String {
+    guard Secret.withoutGossipKeys(key) == key else { return Secret.placeholder }
     let maximumLength = 60
     let name = key.prefix(maximumLength).prefix { $0.isLetter || $0.isNumber || "-_.".contains($0) }
     // The unusual character itself helps to find the mistake.

@@ -55,6 +55,23 @@ enum TagRules {
     return options
   }
 
+  /// Removes the tags that contain a gossip key without the name of its option, and adds a warning for each.
+  ///
+  /// A tag whose whole value looks like such a key stays, because that may be a public key or a digest.
+  static func removeStrayKeys(
+    from tags: inout [String: String], in node: ConfigNode, _ context: inout ConfigurationContext
+  ) {
+    for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
+      // The padding of a key on its own makes it a name with a value.
+      let words = "\(name)=\(value)".split { $0.isWhitespace || $0 == "," }
+      guard Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey) else { continue }
+      tags[name] = nil
+      context.warnings.append(
+        "\(origin(of: name, in: node)): ignored a tag that seems to contain a gossip key, because all members can read "
+          + "tags; make that key the value of encrypt, or remove it")
+    }
+  }
+
   /// Returns each word that stands before a `=` or `:`.
   private static func keys(in text: String) -> [String] {
     text.split(omittingEmptySubsequences: false) { $0 == "=" || $0 == ":" }.dropLast().compactMap { part in

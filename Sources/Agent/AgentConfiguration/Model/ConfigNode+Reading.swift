@@ -3,7 +3,18 @@ import JoinPrimitives
 
 extension ConfigNode {
   /// Returns a single value without the whitespace around it, which the output of a command often has.
+  ///
+  /// Throws if a gossip key has slipped into the value, because the agent might log it, or send it without encryption.
   func string() throws(ValueError) -> String {
+    let text = try uncheckedString()
+    guard !Secret.hasStrayGossipKey(text) else {
+      throw error("the value seems to contain a gossip key", remedy: "make that key the value of encrypt, or remove it")
+    }
+    return text
+  }
+
+  /// Like `string`, for a caller that looks for secrets itself.
+  func uncheckedString() throws(ValueError) -> String {
     guard case .scalar(let text) = content else {
       let remedy = hasYAMLTag ? "put it in quotes, or write the value that it stands for" : "write a single value"
       throw error("expected a single value, found \(kind)", remedy: remedy)
@@ -82,6 +93,6 @@ extension String {
   /// The string without whitespace around it.
   var trimmed: String { String(trimming(while: \.isWhitespace)) }
 
-  /// The first 60 characters for a message, on one line and in single quotes.
-  var quotedExcerpt: String { "'\(UntrustedText.excerpt(self, limit: 60))'" }
+  /// The first 60 characters for a message, on one line, in single quotes and without gossip keys.
+  var quotedExcerpt: String { "'\(UntrustedText.excerpt(Secret.withoutGossipKeys(self), limit: 60))'" }
 }

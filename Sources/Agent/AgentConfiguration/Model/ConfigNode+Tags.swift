@@ -36,7 +36,7 @@ extension ConfigNode {
             "\(field.shownKey) is inside the tags, and a tag cannot be a list",
             remedy: "move it to the top level of the file", at: field.keyOrigin)
         }
-        tags.append((field.key, field.value.isNull ? "" : try field.value.string(), field.keyOrigin))
+        tags.append((field.key, field.value.isNull ? "" : try field.value.uncheckedString(), field.keyOrigin))
       }
     }
     return tags

@@ -201,6 +201,7 @@ extension Setting where Value == [String: String] {
       guard let node else { return ([:], .mapping([:])) }
       var tags = try node.tags()
       let secrets = TagRules.removeSecrets(from: &tags, in: node, &context).map { ($0, Secret.placeholder) }
+      TagRules.removeStrayKeys(from: &tags, in: node, &context)
       return (try TagRules.allowedTags(tags, from: node, &context), .mapping(tags.merging(secrets) { $1 }))
     }
   }

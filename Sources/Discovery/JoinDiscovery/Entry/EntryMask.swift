@@ -37,7 +37,7 @@ struct EntryMask {
     guard let option = likelyOption(for: key) else { return placeholder(for: key) }
     let isReference = (try? ValueReference(parsing: value))?.isLiteral == false
     if option.isSecret || isReference { return ValueReference.redacted(value) }
-    if Secret.hasPrivateKey(value) { return Self.ellipsis }
+    if Secret.hasPrivateKey(value) || Secret.hasStrayGossipKey(value) { return Self.ellipsis }
     if option.isPath, !FileError.looksLikePath(value) { return Self.ellipsis }
     if option.isCredentialID, !option.accepts(value) { return Self.ellipsis }
     return Self.containsSecretPair(value)
@@ -84,9 +84,10 @@ struct EntryMask {
 
   /// Returns the text with an ellipsis for the query of a URL, which may contain a signature or token.
   private static func withoutQuery(_ text: String) -> String {
-    guard let scheme = text.firstRange(of: "://"), let questionMark = text[scheme.upperBound...].firstIndex(of: "?")
-    else { return text }
-    return text[...questionMark] + ellipsis
+    let scheme = text.firstRange(of: "://")
+    guard let questionMark = text[(scheme?.upperBound ?? text.startIndex)...].firstIndex(of: "?") else { return text }
+    // If the scheme was forgotten, only a parameter tells a query from a wildcard.
+    return scheme != nil || text[questionMark...].contains("=") ? text[...questionMark] + ellipsis : text
   }
 
   /// Returns the text with a placeholder for the user name and password before an `@`.
