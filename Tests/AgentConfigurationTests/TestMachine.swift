@@ -35,7 +35,7 @@ struct TestMachine: CustomTestStringConvertible {
   }
 
   func loadDataDirectory() throws(ConfigurationError) -> String? {
-    try loader.loadDataDirectory(flags: flags, configFile: configFile)
+    try loader.loadDataDirectory(flags: flags, configFile: configFile)?.path
   }
 
   func readDkronFile(of configuration: AgentConfiguration) throws(ConfigurationProblem) -> AgentConfiguration {

@@ -14,7 +14,7 @@ struct ArgumentSpellingTests {
       _ = try Dkron.parseAsRoot(arguments)
       return ""
     } catch {
-      return ArgumentSpelling.checkingSuggestion(in: Dkron.message(for: error))
+      return ArgumentSpelling.corrected(Dkron.message(for: error))
     }
   }
 

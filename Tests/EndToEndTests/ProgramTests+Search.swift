@@ -5,60 +5,9 @@ import Testing
 extension ProgramTests {
   @Suite("Commands without a data-dir", .needsNetworkNamespaces)
   struct Search {
-    /// A network and mount namespace, so that a search finds only the agents of one test.
-    private struct Machine {
-      let program: Program
-      /// The wrapper that starts a program there, in the folder of `program`.
-      let entrance: [String]
-
-      static func with(_ body: (Machine) async throws -> Void) async throws {
-        try await Program.with { program in
-          let script = """
-            ip link set lo up
-            for folder in /etc/dkron /var/lib/dkron; do [ ! -d $folder ] || mount -t tmpfs none $folder; done
-            echo ready
-            exec sleep 600
-            """
-          try await withProcess("unshare", ["--net", "--mount", "sh", "-ec", script]) { holder in
-            try await holder.waitForLine(containing: "ready")
-            let entrance = ["nsenter", "--target", "\(holder.id)", "--net", "--mount", "env", "-C", program.folder]
-            try await body(Machine(program: program, entrance: entrance))
-          }
-        }
-      }
-
-      /// Runs an agent with the default data-dir in a folder, for as long as `body` runs.
-      func withAgent(
-        _ name: String, in folder: String? = nil, flags: [String] = [], under wrapper: [String] = [],
-        _ body: (ChildProcess) async throws -> Void
-      ) async throws {
-        try FileManager.default.createDirectory(
-          atPath: "\(program.folder)/\(folder ?? name)", withIntermediateDirectories: true)
-        let arguments = [
-          "agent", "--membership", "stub", "--node-name", name, "--bind-addr", "127.0.0.1", "--http-addr",
-          "127.0.0.1:0",
-        ]
-        let wrapper = entrance + ["env", "-C", folder ?? name] + wrapper
-        try await program.start(arguments + flags, under: wrapper) { agent in
-          try await eventually("\(name) answers", seen: { agent.errors }) {
-            let inside = ["nsenter", "--target", "\(agent.id)", "--net", "--mount", "--wd"]
-            let health = try await program.run(["health", "--data-dir", "./dkron.data"], under: inside)
-            return health.output.contains("\"node\":\"\(name)\"")
-          }
-          try await body(agent)
-        }
-      }
-
-      func run(_ arguments: String..., in folder: String = ".", variables: [String: String] = [:]) async throws
-        -> ProcessResult
-      {
-        try await program.run(arguments, under: entrance + ["env", "-C", folder], variables: variables)
-      }
-    }
-
     @Test("They find the only agent from another folder, and name it on standard error")
     func onlyAgent() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         try await machine.withAgent("one") { agent in
           let result = try await machine.run("members", "--json")
           #expect(result.output.hasPrefix("[{"))
@@ -74,7 +23,7 @@ extension ProgramTests {
 
     @Test("In the folder of an agent that has ended, they only name another one", arguments: [SIGKILL, SIGTERM])
     func endedAgent(signal: Int32) async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         try machine.program.write("log-level: info\n", to: "test/test.yml")
         try await machine.withAgent("test", flags: ["--config", "test.yml"]) { agent in
           agent.send(signal)
@@ -103,7 +52,7 @@ extension ProgramTests {
         (["--log-level=info --config ../a.yml"], "a.yml"), ([], "one/config/dkron.yml"), ([], ".dkron/dkron.yaml"),
       ])
     func configFile(flags: [String], file: String) async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         for name in [file, "two/two.yml", "unused.yml"] { try machine.program.write("log-level: info\n", to: name) }
         try await machine.withAgent("one", flags: flags) { _ in
           let refused = try await machine.run("members", "--config", "unused.yml")
@@ -119,7 +68,7 @@ extension ProgramTests {
 
     @Test("They fall back to the service, but not beside the socket of a crashed agent", arguments: [SIGKILL, SIGTERM])
     func service(signal: Int32) async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         let script = "mount -t tmpfs none /var/lib; mkdir /var/lib/dkron; ln -s /var/lib/dkron service/dkron.data"
         try machine.program.write("log-level: info\n", to: "service/unused.yml")
         try await runTool("env", machine.entrance + ["sh", "-ec", script])
@@ -136,8 +85,8 @@ extension ProgramTests {
 
     @Test("health never searches, and no command does if a flag, a variable or the file names a folder")
     func noSearch() async throws {
-      try await Machine.with { machine in
-        let file = try machine.program.write("data-dir: dkron.data\n", to: "named.yml")
+      try await IsolatedMachine.with { machine in
+        let file = try machine.program.write("data-dir: \(machine.program.folder)/gone\n", to: "named.yml")
         try await machine.withAgent("one") { _ in
           let results = [
             try await machine.run("health"), try await machine.run("members", "--data-dir", "dkron.data"),
@@ -151,7 +100,7 @@ extension ProgramTests {
 
     @Test("They list several agents, also one that hangs, and act on none")
     func severalAgents() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         try await machine.withAgent("one") { one in
           try await machine.withAgent("two", in: "it's two") { two in
             two.send(SIGSTOP)
@@ -160,7 +109,7 @@ extension ProgramTests {
             #expect(result.status == .code(69))
             #expect(
               result.errors == """
-                dkron: cannot choose an agent: this user runs 2; add one of these options:
+                dkron: cannot choose an agent: 2 are running; add the option of the one that you mean:
                   --data-dir '\(machine.program.folder)/it'\\''s two/dkron.data'    # process \(two.id)
                   --data-dir \(machine.program.folder)/one/dkron.data    # process \(one.id)
 
@@ -173,7 +122,7 @@ extension ProgramTests {
 
     @Test("They say that an agent has lost its folder")
     func removedFolder() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         try await machine.withAgent("one") { agent in
           try FileManager.default.removeItem(atPath: "\(machine.program.folder)/one/dkron.data")
           let result = try await machine.run("members", in: "one")
@@ -184,7 +133,7 @@ extension ProgramTests {
 
     @Test("doctor finds the only agent unless it is given the name of a node, and lists several")
     func doctor() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         try await machine.withAgent("one") { _ in
           #expect(try await machine.run("doctor").output.hasPrefix("settings: those of the running agent 'one'"))
           let named = try await machine.run("doctor", "--node-name", "new")
@@ -208,7 +157,7 @@ extension ProgramTests {
 
     @Test("They do not find an agent in another namespace, or one of dkron-sidecar", arguments: strangers)
     func stranger(wrapper: [String]) async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         try await machine.withAgent("stranger", under: wrapper) { _ in
           try await machine.withAgent("own") { _ in
             let result = try await machine.run("members")
@@ -220,7 +169,7 @@ extension ProgramTests {
 
     @Test("They do not find the agent of another user", .needs("setpriv"))
     func otherUser() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         // The capability lets that user reach the program and its folder.
         let wrapper = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
         try await machine.withAgent("other", under: wrapper) { _ in
@@ -233,7 +182,7 @@ extension ProgramTests {
 
     @Test("doctor says in its last line that it may not ask the agent of another user", .needs("setpriv"))
     func deniedDoctor() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         let user = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
         func lastLine() async throws -> Substring? {
           try await machine.program.run(["doctor", "127.0.0.1:1"], under: machine.entrance + user).output
@@ -252,7 +201,7 @@ extension ProgramTests {
       "They find an agent whose folder is read-only, or has a path that is too long for a socket",
       arguments: ["read-only", String(repeating: "long", count: 30)])
     func unusualFolder(_ folder: String) async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         let script = "mount --bind read-only read-only; mount -o remount,bind,ro read-only"
         try machine.program.write("", to: "read-only/file")
         try await runTool("env", machine.entrance + ["sh", "-ec", script])
@@ -265,7 +214,7 @@ extension ProgramTests {
 
     @Test("They find the agent of this folder if its dkron.data is read-only, and the service is stopped")
     func readOnlyBesideService() async throws {
-      try await Machine.with { machine in
+      try await IsolatedMachine.with { machine in
         let script = """
           mount -t tmpfs none /var/lib; mkdir -p /var/lib/dkron one/dkron.data
           mount --bind one one; mount -o remount,bind,ro one

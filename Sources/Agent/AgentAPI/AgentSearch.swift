@@ -4,52 +4,51 @@ internal import Glibc
 internal import JoinPrimitives
 internal import LocalSystem
 
-/// Finds the agents of this user among the processes in `/proc`. It stores nothing, and sends no request.
-///
-/// Agents in other network or mount namespaces count as those of another machine. `dkron` and `dkron-sidecar` each find
-/// only their own.
+/// Finds the agents on this machine. It stores nothing, and sends no request.
 package enum AgentSearch {
-  /// An agent that listens for commands.
-  package struct Match: Sendable {
-    package let processID: Int32
-    /// The absolute path of its data folder.
-    package let dataDirectory: String
-    /// Whether that folder was removed, and the socket with it.
-    package var hasLostFolder: Bool = false
-    /// Whether it fits the working folder and the configuration file of the command.
-    package var isCandidate: Bool = false
-  }
-
   /// The time that a search may take. A folder on a mount that hangs would hold it up for ever.
   private static let timeLimit: Duration = .seconds(5)
-  private static let fileLimit: Int = 16 << 20
 
-  /// Returns the agents in the order of their folders; none without `/proc`, or if the time is over.
+  /// Returns the agents of the current folder and of the service, whoever runs them.
   ///
   /// - Parameters:
-  ///   - defaultFolder: the relative path at which an agent is expected if it could not lock its folder. If this
-  ///     process has such a folder, only an agent in it is a candidate.
-  ///   - configFile: if given, only an agent that runs with this file is a candidate.
-  package static func run(defaultFolder: String, configFile: String?) async -> [Match] {
-    let matches: [Match]? = try? await withTimeLimit(timeLimit, clock: ContinuousClock()) {
-      try await DetachedThread.result { () -> [Match] in
-        names(in: "/proc").compactMap { Int32($0) }.filter(isOwnAgent).compactMap { id in
-          guard var found = match(id, defaultFolder) else { return nil }
-          found.isCandidate = isCandidate(found, defaultFolder: defaultFolder, configFile: configFile)
-          return found
-        }
-      } ?? []
+  ///   - localFolder: the relative path of the data folder in the current folder.
+  ///   - configFile: the file of the command's `--config`.
+  package static func expectedAgents(localFolder: String, configFile: String?) async -> [RunningAgent] {
+    await BlockingExecutor.run {
+      let local = agent(in: localFolder, place: .currentFolder, configFile: configFile)
+      let service = agent(in: LocalAgent.serviceDirectory, place: .service, configFile: configFile)
+      return [local, service].compactMap(\.self).reduce([], adding)
     }
-    return (matches ?? []).sorted { $0.dataDirectory < $1.dataDirectory }
+  }
+
+  /// Returns a list together with the other agents of this user; nil if the time is over.
+  ///
+  /// Agents in other network or mount namespaces count as those of another machine. Without `/proc`, none is found.
+  package static func addingOwnAgents(to known: [RunningAgent], configFile: String?) async -> [RunningAgent]? {
+    let result: [RunningAgent]?? = try? await withTimeLimit(timeLimit, clock: ContinuousClock()) {
+      try await DetachedThread.result { () -> [RunningAgent] in
+        let own = AgentProcess.all.filter(\.isOwnAgent).compactMap { agent(of: $0, configFile: configFile) }
+        return own.sorted { $0.dataDirectory < $1.dataDirectory }.reduce(known, adding)
+      }
+    }
+    return result ?? nil
+  }
+
+  /// Returns what an agent that has ended has left in a data folder.
+  package static func remains(in folder: String) async -> AgentRemains {
+    await BlockingExecutor.run {
+      guard access(folder, F_OK) == 0, !isListening(in: folder) else { return .nothing }
+      if access(LocalAgent.socketPath(in: folder), F_OK) == 0 { return .socket }
+      // Each agent that can write to the folder creates its lock file, and none removes it.
+      if access("\(folder)/\(DataFolderLock.fileName)", F_OK) == 0 || errno == EACCES { return .data }
+      return (try? FileManager.default.contentsOfDirectory(atPath: folder))?.isEmpty == true ? .emptyFolder : .nothing
+    }
   }
 
   /// Returns whether a program of any user listens for the commands of a data folder, even if it hangs.
   package static func hasAgent(in folder: String) async -> Bool {
-    await BlockingExecutor.run {
-      listeners(for: folder).contains { listener in
-        listener == .denied ? isBound(LocalAgent.socketPath(in: folder)) : listener != .nobody
-      }
-    }
+    await BlockingExecutor.run { isListening(in: folder) }
   }
 
   /// Returns whether the agent of a data folder belongs to another user, so that this one may not ask it.
@@ -72,15 +71,15 @@ package enum AgentSearch {
   /// the same words, but has no such socket.
   static func onlyOtherUsersRunAgents() async -> Bool {
     await BlockingExecutor.run {
-      guard text(of: "/proc/net/unix").contains("/\(LocalAgent.socketName)\n") else { return false }
-      let processes = names(in: "/proc").compactMap { Int32($0) }
+      guard AgentProcess.socketTable.contains("/\(LocalAgent.socketName)\n") else { return false }
+      let processes = AgentProcess.all
       // The socket may be that of an agent of this user.
-      if processes.contains(where: isOwnAgent) { return false }
-      return processes.contains { id in
-        guard let owner = owner(of: id), owner != geteuid(), isAgent(id) else { return false }
-        let isDkron = strings(in: "/proc/\(id)/cmdline").first?.split(separator: "/").last?.hasPrefix("dkron") == true
+      if processes.contains(where: \.isOwnAgent) { return false }
+      return processes.contains { process in
+        guard let owner = process.owner, owner != geteuid(), process.isAgent else { return false }
+        let isDkron = process.arguments.first?.split(separator: "/").last?.hasPrefix("dkron") == true
         // The processes of a network namespace share this file.
-        return isDkron && isSameFile("/proc/\(id)/net/unix", "/proc/self/net/unix")
+        return isDkron && isSameFile("/proc/\(process.id)/net/unix", "/proc/self/net/unix")
       }
     }
   }
@@ -89,98 +88,58 @@ package enum AgentSearch {
     [LocalAgent.socketPath(in: folder), AbstractSocket(folder: folder).path].map(SocketListener.init)
   }
 
-  /// Returns whether a socket of this network namespace has this path. Every user can read that.
-  private static func isBound(_ path: String) -> Bool { text(of: "/proc/net/unix").contains(" \(path)\n") }
-
-  /// Returns whether a process is this program as an agent, with the user and the namespaces of this process.
-  private static func isOwnAgent(_ id: Int32) -> Bool {
-    guard owner(of: id) == geteuid() else { return false }
-    guard ["net", "mnt"].allSatisfy({ target(of: "/proc/\(id)/ns/\($0)") == target(of: "/proc/self/ns/\($0)") }) else {
-      return false
+  private static func isListening(in folder: String) -> Bool {
+    listeners(for: folder).contains { listener in
+      guard listener == .denied else { return listener != .nobody }
+      return AgentProcess.socketTable.contains(" \(LocalAgent.socketPath(in: folder))\n")
     }
-    return isAgent(id)
   }
 
-  private static func owner(of id: Int32) -> uid_t? {
-    var status = stat()
-    return stat("/proc/\(id)", &status) == 0 ? status.st_uid : nil
+  /// Returns the agent that listens for the commands of a data folder; nil if there is none.
+  private static func agent(in folder: String, place: RunningAgent.Place, configFile: String?) -> RunningAgent? {
+    guard isListening(in: folder) else { return nil }
+    let process = listeners(for: folder).compactMap(\.processID).first.map(AgentProcess.init)
+    var hasGivenFile: Bool? = true
+    if let configFile {
+      hasGivenFile = process?.runs(with: configFile) ?? (place == .service ? isPackaged(configFile) : nil)
+    }
+    return RunningAgent(
+      dataDirectory: folder, place: place, processID: process?.id, hasGivenFile: hasGivenFile, hasLostFolder: false)
   }
 
-  private static func isAgent(_ id: Int32) -> Bool {
-    let arguments = strings(in: "/proc/\(id)/cmdline")
-    return arguments.contains("agent") && ProgramName.isSidecar(path: arguments[0]) == ProgramName.isSidecar
+  /// Returns whether the service reads this file, if its unit is that of the packages.
+  private static func isPackaged(_ file: String) -> Bool {
+    ConfigurationLoader.defaultPaths(home: nil).contains { $0.hasPrefix("/") && isSameFile($0, file) }
   }
 
-  /// Returns the folder of an agent if that very process listens there, as this user.
-  private static func match(_ id: Int32, _ defaultFolder: String) -> Match? {
-    let link: String = "/proc/\(id)/cwd"
-    guard let workingFolder = target(of: link) else { return nil }
-    let parent: String = workingFolder == "/" ? "/" : "\(workingFolder)/"
-    let locked: String? = lockedFolder(of: id)
-    var folder: String = locked ?? parent + defaultFolder
+  /// Returns the agent of a process. Returns nil if the process has neither locked a folder nor listens for commands.
+  private static func agent(of process: AgentProcess, configFile: String?) -> RunningAgent? {
+    let folder = folder(of: process)
+    guard let path = folder ?? process.lockedFolder(mark: " (deleted)") else { return nil }
+    return RunningAgent(
+      dataDirectory: path, place: .elsewhere, processID: process.id,
+      hasGivenFile: configFile == nil ? true : configFile.flatMap(process.runs), hasLostFolder: folder == nil)
+  }
+
+  /// Returns the folder that a process has locked. An agent that could not lock one is looked for at the default path.
+  private static func folder(of process: AgentProcess) -> String? {
+    guard let workingFolder = process.workingFolder else { return nil }
+    let parent = workingFolder == "/" ? "/" : "\(workingFolder)/"
+    let locked = process.lockedFolder()
+    var folder = locked ?? parent + Settings.dataDirectory.defaultValue
     // The agent's own path is relative, so it may be short enough for a socket where the absolute one is not.
     if LocalAgent.socketPath(in: folder).utf8.count > AgentSocket.pathLimit, folder.hasPrefix(parent) {
-      folder = "\(link)/\(folder.dropFirst(parent.count))"
+      folder = "/proc/\(process.id)/cwd/\(folder.dropFirst(parent.count))"
     }
-    let listeners: [SocketListener] = listeners(for: folder)
-    // A socket with a full queue names no process. Its agent must count, or another one would seem to be the only one.
-    let isHanging: Bool = locked != nil && listeners.first == .busy
-    guard isHanging || listeners.contains(.process(id, owner: geteuid())) else {
-      return lockedFolder(of: id, mark: " (deleted)").map {
-        Match(processID: id, dataDirectory: $0, hasLostFolder: true)
-      }
+    return locked != nil || listeners(for: folder).contains(.process(process.id, owner: geteuid())) ? folder : nil
+  }
+
+  /// Returns the list with one more agent, unless it has that agent already.
+  private static func adding(_ agents: [RunningAgent], _ agent: RunningAgent) -> [RunningAgent] {
+    let isKnown = agents.contains { known in
+      known.processID != nil && known.processID == agent.processID
+        || !agent.hasLostFolder && !known.hasLostFolder && isSameFile(known.dataDirectory, agent.dataDirectory)
     }
-    return Match(processID: id, dataDirectory: folder)
-  }
-
-  private static func isCandidate(_ agent: Match, defaultFolder: String, configFile: String?) -> Bool {
-    if access(defaultFolder, F_OK) == 0, !isSameFile(defaultFolder, agent.dataDirectory) { return false }
-    guard let configFile else { return true }
-    return Self.configFile(of: agent.processID).map { isSameFile($0, configFile) } ?? false
-  }
-
-  /// Returns a path to the configuration file of an agent: that of its `--config`, or else the first default one.
-  private static func configFile(of id: Int32) -> String? {
-    // The agent also accepts one dash, and a value or further flags in the same argument.
-    let words = strings(in: "/proc/\(id)/cmdline").flatMap { argument -> [String] in
-      guard argument.hasPrefix("-") else { return [argument] }
-      return argument.splitOutsideQuotes(where: \.isWhitespace).flatMap { $0.split(separator: "=", maxSplits: 1) }
-        .map(String.init)
-    }
-    let flag = words.lastIndex { $0 == "--config" || $0 == "-config" }
-    let given = QuotedText.string(in: flag.flatMap { words.dropFirst($0 + 1).first })
-    let home = strings(in: "/proc/\(id)/environ").first { $0.hasPrefix("HOME=") }?.trimmingPrefix("HOME=")
-    let paths = given.map { [$0] } ?? ConfigurationLoader.defaultPaths(home: home.map(String.init))
-    return paths.map { $0.hasPrefix("/") ? $0 : "/proc/\(id)/cwd/\($0)" }.first { access($0, F_OK) == 0 }
-  }
-
-  private static func isSameFile(_ path: String, _ otherPath: String) -> Bool {
-    var one = stat()
-    var other = stat()
-    guard stat(path, &one) == 0, stat(otherPath, &other) == 0 else { return false }
-    return one.st_dev == other.st_dev && one.st_ino == other.st_ino
-  }
-
-  /// Returns the folder whose lock file a process has open. `mark` is what the kernel adds to the path of the file.
-  private static func lockedFolder(of id: Int32, mark: String = "") -> String? {
-    let suffix: String = "/\(DataFolderLock.fileName)\(mark)"
-    let files = names(in: "/proc/\(id)/fd").lazy.compactMap { target(of: "/proc/\(id)/fd/\($0)") }
-    return files.first { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
-  }
-
-  // A process can end at any moment, so these functions ignore errors.
-
-  private static func names(in folder: String) -> [String] {
-    (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-  }
-
-  private static func target(of link: String) -> String? {
-    try? FileManager.default.destinationOfSymbolicLink(atPath: link)
-  }
-
-  private static func strings(in path: String) -> [String] { text(of: path).split(separator: "\0").map(String.init) }
-
-  private static func text(of path: String) -> String {
-    String(decoding: (try? LocalFileSystem().read(path, limit: fileLimit)) ?? [], as: UTF8.self)
+    return isKnown ? agents : agents + [agent]
   }
 }

@@ -11,6 +11,9 @@ enum SocketListener: Equatable {
   /// This process listens, as this user.
   case process(pid_t, owner: uid_t)
 
+  /// The process that listens; nil if it is unknown, or in a PID namespace that this process cannot see.
+  var processID: pid_t? { if case .process(let id, _) = self, id > 0 { id } else { nil } }
+
   /// Connects to a socket, and never waits for its program. The path of an abstract socket begins with a NUL.
   /// Blocks the thread while it follows the path.
   init(at path: String) {

@@ -77,7 +77,7 @@ package struct ConfigurationLoader: Sendable {
   /// agent that still runs with an older configuration.
   package func loadDataDirectory(
     flags: [FlagValue] = [], configFile: String? = nil
-  ) throws(ConfigurationError) -> String? {
+  ) throws(ConfigurationError) -> (path: String, origin: SettingOrigin)? {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     let setting = Settings.dataDirectory.untyped
@@ -100,7 +100,7 @@ package struct ConfigurationLoader: Sendable {
         remedy: "solve the problem above, or name the folder with --data-dir")
       throw ConfigurationError(context.problems + [advice], logFormat: configuration[Settings.logFormat])
     }
-    return node == nil ? nil : configuration[Settings.dataDirectory]
+    return node.map { (configuration[Settings.dataDirectory], $0.origin) }
   }
 
   /// Returns whether the file cannot be read, or `data-dir` is misspelled or misplaced in it.

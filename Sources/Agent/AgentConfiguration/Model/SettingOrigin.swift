@@ -16,7 +16,7 @@ package enum SettingOrigin: Sendable, Hashable {
   package var isFlag: Bool { if case .flag = self { true } else { false } }
 
   /// Whether the value is in the configuration file.
-  var isFile: Bool { if case .file = self { true } else { false } }
+  package var isFile: Bool { if case .file = self { true } else { false } }
 }
 
 extension SettingOrigin: CustomStringConvertible {

@@ -113,7 +113,7 @@ extension Doctor {
     async throws(CommandFailure) -> AgentLocation
   {
     guard describesNewNode(request) else {
-      return try await environment.findAgent(flags: request.flags, configFile: request.configFile)
+      return try await environment.findAgent(to: .read, flags: request.flags, configFile: request.configFile)
     }
     let folder: String = try await environment.findDataDirectory(flags: request.flags, configFile: request.configFile)
     return AgentLocation(dataDirectory: folder, wasSearched: false)

@@ -22,7 +22,7 @@ struct ForceLeave: AsyncParsableCommand {
       throw CommandFailure(.configuration, "the name is empty; '\(ProgramName.current) members' lists all names")
     }
     let path = "/v1/force-leave/\(PercentEncoding.encode(name))\(prune ? "?prune=true" : "")"
-    let agent = try await local.agent()
+    let agent = try await local.agentToChange()
     let shown = UntrustedText.excerpt(name, limit: 500)
     // If this fails, the next request reports why.
     let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []

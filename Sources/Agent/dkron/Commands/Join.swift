@@ -26,7 +26,7 @@ struct Join: AsyncParsableCommand {
     try CommandEnvironment().checkSpelling(entries)
     let request = JoinRequest(entries: entries, milliseconds: Int(limit / .milliseconds(1)))
     let body = try JSONEncoder().encode(request)
-    let response = try await local.agent().post("/v1/join", body: Array(body), within: limit)
+    let response = try await local.agentToChange().post("/v1/join", body: Array(body), within: limit)
     let result = try response.decode(JoinResponse.self)
     // Names and errors come from the network and may contain control characters.
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 500))\n") }

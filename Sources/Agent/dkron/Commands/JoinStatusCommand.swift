@@ -15,7 +15,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
   @Flag(help: "Print one JSON object.") var json = false
 
   func run() async throws {
-    let (status, text) = try await local.agent().fetch(JoinStatus.self, from: "/v1/join")
+    let (status, text) = try await local.agentToRead().fetch(JoinStatus.self, from: "/v1/join")
     StandardOutput.write(json ? text + "\n" : JoinStatusText(status: status, palette: .standard).text)
     if status.gaveUp { throw CommandFailure(.gaveUp, "") }
     if status.phase == .trying { throw CommandFailure(.notJoined, "") }

@@ -85,8 +85,9 @@ extension Keys.Options {
   /// Sends a request, and prints the answer of each member. `describe` returns the answer of one that has succeeded.
   fileprivate func send(_ request: KeyRequest, describe: (KeyResponse.Member) -> String) async throws {
     let body = try JSONEncoder().encode(request)
+    let agent = request.action == .list ? try await local.agentToRead() : try await local.agentToChange()
     // A large cluster with slow timeouts needs this long if a member does not answer.
-    let response = try await local.agent().post("/v1/keys", body: Array(body), within: .seconds(300))
+    let response = try await agent.post("/v1/keys", body: Array(body), within: .seconds(300))
     let result = try response.decode(KeyResponse.self)
     if json {
       StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")

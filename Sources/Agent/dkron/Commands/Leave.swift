@@ -11,7 +11,7 @@ struct Leave: AsyncParsableCommand {
   @OptionGroup var local: LocalAgentOptions
 
   func run() async throws {
-    let agent = try await local.agent()
+    let agent = try await local.agentToChange()
     let membership: String? = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document.membership
     // The agent itself limits the time with `leave-timeout`.
     let response = try await agent.post("/v1/leave", within: .seconds(600))

@@ -19,7 +19,7 @@ struct Members: AsyncParsableCommand {
 
   func run() async throws {
     let filter = try MemberFilter(selection)
-    let agent = try await local.agent()
+    let agent = try await local.agentToRead()
     var listing = MemberListing(try await agent.fetch([Member].self, from: "/v1/members"), filter: filter)
     let table: TextTable = listing.table
     StandardOutput.write(json ? listing.json + "\n" : table.text)

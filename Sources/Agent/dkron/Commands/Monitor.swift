@@ -18,7 +18,7 @@ struct Monitor: AsyncParsableCommand {
   func run() async throws {
     let query = logLevel.map { "?level=\(PercentEncoding.encode($0))" } ?? ""
     StandardOutput.exitWithReader()
-    try await local.agent().stream("/v1/monitor\(query)", to: StandardOutput.write)
+    try await local.agentToRead().stream("/v1/monitor\(query)", to: StandardOutput.write)
     StandardError.write("The agent has stopped.\n")
   }
 }

@@ -34,7 +34,7 @@ struct Reload: AsyncParsableCommand {
   /// Finds the agent. That already fails if a mistake in the file may hide `data-dir`.
   private func agent() async throws -> LocalAgent {
     do throws(CommandFailure) {
-      return try await local.agent()
+      return try await local.agentToChange()
     } catch {
       guard error.code == .configuration else { throw error }
       guard json else { throw CommandFailure(.configuration, problems: error.problems + ["nothing was reloaded"]) }

@@ -3,6 +3,7 @@ import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import FoundationEssentials
+import JoinDiscovery
 
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
 struct LocalAgentOptions: ParsableArguments {
@@ -15,16 +16,28 @@ struct LocalAgentOptions: ParsableArguments {
   /// The value of `--data-dir` as a setting.
   var flags: [FlagValue] { dataDir.map { [FlagValue(Settings.dataDirectory.key, [$0])] } ?? [] }
 
-  /// Finds the agent, and prints nothing.
+  /// Finds the agent for a command that only reads, and prints nothing.
   func location() async throws(CommandFailure) -> AgentLocation {
-    try await CommandEnvironment().findAgent(flags: flags, configFile: config.path)
+    try await CommandEnvironment().findAgent(to: .read, flags: flags, configFile: config.file)
   }
 
-  /// Finds the agent. If that takes a search, names it on standard error.
-  func agent() async throws(CommandFailure) -> LocalAgent {
-    let location: AgentLocation = try await location()
+  /// Finds the agent for a command that only reads. If that takes a search, names the agent on standard error.
+  func agentToRead() async throws(CommandFailure) -> LocalAgent {
+    let location = try await location()
     if location.wasSearched { StandardError.write("Using the agent with \(location.flag)\n") }
     return LocalAgent(dataDirectory: location.dataDirectory)
+  }
+
+  /// Finds the agent for a command that changes something, and names its node on standard error.
+  func agentToChange() async throws(CommandFailure) -> LocalAgent {
+    struct Health: Decodable {
+      let node: String
+    }
+    let location = try await CommandEnvironment().findAgent(to: .change, flags: flags, configFile: config.file)
+    let agent = LocalAgent(dataDirectory: location.dataDirectory)
+    let node = try await agent.fetch(Health.self, from: "/health").document.node
+    StandardError.write("Using the agent '\(UntrustedText.excerpt(node))' with \(location.flag)\n")
+    return agent
   }
 }
 

@@ -1,0 +1,139 @@
+internal import AgentAPI
+internal import AgentConfiguration
+internal import JoinDiscovery
+
+/// The agent that a command talks to.
+package struct AgentLocation: Sendable, Equatable {
+  package let dataDirectory: String
+  /// Whether the agent was found among the processes of this user, so that the user should be told.
+  package let wasSearched: Bool
+
+  /// The flag that selects this agent, as it is typed in a shell.
+  package var flag: String {
+    let path = UntrustedText.excerpt(dataDirectory, limit: 500)
+    let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
+    return isPlain ? "--data-dir \(path)" : "--data-dir '\(path.replacing("'", with: #"'\''"#))'"
+  }
+}
+
+/// The facts that decide which agent a command means, and the rule that chooses it.
+package struct AgentChoice: Sendable {
+  /// What a command does with the agent.
+  package enum Purpose: Sendable {
+    case read
+    case change
+  }
+
+  /// The maximum number of agents that an error lists.
+  private static let listLimit: Int = 20
+
+  // What the user has named.
+
+  /// The folder that a flag or variable gives, or an absolute `data-dir` in the file.
+  var namedFolder: String?
+  /// Whether that folder comes from a file in a default place, which the user may not have in mind.
+  var isNamedByDefaultFile: Bool = false
+  /// The file of `--config`.
+  var configFile: String?
+  /// `--data-dir` or `--config` if its value is empty, as in a script whose variable is not set.
+  var emptyFlag: String?
+
+  // What the current folder contains.
+
+  /// The relative path of the data folder of an agent that is started here.
+  var localFolder: String = Settings.dataDirectory.defaultValue
+  var remains: AgentRemains = .nothing
+
+  // Which agents run.
+
+  /// Whether the data folder of the service exists.
+  var hasServiceFolder: Bool = false
+  var agents: [RunningAgent] = []
+  /// Whether the search for `agents` has ended in time.
+  var isSearchComplete: Bool = true
+
+  /// Returns the agent that the command means. Throws a list of all agents if that is in doubt. If no agent runs,
+  /// returns the folder in which one is expected, so that the command reports that.
+  func choose(to purpose: Purpose) throws(CommandFailure) -> AgentLocation {
+    if let namedFolder, !(purpose == .change && isNamedByDefaultFile && emptyFlag != nil) {
+      return AgentLocation(dataDirectory: namedFolder, wasSearched: false)
+    }
+    if namedFolder == nil, let agent = meantAgent(to: purpose) ?? (purpose == .read ? fallback : nil) {
+      if agent.hasLostFolder { throw Self.failure(ofLost: agent) }
+      return AgentLocation(agent)
+    }
+    if agents.isEmpty, namedFolder == nil {
+      let isLocal = purpose == .change && remains >= .data
+      return AgentLocation(dataDirectory: isLocal ? localFolder : expectedFolder, wasSearched: false)
+    }
+    throw refusal(to: purpose)
+  }
+
+  /// The folder in which a command that only reads expects the agent, if it does not search.
+  var expectedFolder: String {
+    // The service is no substitute for an agent that has crashed here, or whose file sets another folder.
+    let mayBeService = hasServiceFolder && remains != .socket && localFolder == Settings.dataDirectory.defaultValue
+    return namedFolder ?? (mayBeService && localAgent == nil ? LocalAgent.serviceDirectory : localFolder)
+  }
+
+  private var localAgent: RunningAgent? { agents.first { $0.place == .currentFolder } }
+
+  /// The agent that a command that only reads takes in case of doubt, whatever file it runs with.
+  private var fallback: RunningAgent? { agents.first { $0.dataDirectory == expectedFolder } }
+
+  /// Returns the agent that all facts point to.
+  private func meantAgent(to purpose: Purpose) -> RunningAgent? {
+    if let localAgent, localAgent.hasGivenFile == true { return localAgent }
+    var candidates = agents.filter { $0.hasGivenFile == true }
+    if let localAgent, localAgent.hasGivenFile == nil, candidates.isEmpty { return localAgent }
+    if purpose == .read, candidates.contains(where: { !$0.hasLostFolder }) {
+      candidates.removeAll(where: \.hasLostFolder)
+    }
+    if purpose == .change, emptyFlag != nil || !isSearchComplete { return nil }
+    guard candidates.count == 1, let agent = candidates.first else { return nil }
+    // An empty folder may be anyone's, so it is no reason to doubt the service.
+    return remains <= (agent.place == .service ? .emptyFolder : .nothing) ? agent : nil
+  }
+}
+
+// MARK: - Errors
+
+extension AgentChoice {
+  private func refusal(to purpose: Purpose) -> CommandFailure {
+    let lines = agents.prefix(Self.listLimit).map { "  \(AgentLocation($0).flag)    # \(Self.comment(on: $0))" }
+    let rest = agents.count > Self.listLimit ? ["  and \(agents.count - Self.listLimit) more"] : []
+    let remedy = agents.isEmpty ? "name its folder with --data-dir" : "add the option of the one that you mean:"
+    let headline = "cannot choose an agent: \(doubt(to: purpose)); \(remedy)"
+    return CommandFailure(.unavailable, ([headline] + lines + rest).joined(separator: "\n"))
+  }
+
+  /// Returns why no agent is chosen.
+  private func doubt(to purpose: Purpose) -> String {
+    let count = agents.count { $0.hasGivenFile == true }
+    if purpose == .change, let emptyFlag { return "\(emptyFlag) is empty" }
+    if remains != .nothing { return "the current folder has a data-dir in which no agent answers" }
+    if !isSearchComplete { return "the search for your agents did not end in time" }
+    guard let file = configFile.map({ UntrustedText.excerpt($0, limit: 500) }) else { return "\(count) are running" }
+    return count == 0 ? "no agent runs with \(file)" : "\(count) run with \(file)"
+  }
+
+  private static func comment(on agent: RunningAgent) -> String {
+    if agent.place == .service { return "the service" }
+    if agent.place == .currentFolder { return "the current folder" }
+    let id = agent.processID ?? 0
+    return agent.hasLostFolder ? "this folder was removed; stop its agent with 'kill \(id)'" : "process \(id)"
+  }
+
+  private static func failure(ofLost agent: RunningAgent) -> CommandFailure {
+    CommandFailure(
+      .unavailable,
+      "cannot reach the agent: it runs, but its data-dir \(UntrustedText.excerpt(agent.dataDirectory, limit: 500)) was "
+        + "removed; stop it with 'kill \(agent.processID ?? 0)', and start it again")
+  }
+}
+
+extension AgentLocation {
+  fileprivate init(_ agent: RunningAgent) {
+    self.init(dataDirectory: agent.dataDirectory, wasSearched: agent.place == .elsewhere)
+  }
+}
