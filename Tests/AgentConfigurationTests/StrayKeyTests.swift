@@ -6,7 +6,8 @@ import Testing
 @Suite("A gossip key in the wrong place")
 struct StrayKeyTests {
   static let keys = [
-    "MDEyMzQ1Njc4OWFiY2RlZg==", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NT/+", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
+    "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NT/+",
+    "MDEyMzQ1Njc4OWFiY2RlZg==", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3", "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=",
   ]
 
   /// Returns the errors, or else the warnings and the printed configuration.
@@ -28,8 +29,9 @@ struct StrayKeyTests {
     "No error, warning or printed configuration shows it",
     arguments: [
       "log-level: KEY", "retry-max: KEY", "bind-addr: 127.0.0.1:KEY", "http-allow: KEY", "KEY:", "tags: KEY",
-      "tags: a=b,KEY", "tags: {KEY: a}", "tags:\n  role: web\n    KEY", "tags:\n- a=b\n  KEY",
-      "cluster-label: \"blue\n  encrypt: KEY\"", "retry-join:\n- 10.0.0.5\n  KEY", "retry-join: [{provider: aws, KEY}]",
+      "retry-join:\n  KEY", "tags: {KEY: a}", "tags:\n  role: web\n    KEY", "tags:\n- a=b\n  KEY",
+      "cluster-label: \"blue\n  encrypt: KEY\"", "retry-join:\n- 10.0.0.5\n  KEY",
+      "retry-join:\n- provider=aws tag_key=a addr_type=\n  KEY", "retry-join: [{provider: aws, KEY}]",
       "retry-join:\n- provider: aws\n  tag_key: a\n    KEY", "retry-join:\n- provider: aws\n  addr_type: a\n    KEY",
     ], keys)
   func hidden(text: String, key: String) {
@@ -55,7 +57,7 @@ struct StrayKeyTests {
   @Test(
     "Ordinary words stay",
     arguments: [
-      "", "a = b ==", "0123456789abcdef0123456789abcdef", "/tmp/tmp.Ab3dEf6hIj/a folder/with/some/dkron.data",
+      "", "a = b ==", "0123456789abcdef0123456789abcdef", "/srv/my data/Cluster01/production/agents",
     ])
   func ordinary(text: String) {
     #expect(Secret.withoutGossipKeys(text) == text)

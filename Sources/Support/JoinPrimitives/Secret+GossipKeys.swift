@@ -7,8 +7,8 @@ extension Secret {
     guard padding.allSatisfy({ $0 == "=" }) else { return false }
     return switch (digits.count, padding.count) {
     case (22, 2), (43, 1): true
-    // Without padding, the word could also be a name or a hexadecimal ID.
-    case (32, 0): hasMixedCaseAndDigits(digits)
+    // Without padding, the word could also be a path or a hexadecimal ID. A key has about 13 capital letters.
+    case (32, 0): hasMixedCaseAndDigits(digits) && digits.count(where: \.isUppercase) >= 5
     default: false
     }
   }

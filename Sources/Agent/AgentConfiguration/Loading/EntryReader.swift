@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 import YAMLTree
 
 /// Reads and checks the entries of `retry-join` or `join`.
@@ -60,6 +61,10 @@ struct EntryReader {
       let given = all.filter { !$0.isEmpty }
       count += given.count
       emptyCount += all.count - given.count
+      if Self.hasStrayKey(text, entries: given) {
+        context.problems.append(ConfigurationProblem(node.strayKeyError, at: node.origin, key: key))
+        return
+      }
       for entry in given { add(entry, at: node) }
     case .mapping(let fields):
       count += 1
@@ -76,6 +81,14 @@ struct EntryReader {
         report(node, context.validator.checkingCorrection(of: error))
       }
     }
+  }
+
+  /// Returns whether a word of a text looks like a gossip key. In a valid query, it may be a token, and does not count.
+  private static func hasStrayKey(_ text: String, entries: [CheckedEntry]) -> Bool {
+    let hasOnlyValidQueries = entries.allSatisfy { checked in
+      if case .query? = checked.entry?.kind { checked.mistake == nil } else { false }
+    }
+    return !hasOnlyValidQueries && text.split(whereSeparator: \.isWhitespace).contains(where: Secret.looksLikeGossipKey)
   }
 
   private static func mapping(_ fields: [ConfigField]) throws(ValueError) -> [(key: String, value: MappingValue)] {

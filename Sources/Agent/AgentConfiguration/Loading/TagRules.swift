@@ -62,8 +62,8 @@ enum TagRules {
     from tags: inout [String: String], in node: ConfigNode, _ context: inout ConfigurationContext
   ) {
     for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
-      // The padding of a key on its own makes it a name with a value.
-      let words = "\(name)=\(value)".split { $0.isWhitespace || $0 == "," }
+      // A key ends with `=`, so on its own it has been split into a name and a value.
+      let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
       guard Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey) else { continue }
       tags[name] = nil
       context.warnings.append(

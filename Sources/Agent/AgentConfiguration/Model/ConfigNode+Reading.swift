@@ -4,13 +4,16 @@ import JoinPrimitives
 extension ConfigNode {
   /// Returns a single value without the whitespace around it, which the output of a command often has.
   ///
-  /// Throws if a gossip key has slipped into the value, because the agent might log it, or send it without encryption.
+  /// Throws if a gossip key has slipped into a value of the file. The agent might log it, or send it without encryption.
   func string() throws(ValueError) -> String {
     let text = try uncheckedString()
-    guard !Secret.hasStrayGossipKey(text) else {
-      throw error("the value seems to contain a gossip key", remedy: "make that key the value of encrypt, or remove it")
-    }
+    if origin.isFile, Secret.hasStrayGossipKey(text) { throw strayKeyError }
     return text
+  }
+
+  /// The error for a value that contains a gossip key by mistake. It does not quote the value.
+  var strayKeyError: ValueError {
+    error("the value seems to contain a gossip key", remedy: "make that key the value of encrypt, or remove it")
   }
 
   /// Like `string`, for a caller that looks for secrets itself.

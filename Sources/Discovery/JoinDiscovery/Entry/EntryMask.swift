@@ -86,7 +86,7 @@ struct EntryMask {
   private static func withoutQuery(_ text: String) -> String {
     let scheme = text.firstRange(of: "://")
     guard let questionMark = text[(scheme?.upperBound ?? text.startIndex)...].firstIndex(of: "?") else { return text }
-    // If the scheme was forgotten, only a parameter tells a query from a wildcard.
+    // Without a scheme, the question mark may be a wildcard, as in `web-?`. It begins a query only if `=` follows.
     return scheme != nil || text[questionMark...].contains("=") ? text[...questionMark] + ellipsis : text
   }
 
