@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Which agent a command means")
 struct AgentChoiceTests {
-  /// The facts, and what a command that changes something and one that only reads get: a folder, or a part of the error.
+  /// The facts, and the result for each purpose. A result is a folder, or a part of the error.
   struct Row: CustomTestStringConvertible {
     let testDescription: String
     let facts: AgentChoice
@@ -22,18 +22,18 @@ struct AgentChoiceTests {
 
   static let here = "dkron.data"
   static let prod = "/var/lib/dkron"
-  static let ended = "has a data-dir in which no agent answers"
+  static let ended = "that of the current folder does not answer"
 
   static func local(hasFile: Bool? = true) -> RunningAgent {
-    RunningAgent(dataDirectory: here, place: .currentFolder, processID: 1, hasGivenFile: hasFile, hasLostFolder: false)
+    RunningAgent(dataDirectory: here, place: .currentFolder, processID: 1, fitsFile: hasFile, hasLostFolder: false)
   }
 
   static func service(hasFile: Bool = true) -> RunningAgent {
-    RunningAgent(dataDirectory: prod, place: .service, processID: 2, hasGivenFile: hasFile, hasLostFolder: false)
+    RunningAgent(dataDirectory: prod, place: .service, processID: 2, fitsFile: hasFile, hasLostFolder: false)
   }
 
   static func other(_ folder: String = "/trial", hasFile: Bool = true, isLost: Bool = false) -> RunningAgent {
-    RunningAgent(dataDirectory: folder, place: .elsewhere, processID: 3, hasGivenFile: hasFile, hasLostFolder: isLost)
+    RunningAgent(dataDirectory: folder, place: .elsewhere, processID: 3, fitsFile: hasFile, hasLostFolder: isLost)
   }
 
   /// Returns the facts on a machine that has the package.
@@ -125,11 +125,11 @@ struct AgentChoiceTests {
     let failure = try #require(throws: CommandFailure.self) { try facts.choose(to: .change) }
     #expect(
       failure.message == #"""
-        cannot choose an agent: 3 run with a.yml; add the option of the one that you mean:
+        cannot choose an agent: 3 run with a.yml; if you mean one of these, add its option:
           --data-dir dkron.data    # the current folder
           --data-dir /var/lib/dkron    # the service
           --data-dir '/it'\''s'    # process 3
-          --data-dir /gone    # this folder was removed; stop its agent with 'kill 3'
+          # the folder of --data-dir /gone was removed; stop its agent with 'kill 3'
         """#)
   }
 

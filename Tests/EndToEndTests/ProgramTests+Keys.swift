@@ -46,19 +46,20 @@ extension ProgramTests {
           (["list"], "NAME  KEYS\nme    \(old)\nserf  \(old)\n", ""),
           (
             ["install", "@file:\(program.folder)/\(new).key"], "NAME  RESULT\nme    installed\nserf  installed\n",
-            "hint: to encrypt with the new key, run 'dkron keys use \(new)'\n"
+            "hint: to encrypt with the new key, run 'dkron keys use \(new) --data-dir data'\n"
           ),
           (["list"], "NAME  KEYS\nme    \(old), \(new)\nserf  \(old), \(new)\n", ""),
           (
             ["use", new], "NAME  RESULT\nme    in use\nserf  in use\n",
-            "hint: to remove the old key, run 'dkron keys remove \(old)'\n"
+            "hint: to remove the old key, run 'dkron keys remove \(old) --data-dir data'\n"
           ),
           (["remove", old], "NAME  RESULT\nme    removed\nserf  removed\n", ""),
           (["list"], "NAME  KEYS\nme    \(new)\nserf  \(new)\n", ""),
         ]
         for (arguments, output, errors) in steps {
           let result = try await program.run(["keys"] + arguments + ["--data-dir", "data"])
-          #expect(result == (.code(0), output, errors), "\(arguments)")
+          let node = arguments == ["list"] ? "" : "Using the agent 'me' with --data-dir data\n"
+          #expect(result == (.code(0), output, node + errors), "\(arguments)")
         }
         #expect(try await serf.command("keys", "-list").output.contains("\(newKey)  [2/2]"))
       }

@@ -78,7 +78,7 @@ extension ProgramTests {
           #expect(overHTTP.hasSuffix("404"))
           let accepted = try await program.ask("reload")
           #expect(accepted.status == .code(0))
-          #expect(accepted.errors.hasPrefix("warning: ignored with membership stub: encrypt"))
+          #expect(accepted.errors.contains("\nwarning: ignored with membership stub: encrypt"))
           #expect(
             accepted.output == """
               The agent has accepted \(path).

@@ -81,7 +81,7 @@ extension ProgramTests {
         try await setup.withCluster(new) {
           let reload = try await setup.files.ask("reload")
           #expect(reload.output.contains("No setting has changed."))
-          #expect(reload.errors == "")
+          #expect(reload.errors == "Using the agent 'a' with --data-dir data\n")
           let doctor = try await setup.doctor()
           #expect(doctor.seeds.map(\.name) == ["b"])
           #expect(!doctor.warnings.contains { $0.contains("restart") })

@@ -45,7 +45,8 @@ extension ProgramTests {
           }
           #expect(try await machine.run("members", in: "trial").output.contains("\nprod "))
           #expect(try await machine.run("health", in: "trial").status == .code(0))
-          #expect(try await !machine.run("keys", "list", in: "trial").errors.contains("cannot choose"))
+          let keys = try await machine.run("keys", "list", in: "trial")
+          #expect(try await keys.errors == machine.run("keys", "list", "--data-dir", "/var/lib/dkron").errors)
         }
       }
     }
@@ -102,6 +103,52 @@ extension ProgramTests {
             expectRefusal(try await machine.run("leave", "--config", Self.packagedFile))
             try FileManager.default.removeItem(atPath: "\(machine.program.folder)/trial")
             expectRefusal(try await machine.run("leave"))
+          }
+        }
+      }
+    }
+
+    @Test("An agent that cannot write to its data-dir is a reason to refuse, too")
+    func agentWithoutFolder() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withService { _ in
+          let folder = try machine.program.write("", to: "file") + "/data"
+          let arguments = ["agent", "--membership", "stub", "--bind-addr", "127.0.0.1", "--data-dir", folder]
+          try await machine.program.start(arguments, under: machine.entrance) { agent in
+            try await eventually("the agent answers", seen: { agent.errors }) {
+              try await machine.run("health", "--data-dir", folder).status == .code(0)
+            }
+            expectRefusal(try await machine.run("reload"))
+          }
+        }
+      }
+    }
+
+    @Test("A default file with a relative data-dir does not lead to the service, which has another file")
+    func defaultFile() async throws {
+      try await IsolatedMachine.with { machine in
+        let file = try machine.program.write("log-level: info\n", to: "prod.yml")
+        try await machine.withService(flags: ["--config", file]) { _ in
+          try await runTool("env", machine.entrance + ["rm", Self.packagedFile])
+          try machine.program.write("data-dir: data\n", to: "config/dkron.yml")
+          for command in ["leave", "members"] { expectRefusal(try await machine.run(command)) }
+        }
+      }
+    }
+
+    @Test("The user of the service reaches it beside a dkron.data that this user may not open")
+    func closedFolder() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withService { _ in
+          try await machine.withAgent("trial") { _ in
+            // The program may be in a folder that only root can enter.
+            let script = "chmod 755 . trial; install -m 755 \"$1\" /var/lib/program"
+            try await runTool("env", machine.entrance + ["sh", "-ec", script, "sh", Program.binary()])
+            let program = Program(folder: machine.program.folder, otherBinary: "/var/lib/program")
+            let user = machine.entrance + ["env", "-C", "trial", "setpriv", "--reuid=65534"]
+            let result = try await program.run(["members"], under: user)
+            #expect(result.output.contains("\nprod "), "\(result)")
+            expectRefusal(try await program.run(["reload"], under: user))
           }
         }
       }

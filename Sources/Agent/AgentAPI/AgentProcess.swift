@@ -41,9 +41,9 @@ struct AgentProcess {
 
   var workingFolder: String? { Self.target(of: "/proc/\(id)/cwd") }
 
-  /// Returns the folder whose lock file the process has open. `mark` is what the kernel adds to the path of that file.
-  func lockedFolder(mark: String = "") -> String? {
-    let suffix = "/\(DataFolderLock.fileName)\(mark)"
+  /// Returns the folder whose lock file the process has open. `isDeleted` says whether that file has been removed.
+  func lockedFolder(isDeleted: Bool = false) -> String? {
+    let suffix = "/\(DataFolderLock.fileName)\(isDeleted ? " (deleted)" : "")"
     let files = Self.names(in: "/proc/\(id)/fd").lazy.compactMap { Self.target(of: "/proc/\(id)/fd/\($0)") }
     return files.first { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
   }
@@ -58,18 +58,27 @@ struct AgentProcess {
     return false
   }
 
-  /// The paths at which the agent looks for its file: that of its `--config`, or else the default ones.
-  private var configPaths: [String] {
+  /// Returns the last value of a flag; nil if it is missing or empty.
+  func value(ofFlag name: String) -> String? {
     // The agent also accepts one dash, and a value or further flags in the same argument.
     let words = arguments.flatMap { argument -> [String] in
       guard argument.hasPrefix("-") else { return [argument] }
       return argument.splitOutsideQuotes(where: \.isWhitespace).filter { !$0.isEmpty }
         .flatMap { $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false) }.map(String.init)
     }
-    let flag = words.lastIndex { $0 == "--config" || $0 == "-config" }
-    let given = QuotedText.string(in: flag.flatMap { words.dropFirst($0 + 1).first })
-    let home = strings(in: "environ").first { $0.hasPrefix("HOME=") }?.trimmingPrefix("HOME=")
-    let paths = given.map { [$0] } ?? ConfigurationLoader.defaultPaths(home: home.map(String.init))
+    let flag = words.lastIndex { $0 == "--\(name)" || $0 == "-\(name)" }
+    return QuotedText.string(in: flag.flatMap { words.dropFirst($0 + 1).first })
+  }
+
+  /// Returns the value of an environment variable; nil if it is missing or empty.
+  func variable(_ name: String) -> String? {
+    let pair = strings(in: "environ").first { $0.hasPrefix("\(name)=") }
+    return QuotedText.string(in: pair.map { String($0.dropFirst(name.count + 1)) })
+  }
+
+  /// The paths at which the agent looks for its file: that of its `--config`, or else the default ones.
+  private var configPaths: [String] {
+    let paths = value(ofFlag: "config").map { [$0] } ?? ConfigurationLoader.defaultPaths(home: variable("HOME"))
     // The agent may have other mounts. If this user may not see them, they are taken to be those of this process.
     let root = access("/proc/\(id)/root/", F_OK) == 0 ? "/proc/\(id)/root" : ""
     return paths.map { $0.hasPrefix("/") ? root + $0 : "/proc/\(id)/cwd/\($0)" }

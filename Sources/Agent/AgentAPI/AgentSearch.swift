@@ -48,7 +48,7 @@ package enum AgentSearch {
 
   /// Returns whether a program of any user listens for the commands of a data folder, even if it hangs.
   package static func hasAgent(in folder: String) async -> Bool {
-    await BlockingExecutor.run { isListening(in: folder) }
+    await BlockingExecutor.run { isListening(in: folder) || listeners(for: folder).first == .denied && isBound(folder) }
   }
 
   /// Returns whether the agent of a data folder belongs to another user, so that this one may not ask it.
@@ -88,23 +88,29 @@ package enum AgentSearch {
     [LocalAgent.socketPath(in: folder), AbstractSocket(folder: folder).path].map(SocketListener.init)
   }
 
+  /// Returns whether it is certain that a program listens for the commands of a data folder.
   private static func isListening(in folder: String) -> Bool {
     listeners(for: folder).contains { listener in
-      guard listener == .denied else { return listener != .nobody }
-      return AgentProcess.socketTable.contains(" \(LocalAgent.socketPath(in: folder))\n")
+      // Agents in different folders have the same relative path.
+      listener == .denied ? folder.hasPrefix("/") && isBound(folder) : listener != .nobody
     }
+  }
+
+  /// Returns whether a program of this network namespace has opened a socket with the path of that in a data folder.
+  private static func isBound(_ folder: String) -> Bool {
+    AgentProcess.socketTable.contains(" \(LocalAgent.socketPath(in: folder))\n")
   }
 
   /// Returns the agent that listens for the commands of a data folder; nil if there is none.
   private static func agent(in folder: String, place: RunningAgent.Place, configFile: String?) -> RunningAgent? {
     guard isListening(in: folder) else { return nil }
     let process = listeners(for: folder).compactMap(\.processID).first.map(AgentProcess.init)
-    var hasGivenFile: Bool? = true
+    var fitsFile: Bool? = true
     if let configFile {
-      hasGivenFile = process?.runs(with: configFile) ?? (place == .service ? isPackaged(configFile) : nil)
+      fitsFile = process?.runs(with: configFile) ?? (place == .service ? isPackaged(configFile) : nil)
     }
     return RunningAgent(
-      dataDirectory: folder, place: place, processID: process?.id, hasGivenFile: hasGivenFile, hasLostFolder: false)
+      dataDirectory: folder, place: place, processID: process?.id, fitsFile: fitsFile, hasLostFolder: false)
   }
 
   /// Returns whether the service reads this file, if its unit is that of the packages.
@@ -115,18 +121,20 @@ package enum AgentSearch {
   /// Returns the agent of a process. Returns nil if the process has neither locked a folder nor listens for commands.
   private static func agent(of process: AgentProcess, configFile: String?) -> RunningAgent? {
     let folder = folder(of: process)
-    guard let path = folder ?? process.lockedFolder(mark: " (deleted)") else { return nil }
+    guard let path = folder ?? process.lockedFolder(isDeleted: true) else { return nil }
     return RunningAgent(
       dataDirectory: path, place: .elsewhere, processID: process.id,
-      hasGivenFile: configFile == nil ? true : configFile.flatMap(process.runs), hasLostFolder: folder == nil)
+      fitsFile: configFile == nil ? true : configFile.flatMap(process.runs), hasLostFolder: folder == nil)
   }
 
-  /// Returns the folder that a process has locked. An agent that could not lock one is looked for at the default path.
+  /// Returns the folder that a process has locked. Without a lock, returns the one for which the process listens.
   private static func folder(of process: AgentProcess) -> String? {
     guard let workingFolder = process.workingFolder else { return nil }
     let parent = workingFolder == "/" ? "/" : "\(workingFolder)/"
     let locked = process.lockedFolder()
-    var folder = locked ?? parent + Settings.dataDirectory.defaultValue
+    let given = process.value(ofFlag: "data-dir") ?? process.variable(Settings.dataDirectory.untyped.variable)
+    let path = locked ?? given ?? Settings.dataDirectory.defaultValue
+    var folder = path.hasPrefix("/") ? path : parent + path
     // The agent's own path is relative, so it may be short enough for a socket where the absolute one is not.
     if LocalAgent.socketPath(in: folder).utf8.count > AgentSocket.pathLimit, folder.hasPrefix(parent) {
       folder = "/proc/\(process.id)/cwd/\(folder.dropFirst(parent.count))"

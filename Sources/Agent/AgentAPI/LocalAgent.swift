@@ -43,7 +43,8 @@ package struct LocalAgent: Sendable {
     }
   }
 
-  private let folder: String
+  /// The data folder of the agent.
+  package let folder: String
   private let socket: String
   private let timeout: Duration
 

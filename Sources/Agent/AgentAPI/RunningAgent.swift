@@ -15,13 +15,14 @@ package struct RunningAgent: Sendable, Equatable {
   package let place: Place
   /// The ID of its process; nil if this process cannot see it.
   package let processID: Int32?
-  /// Whether it runs with the file of the command's `--config`; nil if that is unknown. Without that flag, it is true.
-  package let hasGivenFile: Bool?
+  /// Whether it runs with the file that the command asks for; nil if that is unknown. If the command asks for no
+  /// file, every agent fits.
+  package let fitsFile: Bool?
   /// Whether its data folder was removed, and the socket with it.
   package let hasLostFolder: Bool
 }
 
-/// What an agent that has ended may have left in its data folder.
+/// What an agent that has ended may have left in its data folder, from the weakest sign to the strongest.
 package enum AgentRemains: Sendable, Comparable {
   /// The folder is missing, is in use, or has only the files of another program, such as Dkron's scheduler.
   case nothing

@@ -8,6 +8,11 @@ package struct AgentLocation: Sendable, Equatable {
   /// Whether the agent was found among the processes of this user, so that the user should be told.
   package let wasSearched: Bool
 
+  package init(dataDirectory: String, wasSearched: Bool = false) {
+    self.dataDirectory = dataDirectory
+    self.wasSearched = wasSearched
+  }
+
   /// The flag that selects this agent, as it is typed in a shell.
   package var flag: String {
     let path = UntrustedText.excerpt(dataDirectory, limit: 500)
@@ -33,7 +38,7 @@ package struct AgentChoice: Sendable {
   var namedFolder: String?
   /// Whether that folder comes from a file in a default place, which the user may not have in mind.
   var isNamedByDefaultFile: Bool = false
-  /// The file of `--config`.
+  /// The file of `--config`, or a default file whose relative `data-dir` is not the default one.
   var configFile: String?
   /// `--data-dir` or `--config` if its value is empty, as in a script whose variable is not set.
   var emptyFlag: String?
@@ -55,18 +60,17 @@ package struct AgentChoice: Sendable {
   /// Returns the agent that the command means. Throws a list of all agents if that is in doubt. If no agent runs,
   /// returns the folder in which one is expected, so that the command reports that.
   func choose(to purpose: Purpose) throws(CommandFailure) -> AgentLocation {
-    if let namedFolder, !(purpose == .change && isNamedByDefaultFile && emptyFlag != nil) {
-      return AgentLocation(dataDirectory: namedFolder, wasSearched: false)
+    if let namedFolder {
+      // With its variable set, the script would have named another folder or file.
+      if purpose == .change, isNamedByDefaultFile, emptyFlag != nil { throw refusal(to: purpose) }
+      return AgentLocation(dataDirectory: namedFolder)
     }
-    if namedFolder == nil, let agent = meantAgent(to: purpose) ?? (purpose == .read ? fallback : nil) {
+    if let agent = meantAgent(to: purpose) ?? (purpose == .read ? fallback : nil) {
       if agent.hasLostFolder { throw Self.failure(ofLost: agent) }
       return AgentLocation(agent)
     }
-    if agents.isEmpty, namedFolder == nil {
-      let isLocal = purpose == .change && remains >= .data
-      return AgentLocation(dataDirectory: isLocal ? localFolder : expectedFolder, wasSearched: false)
-    }
-    throw refusal(to: purpose)
+    guard agents.isEmpty else { throw refusal(to: purpose) }
+    return AgentLocation(dataDirectory: purpose == .change && remains == .data ? localFolder : expectedFolder)
   }
 
   /// The folder in which a command that only reads expects the agent, if it does not search.
@@ -76,23 +80,27 @@ package struct AgentChoice: Sendable {
     return namedFolder ?? (mayBeService && localAgent == nil ? LocalAgent.serviceDirectory : localFolder)
   }
 
-  private var localAgent: RunningAgent? { agents.first { $0.place == .currentFolder } }
+  var localAgent: RunningAgent? { agents.first { $0.place == .currentFolder } }
 
   /// The agent that a command that only reads takes in case of doubt, whatever file it runs with.
   private var fallback: RunningAgent? { agents.first { $0.dataDirectory == expectedFolder } }
 
   /// Returns the agent that all facts point to.
   private func meantAgent(to purpose: Purpose) -> RunningAgent? {
-    if let localAgent, localAgent.hasGivenFile == true { return localAgent }
-    var candidates = agents.filter { $0.hasGivenFile == true }
-    if let localAgent, localAgent.hasGivenFile == nil, candidates.isEmpty { return localAgent }
+    if let localAgent, localAgent.fitsFile == true { return localAgent }
+    var candidates = agents.filter { $0.fitsFile == true }
+    if let localAgent, localAgent.fitsFile == nil, candidates.isEmpty { return localAgent }
     if purpose == .read, candidates.contains(where: { !$0.hasLostFolder }) {
       candidates.removeAll(where: \.hasLostFolder)
     }
     if purpose == .change, emptyFlag != nil || !isSearchComplete { return nil }
     guard candidates.count == 1, let agent = candidates.first else { return nil }
-    // An empty folder may be anyone's, so it is no reason to doubt the service.
-    return remains <= (agent.place == .service ? .emptyFolder : .nothing) ? agent : nil
+    return switch remains {
+    case .nothing: agent
+    // The user may have prepared the folder for an agent. That is enough to distrust a search, but not the service.
+    case .emptyFolder: agent.place == .service ? agent : nil
+    case .data, .socket: nil
+    }
   }
 }
 
@@ -100,28 +108,33 @@ package struct AgentChoice: Sendable {
 
 extension AgentChoice {
   private func refusal(to purpose: Purpose) -> CommandFailure {
-    let lines = agents.prefix(Self.listLimit).map { "  \(AgentLocation($0).flag)    # \(Self.comment(on: $0))" }
+    let lines = agents.prefix(Self.listLimit).map(Self.line)
     let rest = agents.count > Self.listLimit ? ["  and \(agents.count - Self.listLimit) more"] : []
-    let remedy = agents.isEmpty ? "name its folder with --data-dir" : "add the option of the one that you mean:"
+    let remedy = agents.isEmpty ? "name its folder with --data-dir" : "if you mean one of these, add its option:"
     let headline = "cannot choose an agent: \(doubt(to: purpose)); \(remedy)"
     return CommandFailure(.unavailable, ([headline] + lines + rest).joined(separator: "\n"))
   }
 
   /// Returns why no agent is chosen.
   private func doubt(to purpose: Purpose) -> String {
-    let count = agents.count { $0.hasGivenFile == true }
+    let count = agents.count { $0.fitsFile == true }
     if purpose == .change, let emptyFlag { return "\(emptyFlag) is empty" }
-    if remains != .nothing { return "the current folder has a data-dir in which no agent answers" }
+    if remains != .nothing { return "that of the current folder does not answer" }
     if !isSearchComplete { return "the search for your agents did not end in time" }
     guard let file = configFile.map({ UntrustedText.excerpt($0, limit: 500) }) else { return "\(count) are running" }
     return count == 0 ? "no agent runs with \(file)" : "\(count) run with \(file)"
   }
 
-  private static func comment(on agent: RunningAgent) -> String {
-    if agent.place == .service { return "the service" }
-    if agent.place == .currentFolder { return "the current folder" }
+  /// Returns the line of an agent in the list.
+  private static func line(for agent: RunningAgent) -> String {
+    let flag = AgentLocation(agent).flag
     let id = agent.processID ?? 0
-    return agent.hasLostFolder ? "this folder was removed; stop its agent with 'kill \(id)'" : "process \(id)"
+    return switch agent.place {
+    case .currentFolder: "  \(flag)    # the current folder"
+    case .service: "  \(flag)    # the service"
+    case .elsewhere where agent.hasLostFolder: "  # the folder of \(flag) was removed; stop its agent with 'kill \(id)'"
+    case .elsewhere: "  \(flag)    # process \(id)"
+    }
   }
 
   private static func failure(ofLost agent: RunningAgent) -> CommandFailure {

@@ -13,9 +13,7 @@ extension CommandEnvironment {
     var choice = try await givenFacts(flags: flags, configFile: configFile)
     if choice.namedFolder == nil || choice.emptyFlag != nil {
       await choice.addExpectedAgents()
-      let all = await AgentSearch.addingOwnAgents(to: choice.agents, configFile: choice.configFile)
-      choice.agents = all ?? choice.agents
-      choice.isSearchComplete = all != nil
+      if choice.localAgent?.fitsFile != true { await choice.addOwnAgents() }
     }
     return try choice.choose(to: purpose)
   }
@@ -34,9 +32,10 @@ extension CommandEnvironment {
       try loader.loadDataDirectory(flags: flags, configFile: path)
     }
     var choice = AgentChoice(configFile: path)
-    if let folder, folder.origin.isFile, !folder.path.hasPrefix("/") {
+    if let folder, case .file(let file, _) = folder.origin, !folder.path.hasPrefix("/") {
       // Each agent that runs with this file takes the path from its own working folder.
       choice.localFolder = folder.path
+      if folder.path != Settings.dataDirectory.defaultValue { choice.configFile = file }
     } else if let folder {
       choice.namedFolder = folder.path
       choice.isNamedByDefaultFile = folder.origin.isFile && path == nil
@@ -57,5 +56,12 @@ extension AgentChoice {
     for folder in Set([localFolder, Settings.dataDirectory.defaultValue]) {
       remains = max(remains, await AgentSearch.remains(in: folder))
     }
+  }
+
+  /// Adds the other agents of this user.
+  fileprivate mutating func addOwnAgents() async {
+    let all = await AgentSearch.addingOwnAgents(to: agents, configFile: configFile)
+    agents = all ?? agents
+    isSearchComplete = all != nil
   }
 }

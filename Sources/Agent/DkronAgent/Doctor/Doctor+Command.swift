@@ -108,7 +108,7 @@ extension Doctor {
     request.flags.contains { $0.key == Settings.nodeName.key }
   }
 
-  /// Finds the agent as other commands do. But an agent in another folder is not taken for a new node.
+  /// Finds the agent as commands that only read do. But an agent in another folder is not taken for a new node.
   private static func findAgent(for request: DoctorRequest, in environment: CommandEnvironment)
     async throws(CommandFailure) -> AgentLocation
   {
@@ -116,7 +116,7 @@ extension Doctor {
       return try await environment.findAgent(to: .read, flags: request.flags, configFile: request.configFile)
     }
     let folder: String = try await environment.findDataDirectory(flags: request.flags, configFile: request.configFile)
-    return AgentLocation(dataDirectory: folder, wasSearched: false)
+    return AgentLocation(dataDirectory: folder)
   }
 
   /// Runs the tests with the configuration of this process.

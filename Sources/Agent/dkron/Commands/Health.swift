@@ -6,7 +6,7 @@ struct Health: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "health",
     abstract: "Exit with code 0 if the agent on this machine answers, for health checks of containers.",
-    discussion: "Unlike the other commands, it does not search for an agent in other folders.")
+    discussion: "Without a data-dir, it asks the agent of this folder or else the service, and searches no further.")
 
   @OptionGroup var local: LocalAgentOptions
 

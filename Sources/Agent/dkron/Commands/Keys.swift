@@ -97,7 +97,13 @@ extension Keys.Options {
       StandardOutput.write(TextTable([header] + rows).text)
     }
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 8000))\n") }
-    if let hint = result.hint { StandardError.write("hint: \(hint)\n") }
+    if let hint = result.hint { StandardError.write("hint: \(completing(hint, for: agent))\n") }
     if result.members.contains(where: { $0.error != nil }) { throw CommandFailure(.unavailable, "") }
+  }
+
+  /// Returns a hint whose command reaches the same agent. The command stands in quotes at the end of the hint.
+  private func completing(_ hint: String, for agent: LocalAgent) -> String {
+    guard local.dataDir != nil || local.config.file != nil, hint.hasSuffix("'") else { return hint }
+    return "\(hint.dropLast()) \(AgentLocation(dataDirectory: agent.folder).flag)'"
   }
 }

@@ -8,7 +8,7 @@ import JoinDiscovery
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
 struct LocalAgentOptions: ParsableArguments {
   @Option(
-    help: "The data-dir of the agent. Default: the one in the configuration, or that of your only agent.",
+    help: "The data-dir of the agent. Default: the one in the configuration, in this folder, or of the only agent.",
     completion: .directory)
   var dataDir: String?
   @OptionGroup var config: ConfigFileOption
