@@ -45,6 +45,8 @@ struct DebianPackageTests {
 
       try await last.run("systemctl", "reload", "dkron")
       try await eventually("the reload") { try await last.journal().contains { $0.text.contains("reloaded") } }
+      // The service has another user and other mounts, but a command can tell which file it runs with.
+      #expect(try await last.run("dkron", "reload", "--config", "/etc/dkron/dkron.yml").contains("has accepted"))
       // The journal stores the time and the priority.
       let lines = try await last.journal()
       let start = try #require(lines.first { $0.text.contains("agent started") })
