@@ -96,7 +96,7 @@ package enum AgentSearch {
     }
   }
 
-  /// Returns whether a program of this network namespace has opened a socket with the path of that in a data folder.
+  /// Returns whether this network namespace has an open socket with the same path as the socket of a data folder.
   private static func isBound(_ folder: String) -> Bool {
     AgentProcess.socketTable.contains(" \(LocalAgent.socketPath(in: folder))\n")
   }

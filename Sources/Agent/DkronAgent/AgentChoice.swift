@@ -61,7 +61,7 @@ package struct AgentChoice: Sendable {
   /// returns the folder in which one is expected, so that the command reports that.
   func choose(to purpose: Purpose) throws(CommandFailure) -> AgentLocation {
     if let namedFolder {
-      // With its variable set, the script would have named another folder or file.
+      // An empty flag suggests a script that meant to name another folder or file than the default one.
       if purpose == .change, isNamedByDefaultFile, emptyFlag != nil { throw refusal(to: purpose) }
       return AgentLocation(dataDirectory: namedFolder)
     }
