@@ -60,7 +60,7 @@ extension ProgramTests {
               let status = try await program.run("join-status")
               #expect(status.status == .code(1) && status.output.contains("cannot read Dkron at \(a.address)"))
             }
-            #expect(try await program.run("leave").output.contains("cannot make its program leave"))
+            #expect(try await program.run("leave").output.contains("run 'dkron-sidecar force-leave a' there"))
             #expect(!sidecar.errors.contains("runs no jobs"))
             #expect(FileManager.default.fileExists(atPath: "\(program.folder)/dkron-sidecar.data"))
             #expect(try await program.run("members").errors.contains("dkron-sidecar"))

@@ -2,6 +2,8 @@ import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
+import JoinMembership
+import LocalSystem
 
 struct Leave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -12,14 +14,20 @@ struct Leave: AsyncParsableCommand {
 
   func run() async throws {
     let agent = try await local.agentToChange()
-    let membership: String? = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document.membership
+    let status = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document
     // The agent itself limits the time with `leave-timeout`.
     let response = try await agent.post("/v1/leave", within: .seconds(600))
     await agent.waitForEnd()
     guard response.status == 204 else { throw CommandFailure(.unavailable, response.errorMessage) }
+    guard let status, status.membership == MembershipChoice.sidecar.rawValue else {
+      return StandardOutput.write("The agent has left the cluster and stopped.\n")
+    }
+    let command = LocalFacts(program: ProgramName.current).forceLeave(status.node)
     StandardOutput.write(
-      membership == MembershipChoice.sidecar.rawValue
-        ? "The sidecar has stopped. It cannot make its program leave, which stays in the cluster.\n"
-        : "The agent has left the cluster and stopped.\n")
+      """
+      The sidecar has stopped. It cannot make its program leave, which stays in the cluster.
+      To retire this node, stop the program. Once another node lists it as failed, run \(command) there.
+
+      """)
   }
 }
