@@ -17,7 +17,7 @@ package struct TargetGroup: Encodable, Sendable, Hashable {
 
   /// Creates the target for a program on the machine of a member.
   package init(_ member: Member, port: UInt16) {
-    var labels = ["__meta_dkron_name": member.name]
+    var labels = ["__meta_dkron_name": member.name, "__meta_dkron_status": member.status.rawValue]
     for (tag, value) in member.tags.sorted(by: { $0.key < $1.key }) {
       // Other characters are not allowed in a label.
       let name = tag.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "_" }
