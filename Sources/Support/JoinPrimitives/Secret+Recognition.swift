@@ -49,6 +49,8 @@ extension StringProtocol {
   /// string contains a private key.
   package func excerpt(limit: Int = 200) -> String {
     if Secret.hasPrivateKey(self) { return Secret.placeholder }
+    // Most texts need no change, and an idle agent builds its findings again every few seconds.
+    if utf8.count <= limit, isPlainLine { return String(self) }
     var line = ""
     var count = 0
     for character in trimming(while: \.isWhitespace) {
@@ -61,5 +63,16 @@ extension StringProtocol {
       count += 1
     }
     return line
+  }
+
+  /// Whether this has only visible ASCII characters, with single spaces between the words.
+  private var isPlainLine: Bool {
+    let space = UInt8(ascii: " ")
+    var previous = space
+    for byte in utf8 {
+      guard (space...UInt8(ascii: "~")).contains(byte), byte != space || previous != space else { return false }
+      previous = byte
+    }
+    return previous != space
   }
 }

@@ -67,7 +67,12 @@ extension MessagePackValue {
   }
 
   /// The string, if it is UTF-8; empty for `null`.
-  package var string: String? { bytes.flatMap { String(validating: $0, as: UTF8.self) } }
+  package var string: String? {
+    guard let bytes else { return nil }
+    // Validation is slow, and a large cluster's state has thousands of ASCII names.
+    let isASCII = bytes.allSatisfy { $0 < 0x80 }
+    return isASCII ? String(decoding: bytes, as: UTF8.self) : String(validating: bytes, as: UTF8.self)
+  }
 
   /// The elements of an array; empty for `null`.
   package var array: [MessagePackValue]? {
