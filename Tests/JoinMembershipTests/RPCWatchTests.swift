@@ -65,6 +65,17 @@ struct RPCWatchTests {
     }
   }
 
+  @Test("Ports that have begun to fail come first, then the untested ones, and last those that are reported")
+  mutating func manyFailures() {
+    members += (1000..<1100).map { Self.member("w\($0)") }
+    let batches = look(at: stride(from: 0, to: 15, by: 5), .closed("timed out"))
+    #expect(Set(batches).count == 1)
+    #expect(watch.findings.count == 32)
+    let later = look(at: stride(from: 15, to: 45, by: 5), .closed("timed out"))
+    #expect(Set(later.joined()).isDisjoint(with: batches[0]))
+    #expect(watch.findings.count == 96)
+  }
+
   @Test("A worker whose gossip does not answer either is no finding")
   mutating func stopped() {
     members.append(Self.member("w"))

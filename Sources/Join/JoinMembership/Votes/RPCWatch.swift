@@ -18,6 +18,10 @@ package struct RPCWatch: Sendable {
     /// The failures in a row.
     var failures: Int = 0
     var cause: String = ""
+
+    /// Lower comes first. A port that has begun to fail is tested to the end, so that a finding comes soon even in a
+    /// large cluster. Then follow the untested ports, and last those that are already reported.
+    var priority: Int { failures >= RPCWatch.threshold ? 2 : failures == 0 ? 1 : 0 }
   }
 
   /// The most tests that begin at one time.
@@ -66,7 +70,8 @@ package struct RPCWatch: Sendable {
     }
     // The call for the votes shows when the port of a server stops working.
     for (name, _) in leadership.silentServers where members[name] != nil && tests[name] == nil { tests[name] = Test() }
-    let due = tests.filter { $0.value.due <= now }.sorted { ($0.value.due, $0.key) < ($1.value.due, $1.key) }
+    let due = tests.filter { $0.value.due <= now }
+      .sorted { ($0.value.priority, $0.value.due, $0.key) < ($1.value.priority, $1.value.due, $1.key) }
     return due.prefix(Self.batchLimit).compactMap { members[$0.key] }
   }
 
