@@ -22,11 +22,14 @@ struct Leave: AsyncParsableCommand {
     guard let status, status.membership == MembershipChoice.sidecar.rawValue else {
       return StandardOutput.write("The agent has left the cluster and stopped.\n")
     }
-    let command = LocalFacts(program: ProgramName.current).forceLeave(status.node)
+    // Until it has read its program, a sidecar knows only the host name.
+    let name = status.membershipError == nil || status.peers > 0 ? status.node : "NAME"
+    let command = LocalFacts(program: ProgramName.current).forceLeave(name)
     StandardOutput.write(
       """
       The sidecar has stopped. It cannot make its program leave, which stays in the cluster.
-      To retire this node, stop the program. Once another node lists it as failed, run \(command) there.
+      To retire a node of Dkron, Consul, Nomad or Serf, stop that program too.
+      Once another node lists it as failed, run \(command) there.
 
       """)
   }
