@@ -80,7 +80,7 @@ struct DoctorReportTests {
     var agent = JoinStatus(
       node: "", membership: "", phase: .joined, attempt: 1, peers: 1, entries: [],
       problems: [.init(kind: "no_leader", message: "of this region, or of another one", seconds: 0)])
-    let seen = Leadership(leadership.servers, answers: leadership.answers, isMarkOverdue: !lasting.isEmpty)
+    let seen = Leadership(leadership.servers, answers: leadership.answers, requiresMark: !lasting.isEmpty)
     agent.votes = [VoteStatus(seen)]
     var report = DoctorReport()
     report.add(leadership, of: cluster, agent: agent, local: LocalFacts(program: "dkron"))

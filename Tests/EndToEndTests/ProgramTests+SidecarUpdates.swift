@@ -1,3 +1,4 @@
+import Foundation
 import JoinPrimitives
 import JoinTestKit
 import Testing
@@ -104,6 +105,45 @@ extension ProgramTests {
           let doctor = try await setup.doctor()
           #expect(doctor.seeds.map(\.name) == ["b"])
           #expect(doctor.warnings.filter { $0.contains("restart") }.map { $0.hasSuffix(warning) } == [true])
+        }
+      }
+    }
+
+    @Test("A sidecar that can no longer read the file says so while Dkron runs, until it can again")
+    func lostFile() async throws {
+      let values = Values(key: Self.keys[0])
+      try await withSidecar(of: values) { setup, _ in
+        @Sendable func isReported() async throws -> Bool {
+          try await setup.files.ask("join-status").output.contains("the sidecar would not start again")
+        }
+        try await setup.withCluster(values) {
+          try FileManager.default.removeItem(atPath: "\(setup.files.folder)/dkron.yml")
+          try await eventually("the finding", within: Program.convergence, isReported)
+          #expect(try await setup.doctor().problems.contains { $0.kind == "configuration" })
+          try setup.write(values)
+          try await eventually("its end", within: Program.convergence) { try await !isReported() }
+        }
+      }
+    }
+
+    @Test(
+      "A program that advertises a port of this machine is reported unless it answers there", arguments: [8946, 7001])
+    func advertisedPort(port: Int) async throws {
+      try await NetworkNamespaces.with("a", "b") { network in
+        try await Program.with { files in
+          let (setup, address) = (Setup(network: network, files: files), network["a"].address)
+          try setup.write(Values(port: 7001))
+          let flags = ["--node-name", "a", "--bind-addr", "\(address):7001", "--advertise-addr", "\(address):\(port)"]
+          try await Program.with { program in
+            try await program.withAgent(["--membership", "gossip"] + flags, on: network["a"]) { _ in
+              let remedy = "set its advertised address (advertise-addr) to \(address):7001"
+              let test = ["--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "\(address):7001"]
+              let problems = try await DoctorResult.of(test, in: files, on: network["a"]).problems
+              #expect(problems.contains { $0.message.contains(remedy) } == (port == 8946))
+              guard port == 8946 else { return }
+              try await setup.withSidecar { _ = try await $0.waitForLine(containing: remedy) }
+            }
+          }
         }
       }
     }

@@ -64,6 +64,42 @@ extension ProgramTests {
       }
     }
 
+    @Test("A server's sidecar reports mixed versions, and that its single server has stopped leading")
+    func singleServer() async throws {
+      try await FakeDkronServer.run { rpc in
+        @Sendable func mark(_ isLeader: Bool) {
+          let voter = Voter(name: "one", address: "127.0.0.1:\(rpc.port)", isLeader: isLeader)
+          rpc.state.change { $0.body = FakeDkronServer.body(of: [voter]) }
+        }
+        mark(true)
+        let common = ["role=dkron", "region=eu", "rpc_addr=127.0.0.1:\(rpc.port)"]
+        let nodes = [
+          ("one", IPAddress.own(2), ["server=true", "expect=1", "version=4.1.2"]), ("old", .own(3), ["version=3.2.1"]),
+        ]
+        let agents = try nodes.map { name, address, tags in
+          try SerfAgent(
+            name, at: address, port: FreePort.find(), profile: "wan", options: (common + tags).map { "-tag=\($0)" })
+        }
+        let flags = [
+          "--membership", "sidecar", "--profile", "wan", "--sidecar-addr", "\(agents[0].seed.endpoint)",
+          "--retry-join", "\(agents[1].seed.endpoint)",
+        ]
+        try await SerfAgent.run(agents) { _ in
+          try await Program.withAgent(flags) { program, agent in
+            try await eventually("the versions", within: Program.convergence, seen: { agent.errors }) {
+              let text = try await program.ask("join-status").output
+              return text.contains("leader one") && text.contains("  - old: Dkron 3.2.1\n  - one: Dkron 4.1.2\n")
+            }
+            mark(false)
+            try await eventually("the finding", within: Program.convergence, seen: { agent.errors }) {
+              try await program.ask("join-status").output.contains("one: it is the only voter, but has stopped leading")
+            }
+            #expect(try await program.ask("doctor").output.contains("has no leader, so no job runs"))
+          }
+        }
+      }
+    }
+
     @Test("The status, the metrics and doctor show what the servers say, or that they say nothing")
     func everywhere() async throws {
       try await FakeDkronServer.withSidecar { rpc, program, agent, flags in

@@ -139,6 +139,35 @@ struct ProblemTests {
     }
   }
 
+  @Test(
+    "Five starts within ten minutes are a note, whether or not the program runs, but five stalls are none",
+    arguments: [("crash", 60, true), ("crash", 200, false), ("crash in the start", 60, true), ("stall", 60, false)])
+  func restarts(event: String, seconds: Int, hasNote: Bool) async throws {
+    let network = FakeNetwork(clusters: members(1...1, Tags.dkron(expect: 1)))
+    let ready = try #require(network[1])
+    let starting = FakeNode(NodeState("n1", at: 1, tags: ["role": "dkron"])).withSerf()
+    try await network.pass(seconds: 1)
+    for round in 1...5 {
+      try await network.pass(seconds: 2) { if event == "stall" { $0[1]?.failure = .silent } else { $0[1] = nil } }
+      try await network.pass(seconds: 2) { if event != "stall" { $0[1] = starting } }
+      let found = try await problems(network, after: seconds) { $0[1] = event == "crash in the start" ? nil : ready }
+      #expect(found == (hasNote && round == 5 ? [.programRestarts] : []))
+    }
+    #expect(try await problems(network, after: 600) { $0[1] = ready } == [])
+  }
+
+  @Test("The runs of the servers change when one joins again")
+  func runs() async throws {
+    let network = FakeNetwork(clusters: members(1...3, Tags.dkron()))
+    var runs: [ServerRuns] = []
+    for time: UInt64 in [1, 1, 2] {
+      try await network.pass(seconds: 1) { $0[1] = $0[1]?.withSerf(time: time) }
+      runs.append(await network.sidecar.runs(of: ServerGroup.all(in: try #require(await network.sidecar.view))[0]))
+    }
+    #expect(runs[0] == runs[1])
+    #expect(runs[1] != runs[2])
+  }
+
   @Test("A Dkron without the tag port has not finished its start, unlike one that does not run")
   func starting() async throws {
     let network = FakeNetwork(clusters: members(1...1, ["role": "dkron"]))

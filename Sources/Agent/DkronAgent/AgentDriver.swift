@@ -108,7 +108,9 @@ extension SidecarDriver: AgentDriver {
 
   func findings() async -> [Finding] {
     let faults = await sidecar.findings()
-    guard !faults.isEmpty, let program = await sidecar.localMember else { return faults }
+    guard faults.contains(where: { $0.severity != .note }), let program = await sidecar.localMember else {
+      return faults
+    }
     let listeners = await BlockingExecutor.run { ListeningSockets.addresses(port: program.port) }
     return faults.map { $0.blamingLoopback(of: program, listeningAt: listeners) }
   }

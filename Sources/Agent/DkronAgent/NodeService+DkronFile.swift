@@ -1,5 +1,6 @@
 internal import AgentConfiguration
 internal import JoinMembership
+internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import PeerGossip
@@ -8,6 +9,8 @@ internal import Synchronization
 
 // A sidecar follows Dkron's file. The driver decides when, and the configuration of the agent then has the new values.
 extension NodeService {
+  private static let fileCheckInterval: Duration = .seconds(10)
+
   /// Creates the driver of a sidecar.
   func makeSidecar() throws -> SidecarDriver {
     var settings = SidecarDriver.Configuration(configuration)
@@ -15,10 +18,26 @@ extension NodeService {
     return try SidecarDriver(configuration: settings, logger: logger)
   }
 
+  /// Checks that the sidecar could start with Dkron's file, until the task is cancelled.
+  ///
+  /// A file that is replaced loses the sidecar's permission. Otherwise, nobody would notice that before a reboot.
+  func watchDkronFile() async {
+    guard let file = configuration.dkronFile, !GivenSettings.namesPipe(file.path) else { return }
+    while await pause(for: Self.fileCheckInterval) {
+      var failure: Explanation?
+      do {
+        _ = try await readDkronFile(of: configuration)
+      } catch {
+        failure = Explanation(error.message, remedy: error.remedy)
+      }
+      state.withLock { [failure] in $0.seen.dkronFileError = failure }
+    }
+  }
+
   /// Returns the settings in Dkron's file; nil if they are those in use.
   private func readUpdate() async throws(MembershipError) -> ProgramUpdate? {
     let running = configuration
-    guard let file = running.dkronFile else { return nil }
+    guard let file = running.dkronFile, !file.keys.isEmpty else { return nil }
     let new = try await readDkronFile(of: running)
     let changes = running.changes(to: new)
     if changes.isEmpty { return nil }

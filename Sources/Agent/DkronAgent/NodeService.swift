@@ -89,6 +89,7 @@ final class NodeService: Service {
         let node: ClusterNode = try await start()
         async let _: Void = removeDeadServers(of: node)
         async let _: Void = watchFindings(of: node)
+        async let _: Void = watchDkronFile()
         try await node.run()
       } onGracefulShutdown: {
         self.state.withLock { $0.isStopping = true }

@@ -37,7 +37,8 @@ package struct Reachability: Sendable {
   private var suspicions: RecentSuspicions = .init()
   private var hasSkippedRefutation: Bool = false
   private var doubts: [String: Doubt] = [:]
-  private var hasAddressWorked: Bool = false
+  /// Whether an answer of a member has arrived at the address that the program advertises.
+  private(set) var hasAddressWorked: Bool = false
   /// Nil while the program has no other member.
   private var nextCheck: Duration?
 

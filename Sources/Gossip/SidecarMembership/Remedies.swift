@@ -32,7 +32,9 @@ extension StreamRequest.Failure {
       case .notEncrypted: keys.withOrigin(keys.remedyForNoKey)
       case .tooLong: Self.sizeRemedy
       }
-    return MembershipError(code, "cannot read \(product.subject) at \(address): \(cause)", remedy: remedy)
+    var error = MembershipError(code, "cannot read \(product.subject) at \(address): \(cause)", remedy: remedy)
+    if case .refused = self { error.isPortClosed = true }
+    return error
   }
 
   /// Returns the result for a seed of a program.

@@ -58,7 +58,9 @@ extension SidecarMembership {
     do {
       return try await updates()
     } catch {
-      throw MembershipError(failure.code, "\(failure.message), and \(error.message)", remedy: error.remedy)
+      var both = MembershipError(failure.code, "\(failure.message), and \(error.message)", remedy: error.remedy)
+      both.isPortClosed = failure.isPortClosed
+      throw both
     }
   }
 }

@@ -70,9 +70,6 @@ package actor SidecarMembership {
 
   package var programStarts: Int { machine.programStarts }
 
-  /// Returns what is wrong with the program and its connections.
-  package func findings() -> [Finding] { [machine.fault(at: stopwatch.elapsed)].compactMap(\.self) }
-
   /// Whether the program encrypts its gossip; nil while it cannot be read.
   package var isEncrypted: Bool? { machine.failure == nil ? machine.program?.state.isEncrypted : nil }
 

@@ -61,10 +61,12 @@ package struct SidecarStateMachine: Sendable {
   package private(set) var isAccepted: Bool = false
   /// How many starts of the program the sidecar has seen. One that has met nobody yet counts as just started.
   package private(set) var programStarts: Int = 0
+  /// The starts for the diagnosis. Unlike `programStarts`, it has only those for which there is evidence.
+  private(set) var recentStarts: RecentStarts = .init()
   private(set) var table: ProgramMembers = .init()
   /// The other live members that can be asked.
   private var contacts: [NodeState] = []
-  private var isStarting: Bool = false
+  private(set) var isStarting: Bool = false
   /// When the program was first found absent, or first found starting.
   private var waitingSince: Duration = .zero
   private var nextRead: Duration = .zero
@@ -80,7 +82,7 @@ package struct SidecarStateMachine: Sendable {
   /// When a member is asked whether it lists the program; nil while that runs.
   private var nextMemberRead: Duration? = .zero
   private var memberReads: Int = 0
-  private var reachability: Reachability = .init()
+  private(set) var reachability: Reachability = .init()
   private var isPingingMembers: Bool = false
   private var random: SeededGenerator
 
@@ -100,13 +102,6 @@ package struct SidecarStateMachine: Sendable {
     var view = ClusterView(table.all, otherNames: serf.times.keys, of: program.record.name)
     view.leavers.formUnion(serf.left)
     return view
-  }
-
-  /// Returns what is wrong with the program and its connections. Nothing else is known while it cannot be read.
-  func fault(at now: Duration) -> Finding? {
-    guard let failure else { return program.flatMap { reachability.fault(of: $0, at: now) } }
-    guard isStarting else { return nil }
-    return Finding(.programStarting, failure.message, remedy: failure.remedy, delay: .seconds(60), about: [.program])
   }
 
   /// Returns the time until the next tick.
@@ -183,6 +178,7 @@ package struct SidecarStateMachine: Sendable {
     let hasRestarted: Bool = program.map(state.hasRestarted) ?? false
     let isNew: Bool = program == nil || failure != nil || hasRestarted
     if hasRestarted || failure != nil && isStarting || isNew && state.view.isFresh { programStarts += 1 }
+    recentStarts.record(hasRestarted ? .restarted : .ready, at: now)
     if isNew {
       (owedJoin, reachability) = (OwedJoin(due: now + Self.waitAfterStart), Reachability())
     } else {
@@ -209,6 +205,7 @@ package struct SidecarStateMachine: Sendable {
   private mutating func record(_ error: MembershipError, isStarting: Bool, _ now: Duration) -> [Action] {
     if failure == nil || isStarting != self.isStarting { waitingSince = now }
     self.isStarting = isStarting
+    if isStarting || error.isPortClosed { recentStarts.record(isStarting ? .starting : .absent, at: now) }
     // A program logs an error for each request with a wrong key or label. But the first such failure during a wait may
     // only mean that the read has met the program's exit or start.
     let isWaiting: Bool = error.code == .unavailable || failure?.code == .unavailable

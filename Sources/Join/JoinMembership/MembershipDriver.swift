@@ -132,6 +132,8 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   public let message: String
   /// The action that solves it; empty if the evidence points to none.
   public let remedy: String
+  /// Whether the layer's port is closed. Any other failure leaves open whether its program runs.
+  package var isPortClosed: Bool = false
 
   /// Creates an error from its kind, its cause and a remedy.
   public init(_ code: Code, _ message: String, remedy: String) {

@@ -115,7 +115,7 @@ struct Scene {
         send(.timerFired(timer))
         listMembers()
       }
-      time = end
+      (time, cluster.time) = (end, end)
       look()
     }
   }
@@ -136,14 +136,21 @@ struct Scene {
     let view = view
     votes.update(view, memory: ClusterMemory())
     ports.update(view)
-    for group in votes.advance(to: time) { votes.record(cluster.answers(of: group, to: node), of: group.id, at: time) }
+    for group in votes.advance(to: time) {
+      let runs = ServerRuns(ownStarts: 0, joinTimes: group.live.map { cluster.machines[$0.name]?.restarts })
+      votes.record(cluster.answers(of: group, to: node), of: group.id, runs: runs, at: time)
+    }
     for member in ports.advance(to: time, in: votes.leaderships.first) {
       let isOpen = cluster.machines[member.name]?.isRPCOpen == true
       ports.record(isOpen ? .open : .closed("timed out"), of: member, at: time)
     }
     seen.leaderships = seen.membershipError == nil ? votes.leaderships : []
-    seen.failedMembers = view.gone.values.filter { $0.status == .failed }.map(\.name).sorted()
-    seen.tested = driverFindings + ports.findings
+    seen.changingLeaders = votes.changingLeaders
+    seen.failedMembers.update(view, at: time)
+    let haveAllSeedsFailed = observations.loop?.seedsIfAllFail != nil
+    seen.failedMembers.advance(to: time, haveAllSeedsFailed: haveAllSeedsFailed)
+    let mixture = view.node?.isDkronServer == true ? Finding.mixedVersions(in: view) : nil
+    seen.tested = driverFindings + ports.findings + [mixture].compactMap(\.self)
     for change in watch.update(with: observations.findings, at: time) { change.log(to: log.logger) }
   }
 

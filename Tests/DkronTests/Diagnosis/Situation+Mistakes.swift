@@ -307,7 +307,8 @@ extension Situation {
     Situation("a follower loses its data", is: (.problem, .notFollowing), says: ["s2: it lists no voters"]) {
       $0.cluster.set("s2") { $0.ownVoters = [] }
     },
-    Situation("a new server gets no vote", is: (.problem, .notFollowing), says: ["s4", "gives it no vote"]) {
+    Situation("a new server gets no vote", is: (.problem, .notFollowing), says: ["s4: it has no vote", "leader's log"])
+    {
       $0.cluster.machines["s4"] = .init(host: 4, isServer: true, ownVoters: [])
     },
     Situation(

@@ -13,7 +13,8 @@ import Testing
 
 @Suite("All views show one diagnosis")
 struct ViewTests {
-  private static let mistakes = Situation.joinMistakes + Situation.localMistakes + Situation.serverMistakes
+  private static let mistakes =
+    Situation.joinMistakes + Situation.localMistakes + Situation.serverMistakes + Situation.changeMistakes
 
   /// What a user can look at, after the story and some more minutes.
   private struct Views {
@@ -135,7 +136,9 @@ struct ViewTests {
     #expect(wrapped.contains("'dkron raft remove-peer --rpc-addr 10.0.0.1:6868 --peer-id s3'"))
   }
 
-  @Test("Each view is calm if all is well, and no alarm was raised on the way", arguments: Situation.healthy)
+  @Test(
+    "Each view is calm if all is well, and no alarm was raised on the way",
+    arguments: Situation.healthy + Situation.harmlessChanges)
   func healthy(_ situation: Situation) throws {
     let views = try Views(situation)
     expect(situation, in: views.texts)

@@ -23,6 +23,8 @@ package struct VoteStatus: Codable, Sendable, Equatable {
   package var checked: Bool
   /// The names of the servers that lead. A healthy cluster has one.
   package var leaders: [String]
+  /// True if `leaders` is empty although a server may lead; otherwise nil.
+  package var leaderUnknown: Bool?
   package var voters: [Voter]
   /// All of this in one line.
   package var summary: String

@@ -69,7 +69,7 @@ package struct ConfigurationLoader: Sendable {
   /// Returns a sidecar's configuration with the values that Dkron's file has now. It reads no other settings, and an
   /// empty file changes nothing.
   package func readDkronFile(of configuration: AgentConfiguration) throws(ConfigurationProblem) -> AgentConfiguration {
-    guard let file = configuration.dkronFile, !file.keys.isEmpty else { return configuration }
+    guard let file = configuration.dkronFile else { return configuration }
     return configuration.replacing(try SidecarSource.values(in: file, context))
   }
 

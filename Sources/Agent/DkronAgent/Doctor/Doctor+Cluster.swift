@@ -44,13 +44,14 @@ extension Doctor {
     var facts = agentFacts ?? LocalFacts(program: ProgramName.current)
     if agentFacts == nil, !report.hasProblem { facts.entries = .allJoined }
     for leadership in votes { report.add(leadership, of: cluster, agent: status, local: facts) }
+    if let mixture = Finding.mixedVersions(in: cluster) { report.findings.append(mixture) }
     report.skipUntested(in: cluster)
   }
 
   /// Returns for how long a healthy cluster can give such answers.
   private static func settlingTime(of leadership: Leadership) -> Duration {
-    if !leadership.divergedVoters.isEmpty || !leadership.strayServers.isEmpty { return catchUpTime }
-    return leadership.isChecked && leadership.leaders.count != 1 && !leadership.isFirstStart ? electionTime : .zero
+    if !leadership.divergedVoters.isEmpty || !leadership.strayVoters.isEmpty { return catchUpTime }
+    return leadership.lacksSingleLeader && !leadership.isFirstStart ? electionTime : .zero
   }
 
   private static func leaderships(of groups: [ServerGroup], _ client: VoteClient) async throws -> [Leadership] {

@@ -81,6 +81,8 @@ extension Doctor {
           remedy: "give it an address that other members can reach", about: [.ownAddress])
       }
       checkOwner(of: member.endpoint, named: member.name, examiner, local, results)
+      // A running agent tests this itself, and also knows whether members reach that port through a redirection.
+      if agentFacts == nil, let finding = await examiner.wrongPort() { report.findings.append(finding) }
     }
     guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return local }
     do {

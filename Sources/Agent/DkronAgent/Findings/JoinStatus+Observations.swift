@@ -62,5 +62,6 @@ extension VoteStatus {
       leaders: leadership.leaders,
       voters: leadership.voters.map { Voter(name: $0.name, address: $0.address, alive: !dead.contains($0)) },
       summary: leadership.summary(program: ProgramName.current))
+    if leadership.isLeaderUnknown { leaderUnknown = true }
   }
 }

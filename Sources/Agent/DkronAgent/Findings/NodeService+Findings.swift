@@ -30,37 +30,48 @@ extension NodeService {
     let saved: ClusterMemory = configuration.isSidecar ? await BlockingExecutor.run { file.load().memory } : .init()
     var servers = ServerChecks(saved: saved)
     var addresses = AddressChecks()
+    var failed = FailedMembers()
     let driver = node.agentDriver
     let sidecar = driver?.voteReceiver
     let removalDelay = sidecar == nil ? .zero : configuration[Settings.sidecarRemoveDeadServers]
     state.withLock { $0.seen.removalDelay = removalDelay }
-    while (try? await ContinuousClock().sleep(for: Self.lookInterval)) != nil {
+    // The first look waits for the join. But a single server with a full disk may lead only for a second after its
+    // start, and unless the sidecar sees that, it cannot tell that server from one that is unable to mark itself.
+    let firstLook = stopwatch.elapsed + Self.lookInterval
+    while let sidecar, stopwatch.elapsed < firstLook, await pause(for: .milliseconds(250)) {
+      await servers.askSingleServer(beside: sidecar, connectTimeout: connectTimeout, at: stopwatch.elapsed)
+    }
+    guard await pause(for: max(firstLook - stopwatch.elapsed, .zero)), !Task.isCancelled else { return }
+    repeat {
       // Listing the members of a large cluster takes time.
       if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
         let view = await driver?.view()
         servers.update(view)
         addresses.update(view)
-        let failed = view?.gone.values.filter { $0.status == .failed }.map(\.name).sorted() ?? []
-        state.withLock { state in
-          state.seen.failedMembers = failed
-          if view == nil { state.haveMembersChanged = true }
-        }
+        if let view { failed.update(view, at: stopwatch.elapsed) }
+        if view == nil { state.withLock { $0.haveMembersChanged = true } }
       }
+      failed.advance(to: stopwatch.elapsed, haveAllSeedsFailed: node.status.seedsIfAllFail != nil)
       await servers.run(on: node, connectTimeout: connectTimeout, at: stopwatch.elapsed)
       await addresses.run(on: node, with: configuration, at: stopwatch.elapsed)
-      let tested = (await driver?.findings() ?? []) + addresses.findings + servers.portFindings
+      let tested = (await driver?.findings() ?? []) + addresses.findings + servers.findings
       let objection = await sidecar?.removalObjection
       state.withLock { state in
         state.seen.removalObjection = objection
         state.seen.leaderships = servers.leaderships
+        state.seen.changingLeaders = servers.changingLeaders
+        state.seen.failedMembers = failed
         state.seen.tested = tested
       }
       let findings = observations.findings
       // A node that leaves loses its members, which ends no problem.
       let changes = state.withLock { $0.isStopping ? [] : $0.watch.update(with: findings, at: stopwatch.elapsed) }
       for change in changes { change.log(to: logger) }
-    }
+    } while await pause(for: Self.lookInterval)
   }
+
+  /// Returns false if the task is cancelled.
+  func pause(for time: Duration) async -> Bool { (try? await ContinuousClock().sleep(for: time)) != nil }
 
   var connectTimeout: Duration { configuration[Settings.profile].gossip.connectTimeout }
 }

@@ -18,14 +18,17 @@ struct Observations: Sendable {
   var addressError: Explanation?
   /// Why the agent runs without its HTTP server.
   var httpError: Explanation?
+  /// Why a sidecar can no longer use Dkron's file.
+  var dkronFileError: Explanation?
   var configurationWarnings: [Explanation] = []
   /// Whether the last reload failed, so that the earlier configuration is still in use.
   var hasReloadFailed: Bool = false
   /// The keys whose new values wait for a restart.
   var keysForRestart: [String] = []
   var leaderships: [Leadership] = []
-  /// The names of the failed members, sorted.
-  var failedMembers: [String] = []
+  /// The servers that have stopped leading, for each group in which that keeps happening.
+  var changingLeaders: [RaftGroup: [String]] = [:]
+  var failedMembers: FailedMembers = .init()
   /// What the driver, and the last tests of addresses and ports, have found.
   var tested: [Finding] = []
   /// The setting `sidecar-remove-dead-servers`.
@@ -38,6 +41,7 @@ struct Observations: Sendable {
     facts.entries = loop?.entryFacts ?? .incomplete
     facts.removalDelay = removalDelay
     facts.removalObjection = removalObjection
+    facts.changingLeaders = changingLeaders
     return facts
   }
 
@@ -63,6 +67,12 @@ struct Observations: Sendable {
           remedy: "'\(ProgramName.current) reload' shows the errors, which you must correct before the next start",
           delay: .seconds(10), about: [.settings]))
     }
+    if let dkronFileError {
+      findings.append(
+        Finding(
+          .programFile, "the sidecar would not start again, since \(dkronFileError.cause)",
+          remedy: dkronFileError.remedy, delay: .seconds(60), about: [.settings]))
+    }
     if !keysForRestart.isEmpty { findings.append(.notApplied(keysForRestart, needsRestart: true)) }
     return findings
   }
@@ -76,19 +86,27 @@ struct Observations: Sendable {
     }
   }
 
-  /// The failed members that no finding about the servers names.
+  /// The failed members that no finding about the servers names, or else a partition that their failure suggests.
   private var failureFinding: Finding? {
+    guard !failedMembers.names.isEmpty, membershipError == nil else { return nil }
+    // Without a leader, or without a connection to the others, force-leave cannot help.
+    let causes: Set<Finding.Kind> = [.noServers, .noLeader, .notJoined, .membersLost]
+    if failedMembers.suggestPartition, let seeds = loop?.seedsIfAllFail {
+      return Finding(
+        .failedMembers, "this node may be cut off: at least half of the members have failed, and so have all seeds",
+        remedy: "check the network between this node and the failed members (\(failedMembers.names.abridged)), or "
+          + "start them", severity: .pending, explainedBy: causes, about: seeds.map(Finding.Subject.node))
+    }
     let servers = Set(leaderships.flatMap { $0.servers.failed.map(\.name) + $0.deadVoters.map(\.name) })
-    let names = failedMembers.filter { !servers.contains($0) }
-    guard let first = names.first, membershipError == nil else { return nil }
+    let names = failedMembers.names.filter { !servers.contains($0) }
+    guard let first = names.first else { return nil }
     let removal = names.count == 1 ? "run" : "remove each, as with"
     let network = loop?.liveMembers == 0 ? "the network of this machine" : "their network"
     return Finding(
       .failedMembers, "failed members: \(names.abridged)",
       remedy: "start them or check \(network), or if they are gone for good, \(removal) "
         + localFacts.forceLeave(first), severity: .note,
-      // Without a leader, or without a connection to the others, force-leave cannot help.
-      explainedBy: [.noServers, .noLeader, .notJoined, .membersLost], about: names.map(Finding.Subject.member))
+      explainedBy: causes, about: names.map(Finding.Subject.member))
   }
 }
 

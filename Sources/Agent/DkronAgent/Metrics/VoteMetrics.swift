@@ -8,6 +8,7 @@ enum VoteMetrics {
     // Two products in one cluster may have regions with one name, but a series must be unique.
     let votes: [VoteStatus] = votes.filter { vote in votes.first { $0.region == vote.region } == vote }
     let checked: [VoteStatus] = votes.filter(\.checked)
+    let withKnownLeaders = checked.filter { $0.leaderUnknown != true }
     let counts: [MetricFamily.Sample] = checked.flatMap { group in
       [true, false].map { isAlive -> MetricFamily.Sample in
         (
@@ -22,10 +23,10 @@ enum VoteMetrics {
         votes.map { ($0.region, $0.checked ? 1 : 0) }),
       MetricFamily(
         "dkron_leaders", "The number of leaders that the servers name.", by: "group",
-        checked.map { ($0.region, $0.leaders.count) }),
+        withKnownLeaders.map { ($0.region, $0.leaders.count) }),
       MetricFamily(
         "dkron_is_leader", "Whether the program of this sidecar leads: 1 or 0.", by: "group",
-        checked.map { ($0.region, $0.leaders.count { $0 == node }) }),
+        withKnownLeaders.map { ($0.region, $0.leaders.count { $0 == node }) }),
       MetricFamily("dkron_votes", "The servers with a vote, by whether they are alive or dead.", counts),
     ].filter { !$0.samples.isEmpty }
   }

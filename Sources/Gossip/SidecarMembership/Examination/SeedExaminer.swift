@@ -69,6 +69,9 @@ package struct SeedExaminer: Sendable {
     program.map { (Member($0.record, in: $0.state), $0.product) }
   }
 
+  /// Returns a finding if the program does not answer at the port of this machine that it advertises.
+  package func wrongPort() async -> Finding? { await program?.wrongPort() }
+
   /// The result of pinging a seed: the client to which it answers over TCP, and what is wrong.
   typealias Contact = (client: MemberlistClient?, fault: SeedFault?)
 

@@ -22,6 +22,7 @@ extension Finding {
     case udpBlocked = "udp_blocked"
     case lookupFailed = "lookup_failed"
     case reloadFailed = "reload_failed"
+    case programFile = "program_file"
     case peersFile = "peers_file"
 
     // The problems that only the tests of `doctor` find, the worst first.
@@ -46,8 +47,11 @@ extension Finding {
     case notChecked = "not_checked"
 
     // What is never a problem.
+    case mixedVersions = "mixed_versions"
     case notApplied = "not_applied"
     case failedMembers = "failed_members"
+    case programRestarts = "program_restarts"
+    case leaderUnknown = "leader_unknown"
     case fewServers = "few_servers"
     case unusedEntries = "unused_entries"
     case lookupWarning = "lookup_warning"
@@ -84,6 +88,7 @@ extension Finding {
       case .lookupFailed:
         Traits(.entries, .path, [.isMetric, .blocksJoin, .showsLastTry, .hasSeveralCauses], twin: .notJoined)
       case .reloadFailed: Traits(.machine, .state, [.isMetric, .showsLastTry])
+      case .programFile: Traits(.machine, .state, [.isMetric])
       case .peersFile: Traits(.machine, .node, [.isMetric])
       case .agentHangs, .configuration, .agent: Traits(.machine, .node, [.blocksJoin])
       case .noNetwork: Traits(.machine, .machine, [.blocksJoin])
@@ -94,9 +99,9 @@ extension Finding {
       case .otherKey, .wrongAddress, .wrongMTU, .noState, .left, .starting, .silentServer, .unknownServer:
         Traits(.seeds, .path, [.blocksJoin])
       case .memberUnreachable: Traits(.members, .silence, [])
-      case .notApplied: Traits(.machine, .state, [])
-      case .failedMembers: Traits(.members, .overview, [])
-      case .fewServers, .unknown: Traits(.servers, .overview, [])
+      case .notApplied, .programRestarts: Traits(.machine, .state, [])
+      case .failedMembers, .mixedVersions: Traits(.members, .overview, [])
+      case .fewServers, .leaderUnknown, .unknown: Traits(.servers, .overview, [])
       case .unusedEntries, .lookupWarning: Traits(.entries, .overview, [.blocksJoin])
       case .alone: Traits(.join, .overview, [.blocksJoin])
       }

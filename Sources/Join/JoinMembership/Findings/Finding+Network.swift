@@ -34,7 +34,8 @@ extension Finding {
 
   /// Members answer a node only over TCP. Returns nil if a single one of several does, since that is its own problem.
   ///
-  /// - Parameter unproven: the advertised address, to which they send their answers, unless it has worked before.
+  /// - Parameter unproven: the advertised address, to which they send their answers, unless it has worked before. If
+  ///   there is only one member, the fault can just as well be on its side, so that address is not named.
   package static func udpBlocked(to names: [String], of memberCount: Int, unproven: Detail?, delay: Duration)
     -> Finding?
   {
@@ -43,9 +44,10 @@ extension Finding {
       Detail($0, cause: "no answer over UDP", about: [.member($0)])
     }
     let remedy = "open the gossip port for UDP in both directions"
-    guard let unproven else {
+    guard let unproven, names.count > 1 else {
+      let subject = names.count == 1 ? "the member \(names.abridged) answers" : "members answer"
       return Finding(
-        .udpBlocked, "members answer over TCP, but not over UDP", details: members, remedy: remedy, delay: delay,
+        .udpBlocked, "\(subject) over TCP, but not over UDP", details: members, remedy: remedy, delay: delay,
         explainedBy: [.address], about: [.ownAddress])
     }
     return Finding(
@@ -69,6 +71,17 @@ extension Finding {
       about: [.ownAddress])
   }
 
+  /// A sidecar's program advertises another port of this machine than it listens at, and does not answer there.
+  package static func wrongPort(of program: Member, listeningAt port: UInt16) -> Finding {
+    let name = Product(of: program).subject
+    var finding = Finding(
+      .address, "\(name) listens at port \(port), but advertises \(program.endpoint), where it does not answer",
+      remedy: "set its advertised address (advertise-addr) to \(HostPort(program.address, port: port)), and restart it",
+      delay: .seconds(10), about: [.ownAddress])
+    finding.explains = [.node(program.endpoint)]
+    return finding
+  }
+
   /// A member answers gossip, but a connection to its RPC port fails for this reason.
   package static func rpcBlocked(_ member: Member, cause: String) -> Finding {
     let endpoint = member.rpcEndpoint ?? member.endpoint
@@ -84,11 +97,11 @@ extension Finding {
     return Finding(.rpcBlocked, summary, details: [detail], delay: .seconds(15), topic: [member.name])
   }
 
-  /// Returns this finding with the true cause, if it doubts the advertised address of a sidecar's program although
-  /// that listens only on loopback.
+  /// Returns this finding with the true cause, if packets of members do not reach a sidecar's program because that
+  /// listens only on loopback.
   package func blamingLoopback(of program: Member, listeningAt listeners: Set<IPAddress>) -> Finding {
     let name = Product(of: program).subject
-    guard details.contains(.unprovenAddress(program.endpoint, of: name)), !program.address.isLoopback,
+    guard [.unreachable, .udpBlocked].contains(kind), !program.address.isLoopback,
       let listener = listeners.min(), listeners.allSatisfy(\.isLoopback)
     else { return self }
     var finding = self

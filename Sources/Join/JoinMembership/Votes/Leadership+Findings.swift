@@ -6,10 +6,9 @@ extension Leadership {
   static let restartTime: Duration = .seconds(30)
   /// The time in which the servers of a new cluster all start.
   static let firstStartTime: Duration = .seconds(180)
-  /// The time for which a single server may be away.
-  private static let absenceTime: Duration = .seconds(60)
   /// The time in which the leader, which looks once a minute, adds or removes the vote of a server.
   package static let removalTime: Duration = .seconds(120)
+  static let formerServerCause: String = "it is alive, but as a worker or in another region"
 
   /// Whether nothing shows an earlier election, or a server that has gone.
   var isNew: Bool { voters.isEmpty && servers.failed.isEmpty && servers.left.isEmpty }
@@ -31,16 +30,16 @@ extension Leadership {
       let state = leaders.count > 1 ? "has \(leaders.count) leaders" : "may have several leaders"
       return [bootstrapFinding(state, remedy: "\(BootstrapFault.remedy); \(BootstrapFault.dataRemedy)")]
     }
+    if let names = local.changingLeaders[servers.id] { return [changingLeader(names)] }
     if leaders.count > 1 {
-      let cause = "a leader, since two clusters were merged or a server has started with bootstrap-expect 1"
+      let cause = "a leader, since two clusters were merged or new servers have elected their own"
       return [
         finding(
           .severalLeaders, "\(servers.id) has \(leaders.count) leaders, so jobs can run twice",
           details: leaders.map { Finding.Detail($0, cause: cause) }, remedy: BootstrapFault.dataRemedy)
       ]
     }
-    if leaders.isEmpty { return [missingLeader(local)].compactMap(\.self) }
-    return divergedVoters.map(diverged) + strayServers.map(stray) + deadVoters.map { dead($0.name, local) }
+    return leaders.isEmpty && !isLeaderUnknown ? [missingLeader(local)].compactMap(\.self) : voterFindings(local)
   }
 
   private var remarks: [Finding] {
@@ -52,6 +51,13 @@ extension Leadership {
           .noLeader, "no server of \(servers.id) marks a leader", details: [detail],
           remedy: "a leader corrects that within a minute; if this stays, open the RPC port between the servers",
           severity: .pending))
+    }
+    if isLeaderUnknown {
+      remarks.append(
+        Finding(
+          .leaderUnknown,
+          "the answers do not show whether \(servers.id) has a leader, since Dkron 3 marks none that listens at 0.0.0.0",
+          remedy: "ask each server for /v1/isleader", severity: .note))
     }
     if let fault = servers.bootstrapFault {
       remarks.append(
@@ -79,76 +85,12 @@ extension Leadership {
     return remarks
   }
 
-  private func diverged(_ name: String) -> Finding {
-    let cause = "it lists other voters than the leader \(leaders.abridged)"
-    return finding(
-      .differentVoters, "\(servers.id) has servers that disagree with the leader about the voters",
-      details: [Finding.Detail(name, cause: cause, about: [.rpcPort(name)])],
-      remedy:
-        "check that the leader reaches their RPC port; if it does, two clusters were merged, and the jobs of these "
-        + "servers no longer run: save their /v1/jobs, restart them one at a time with an empty data-dir and without "
-        + "bootstrap-expect 1, and add the jobs again", about: name)
-  }
-
-  private func stray(_ name: String) -> Finding {
-    let state = voterNames(listedBy: name) == nil ? "lists no voters" : "knows no leader"
-    let hasVote = voters.contains { $0.name == name }
-    let port = servers.live.first { $0.name == name }?.rpcEndpoint.map { " at \($0)" } ?? ""
-    let detail = Finding.Detail(
-      name, cause: "it \(state), while other servers follow \(leaders.abridged)",
-      remedy: hasVote
-        ? "check that the leader reaches its RPC port\(port), and see its log"
-        : "the leader gives it no vote; see the leader's log, or stop it if you have removed its vote",
-      about: [.rpcPort(name)])
-    return finding(
-      .notFollowing, "\(servers.id) has a server that does not follow the leader", details: [detail], about: name,
-      delay: hasVote ? Self.restartTime : Self.removalTime)
-  }
-
-  private func dead(_ name: String, _ local: LocalFacts) -> Finding {
-    let names = deadVoters.map(\.name)
-    let hasLeft = servers.left.contains { $0.name == name }
-    let delay = hasLeft ? Self.removalTime : Self.absenceTime
-    if lacksVoters {
-      return finding(
-        .deadVoter, "\(servers.id) has a leader, so some of the voters that seem dead (\(names.abridged)) still run",
-        remedy: "open the gossip port between the servers, give all the same key, and let the entries find them",
-        about: name, delay: delay)
-    }
-    let subject = names.count == 1 ? "a dead server with a vote" : "dead servers with votes"
-    let risk = names.count < (voters.count - 1) / 2 ? "" : ", so the next failure stops all jobs"
-    let explanation = hasLeft ? voterThatHasLeft(name) : failedVoter(name, local)
-    return finding(
-      .deadVoter, "\(servers.id) has \(subject) (\(names.abridged))\(risk)",
-      details: [Finding.Detail(name, explanation, about: subjects(ofLost: name))], about: name, delay: delay)
-  }
-
-  private func voterThatHasLeft(_ name: String) -> Explanation {
-    let leader = servers.live.first { $0.name == leaders.first }?.rpcEndpoint.map { "\($0)" } ?? "LEADER:PORT"
-    return Explanation(
-      "it has left",
-      remedy: "the leader usually removes its vote within a minute; if not, run Dkron's own "
-        + "'dkron raft remove-peer --rpc-addr \(leader) --peer-id \(name.asArgument)'")
-  }
-
-  private func failedVoter(_ name: String, _ local: LocalFacts) -> Explanation {
-    let hasReplacement =
-      servers.live.count >= servers.live.expectedServers ?? .max
-      || servers.live.contains { server in !voters.contains { $0.name == server.name } }
-    let restart = "start it again with its node-name, or if it is gone for good, "
-    let removal = "run \(local.forceLeave(name)) beside a live server"
-    let byHand = hasReplacement ? removal : "start a replacement and \(removal)"
-    if let objection = local.removalObjection {
-      // Without a replacement, the objection is that one is missing.
-      let steps = hasReplacement && !objection.remedy.isEmpty ? "\(objection.remedy), or \(removal)" : byHand
-      return Explanation("it has failed, and this sidecar keeps it, since \(objection.cause)", remedy: restart + steps)
-    }
-    guard local.removalDelay > .zero else { return Explanation("it has failed", remedy: restart + byHand) }
-    return Explanation(
-      "it has failed",
-      remedy: restart + (hasReplacement ? "wait" : "start a replacement")
-        + ": the sidecars remove it once it has been dead for \(GoDuration.format(local.removalDelay)), if the entries "
-        + "no longer find it")
+  private func changingLeader(_ names: [String]) -> Finding {
+    finding(
+      .noLeader, "\(servers.id) keeps losing its leader, although no server has started or stopped",
+      details: names.map { Finding.Detail($0, cause: "it has stopped leading") },
+      remedy: "see the servers' logs, and check the free space of their data-dirs, their load and their network",
+      delay: .zero)
   }
 
   /// Returns the name of a dead server, and its gossip address as far as that is known.

@@ -34,8 +34,21 @@ extension Leadership {
 
   /// A voter that has not answered may lead on the other side of a partition, or unmarked at a new address.
   private var leaderlessState: String {
+    let doubt = "this node finds no leader of \(servers.id); no job runs, unless"
+    if mayHideLeader { return "\(doubt) one leads without a mark, as Dkron 3 does if it listens at 0.0.0.0" }
     if silentServers.isEmpty, deadVoters.isEmpty { return "\(servers.id) has no leader, so no job runs" }
-    return "this node finds no leader of \(servers.id); no job runs, unless a server leads that it cannot reach"
+    return "\(doubt) a server leads that it cannot reach"
+  }
+
+  /// Whether most voters are alive, and one of them runs Dkron 3, so that a leader may lack its mark.
+  private var mayHideLeader: Bool { !dkron3Voters.isEmpty && voters.count > 1 && !lacksVoters && !dialsOldAddresses }
+
+  /// Whether so many servers of Dkron 3 have moved that no election can succeed. Dkron 3 cannot reach a server that has
+  /// moved, so a candidate can count only on its own vote and on the servers that have stayed.
+  private var dialsOldAddresses: Bool {
+    let liveCount = voters.count - deadVoters.count
+    let bestResult = liveCount - movedVoters.count + 1
+    return dkron3Voters.count == liveCount && !movedVoters.isEmpty && bestResult * 2 <= voters.count
   }
 
   /// Raft knows a server by its name, which is the host name by default, and so changes with each new container.
@@ -53,13 +66,8 @@ extension Leadership {
 
   private var whyLeaderless: Reason {
     let live = servers.live.map(\.name)
-    if lacksVoters {
-      let cause = "dead or cut off, with \(deadVoters.count) of \(voters.count) votes"
-      return (
-        details(of: deadVoters.map(\.name), cause, about: subjects(ofLost:)),
-        "only a leader can give new servers votes, so \(Self.majorityRemedy)"
-      )
-    }
+    if lacksVoters { return missingVoters }
+    if dialsOldAddresses { return oldAddresses }
     let starting = servers.live.filter { DkronTags.markStart($0.tags) }.map(\.name)
     if !starting.isEmpty {
       return (
@@ -73,6 +81,18 @@ extension Leadership {
           Finding.Detail($0.name, cause: "it cannot be asked (\($0.reason))", about: [.rpcPort($0.name)])
         },
         "open the RPC port between all servers, or correct advertise-rpc-port"
+      )
+    }
+    if voters.count == 1 {
+      return (
+        details(of: voters.map(\.name), "it is the only voter, but has stopped leading"),
+        "see its log, and check the free space of its data-dir"
+      )
+    }
+    if mayHideLeader {
+      return (
+        details(of: deadVoters.map(\.name), "it has a vote, but is not a live server", about: subjects(ofLost:)),
+        "ask each server for /v1/isleader; if none leads, open the RPC port between them, and see their logs"
       )
     }
     if !voters.isEmpty {
@@ -93,6 +113,30 @@ extension Leadership {
     )
   }
 
+  private var missingVoters: Reason {
+    let names = deadVoters.map(\.name)
+    let dead = names.filter { !servers.liveNames.contains($0) }
+    let source = listOwner.map { " according to \($0.prefix(64)); other servers list other voters" } ?? ""
+    let cause = "dead or cut off, with \(dead.count) of \(voters.count) votes\(source)"
+    return (
+      details(of: dead, cause, about: subjects(ofLost:))
+        + details(
+          of: names.filter(servers.liveNames.contains), Self.formerServerCause,
+          remedy: "it has a vote, so start it as a server of this region again"),
+      "only a leader can give new servers votes, so \(Self.majorityRemedy)"
+    )
+  }
+
+  private var oldAddresses: Reason {
+    (
+      movedVoters.prefix(Finding.memberLimit).map { voter, newAddress in
+        Finding.Detail(voter.name, cause: "it is at \(newAddress), but Dkron 3 dials its old address \(voter.address)")
+      },
+      "give the servers their old addresses, or stop them all, list their new ones in raft/peers.json in each "
+        + "data-dir, and start them again; Dkron 4 follows servers that move"
+    )
+  }
+
   private func missingServers(_ local: LocalFacts) -> Finding {
     let share = servers.live.isEmpty ? "no live server" : servers.liveShare
     let consequence = servers.live.isEmpty ? "" : isChecked ? ", and no leader" : ", too few for a leader"
@@ -105,7 +149,7 @@ extension Leadership {
     let (details, remedy) = otherPlace ?? whyNeverSeen(local)
     var result = finding(
       .noServers, summary, details: details, remedy: remedy, about: "start", delay: Self.firstStartTime)
-    if servers.isAlone, isNew { result.explainedBy = Set(Finding.Kind.all(.blocksJoin)) }
+    if servers.liveNames.count <= 1, isNew { result.explainedBy = Set(Finding.Kind.all(.blocksJoin)) }
     return result
   }
 

@@ -38,33 +38,45 @@ package struct Leadership: Sendable, Equatable {
   package let leaders: [String]
   /// The leader if no server marks it, and that is expected to change within a minute.
   package let presumedLeader: String?
-  /// The list of the leader, or else the most common one, sorted by name.
+  /// The list of the leader, sorted by name. Without a leader, it is the list that best explains why there is none.
   package let voters: [Voter]
   /// The failed servers that were replaced while no majority was alive, so that no leader could pass on their votes.
   package let replacedTooLate: [String]
+  /// Whether earlier answers have shown that a leader would be marked by now. No mark then means no leader.
+  private let requiresMark: Bool
 
-  /// - Parameter isMarkOverdue: whether the presumed leader has stayed unmarked for so long that it cannot be one.
   package init(
-    _ servers: ServerGroup, answers: VoteAnswers = [:], replacedTooLate: [String] = [], isMarkOverdue: Bool = false
+    _ servers: ServerGroup, answers: VoteAnswers = [:], replacedTooLate: [String] = [], requiresMark: Bool = false
   ) {
     self.servers = servers
     self.answers = answers.filter { name, _ in servers.live.contains { $0.name == name } }
     self.replacedTooLate = replacedTooLate
+    self.requiresMark = requiresMark
     let lists: [String: [Voter]] = self.answers.compactMapValues { try? $0.get().sorted { $0.name < $1.name } }
     // A leader that listens at 0.0.0.0 does not mark itself, but its followers mark it.
     var leaders = Set(lists.values.compactMap { $0.first(where: \.isLeader)?.name })
     var presumed: [String] = []
-    for list in Set(lists.values) {
+    for list in Set(lists.values) where !requiresMark {
       guard let name = Self.unmarkedLeader(in: list, lists, servers) else { continue }
       // A leader corrects its own address once a minute, but only if it has three voters.
       if list.count < 3 { leaders.insert(name) } else { presumed.append(name) }
     }
-    presumedLeader = leaders.isEmpty && !isMarkOverdue ? presumed.min() : nil
+    presumedLeader = leaders.isEmpty ? presumed.min() : nil
     self.leaders = presumedLeader.map { [$0] } ?? leaders.sorted()
     let candidates: [[Voter]] = lists.sorted { $0.key < $1.key }.map(\.value).filter { !$0.isEmpty }
     voters =
       self.leaders.first.flatMap { lists[$0] } ?? candidates.first { $0.contains(where: \.isLeader) }
-      ?? candidates.max { one, other in candidates.count { $0 == one } < candidates.count { $0 == other } } ?? []
+      ?? Self.leaderlessList(among: candidates, servers)
+  }
+
+  /// Without a leader, nothing shows which list is current. A list that lacks its majority would explain why there is
+  /// none, so it comes before the most common one.
+  private static func leaderlessList(among lists: [[Voter]], _ servers: ServerGroup) -> [Voter] {
+    let live = Set(servers.live.map(\.name))
+    func rank(_ list: [Voter]) -> (Int, Int) {
+      (list.count { live.contains($0.name) } * 2 <= list.count ? 1 : 0, lists.count { $0 == list })
+    }
+    return lists.max { rank($0) < rank($1) } ?? []
   }
 
   /// Dkron marks its leader by its address in Raft, so nobody marks one that has moved. A leader corrects the addresses
@@ -86,6 +98,38 @@ package struct Leadership: Sendable, Equatable {
     leaders.count == 1 && presumedLeader == nil && (try? answers[leaders[0]]?.get()) != nil
   }
 
+  /// Whether the answers would be the same with a leader and without one. Dkron 3 marks no leader that listens at
+  /// 0.0.0.0, so all voters then answer with one list, from the addresses in that list.
+  package var isLeaderUnknown: Bool {
+    leaders.isEmpty && !requiresMark && !dkron3Voters.isEmpty && deadVoters.isEmpty && movedVoters.isEmpty
+      && voters.allSatisfy { (try? answers[$0.name]?.get()).map(Set.init) == Set(voters) }
+  }
+
+  /// Whether the servers name no leader or several, as they also do during an election.
+  package var lacksSingleLeader: Bool { isChecked && leaders.count != 1 && !isLeaderUnknown }
+
+  /// The live voters that run Dkron 3.
+  var dkron3Voters: [Member] {
+    servers.live.filter { server in
+      voters.contains { $0.name == server.name } && DkronVersion(of: server)?.isVersion3 == true
+    }
+  }
+
+  /// The live voters whose address in Raft is not the one that they advertise.
+  var movedVoters: [(voter: Voter, newAddress: HostPort)] {
+    voters.compactMap { voter in
+      servers.live.first { $0.name == voter.name }?.rpcEndpoint.flatMap { $0 == voter.endpoint ? nil : (voter, $0) }
+    }
+  }
+
+  /// The server whose list `voters` is, if there is no leader and other servers list other voters.
+  var listOwner: String? {
+    let names = voters.map(\.name)
+    let listing = answers.keys.sorted().filter { voterNames(listedBy: $0) != nil }
+    guard leaders.isEmpty, listing.contains(where: { voterNames(listedBy: $0) != names }) else { return nil }
+    return listing.first { voterNames(listedBy: $0) == names }
+  }
+
   /// The voters of the leader that list other voters than it does. They do not have its log, and so not its jobs.
   package var divergedVoters: [String] {
     guard hasLeadersList else { return [] }
@@ -93,12 +137,19 @@ package struct Leadership: Sendable, Equatable {
     return names.filter { name in voterNames(listedBy: name).map { $0 != names } ?? false }
   }
 
-  /// The followers that mark no leader, or list no voters, although another server marks one.
-  package var strayServers: [String] {
+  /// The voters that mark no leader, or list no voters, although another server marks one.
+  package var strayVoters: [String] {
     let lists = answers.compactMapValues { try? $0.get() }
     let unmarked = lists.filter { !$0.value.contains(where: \.isLeader) }.keys
     guard leaders.count == 1, unmarked.count < lists.count else { return [] }
-    return Set(unmarked).subtracting(leaders + divergedVoters).sorted()
+    return Set(unmarked).intersection(voters.map(\.name)).subtracting(leaders + divergedVoters).sorted()
+  }
+
+  /// The servers that answer, but are not among the voters of the leader.
+  var serversWithoutVote: [String] {
+    guard presumedLeader == nil else { return [] }
+    return answers.compactMapValues { try? $0.get() }.keys.filter { name in !voters.contains { $0.name == name } }
+      .sorted()
   }
 
   /// The live servers whose data has voters, but not their own name.
@@ -140,13 +191,17 @@ package struct Leadership: Sendable, Equatable {
     let (all, dead): ([String], [String]) = (voters.map(\.name), deadVoters.map(\.name))
     if leaders.count > 1 { return "\(servers.id): \(leaders.count) leaders (\(leaders.abridged))" }
     let head: String =
-      leaders.isEmpty ? "no leader found" : "leader \(leaders.abridged)\(presumedLeader == nil ? "" : " (presumed)")"
+      if !leaders.isEmpty {
+        "leader \(leaders.abridged)\(presumedLeader == nil ? "" : " (presumed)")"
+      } else if isLeaderUnknown { "leader unknown" } else { "no leader found" }
     if all.isEmpty { return "\(servers.id): \(head), no votes yet" }
     let lists: [(label: String, names: [String])] = [
-      ("", all.filter { !dead.contains($0) }), ("dead: ", dead),
+      ("", all.filter { !dead.contains($0) }), ("dead: ", dead.filter { !servers.liveNames.contains($0) }),
+      ("no longer a server: ", dead.filter(servers.liveNames.contains)),
       ("without a vote: ", servers.live.map(\.name).filter { !all.contains($0) }),
     ]
     return "\(servers.id): \(head), \(all.count) \(all.count == 1 ? "vote" : "votes")"
+      + (listOwner.map { " according to \($0.prefix(64))" } ?? "")
       + " (\(lists.filter { !$0.names.isEmpty }.map { $0.label + $0.names.abridged }.joined(separator: "; ")))"
   }
 

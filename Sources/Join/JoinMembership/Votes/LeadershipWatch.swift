@@ -10,21 +10,27 @@ package struct LeadershipWatch: Sendable {
     var formerServers: Set<String> = []
     /// The presumed leader, and the time of the first answers that have suggested it.
     var presumption: (leader: String, since: Duration)?
-    var isMarkOverdue: Bool = false
+    /// Whether a leader would be marked by now, so that no mark means no leader.
+    var requiresMark: Bool = false
+    /// Nil if this node cannot tell whether servers restart. It then keeps no history.
+    var runs: ServerRuns?
+    var history: LeaderHistory = .init()
 
     var leadership: Leadership {
       Leadership(
         servers, answers: answers, replacedTooLate: servers.failed.map(\.name).filter(formerServers.contains),
-        isMarkOverdue: isMarkOverdue)
+        requiresMark: requiresMark)
     }
 
     /// Whether only the servers can tell if the missing ones have yet to start, or were retired.
     var isAmbiguous: Bool { !servers.live.isEmpty && servers.failed.isEmpty && servers.seemsTooSmall }
 
-    mutating func trackPresumption(at now: Duration) {
-      let leader: String? = Leadership(servers, answers: answers).presumedLeader
+    mutating func trackMark(at now: Duration) {
+      let plain = Leadership(servers, answers: answers)
+      let leader = plain.presumedLeader
       if leader != presumption?.leader { presumption = leader.map { ($0, now) } }
-      isMarkOverdue = presumption.map { now - $0.since >= LeadershipWatch.markTime } ?? false
+      let isOverdue = presumption.map { now - $0.since >= LeadershipWatch.markTime } ?? false
+      requiresMark = isOverdue || history.expectsMark(in: plain.voters)
     }
 
     mutating func trackMajority(at now: Duration) {
@@ -40,7 +46,7 @@ package struct LeadershipWatch: Sendable {
     }
   }
 
-  /// The wait between two calls, unless the servers change or say that they have no single leader.
+  /// The wait between two calls, unless the servers change, have no single leader, or have just lost one.
   private static let interval: Duration = .seconds(15)
   /// The time in which a leader corrects its own address. The delay of the problem comes on top of it.
   private static let markTime: Duration = .seconds(70)
@@ -52,14 +58,24 @@ package struct LeadershipWatch: Sendable {
 
   package var leaderships: [Leadership] { groups.map(\.leadership) }
 
+  /// The servers that have stopped leading, for each group in which that keeps happening.
+  package var changingLeaders: [RaftGroup: [String]] {
+    groups.reduce(into: [:]) { result, group in
+      let names = group.history.changingLeaders
+      if !names.isEmpty { result[group.servers.id] = names }
+    }
+  }
+
   /// Stores the members. `memory` has the roles of those that had failed before the start of this agent.
   package mutating func update(_ view: ClusterView, memory: ClusterMemory) {
     isCaller = Self.isCaller(in: view)
     groups = ServerGroup.all(in: view, memory: memory).map { servers in
       var group: Group = groups.first { $0.servers.id == servers.id } ?? Group(servers: servers)
-      if exchange(&group.servers, with: servers) != servers { group.nextCall = .zero }
+      if group.servers.live != servers.live { group.history = LeaderHistory() }
+      if !exchange(&group.servers, with: servers).hasSameServers(as: servers) { group.nextCall = .zero }
       if !isCaller, !group.isAmbiguous {
         group.answers = [:]
+        group.history = LeaderHistory()
         group.nextCall = .zero
       }
       return group
@@ -76,17 +92,20 @@ package struct LeadershipWatch: Sendable {
     return groups.filter { (isCaller || $0.isAmbiguous) && $0.nextCall <= now }.map(\.servers)
   }
 
-  package mutating func record(_ answers: VoteAnswers, of id: RaftGroup, at now: Duration) {
+  /// Stores the answers of a group's servers. Only a sidecar knows their `runs`.
+  package mutating func record(_ answers: VoteAnswers, of id: RaftGroup, runs: ServerRuns? = nil, at now: Duration) {
     guard let index = groups.firstIndex(where: { $0.servers.id == id }) else { return }
+    if exchange(&groups[index].runs, with: runs) != runs || runs == nil { groups[index].history = LeaderHistory() }
     groups[index].answers = answers
-    groups[index].trackPresumption(at: now)
+    groups[index].trackMark(at: now)
     let result: Leadership = groups[index].leadership
-    groups[index].nextCall = now + pause(after: result)
+    groups[index].history.record(result, at: now)
+    groups[index].nextCall = now + (isCaller && groups[index].history.hasRecentLoss ? .zero : pause(after: result))
     if !result.leaders.isEmpty { (groups[index].formerServers, groups[index].minoritySince) = ([], nil) }
   }
 
   private func pause(after result: Leadership) -> Duration {
-    if isCaller { return result.isChecked && result.leaders.count != 1 ? .zero : Self.interval }
+    if isCaller { return result.lacksSingleLeader ? .zero : Self.interval }
     // The other nodes may be many. But they must hear of the end of a fault before it becomes a problem.
     guard result.isChecked else { return .seconds(60) }
     return result.findings(LocalFacts(program: "")).allSatisfy { $0.severity == .note } ? .seconds(300) : Self.interval

@@ -18,6 +18,8 @@ package struct LocalFacts: Sendable {
   package var removalDelay: Duration = .zero
   /// Why the sidecar keeps the servers that have been dead for that time; nil if it has no objection.
   package var removalObjection: Explanation?
+  /// The servers that have stopped leading, for each group in which a running sidecar sees that happen again and again.
+  package var changingLeaders: [RaftGroup: [String]] = [:]
 
   package init(program: String) {
     self.program = program

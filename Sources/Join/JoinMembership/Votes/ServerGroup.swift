@@ -12,8 +12,8 @@ package struct ServerGroup: Sendable, Equatable {
   package let left: [KnownNode]
   /// Some live servers of the same product in other regions or datacenters, if the node needs only this group.
   let elsewhere: [Member]
-  /// Whether the node has no other live member.
-  let isAlone: Bool
+  /// The names of all live members, whatever their role and region.
+  let liveNames: Set<String>
 
   /// Returns the group that the node of a view needs. If it needs none, returns those of all members.
   package static func all(in view: ClusterView, memory: ClusterMemory = .init()) -> [ServerGroup] {
@@ -28,14 +28,20 @@ package struct ServerGroup: Sendable, Equatable {
       let wasWorkerLater: Bool = memory.names.times[server.name] ?? .min > memory.servers.times[server] ?? .min
       if lost[server.name] == nil, !wasWorkerLater { lost[server.name] = server }
     }
+    let liveNames = ids.isEmpty ? [] : Set(view.live.keys)
     return ids.sorted().prefix(limit).map { id in
       let lost: [KnownNode] = lost.values.filter { $0.group == id }.sorted()
       let elsewhere = view.servers.filter { $0.key.product == id.product && !ids.contains($0.key) }.values.joined()
       return ServerGroup(
         id: id, live: (view.servers[id] ?? []).sorted { $0.name < $1.name },
         failed: lost.filter { !view.leavers.contains($0.name) }, left: lost.filter { view.leavers.contains($0.name) },
-        elsewhere: Array(elsewhere.sorted { $0.name < $1.name }.prefix(limit)), isAlone: view.live.count <= 1)
+        elsewhere: Array(elsewhere.sorted { $0.name < $1.name }.prefix(limit)), liveNames: liveNames)
     }
+  }
+
+  /// Returns whether both have the same live, failed and left servers. Other members do not count.
+  func hasSameServers(as other: ServerGroup) -> Bool {
+    live == other.live && failed == other.failed && left == other.left
   }
 
   /// The number of servers that should be alive. Those that have left on purpose are not missing.
@@ -78,10 +84,10 @@ package enum BootstrapFault: Sendable, Equatable {
   case missing
 
   static let remedy: String = "set bootstrap-expect to the number of servers on all of them, and restart them"
-  /// What servers with several leaders also need.
+  /// What servers with several leaders also need. Empty servers of Dkron 3 elect a leader without asking the others.
   static let dataRemedy: String =
     "only one leader and its followers can keep their data: for the others, save it, and start them with an "
-    + "empty data-dir"
+    + "empty data-dir, and if they run Dkron 3, without bootstrap-expect"
 
   package var cause: String {
     switch self {

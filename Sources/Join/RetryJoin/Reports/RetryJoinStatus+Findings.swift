@@ -1,6 +1,6 @@
 import JoinDiscovery
 package import JoinMembership
-import JoinPrimitives
+package import JoinPrimitives
 import LocalSystem
 
 extension RetryJoinStatus {
@@ -19,6 +19,15 @@ extension RetryJoinStatus {
       entry.error == nil && entry.seeds.map { $0.possibleMembers == $0.joined } == true
     }
     return areAllJoined ? .allJoined : .incomplete
+  }
+
+  /// The first seeds of each entry, if all seeds have failed; nil if there are none, or if this node is one of them.
+  package var seedsIfAllFail: [HostPort]? {
+    guard entries.allSatisfy(\.isFruitless), !entries.contains(where: { $0.seeds?.thisNode ?? 0 > 0 }) else {
+      return nil
+    }
+    let seeds = entries.flatMap { $0.seeds?.failures.flatMap(\.seeds.named) ?? [] }
+    return seeds.isEmpty ? nil : seeds
   }
 
   /// The finding of a node whose entries find nothing, or whose attempts fail.

@@ -1,0 +1,51 @@
+/// A version of Dkron whose behaviour is known.
+struct DkronVersion: Comparable, CustomStringConvertible {
+  private static let known: ClosedRange<DkronVersion> = DkronVersion([3, 0, 0])...DkronVersion([4, 1, 2])
+
+  private let numbers: [UInt16]
+
+  private init(_ numbers: [UInt16]) {
+    self.numbers = numbers
+  }
+
+  /// Reads the tag `version`. Returns nil if it is missing or names another version, such as a later one or a beta.
+  init?(of member: Member) {
+    guard member.isDkron, let text = member.tags["version"]?.trimmingPrefix("v") else { return nil }
+    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+    numbers = parts.compactMap { UInt16($0) }
+    guard parts.count == 3, numbers.count == 3, Self.known.contains(self) else { return nil }
+  }
+
+  /// Whether this is Dkron 3, whose Raft does not learn the addresses of the servers from gossip.
+  var isVersion3: Bool { numbers[0] == 3 }
+
+  /// Whether it has the gRPC services that 4.0.9 has renamed. No job passes between the old names and the new ones.
+  var hasRenamedServices: Bool { self >= DkronVersion([4, 0, 9]) }
+
+  var description: String { "Dkron " + numbers.map(String.init).joined(separator: ".") }
+
+  static func < (left: DkronVersion, right: DkronVersion) -> Bool {
+    left.numbers.lexicographicallyPrecedes(right.numbers)
+  }
+}
+
+extension Finding {
+  /// Returns a finding if a server of the node's region cannot send jobs to a member because of their versions.
+  package static func mixedVersions(in view: ClusterView) -> Finding? {
+    guard let group = view.group, group.product == .dkron else { return nil }
+    // Few versions are in use, so each is parsed only once, however large the cluster is.
+    let byTag = Dictionary(grouping: view.live.values.filter { RaftGroup(serving: $0) == group }) { $0.tags["version"] }
+    let versions = byTag.values.compactMap { members in
+      DkronVersion(of: members[0]).map { (version: $0, members: members) }
+    }
+    guard Set(versions.map(\.version.hasRenamedServices)).count == 2,
+      versions.contains(where: { $0.members.contains(where: \.isServer) })
+    else { return nil }
+    let details = versions.sorted { $0.version < $1.version }.prefix(memberLimit).map { version, members in
+      Detail(members.map(\.name).sorted().abridged, cause: "\(version)")
+    }
+    return Finding(
+      .mixedVersions, "the nodes of \(group) have versions that cannot send each other jobs", details: details,
+      remedy: "upgrade all nodes to 4.0.9 or later", severity: .pending)
+  }
+}
