@@ -411,6 +411,48 @@ tests:
                 Run `dkron join-status`, first on b. Correct the addresses that the other members advertise, or let this
                 node reach them over UDP and TCP.
 
+  - name: a failed worker raises only a warning, and any other target that does not answer is critical
+    interval: 1m
+    input_series:
+      # A worker stops. Prometheus marks it two minutes later.
+      - { series: 'up{job="dkron-retired", instance="w"}', values: "1x4 0x1 stale" }
+      - { series: 'up{job="dkron-retired", instance="w", failed_worker="true"}', values: "_x7 0x23" }
+      - { series: 'dkron_members{job="dkron-retired", instance="s", status="failed"}', values: "0x5 1x24" }
+
+      # A failed member has no mark: it is no worker, or prometheus.yml or the agent is from an earlier release.
+      - { series: 'up{job="dkron-unmarked", instance="w"}', values: "1x4 0x25" }
+      - { series: 'dkron_members{job="dkron-unmarked", instance="s", status="failed"}', values: "0x5 1x24" }
+
+      # Only the sidecar of a worker stops.
+      - { series: 'up{job="dkron-live", instance="w"}', values: "1x4 0x25" }
+      - { series: 'dkron_members{job="dkron-live", instance="s", status="failed"}', values: "0x30" }
+
+      # One url lists a worker as failed, and another one as alive.
+      - { series: 'up{job="dkron-disputed", instance="w"}', values: "1x4 0x25" }
+      - { series: 'up{job="dkron-disputed", instance="w", failed_worker="true"}', values: "_x7 0x23" }
+
+      # A worker is cut off, but its sidecar still answers.
+      - { series: 'up{job="dkron-cut-off", instance="w", failed_worker="true"}', values: "_x7 1x23" }
+      - { series: 'dkron_retry_join_phase{job="dkron-cut-off", instance="w", phase="waiting"}', values: "0x5 1x24" }
+
+      # A worker fails while a dead server, which is no longer a member, still has a vote.
+      - { series: 'up{job="dkron-voter", instance="w", failed_worker="true"}', values: "_x7 0x23" }
+      - { series: 'dkron_members{job="dkron-voter", instance="s", status="failed"}', values: "0x5 1x24" }
+      - { series: 'dkron_problems{job="dkron-voter", instance="s", kind="dead_voter"}', values: "1x30" }
+      - { series: 'dkron_votes{job="dkron-voter", instance="s", group="eu", state="dead"}', values: "1x30" }
+    promql_expr_test:
+      - expr: count by (alertname, job) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="DkronMemberFailed", job="dkron-retired"}', value: 1 }
+          - { labels: '{alertname="DkronAgentDown", job="dkron-unmarked"}', value: 1 }
+          - { labels: '{alertname="DkronMemberFailed", job="dkron-unmarked"}', value: 1 }
+          - { labels: '{alertname="DkronAgentDown", job="dkron-live"}', value: 1 }
+          - { labels: '{alertname="DkronAgentDown", job="dkron-disputed"}', value: 1 }
+          - { labels: '{alertname="DkronNotJoined", job="dkron-cut-off"}', value: 1 }
+          - { labels: '{alertname="DkronDeadVoter", job="dkron-voter"}', value: 1 }
+          - { labels: '{alertname="DkronMemberFailed", job="dkron-voter"}', value: 1 }
+
   - name: an alert names a node that has the problem
     interval: 1m
     input_series:

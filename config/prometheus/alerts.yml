@@ -18,8 +18,10 @@ groups:
             Run `dkron health` on the machine that http_sd_configs names. If no agent answers, start it.
             The name of the scrape job must begin with "dkron".
 
+      # Dkron does not announce that it leaves, so a retired worker looks like a crashed one: see DkronMemberFailed.
+      # prometheus.yml sets the label failed_worker. Without it, this alert fires for all targets.
       - alert: DkronAgentDown
-        expr: up{job=~"dkron.*"} == 0
+        expr: up{job=~"dkron.*", failed_worker!="true"} == 0
         for: 5m
         labels:
           severity: critical
@@ -252,7 +254,7 @@ groups:
             Jobs stop when half of the voters are dead.
 
       # A node that is cut off sees all others as failed, so the smallest number is the right one.
-      # DkronDeadVoter is enough unless there are more failed members than dead voters.
+      # DkronDeadVoter is enough unless a worker has failed, or there are more failed members than dead voters.
       - alert: DkronMemberFailed
         expr: >-
           min by (job) (dkron_members{status="failed"} > 0)
@@ -260,6 +262,7 @@ groups:
             min by (job) (dkron_members{status="failed"} > 0)
             <= sum by (job) (min by (job, group) (dkron_votes{state="dead"} > 0))
             and on (job) ALERTS{alertname="DkronDeadVoter", alertstate="firing"}
+            unless on (job) up{failed_worker="true"}
           )
         for: 10m
         labels:

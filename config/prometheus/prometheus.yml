@@ -26,3 +26,17 @@ scrape_configs:
       # Show the names of the nodes instead of their addresses.
       - source_labels: [__meta_dkron_name]
         target_label: instance
+      # Mark the Dkron workers that have failed, so that they raise DkronMemberFailed and not DkronAgentDown.
+      # They are still scraped, because the sidecar of a worker that is only cut off has alerts of its own.
+      - source_labels: [__meta_dkron_status, __meta_dkron_tag_role]
+        regex: failed;dkron
+        target_label: failed_worker
+        replacement: "true"
+      - source_labels: [__meta_dkron_tag_server]
+        regex: "true"
+        target_label: failed_worker
+        replacement: ""
+    metric_relabel_configs:
+      # Remove the mark from the agent's metrics, so that their alerts do not start again. `up` keeps it.
+      - action: labeldrop
+        regex: failed_worker

@@ -5,17 +5,24 @@ import Testing
 
 @Suite("Monitoring with a real Prometheus", .realTime, .ownAddresses, .needs("curl", "prometheus"))
 struct PrometheusTests {
-  /// The part of the response to `/api/v1/targets` that the test reads.
-  private struct Targets: Decodable {
+  /// The part of the response to `/api/v1/query` that the tests read.
+  private struct QueryResponse: Decodable {
     struct Content: Decodable {
-      let activeTargets: [Target]
+      let result: [Series]
     }
-    struct Target: Decodable {
-      let labels: [String: String]
-      let health: String
+    struct Series: Decodable {
+      let metric: [String: String]
     }
     let data: Content
   }
+
+  /// An element of a file for `file_sd_configs`.
+  private struct TargetList: Encodable {
+    let targets: [String]
+    let labels: [String: String]
+  }
+
+  private static let folder: URL = BuiltTool.root.appending(path: "config/prometheus")
 
   @Test("With the example configuration, Prometheus finds all members through one agent, and reads their metrics")
   func discovery() async throws {
@@ -33,13 +40,10 @@ struct PrometheusTests {
         try await one.waitForLine(containing: "gossip started")
         try await program.withAgent(flags("two", at: .own(2))) { two in
           try await two.expectFirstAttempt(joins: "one")
-          try await Self.run(in: program, agentPort: httpPort) { api in
+          let configuration = try Self.example().replacing("127.0.0.1:8080", with: "\(ownAddress):\(httpPort)")
+          try await Self.run(configuration, in: program) { address in
             try await eventually("Prometheus reads the metrics of both members") {
-              let json = try? await runTool("curl", ["-sf", "\(api)/targets"])
-              let targets = try? JSONDecoder().decode(Targets.self, from: Data((json ?? "").utf8)).data.activeTargets
-              return targets?.filter { $0.health == "up" }.compactMap { $0.labels["instance"] }.sorted() == [
-                "one", "two",
-              ]
+              (try? await Self.instances(of: "up == 1", at: address)) == ["one", "two"]
             }
           }
           try await two.stop()
@@ -49,23 +53,68 @@ struct PrometheusTests {
     }
   }
 
-  /// Runs Prometheus with the example configuration and short intervals. Passes the URL of its API to `body`.
+  @Test("Only a failed worker of Dkron is marked, and only in the metric `up`")
+  func failedWorkers() async throws {
+    let members: [String: [String: String]] = [
+      "failed-worker": ["status": "failed", "tag_role": "dkron"],
+      "failed-worker-with-tag": ["status": "failed", "tag_role": "dkron", "tag_server": "web-1"],
+      "live-worker": ["status": "alive", "tag_role": "dkron"],
+      "worker-without-status": ["tag_role": "dkron"],
+      "failed-server": ["status": "failed", "tag_role": "dkron", "tag_server": "true"],
+      "failed-agent": ["status": "failed"],
+      "failed-consul": ["status": "failed", "tag_role": "node"],
+      "failed-nomad": ["status": "failed", "tag_role": "nomad"],
+    ]
+    let configuration = try Self.example().replacing("http_sd_configs", with: "file_sd_configs")
+      .replacing("url: http://127.0.0.1:8080/v1/sd?failed=true", with: "{ files: [sd.json], refresh_interval: 1s }")
+    try await Program.with { program in
+      try await Self.run(configuration, in: program) { address in
+        // Prometheus itself answers for all members.
+        let groups = members.map { name, facts in
+          var labels = ["__meta_dkron_name": name]
+          for (key, value) in facts { labels["__meta_dkron_\(key)"] = value }
+          return TargetList(targets: [address], labels: labels)
+        }
+        try program.write(String(decoding: try JSONEncoder().encode(groups), as: UTF8.self), to: "sd.json")
+        try await eventually("Prometheus reads the metrics of all members") {
+          (try? await Self.instances(of: "prometheus_build_info", at: address)) == members.keys.sorted()
+        }
+        let marked = try await Self.instances(of: #"up{failed_worker="true"}"#, at: address)
+        #expect(marked == ["failed-worker", "failed-worker-with-tag"])
+        let others = try await Self.instances(of: #"{__name__!~"up|scrape_.*", failed_worker!=""}"#, at: address)
+        #expect(others.isEmpty)
+      }
+    }
+  }
+
+  /// Returns the text of the example configuration.
+  private static func example() throws -> String {
+    try String(contentsOf: folder.appending(path: "prometheus.yml"), encoding: .utf8)
+  }
+
+  /// Returns the label `instance` of each series that a query finds, in alphabetical order.
+  private static func instances(of query: String, at address: String) async throws -> [String] {
+    let json = try await runTool("curl", ["-sf", "--data-urlencode", "query=\(query)", "\(address)/api/v1/query"])
+    let series = try JSONDecoder().decode(QueryResponse.self, from: Data(json.utf8)).data.result
+    return series.compactMap { $0.metric["instance"] }.sorted()
+  }
+
+  /// Runs Prometheus with a variant of the example and short intervals. Passes its address and port to `body`.
   private static func run(
-    in program: Program, agentPort: UInt16, _ body: @Sendable (String) async throws -> Void
+    _ configuration: String, in program: Program, _ body: @Sendable (String) async throws -> Void
   ) async throws {
-    let folder = BuiltTool.root.appending(path: "config/prometheus")
-    let example = try String(contentsOf: folder.appending(path: "prometheus.yml"), encoding: .utf8)
-      .replacing("127.0.0.1:8080", with: "\(ownAddress):\(agentPort)").replacing("15s", with: "1s")
+    let text = configuration.replacing("15s", with: "1s")
       .replacing("rule_files: [alerts.yml]", with: "rule_files: [\(folder.path)/alerts.yml]")
-    try program.write(example, to: "prometheus.yml")
-    let port = try FreePort.find()
+    try program.write(text, to: "prometheus.yml")
     let arguments = [
       "--config.file=\(program.folder)/prometheus.yml", "--storage.tsdb.path=\(program.folder)/tsdb",
-      "--web.listen-address=\(ownAddress):\(port)",
+      "--web.listen-address=\(ownAddress):0",
     ]
     try await withProcess("prometheus", arguments) { process in
+      let line = try await process.waitForLine(containing: "Listening on")
+      let address = try #require(line.firstMatch(of: /address=(\S+)/)?.1)
       try await process.waitForLine(containing: "Server is ready to receive web requests")
-      try await body("http://\(ownAddress):\(port)/api/v1")
+      try await body(String(address))
     }
   }
 }
