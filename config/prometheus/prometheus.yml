@@ -40,3 +40,19 @@ scrape_configs:
       # Remove the mark from the agent's metrics, so that their alerts do not start again. `up` keeps it.
       - action: labeldrop
         regex: failed_worker
+
+  # A node that has never joined is not a member, so the job above does not find it. To monitor such nodes too, replace
+  # that job with the one below. Do not use both sources, or Prometheus scrapes each node twice.
+  # Run this in the folder of this file every minute, with an entry that finds all machines, not only the servers:
+  #   dkron discover --format file_sd 'provider=aws tag_key=cluster tag_value=dkron' >targets.tmp &&
+  #     mv targets.tmp targets.json
+  #
+  # - job_name: dkron
+  #   file_sd_configs:
+  #     - files: [targets.json]
+  #   relabel_configs:
+  #     # Use the port of http-addr. The address also names the node, because several machines can have the same name.
+  #     - source_labels: [__address__]
+  #       regex: '(.+?)(:\d+)?'
+  #       target_label: __address__
+  #       replacement: "${1}:8080"

@@ -87,6 +87,29 @@ struct PrometheusTests {
     }
   }
 
+  @Test("The job in the comment has one target for each machine that `discover` finds, at the port for HTTP")
+  func allMachines() async throws {
+    let parts = try Self.example().components(separatedBy: "  # - job_name:")
+    try #require(parts.count == 2)
+    // Nothing can listen at port 0, so the scrapes reach no other program.
+    let job = "  - job_name:" + parts[1].replacing("\n  # ", with: "\n  ").replacing(":8080", with: ":0")
+    try await Program.with { program in
+      let hosts = """
+        [{"ip": "\(IPAddress.own(1))", "name": "web"}, {"ip": "\(IPAddress.own(2))", "name": "web"},
+         {"ip": "\(IPAddress.own(3))"}, {"ip": "\(IPAddress.own(4))", "port": 8946}]
+        """
+      try program.write(hosts, to: "hosts.json")
+      let found = try await program.run("discover", "--format", "file_sd", "provider=file file=hosts.json")
+      try program.write(found.output, to: "targets.json")
+      let expected = (1...4).map { "\(IPAddress.own($0)):0" }
+      try await Self.run("global: { scrape_interval: 1s }\nscrape_configs:\n" + job, in: program) { address in
+        try await eventually("Prometheus scrapes \(expected)") {
+          (try? await Self.instances(of: #"up{job="dkron"}"#, at: address)) == expected
+        }
+      }
+    }
+  }
+
   /// Returns the text of the example configuration.
   private static func example() throws -> String {
     try String(contentsOf: folder.appending(path: "prometheus.yml"), encoding: .utf8)
