@@ -1,7 +1,6 @@
 # Alerts for clusters of dkron. docs/monitoring.md explains how to use them.
 #
 # Each cluster needs its own scrape job, whose name begins with `dkron`.
-# With the package dkron-sidecar, write `dkron-sidecar` instead of `dkron` in the commands.
 # `critical` means that a node or a cluster does not work now. `warning` can wait until the next morning.
 
 groups:
@@ -401,7 +400,7 @@ groups:
         annotations:
           summary: Nodes in the cluster {{ $labels.job }} use different gossip keys
           description: >-
-            `dkron keys list` shows which keys the members have. To see who sends the messages, run `dkron monitor` on
+            Run `dkron keys list` to see the keys of the members, and `dkron monitor` to see who sends the messages, on
             {{ with printf "topk(1, increase(dkron_gossip_rejected_total{job='%s'}[10m]))" $labels.job | query -}}
             {{ . | first | label "instance" }}{{ end }}.
             Set the same encrypt and cluster-label on all nodes.

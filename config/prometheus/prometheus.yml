@@ -18,7 +18,7 @@ scrape_configs:
   - job_name: dkron
     http_sd_configs:
       # The agent on this machine lists all members, also failed ones. Otherwise, their alerts would end at once.
-      # A sidecar uses port 8947.
+      # The default port is 8080 for an agent, and 8947 for a sidecar.
       - url: http://127.0.0.1:8080/v1/sd?failed=true
       # If the network can split the cluster, also ask a member on the other side. Its http-allow must permit this.
       # - url: http://10.2.0.5:8080/v1/sd?failed=true

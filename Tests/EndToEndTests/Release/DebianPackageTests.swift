@@ -83,6 +83,8 @@ struct DebianPackageTests {
         try await machine.run("systemctl", "enable", "--now", "dkron")
       }
       try await machine.run("sh", "-ec", "dpkg --install /packages/dkron-sidecar_*.deb")
+      let alerts = try await machine.run("cat", "/usr/share/doc/dkron-sidecar/examples/alerts.yml")
+      #expect(alerts.contains("`dkron-sidecar join-status`"))
       try await machine.run("usermod", "--append", "--groups", "dkron", "dkron-sidecar")
       try await machine.run(
         "sed", "-i", "s/^# sidecar-dkron/sidecar-dkron/; /^retry-join:/a\\  - \(peer.host.address)",

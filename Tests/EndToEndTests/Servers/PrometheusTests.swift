@@ -3,7 +3,7 @@ import JoinPrimitives
 import JoinTestKit
 import Testing
 
-@Suite("Monitoring with a real Prometheus", .realTime, .ownAddresses, .needs("curl", "prometheus"))
+@Suite("Monitoring with a real Prometheus", .realTime, .ownAddresses, .needs("curl", "prometheus", "promtool"))
 struct PrometheusTests {
   /// The part of the response to `/api/v1/query` that the tests read.
   private struct QueryResponse: Decodable {
@@ -107,6 +107,27 @@ struct PrometheusTests {
           (try? await Self.instances(of: #"up{job="dkron"}"#, at: address)) == expected
         }
       }
+    }
+  }
+
+  @Test("The files for the sidecar's package are valid, and differ only in the command and the port")
+  func sidecarFiles() async throws {
+    try await Program.with { program in
+      try await runTool(BuiltTool.root.appending(path: "scripts/lib/sidecar-examples").path, [program.folder])
+      try await runTool("promtool", ["check", "config", "\(program.folder)/prometheus.yml"])
+      var texts = ""
+      for file in ["prometheus/alerts.yml", "prometheus/prometheus.yml", "grafana/dashboard.json"] {
+        let source = BuiltTool.root.appending(path: "config/\(file)")
+        let original = try String(contentsOf: source, encoding: .utf8)
+        let text = try String(contentsOfFile: "\(program.folder)/\(source.lastPathComponent)", encoding: .utf8)
+        #expect(text.replacing("dkron-sidecar", with: "dkron").replacing(":8947", with: ":8080") == original)
+        texts += text
+      }
+      // These are the commands of DkronMessagesRejected, which only agents raise.
+      let commands = texts.matches(of: /`dkron\s+([a-z-]+)/).map { String($0.1) }
+      #expect(commands == ["keys", "monitor"])
+      #expect(texts.contains("dkron-sidecar discover --format file_sd"))
+      #expect(!texts.contains(":8080"))
     }
   }
 
