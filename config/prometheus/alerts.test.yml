@@ -150,6 +150,7 @@ tests:
       - { series: 'dkron_problems{job="dkron-short", kind="no_servers"}', values: "0x5 1x1 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="unreachable"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="not_listening"}', values: "0x5 1x14 0x20" }
+      - { series: 'dkron_problems{job="dkron-short", kind="program_file"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="udp_blocked"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="other_cluster"}', values: "0x5 1x14 0x20" }
       - { series: 'dkron_problems{job="dkron-short", kind="name_conflict"}', values: "0x5 1x9 0x20" }
@@ -213,6 +214,9 @@ tests:
       # A data-dir is read-only.
       - { series: 'dkron_problems{job="dkron-disk", instance="a", kind="peers_file"}', values: "0x5 1x30" }
 
+      # A sidecar cannot read Dkron's file any more.
+      - { series: 'dkron_problems{job="dkron-file", instance="a", kind="program_file"}', values: "0x5 1x30" }
+
       # A node advertises the address of another one, a worker's RPC port is closed, and a server knows no leader.
       - { series: 'dkron_problems{job="dkron-copied", instance="a", kind="address"}', values: "0x5 1x30" }
       - { series: 'dkron_problems{job="dkron-rpc", instance="a", kind="rpc_blocked"}', values: "0x5 1x30" }
@@ -239,6 +243,7 @@ tests:
           - { labels: '{alertname="DkronClusterSplit", job="dkron-parts"}', value: 1 }
           - { labels: '{alertname="DkronNodeUnreachable", job="dkron-closed"}', value: 1 }
           - { labels: '{alertname="DkronPeersFileUnusable", job="dkron-disk"}', value: 1 }
+          - { labels: '{alertname="DkronProgramFileUnusable", job="dkron-file"}', value: 1 }
           - { labels: '{alertname="DkronNodeNotListening", job="dkron-first"}', value: 1 }
           - { labels: '{alertname="DkronAddressUnusable", job="dkron-copied"}', value: 1 }
           - { labels: '{alertname="DkronRPCBlocked", job="dkron-rpc"}', value: 1 }

@@ -324,6 +324,17 @@ groups:
             Run `dkron join-status` on {{ $labels.instance }}. It names the file and the cause.
             Give the agent a data-dir that it can write, or it forgets its cluster at each restart.
 
+      - alert: DkronProgramFileUnusable
+        expr: dkron_problems{kind="program_file"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The sidecar on {{ $labels.instance }} can no longer use Dkron's configuration file
+          description: >-
+            Run `dkron join-status` on {{ $labels.instance }}. It names the file and the cause.
+            Correct the file or its permissions, or the next start of the sidecar will fail.
+
       - alert: DkronOtherClusterFound
         expr: >-
           count by (job) (
