@@ -353,13 +353,15 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: dkron-votes }
             exp_annotations:
-              summary: Servers of the cluster dkron-votes have no leader, so they start no job
+              summary: Servers of the cluster dkron-votes have no stable leader, so jobs may not run
               description: &no_leader >-
-                Run `dkron join-status` on b. Start the dead servers that have a vote, with their data. Check that the
-                servers reach each other at their Raft addresses, and that all have the same bootstrap-expect.
+                Run `dkron join-status` on b. It shows what the servers report. If servers with a vote are dead, start
+                them with their data. Otherwise, look in Dkron's log for a cause such as a full disk. If there are
+                several servers, check that they reach each other at their Raft addresses, and that all have the same
+                bootstrap-expect.
           - exp_labels: { severity: critical, job: dkron-expect-0 }
             exp_annotations:
-              summary: Servers of the cluster dkron-expect-0 have no leader, so they start no job
+              summary: Servers of the cluster dkron-expect-0 have no stable leader, so jobs may not run
               description: *no_leader
       - alertname: DkronSeveralLeaders
         eval_time: 20m

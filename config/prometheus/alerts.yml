@@ -136,14 +136,15 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Servers of the cluster {{ $labels.job }} have no leader, so they start no job
+          summary: Servers of the cluster {{ $labels.job }} have no stable leader, so jobs may not run
           description: >-
             Run `dkron join-status` on
             {{ $problem := printf "dkron_problems{job='%s', kind='no_leader'} == 1" $labels.job -}}
             {{ with printf "%s or on (job) dkron_leaders{job='%s'} == 0" $problem $labels.job | query -}}
             {{ . | first | label "instance" }}{{ end }}.
-            Start the dead servers that have a vote, with their data. Check that the servers reach each other at
-            their Raft addresses, and that all have the same bootstrap-expect.
+            It shows what the servers report. If servers with a vote are dead, start them with their data.
+            Otherwise, look in Dkron's log for a cause such as a full disk. If there are several servers, check that
+            they reach each other at their Raft addresses, and that all have the same bootstrap-expect.
 
       # Each region has its own leader, so a sum of dkron_is_leader would not do.
       - alert: DkronSeveralLeaders
@@ -310,8 +311,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} advertises an address at which members cannot reach it"
           description: >-
-            Run `dkron join-status` on {{ $labels.instance }}. It says whether the machine has lost that address,
-            or another node has it.
+            Run `dkron join-status` on {{ $labels.instance }}. It names the address and the cause. For example, the
+            machine has lost that address, another node has it, or Dkron does not listen at the advertised port.
 
       - alert: DkronPeersFileUnusable
         expr: dkron_problems{kind="peers_file"} == 1
