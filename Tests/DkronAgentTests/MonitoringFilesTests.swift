@@ -21,7 +21,8 @@ struct MonitoringFilesTests {
       .map { try String(contentsOf: $0, encoding: .utf8) }.joined()
     let names = Set(try text(file).matches(of: /\b(?:dkron|process)_[a-z_]+/).map { String($0.output) })
     #expect(!names.isEmpty)
-    #expect(names.filter { !sources.contains("\"\($0)\"") } == [])
+    // The metrics of jobs are Dkron's own.
+    #expect(names.filter { !sources.contains("\"\($0)\"") && !$0.hasPrefix("dkron_job_") } == [])
   }
 
   @Test("The phases and the member states in expressions exist", arguments: files.dropLast())
