@@ -402,8 +402,8 @@ tests:
             exp_annotations:
               summary: A dead server in the cluster dkron-dead still has a vote
               description: &dead_voter >-
-                Run `dkron join-status` on b. Start the server that it names. If it will not return, run `dkron
-                force-leave NAME` beside a live server. Jobs stop when half of the voters are dead.
+                Run `dkron join-status` on b. Start the server that it names. If that will not return as a server,
+                remove its vote as the remedy says. Jobs stop when half of the voters are dead.
           - exp_labels: { severity: warning, job: dkron-worker }
             exp_annotations:
               summary: A dead server in the cluster dkron-worker still has a vote

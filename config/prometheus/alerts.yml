@@ -250,7 +250,7 @@ groups:
             Run `dkron join-status` on
             {{ with printf "topk(1, dkron_problems{job='%s', kind='dead_voter'})" $labels.job | query -}}
             {{ . | first | label "instance" }}{{ end }}.
-            Start the server that it names. If it will not return, run `dkron force-leave NAME` beside a live server.
+            Start the server that it names. If that will not return as a server, remove its vote as the remedy says.
             Jobs stop when half of the voters are dead.
 
       # A node that is cut off sees all others as failed, so the smallest number is the right one.
