@@ -39,6 +39,10 @@ struct DkronNode: Sendable {
     try DkronNode(on: host, in: "\(files.folder)/..", expect: expect, name: name)
   }
 
+  static var isVersion3: Bool {
+    get async throws { try await runTool(try #require(binary), ["version"]).contains("Version: 3.") }
+  }
+
   func deleteDkronData() throws { try FileManager.default.removeItem(atPath: "\(files.folder)/dkron") }
 
   /// Makes the entry find exactly these servers.

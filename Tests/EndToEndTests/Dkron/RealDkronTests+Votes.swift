@@ -16,7 +16,8 @@ extension RealDkronTests {
         #expect(problems.allSatisfy { $0.message.contains("bootstrap-expect") && !$0.message.contains("dkron join") })
       }
       for server in all[1...2] where value == 1 { try server.deleteDkronData() }
-      try await DkronNode.run(servers(expect: 3)) {
+      let others = try await DkronNode.isVersion3 && value == 1 ? 0 : 3
+      try await DkronNode.run([all[0].with(expect: 3)] + all[1...2].map { try $0.with(expect: others) }) {
         let problems = try await all[0].problems(onceStatusSays: ", 3 votes (s1, s2, s3)")
         #expect(problems.isEmpty)
       }
@@ -38,6 +39,28 @@ extension RealDkronTests {
           #expect(after.isEmpty)
         }
       }
+    }
+  }
+
+  @Test("Servers that all return at new addresses have a leader, with Dkron 3 once its remedy is followed")
+  func newAddresses() async throws {
+    try await withNodes { all, _ in
+      let old = Array(all[..<3])
+      try await DkronNode.run(old) { try await DkronNode.addJob(to: old) }
+      let new = try zip(old, all[3...]).map { old, new in
+        try FileManager.default.moveItem(atPath: "\(old.files.folder)/dkron", toPath: "\(new.files.folder)/dkron")
+        return try new.with(expect: 3, name: old.host.name)
+      }
+      try DkronNode.publish(new)
+      if try await DkronNode.isVersion3 {
+        try await DkronNode.run(new) {
+          let problems = try await new[0].problems(onceStatusSays: "Dkron 3 dials its old address")
+          #expect(problems.map { $0.message.contains("raft/peers.json") } == [true])
+        }
+        let peers = zip(old, new).map { #"{"id": "\#($0.host.name)", "address": "\#($1.host.address):6868"}"# }
+        for server in new { try server.files.write("[\(peers.joined(separator: ","))]", to: "dkron/raft/peers.json") }
+      }
+      try await DkronNode.run(new) { try await DkronNode.addJob(to: new) }
     }
   }
 

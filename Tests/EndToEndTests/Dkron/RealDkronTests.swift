@@ -92,7 +92,9 @@ struct RealDkronTests {
         try DkronNode.publish(servers)
         try await DkronNode.run([servers[2]]) {
           try await eventually("the votes after the end of s\(index + 1)", within: .seconds(400)) {
-            try await servers[2].voters() == servers.map(\.host.name)
+            // A new server of Dkron 3 lists itself before it has a vote.
+            for server in servers where try await server.voters() != servers.map(\.host.name) { return false }
+            return true
           }
           try await replace(index + 1, of: old)
         }
