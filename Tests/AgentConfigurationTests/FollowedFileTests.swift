@@ -43,10 +43,13 @@ struct FollowedFileTests {
     #expect(values(of: try machine("[", dkron: Self.new).readDkronFile(of: running)) == expected)
   }
 
-  @Test("A sidecar that has both settings itself does not need the file")
+  @Test("A sidecar that has both settings itself keeps them, but notices that its next start would lack the file")
   func unusedFile() throws {
-    let running = try machine("encrypt: \(Self.oldKey)\nsidecar-addr: ':3'", dkron: Self.new).load()
-    #expect(values(of: try machine(dkron: nil).readDkronFile(of: running)) == [Self.oldKey, ":3"])
+    let own = "encrypt: \(Self.oldKey)\nsidecar-addr: ':3'"
+    let running = try machine(own, dkron: Self.old).load()
+    #expect(values(of: try machine(dkron: Self.new).readDkronFile(of: running)) == [Self.oldKey, ":3"])
+    #expect(throws: ConfigurationProblem.self) { try machine(dkron: nil).readDkronFile(of: running) }
+    #expect(throws: (any Error).self) { try machine(own, dkron: nil).load() }
   }
 
   @Test("A configuration file that is also Dkron's is followed", arguments: ["", "dkron.yml"])

@@ -39,8 +39,8 @@ extension DoctorReport {
     var leadership: Leadership = leadership
     let agentVotes: VoteStatus? = agent?.votes?.first { $0.checked && $0.region == leadership.servers.id.place }
     let hasWaited = agent?.shownDiagnosis.problems.contains { $0.kind == .noLeader } == true
-    // From one moment, doctor would assume a leader that is not marked. The agent may know better: it has waited for the
-    // mark in vain, or has seen a single voter lose it.
+    // From one moment, doctor would assume a leader that is not marked. The agent may know better: it has waited for
+    // the mark in vain, or has seen a single voter lose it.
     if agentVotes?.leaders.isEmpty == true, hasWaited || agentVotes?.voters.count == 1 {
       leadership = Leadership(leadership.servers, answers: leadership.answers, requiresMark: true)
     }
