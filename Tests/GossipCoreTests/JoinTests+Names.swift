@@ -65,7 +65,7 @@ extension JoinTests {
     test.step(.stream(check.id, .message(.ack(Ack(sequence: 0)))))
     #expect(outcome(test) == .nameTaken("local", by: owner, thisNode: TestNode.address))
     #expect(test.openedStreams.count == 2)
-    #expect(test.node.findings == [.nameConflict("local", at: TestNode.address.endpoint, and: owner.endpoint)])
+    #expect(test.node.findings() == [.nameConflict("local", at: TestNode.address.endpoint, and: owner.endpoint)])
   }
 
   @Test(

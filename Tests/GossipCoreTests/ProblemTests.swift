@@ -12,12 +12,12 @@ struct ProblemTests {
     for incarnation in UInt32(1)...7 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
       test.advance(by: .seconds(30))
-      #expect(test.node.findings.map(\.kind) == (incarnation < 3 ? [] : [.unreachable]))
+      #expect(test.node.findings().map(\.kind) == (incarnation < 3 ? [] : [.unreachable]))
     }
-    #expect(test.node.findings.first?.message.contains("10.0.0.1:8946: no member has reached") == true)
+    #expect(test.node.findings().first?.message.contains("10.0.0.1:8946: no member has reached") == true)
     #expect(test.logEvents.count { $0 == .refutedOften(at: TestNode.address) } == 1)
     test.advance(by: .seconds(121))
-    #expect(test.node.findings == [])
+    #expect(test.node.findings() == [])
   }
 
   @Test(
@@ -36,9 +36,9 @@ struct ProblemTests {
       let others = example.isMemberInTrouble ? [trouble, back] : []
       for message in accusesFirst ? [accusation] + others : others + [accusation] { test.receive(message) }
     }
-    #expect(test.node.findings.map(\.kind) == (example.counts ? [.unreachable] : []))
+    #expect(test.node.findings().map(\.kind) == (example.counts ? [.unreachable] : []))
     // An address at which a member has reached this node is not blamed.
-    #expect(test.node.findings.allSatisfy { $0.details.isEmpty == example.isPinged })
+    #expect(test.node.findings().allSatisfy { $0.details.isEmpty == example.isPinged })
   }
 
   @Test("A suspicion before this node has met a member means an earlier run, and does not count")
@@ -48,7 +48,7 @@ struct ProblemTests {
     test.addMembers(2)
     for incarnation in UInt32(2)...4 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
-      #expect(test.node.findings.map(\.kind) == (incarnation < 4 ? [] : [.unreachable]))
+      #expect(test.node.findings().map(\.kind) == (incarnation < 4 ? [] : [.unreachable]))
     }
   }
 
@@ -61,9 +61,20 @@ struct ProblemTests {
     for host in 2...members + 1 { test.addMembers(host) }
     for host in 2..<2 + streamOnly { _ = test.node.prober.noteStreamOnly("n\(host)", among: test.node.peers) }
     test.node.lastStreamOnlyProbe = test.now
-    #expect(test.node.findings.map(\.kind) == (isBlocked ? [.udpBlocked] : []))
+    #expect(test.node.findings().map(\.kind) == (isBlocked ? [.udpBlocked] : []))
     test.node.lastStreamOnlyProbe = test.now.advanced(by: .seconds(-15))
-    #expect(test.node.findings == [])
+    #expect(test.node.findings() == [])
+  }
+
+  @Test("With a single member, the advertised address is blamed only if it looks wrong", arguments: [false, true])
+  func singleMember(isAddressDoubtful: Bool) throws {
+    var test = TestNode()
+    test.addMembers(2)
+    _ = test.node.prober.noteStreamOnly("n2", among: test.node.peers)
+    test.node.lastStreamOnlyProbe = test.now
+    let finding = try #require(test.node.findings(isAddressDoubtful: isAddressDoubtful).first)
+    #expect(finding.summary.contains("advertised address") == isAddressDoubtful)
+    #expect(finding.details.map(\.subject).contains("n2"))
   }
 
   @Test(
@@ -76,7 +87,7 @@ struct ProblemTests {
       test.now = test.now.advanced(by: .seconds(60))
       test.node.timers = TimerQueue()
       test.receive(.alive(TestNode.alive(9, name: "n2")))
-      #expect(test.node.findings.map(\.kind) == expected)
+      #expect(test.node.findings().map(\.kind) == expected)
     }
     switch end {
     case "dies": test.receive(.dead(Accusation(incarnation: 1, node: "n2", from: "n3")))
@@ -85,6 +96,6 @@ struct ProblemTests {
       test.now = test.now.advanced(by: .seconds(600))
       test.addMembers(2)
     }
-    #expect(test.node.findings == [])
+    #expect(test.node.findings() == [])
   }
 }

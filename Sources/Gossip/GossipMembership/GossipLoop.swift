@@ -136,8 +136,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .versions(let answer):
       answer.yield(node.memberVersions)
       answer.finish()
-    case .findings(let answer):
-      answer.yield(node.findings)
+    case .findings(let isAddressDoubtful, let answer):
+      answer.yield(node.findings(isAddressDoubtful: isAddressDoubtful))
       answer.finish()
     case .join(let id, let seed, let connection, let terms, let answer):
       joins[id] = answer

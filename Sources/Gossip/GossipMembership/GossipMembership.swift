@@ -73,7 +73,9 @@ package final class GossipMembership: MembershipDriver {
   package func memberVersions() async -> [String: MemberVersions] { await ask { .versions($0) } ?? [:] }
 
   /// Returns what is wrong with the node; empty like `latencies`.
-  package func findings() async -> [Finding] { await ask { .findings($0) } ?? [] }
+  package func findings(isAddressDoubtful: Bool = false) async -> [Finding] {
+    await ask { .findings(isAddressDoubtful: isAddressDoubtful, $0) } ?? []
+  }
 
   private func ask<Value: Sendable>(_ input: (AsyncStream<Value>.Continuation) -> GossipLoopInput) async -> Value? {
     let (answers, answer) = AsyncStream.makeStream(of: Value.self)

@@ -14,13 +14,17 @@ struct NameConflict: Sendable {
 }
 
 extension GossipNode {
-  /// What is wrong with this node and its connections.
-  package var findings: [Finding] { [networkFault, nameFault].compactMap(\.self) }
+  /// Returns what is wrong with this node and its connections.
+  ///
+  /// - Parameter isAddressDoubtful: whether the advertised address looks wrong on this machine.
+  package func findings(isAddressDoubtful: Bool = false) -> [Finding] {
+    [networkFault(isAddressDoubtful: isAddressDoubtful), nameFault].compactMap(\.self)
+  }
 
   /// Whether members reach this node at its advertised address. One of them pings it in about each probe interval.
   var isReached: Bool { lastMemberPing.map { now - $0 < configuration.timing.probeInterval * 10 } ?? false }
 
-  private var networkFault: Finding? {
+  private func networkFault(isAddressDoubtful: Bool) -> Finding? {
     let address = configuration.address.endpoint
     if recentSuspicions.areFrequent(at: now.offset) {
       return .unreachable("this node", at: address, hasWorked: lastMemberPing != nil)
@@ -30,7 +34,8 @@ extension GossipNode {
     let names: [String] = prober.streamOnlyMembers.filter(peers.isAliveOrSuspect)
     guard let last = lastStreamOnlyProbe, now - last < interval * 15, names.count >= others / 4 else { return nil }
     let unproven: Finding.Detail? = lastMemberPing == nil ? .unprovenAddress(address, of: "this node") : nil
-    return .udpBlocked(to: names, of: others, unproven: unproven, delay: interval * 20)
+    return .udpBlocked(
+      to: names, of: others, unproven: unproven, isAddressDoubtful: isAddressDoubtful, delay: interval * 20)
   }
 
   private var nameFault: Finding? {

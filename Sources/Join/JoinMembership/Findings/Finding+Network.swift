@@ -34,17 +34,19 @@ extension Finding {
 
   /// Members answer a node only over TCP. Returns nil if a single one of several does, since that is its own problem.
   ///
-  /// - Parameter unproven: the advertised address, to which they send their answers, unless it has worked before. If
-  ///   there is only one member, the fault can just as well be on its side, so that address is not named.
-  package static func udpBlocked(to names: [String], of memberCount: Int, unproven: Detail?, delay: Duration)
-    -> Finding?
-  {
+  /// - Parameters:
+  ///   - unproven: the advertised address, to which they send their answers, unless it has worked before.
+  ///   - isAddressDoubtful: whether that address looks wrong on this machine. If not, and there is only one member, the
+  ///     fault can just as well be on that member's side. The finding then does not name the address.
+  package static func udpBlocked(
+    to names: [String], of memberCount: Int, unproven: Detail?, isAddressDoubtful: Bool = false, delay: Duration
+  ) -> Finding? {
     guard !names.isEmpty, names.count >= min(2, memberCount) else { return nil }
     let members = names.sorted().prefix(memberLimit).map {
       Detail($0, cause: "no answer over UDP", about: [.member($0)])
     }
     let remedy = "open the gossip port for UDP in both directions"
-    guard let unproven, names.count > 1 else {
+    guard let unproven, names.count > 1 || isAddressDoubtful else {
       let subject = names.count == 1 ? "the member \(names.abridged) answers" : "members answer"
       return Finding(
         .udpBlocked, "\(subject) over TCP, but not over UDP", details: members, remedy: remedy, delay: delay,
