@@ -139,7 +139,7 @@ extension ProgramTests {
               let remedy = "set its advertised address (advertise-addr) to \(address):7001"
               let test = ["--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "\(address):7001"]
               let problems = try await DoctorResult.of(test, in: files, on: network["a"]).problems
-              #expect(problems.contains { $0.message.contains(remedy) } == (port == 8946))
+              #expect(problems.contains { $0.kind == "address" && $0.message.contains(remedy) } == (port == 8946))
               guard port == 8946 else { return }
               try await setup.withSidecar { _ = try await $0.waitForLine(containing: remedy) }
             }
