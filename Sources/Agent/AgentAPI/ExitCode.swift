@@ -9,14 +9,14 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
   case temporary = 75
   case configuration = 78
 
-  /// When a command ends with this code, in Markdown. The manual page and `docs/operation.md` show these texts.
+  /// When a command ends with this code, in Markdown. The manual page and `docs/commands.md` show these texts.
   package var meanings: [String] {
     switch self {
-    case .success: ["success; also if `discover` finds nothing, except with `--format ip`"]
+    case .success: ["success, even if `discover` finds nothing, except with `--format ip`"]
     case .notJoined:
       [
         "`agent`: the last allowed attempt to join has failed; `join-status`: not joined yet; `join`: joined no member",
-        "`doctor`: there is a problem, also in the configuration",
+        "`doctor`: there is a problem, which may be in the configuration",
       ]
     case .gaveUp: ["`join-status`: the agent has given up joining"]
     case .usage: ["unknown flag or subcommand"]
@@ -26,7 +26,8 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
         "`agent`: the configured `http-addr` cannot be used",
         "`discover`: a lookup failed and nothing was found; with `--format file_sd`, any lookup failed",
         "`discover --probe`: no address answers",
-        "`force-leave`: the member is unknown or still alive, or [a sidecar refuses it](sidecar.md#see-the-cluster)",
+        "`force-leave`: the member is unknown or still alive, or a sidecar cannot remove it",
+        "`force-leave --prune`: a sidecar does not prune a Dkron server, which would keep its vote",
         "`join`: a lookup failed and nothing was found",
         "`keys`: a member has not carried out the change",
         "`leave`: the leave timed out",
@@ -36,7 +37,7 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
       [
         "a temporary problem, for example no network address yet, or a `bind-addr` or `data-dir` in use; try again later",
         "too few [descriptors or threads](limits.md#descriptors-and-threads) to start",
-        "`agent`: a sidecar [has lost its network](sidecar.md#if-the-network-is-lost)",
+        "`agent`: a sidecar [has lost its network](compose.md#if-the-network-is-lost)",
       ]
     case .configuration: ["an invalid option, key or entry", "`reload`: the agent has refused the configuration"]
     }

@@ -8,7 +8,7 @@ package enum MembershipChoice: String, Sendable, CaseIterable {
   case serf
   /// Another program that is built on memberlist, which this agent joins to its cluster.
   case sidecar
-  /// None. Each open TCP port counts as a member, for trying the loop that joins.
+  /// No gossip at all. Each seed with an open TCP port counts as a member, which is enough to test the entries.
   case stub
 
   /// The choice without the setting. It depends on the name of the program.

@@ -83,7 +83,8 @@ package enum Settings {
   /// The time between two rejoin checks; zero for none.
   package static let rejoinInterval = Setting.duration(
     "rejoin-interval",
-    "How often joined nodes look for members that they miss; 0s means only after a node has lost all other members.",
+    "How often a node that has joined looks up its entries again to find missing members. With 0s, it does so only "
+      + "after it has lost all other members.",
     default: .seconds(900), atLeast: .seconds(1), allowsZero: true
   ).reloadable
 
@@ -150,8 +151,9 @@ package enum Settings {
   package static let membership = Setting.choice(
     "membership",
     "Who takes part in gossip: this node (gossip), a Serf agent (serf), a running Dkron, Consul, Nomad or Alertmanager "
-      + "(sidecar), or nobody (stub). The stub is for trying the loop that joins: it accepts connections at "
-      + "--bind-addr, reads nothing, and counts each open TCP port as a member.", default: MembershipChoice.default)
+      + "(sidecar), or nobody (stub). Use the stub to test your entries without joining a cluster. It counts each "
+      + "seed with an open TCP port as a member, and opens the port of --bind-addr itself.",
+    default: MembershipChoice.default)
 
   /// The gossip address of a sidecar's program, in the same form as `bindAddress`.
   package static let sidecarAddress: Setting<String?> = Setting.address(
@@ -177,8 +179,9 @@ package enum Settings {
   /// The time after which a sidecar marks a failed Dkron server as left; zero for never.
   package static let sidecarRemoveDeadServers: Setting<Duration> = Setting.duration(
     "sidecar-remove-dead-servers",
-    "Mark a Dkron server as left, so that it loses its vote, once it has been failed for this long, enough others are "
-      + "alive, and no entry finds it; 0s means never.", default: .zero, atLeast: .seconds(1), allowsZero: true
+    "How long a Dkron server must be dead before the sidecar removes its vote; 0s means never. The vote is removed "
+      + "only if enough other servers are alive, and the entries no longer find the dead one.",
+    default: .zero, atLeast: .seconds(1), allowsZero: true
   ).usedOnly(by: .sidecar)
 
   /// The RPC address of the Serf agent. It always has a port.
