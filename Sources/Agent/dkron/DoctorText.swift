@@ -5,11 +5,12 @@ import JoinMembership
 import JoinPrimitives
 import LocalSystem
 
-/// The output of `dkron doctor`. It has 80 columns, and about one screen for any number of seeds.
+/// Formats the report of `dkron doctor` as text. The text is 80 columns wide, and fits on about one screen regardless
+/// of the number of seeds.
 struct DoctorText {
-  /// The most seeds that have a row each, and the most rows.
+  /// The maximum number of rows in the table of seeds. If there are more seeds than this, similar seeds share a row.
   private static let rowLimit: Int = 10
-  /// The most entries and clusters, and the most names in a list.
+  /// The number of items shown when a long list of entries, clusters, regions or names is shortened.
   private static let listLimit: Int = 3
 
   private let report: DoctorReport
@@ -41,7 +42,7 @@ struct DoctorText {
   }
 
   private var entries: [String] {
-    // An entry that finds nothing is left out, since its finding says the same.
+    // Leave out an entry that found nothing if a finding already reports that entry.
     let stated = Set(report.shownDiagnosis.findings.flatMap(\.shownDetails).joined().map(\.subject))
     let lines: [String] = report.entries.filter {
       !$0.isAddress && ($0.found > 0 || !stated.contains($0.entry.excerpt()))
@@ -53,7 +54,8 @@ struct DoctorText {
   private var seedTable: String {
     if report.seeds.isEmpty { return "" }
     let showsClusters: Bool = report.clusters.count > 1
-    // With many clusters, a row for each would hide the other results.
+    // Give each cluster its own rows only if there are few clusters. Otherwise those rows would crowd out other
+    // results.
     let separatesClusters: Bool = report.clusters.count <= Self.listLimit
     let groups: [[DoctorReport.Seed]] = Dictionary(grouping: report.seeds.indices) { index -> [String] in
       let seed: DoctorReport.Seed = report.seeds[index]
@@ -66,12 +68,12 @@ struct DoctorText {
         group.allSatisfy { $0.cluster == seed.cluster } ? seed.cluster.map(String.init) ?? "" : "several"
       let result: String = seed.result.replacing("_", with: " ").replacing("udp", with: "UDP").replacing(
         "mtu", with: "MTU")
-      // Both speak the same protocol, and nothing in it tells them apart.
+      // A node that looks like Serf may also be a dkron agent. Both use the same protocol, and cannot be told apart.
       let product: String? = seed.product == "Serf" ? "dkron or Serf" : seed.product
       return [seed.address + more, seed.name ?? "", product ?? ""] + (showsClusters ? [cluster] : []) + [result]
     }
     rows.insert(["SEED", "NAME", "PRODUCT"] + (showsClusters ? ["CLUSTER"] : []) + ["RESULT"], at: 0)
-    // The names get the columns that the others leave.
+    // Shorten the names to fit the width that the other columns leave free.
     let used: Int = rows[0].indices.filter { $0 != 1 }.map { column in (rows.map(\.[column].count).max() ?? 0) + 2 }
       .reduce(0, +)
     for index in rows.indices {
@@ -107,7 +109,7 @@ struct DoctorText {
   private var end: String {
     let diagnosis = report.shownDiagnosis
     let (count, aside) = Self.result(of: diagnosis)
-    // Only a server of Dkron calls the RPC port of a worker.
+    // For Dkron, suggest running the test on a server, because only servers connect to the RPC port of a worker.
     let tester = report.node?.product == Product.dkron.name ? "a server" : "one of them"
     let next: String? = report.node.flatMap {
       diagnosis.severity == nil
@@ -121,7 +123,8 @@ struct DoctorText {
       + (report.isAgentDenied == true ? palette.paint(denial, as: .pending) + "\n" : "")
   }
 
-  /// Returns the number of the worst findings in words, and the rest of that sentence.
+  /// Returns the summary sentence in two parts. `count` says how many findings have the highest severity, as in "2
+  /// problems found". `rest` is the remainder of the sentence.
   private static func result(of diagnosis: Diagnosis) -> (count: String, rest: String) {
     let count = diagnosis.findings.count { $0.severity == diagnosis.severity ?? .note }
     let worst = count == 1 ? "" : "; the worst: \(diagnosis.headline)"
@@ -139,7 +142,8 @@ struct DoctorText {
     return items.prefix(listLimit).joined(separator: ", ") + " and \(items.count - listLimit) more"
   }
 
-  /// Returns the first lines, and the number of the others.
+  /// Returns the first `limit` lines, followed by a line that says how many were omitted. If only one line would be
+  /// omitted, returns all lines.
   private static func first(_ limit: Int, of lines: [String], _ noun: String) -> [String] {
     guard lines.count > limit + 1 else { return lines }
     return lines.prefix(limit) + ["\(lines.count - limit) more \(noun); use --json to see all"]
@@ -147,7 +151,7 @@ struct DoctorText {
 
   private static func paragraphs(_ lines: [String]) -> String { lines.map { wrapped($0) + "\n" }.joined() }
 
-  /// Returns a line without control characters, with indented continuations.
+  /// Makes a line free of control characters, and wraps it to the terminal width. Continuation lines are indented.
   private static func wrapped(_ line: String) -> String {
     UntrustedText.excerpt(line, limit: 1000).wrapped(to: FindingText.terminalWidth, indent: "  ")
   }

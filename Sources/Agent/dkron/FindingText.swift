@@ -2,15 +2,16 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
-/// The findings of a diagnosis, as `join-status` and `doctor` print them.
+/// Formats the findings of a diagnosis as text for `join-status` and `doctor`.
 struct FindingText {
-  /// The number of columns to which `doctor` wraps its lines, and `join-status` in a terminal.
+  /// The number of columns at which lines are wrapped. `doctor` always wraps its lines; `join-status` wraps them only
+  /// in a terminal.
   static let terminalWidth: Int = 80
-  /// The maximum number of findings of one severity.
+  /// The maximum number of findings to print for each severity.
   private static let limit: Int = 8
 
   let palette: Palette
-  /// The number of columns; nil if lines are not wrapped.
+  /// The number of columns at which to wrap lines; nil if lines are not wrapped.
   var width: Int?
 
   func text(of diagnosis: Diagnosis) -> String {
@@ -22,7 +23,8 @@ struct FindingText {
         lines.append(head(of: finding))
         lines += finding.detailLines.map { wrapped($0, after: "  - ") }
         if let remedy = finding.remedy { lines.append(wrapped("remedy: \(remedy)", after: "  ")) }
-        // These lines point at a column. They have no text from the network.
+        // Print the quoted lines of a file unchanged, because wrapping would move the marker that points at the error.
+        // They need no escaping, since they contain no text from the network.
         if let quote = finding.quote { lines.append(quote) }
       }
       if findings.count > Self.limit { lines.append("\(findings.count - Self.limit) more; use --json to see all") }
@@ -37,20 +39,22 @@ struct FindingText {
     return palette.paint(label, as: finding.severity) + line.dropFirst(label.count)
   }
 
-  /// Returns a line without control characters, with indented continuations.
+  /// Makes a line free of control characters, wraps it to `width`, and puts `prefix` in front. Continuation lines are
+  /// indented.
   private func wrapped(_ line: String, after prefix: String) -> String {
     prefix + UntrustedText.excerpt(line, limit: 4000).wrapped(to: width, indent: "    ")
   }
 }
 
-/// The causes and remedies that earlier findings have shown.
+/// Remembers the causes and remedies that were already printed, so that later findings do not repeat them.
 private struct PrintedAdvice {
-  /// The first detail with each remedy.
+  /// For each remedy, the first detail that was printed with that remedy.
   private var details: [String?: Finding.Detail] = [:]
-  /// The remedies of whole findings.
+  /// The printed remedies that belong to a finding as a whole, rather than to one of its details.
   private var remedies: Set<String> = []
 
-  /// Returns a finding that refers to earlier ones, instead of repeating them.
+  /// Returns a copy of the finding in which advice that was already printed is replaced by a reference such as "as
+  /// above".
   mutating func withoutRepeats(_ finding: Finding) -> Finding {
     var shown = finding
     shown.details = finding.details.map(shortened)
@@ -63,7 +67,8 @@ private struct PrintedAdvice {
 
   private func shortened(_ detail: Finding.Detail) -> Finding.Detail {
     guard let earlier = details[detail.remedy] else { return detail }
-    // An entry's cause may end with the cause of one of its seeds.
+    // The cause of a failed entry may end with the cause of one of its seeds. If so, only that ending is replaced by a
+    // reference.
     guard detail.cause.hasSuffix(earlier.cause) else {
       return Finding.Detail(detail.subject, cause: detail.cause, remedy: "do as for \(earlier.subject)")
     }
@@ -73,8 +78,10 @@ private struct PrintedAdvice {
 }
 
 extension String {
-  /// Returns this line with indented continuations; unchanged without a width. A command in quotes stays on one line
-  /// if it fits, so that it can be pasted.
+  /// Wraps this string to `width` columns, and indents the continuation lines. Returns the string unchanged if `width`
+  /// is nil.
+  ///
+  /// A command in single quotes stays on one line if it fits, so that the user can copy and paste it.
   func wrapped(to width: Int?, indent: String) -> String {
     guard let room = width.map({ $0 - indent.count }) else { return self }
     var words = split(whereSeparator: \.isWhitespace)[...]
@@ -88,6 +95,6 @@ extension String {
     return units.lines(ofWidth: room).joined(separator: "\n" + indent)
   }
 
-  /// The maximum number of words in a command.
+  /// The maximum number of words in a quoted command that `wrapped` keeps on one line.
   private static let commandLimit: Int = 12
 }

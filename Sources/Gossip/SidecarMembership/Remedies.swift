@@ -4,9 +4,11 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import SeedDialing
 
-// The words for a request that has failed.
+// The error messages and remedies for a failed gossip request.
 extension StreamRequest.Failure {
-  /// Returns the error for the program at an address. `hasWorked` says whether it has answered there before.
+  /// Returns the error to report when the sidecar cannot read the program that it runs beside, such as Dkron or Consul.
+  ///
+  /// `hasWorked` says whether the program has answered at `address` before.
   func error(of product: Product, at address: PeerAddress, keys: ProgramKeys, hasWorked: Bool = false)
     -> MembershipError
   {
@@ -16,7 +18,8 @@ extension StreamRequest.Failure {
       case .closed where hasWorked: "see its log; if it has restarted with another label, set cluster-label to that"
       case .refused, .timedOut: Self.startRemedy
       case .unreachable(let reason): SocketFailure.remedy(for: reason, ifRemote: Self.startRemedy)
-      // The port is the usual one for gossip.
+      // The product was recognized earlier, or from its usual gossip port. So the port is probably right, and a hanging
+      // program is the more likely cause.
       case .silent where ![.serf, .memberlist].contains(product):
         "restart it if it hangs, or set sidecar-addr to its gossip address"
       case .silent:
@@ -37,7 +40,8 @@ extension StreamRequest.Failure {
     return error
   }
 
-  /// Returns the result for a seed of a program.
+  /// Returns the join result for a seed whose request failed. `program` is the program that the sidecar tried to join
+  /// to that seed.
   func seedResult(at seed: PeerAddress, beside program: ProgramState) -> SeedOutcome.Result {
     let port = GossipPort(seed.port, own: program.record.address.port, product: program.product)
     let reason = explanation(at: port, keys: program.client.keys, beside: program).description
@@ -45,14 +49,16 @@ extension StreamRequest.Failure {
     case .refused: .refused
     case .timedOut: .timedOut
     case .unreachable: .failed(reason: cause)
-    // A join sends the whole list of members, so the MTU can be the cause.
+    // A join transfers the whole member list in large packets, so a wrong MTU can also cause these failures.
     case .silent, .closed: .failed(reason: "\(reason), or check the MTU")
     case .notGossip, .tooLong: .failed(reason: reason)
     case .otherKey, .encrypted, .notEncrypted, .rejected: .otherCluster(reason: reason)
     }
   }
 
-  /// Returns the cause and the remedy for a seed. Without a program, it is this node that would join.
+  /// Returns the cause and the remedy for a failed request to a seed.
+  ///
+  /// `program` is the program that a sidecar joins to the cluster. It is nil if this node itself would join.
   func explanation(at port: GossipPort, keys: ProgramKeys, beside program: ProgramState?) -> Explanation {
     let side = program?.product.subject ?? "this node"
     let hasLabels = program?.product != .dkron
@@ -80,7 +86,10 @@ extension StreamRequest.Failure {
     }
   }
 
-  /// Returns the remedy for a seed that accepts a connection, and says nothing. Only Alertmanager gossips over TLS.
+  /// Returns the remedy for a seed that accepts a connection but never answers.
+  ///
+  /// TLS is mentioned only for the product `memberlist`, which includes Alertmanager. No other product gossips over
+  /// TLS.
   static func silenceRemedy(at port: GossipPort, beside product: Product?) -> String {
     let tls = product == .memberlist ? ", or turn off \(gossipOverTLS)" : ""
     return "restart the node there if it hangs\(tls); otherwise \(port.remedy)"
@@ -116,7 +125,8 @@ extension StreamRequest.Failure {
 }
 
 extension ProgramKeys {
-  /// Returns what to do about a seed with other secrets. A node reads those only when it starts.
+  /// Returns the remedy for a seed that uses a different gossip key or cluster label. The remedy includes a restart,
+  /// because a node reads these settings only when it starts.
   fileprivate func remedyForSeed(_ secrets: String) -> String {
     withOrigin("give all members the same \(secrets), and restart those that you change")
   }

@@ -4,9 +4,9 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import Synchronization
 
-// What the sidecar contributes to the diagnosis.
+// The findings that the sidecar contributes to the agent's diagnosis.
 extension SidecarMembership {
-  /// Returns what is wrong with the program and its connections.
+  /// Returns the findings about the program that the sidecar runs beside, and about that program's network connections.
   package func findings() async -> [Finding] {
     let now = stopwatch.elapsed
     let restarts = machine.recentStarts.note(about: product.withLock { $0?.subject } ?? "the program", at: now)
@@ -20,7 +20,8 @@ extension SidecarMembership {
     return ServerRuns(ownStarts: machine.recentStarts.count, joinTimes: others.map { times?[$0.name] })
   }
 
-  /// Nothing is known about the connections of a program that cannot be read.
+  /// Returns a finding if the program beside the sidecar is still starting, or has trouble with its connections. The
+  /// connections can be judged only while the sidecar can read the program's state.
   private func fault(at now: Duration) -> Finding? {
     guard let failure = machine.failure else {
       return machine.program.flatMap { machine.reachability.fault(of: $0, at: now) }
@@ -29,7 +30,10 @@ extension SidecarMembership {
     return Finding(.programStarting, failure.message, remedy: failure.remedy, delay: .seconds(60), about: [.program])
   }
 
-  /// Tests the advertised port, unless a member has reached it. A firewall may redirect it only for other machines.
+  /// Returns a finding if the program beside the sidecar advertises the wrong port.
+  ///
+  /// The test is skipped once a member has reached the advertised port. A firewall may forward that port only for other
+  /// machines, so a test from this machine could fail even though the port works.
   private func wrongPort() async -> Finding? {
     guard machine.failure == nil, !machine.reachability.hasAddressWorked else { return nil }
     return await machine.program?.wrongPort()
@@ -37,8 +41,8 @@ extension SidecarMembership {
 }
 
 extension ProgramState {
-  /// Returns a finding if the program advertises another port of this machine than it listens at, and does not answer
-  /// there. Dkron 4.0.9 to 4.1.2 do that if only `bind-addr` has a port.
+  /// Returns a finding if the program listens on one port of this machine, but advertises a different port at which it
+  /// does not answer. Dkron 4.0.9 to 4.1.2 advertise the wrong port if a port is set only in `bind-addr`.
   func wrongPort() async -> Finding? {
     guard record.address.port != address.port else { return nil }
     let own = await BlockingExecutor.run { NetworkInterface.all() }.flatMap(\.assignedAddresses).map(\.ip)

@@ -1,26 +1,27 @@
 package import AgentConfiguration
 
-/// The body of `POST /v1/doctor`: what the user has given `dkron doctor`. It may contain secrets.
+/// The body of `POST /v1/doctor`, which holds the arguments that the user passed to `dkron doctor`. A request may
+/// contain secrets.
 package struct DoctorRequest: Codable, Sendable {
   /// The entries to test instead of the agent's own.
   package var entries: [String]
-  /// The flags, which replace those of the agent.
+  /// The command-line flags. Each flag overrides the agent's flag of the same name.
   package var flags: [FlagValue]
   /// The value of `--config`.
   package var configFile: String?
-  /// The variables that are settings, or to which the other values refer.
+  /// The command's environment variables that define settings (`DKRON_…`), or that the request refers to with `@env:`.
   package var variables: [String: String] = [:]
-  /// The working folder of the command, for the relative paths in the other values.
+  /// The working directory of the command. Relative paths in the request are resolved against this directory.
   package var folder: String = ""
 
-  /// Creates a request without variables.
+  /// Creates a request without environment variables.
   package init(entries: [String], flags: [FlagValue], configFile: String?) {
     self.entries = entries
     self.flags = flags
     self.configFile = configFile
   }
 
-  /// All text that the user has given.
+  /// All strings that the user supplied: the entries, the values of flags and variables, and the path of `--config`.
   package var texts: [String] {
     entries + flags.flatMap(\.texts) + variables.values + [configFile].compactMap(\.self)
   }

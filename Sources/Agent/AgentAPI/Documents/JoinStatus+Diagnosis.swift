@@ -1,9 +1,10 @@
 package import JoinMembership
 internal import JoinPrimitives
 
-// Earlier releases have only the field `problems`. These convert between that and the diagnosis.
+// Older agents and clients know the field `problems`, but not `diagnosis`. These extensions convert between the two.
 extension JoinStatus {
-  /// The diagnosis, also if an older agent responds.
+  /// The diagnosis to show to the user. An older agent sends no `diagnosis`, so in that case it is built from the other
+  /// fields.
   package var shownDiagnosis: Diagnosis {
     if let diagnosis { return diagnosis }
     var findings = (problems ?? []).map { problem in
@@ -33,7 +34,7 @@ extension JoinStatus {
 }
 
 extension JoinStatus.Problem {
-  /// Returns one problem for each kind among those of a diagnosis, the worst first.
+  /// Returns the problems of a diagnosis, the most severe first. Problems of the same kind are combined into one.
   package static func all(in diagnosis: Diagnosis) -> [JoinStatus.Problem] {
     let problems = Dictionary(grouping: diagnosis.problems, by: \.kind)
     return Finding.Kind.allCases.compactMap { kind in

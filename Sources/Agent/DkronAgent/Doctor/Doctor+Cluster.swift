@@ -6,11 +6,12 @@ internal import LocalSystem
 internal import NodeAddress
 internal import SidecarMembership
 
-// Whether the cluster works: its members, their RPC ports, its leader and its votes.
+// Tests whether the cluster works, by checking its members, their RPC ports, its Raft leader and its voters.
 extension Doctor {
-  /// How long it waits for the end of an election.
+  /// The maximum time to wait for a leader election to finish.
   private static let electionTime: Duration = .seconds(8)
-  /// How long it waits for a voter to get the leader's log. Raft pauses for up to 10 s while a server is away.
+  /// The maximum time to wait for a voter to catch up with the leader's log. While a server is unreachable, Raft waits
+  /// up to 10 seconds between attempts to send it the log.
   private static let catchUpTime: Duration = .seconds(15)
 
   mutating func checkCluster(
@@ -26,14 +27,16 @@ extension Doctor {
       of: cluster, after: examination, clock: ContinuousClock(), connect: connect)
     let votes: [Leadership] = try await leaderships
     var isRPCInDoubt: Bool = false
-    // Behind a NAT, a machine may not reach the address that it advertises.
+    // Test the advertised RPC address only if it belongs to this machine. Behind a NAT, a machine may be unable to
+    // reach its own advertised address.
     if let program = examiner.programNode?.member, let own = program.rpcEndpoint, case .address(let address) = own.host,
       address.isOnMachine(with: local.interfaces), let cause = await connect(own)
     {
       let explanation = Explanation(
         "\(examiner.subject) advertises the RPC address \(own), but does not answer there: \(cause)",
         remedy: "advertise the port at which it listens, or open that in the firewall")
-      // Without any answer of a server, the members may only have the tags of the product.
+      // If no server has answered an RPC, the members may just carry the tags of a product such as Dkron, without
+      // running that product. A closed RPC port is then only a note.
       isRPCInDoubt = !votes.contains(where: \.isChecked)
       report.findings.append(
         Finding(.rpcBlocked, explanation, severity: isRPCInDoubt ? .note : .problem, about: [.rpcPort(program.name)]))
@@ -48,7 +51,8 @@ extension Doctor {
     report.skipUntested(in: cluster)
   }
 
-  /// Returns for how long a healthy cluster can give such answers.
+  /// Returns how long to keep asking the servers before `leadership` is accepted as the result. Even a healthy cluster
+  /// can briefly have no leader, or have voters that lag behind.
   private static func settlingTime(of leadership: Leadership) -> Duration {
     if !leadership.divergedVoters.isEmpty || !leadership.strayVoters.isEmpty { return catchUpTime }
     return leadership.lacksSingleLeader && !leadership.isFirstStart ? electionTime : .zero

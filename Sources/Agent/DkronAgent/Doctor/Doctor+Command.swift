@@ -6,22 +6,24 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 
-/// A running agent, as far as the tests need it. Each function returns nil if the agent does not tell.
+/// The queries that the tests of `doctor` send to a running agent. Each method returns nil if the agent provides no
+/// answer.
 protocol ExaminedAgent: Sendable {
   func status() async -> JoinStatus?
   func memberList() async -> [Member]?
 }
 
-// The side of the command: it lets the agent run the tests, or else runs them itself.
+// The part of `doctor` that runs in the command's process. It asks the running agent to run the tests. If that is not
+// possible, it runs the tests itself.
 extension Doctor {
-  /// The time in which the agent must answer a request for its health, or it counts as hanging.
+  /// The timeout for a health request. An agent that does not answer in time is considered to be hanging.
   private static let answerTime: Duration = .seconds(5)
-  /// The time that the agent may take for all tests.
+  /// The maximum time that the agent may take to run all tests.
   private static let timeLimit: Duration = .seconds(600)
 
-  /// Returns the results for what the user has given.
+  /// Runs the tests with the entries and settings in `request`, and returns the report.
   ///
-  /// - Parameter progress: receives a few words about the current step.
+  /// - Parameter progress: called with a short description of the current step.
   package static func diagnose(_ request: DoctorRequest, progress: @escaping (String) -> Void) async throws
     -> DoctorReport
   {
@@ -43,7 +45,7 @@ extension Doctor {
       var report = try await testHere(
         since: "it cannot find the agent that you mean", in: Settings.dataDirectory.defaultValue,
         isDenied: await AgentSearch.hasAgentOfOtherUser())
-      // Any other error is in the configuration, and already among the problems.
+      // An error other than `unavailable` is a configuration error, which the tests above have already reported.
       guard error.code == .unavailable, let reason = error.reasons.first else { return report.concluded() }
       if !report.entries.isEmpty {
         let cause = "no running agent was examined: \(reason.explanation.cause)"
@@ -51,7 +53,8 @@ extension Doctor {
         report.findings.append(Finding(.agent, note, severity: .note))
       } else {
         report.findings.insert(Finding(.configuration, reason), at: 0)
-        // A configuration that cannot be loaded has errors to show.
+        // `membership` is nil if the configuration could not be loaded. The report must then show the configuration
+        // errors, which `isUndecided` would hide.
         report.isUndecided = report.membership != nil
       }
       return report.concluded()
@@ -73,7 +76,7 @@ extension Doctor {
     switch await send(completing(request, in: environment), to: agent) {
     case .success(let answer): response = answer
     case .failure(let failure):
-      // An agent that cannot write to its data-dir takes no commands, but tells its status.
+      // An agent that cannot write to its data-dir accepts no commands, but still reports its status.
       let isAnswering = await agent.status() != nil
       let isDenied = isAnswering ? false : await AgentSearch.isDenied(in: folder)
       let reason = isAnswering ? "takes no commands" : isDenied ? "runs as another user" : "does not answer"
@@ -92,8 +95,11 @@ extension Doctor {
     return try await testHere(since: reason, in: folder, beside: agent).concluded()
   }
 
-  /// Returns a problem if systemd says that the service has failed, and otherwise a note. The service has another user
-  /// and other variables, so it can fail although the tests of this command pass.
+  /// Returns the finding for a systemd service that is not running: a problem if the service has failed, and otherwise
+  /// a note.
+  ///
+  /// The service runs as a different user and with different environment variables than this command. It can therefore
+  /// fail even if the tests pass.
   private static func stoppedService() async -> Finding {
     let name = ProgramName.current
     let question = Command(
@@ -108,12 +114,16 @@ extension Doctor {
         + "'sudo systemctl start \(name)'")
   }
 
-  /// `--node-name` describes a node of its own, for example one that is yet to start.
+  /// Returns whether the request has the flag `--node-name`. With that flag, the user describes a separate node, such
+  /// as a node that has not been started yet.
   private static func describesNewNode(_ request: DoctorRequest) -> Bool {
     request.flags.contains { $0.key == Settings.nodeName.key }
   }
 
-  /// Finds the agent as commands that only read do. But an agent in another folder is not taken for a new node.
+  /// Locates the agent the same way as the read-only commands do.
+  ///
+  /// If the request describes a new node, only the configured data-dir is used. An agent that runs with another
+  /// data-dir is not that node.
   private static func findAgent(for request: DoctorRequest, in environment: CommandEnvironment)
     async throws(CommandFailure) -> AgentLocation
   {
@@ -135,7 +145,9 @@ extension Doctor {
     if let status = await agent?.status() { report.add(status, isTrial: true, hasOtherSettings: true) }
   }
 
-  /// Adds the folder, and those variables that the agent needs to understand a request. It gets no others.
+  /// Returns the request with the working directory and the relevant environment variables added.
+  ///
+  /// The agent receives only the `DKRON_` variables and the variables that the request refers to with `@env:`.
   private static func completing(_ request: DoctorRequest, in environment: CommandEnvironment) -> DoctorRequest {
     let all: [String: String] = environment.variables.variables
     var request: DoctorRequest = request
@@ -146,7 +158,8 @@ extension Doctor {
     return request
   }
 
-  /// Sends a request, and waits for as long as the agent also answers others.
+  /// Sends the request to the agent and waits for the response. Stops waiting after `timeLimit`, or as soon as the
+  /// agent fails to answer a health request.
   private static func send(_ request: DoctorRequest, to agent: LocalAgent) async
     -> Result<LocalAgent.Response, CommandFailure>
   {

@@ -10,14 +10,14 @@ internal import PeerDiscovery
 internal import SidecarMembership
 
 extension Doctor {
-  /// The facts that tell this node from others.
+  /// The name and the addresses that distinguish this node from other nodes.
   struct LocalNode {
     /// The addresses of this machine.
     let interfaces: [IPAddress]
-    /// Nil unless the agent is a member itself.
+    /// The agent's node name and addresses; nil unless the agent itself is a cluster member (a sidecar is not).
     var own: (name: String, addresses: NodeAddresses)?
 
-    /// Returns whether the agent would answer at an address.
+    /// Returns whether a connection to `endpoint` would reach this agent while it is running.
     func isAt(_ endpoint: HostPort) -> Bool {
       guard let addresses = own?.addresses, case .address(let address) = endpoint.host else { return false }
       return endpoint == addresses.advertised
@@ -25,7 +25,8 @@ extension Doctor {
     }
   }
 
-  /// Returns what an agent that is a member itself knows, or would know after its start.
+  /// Returns the agent's view of its cluster; nil unless `membership` is `gossip`. If no agent answers, the view
+  /// contains only this node, as it would right after a start.
   func ownView(_ configuration: AgentConfiguration) async -> ClusterView? {
     guard configuration[Settings.membership] == .gossip else { return nil }
     let name: String = configuration[Settings.nodeName]
@@ -34,7 +35,8 @@ extension Doctor {
       members ?? [Member(name: name, address: .loopbackV4, port: 0, tags: configuration.tags)], of: name)
   }
 
-  /// Reports a sidecar that has neither an interface nor its program. This comes first, since it causes the rest.
+  /// Adds a finding if a sidecar has no usable network interface and also cannot read the program that it runs beside.
+  /// The finding is listed first, because the missing network causes the other failures.
   mutating func checkNetwork(
     _ configuration: AgentConfiguration, _ examiner: SeedExaminer, seeds: [Seed], lookups: [EntryReport]
   ) async {
@@ -43,14 +45,18 @@ extension Doctor {
       await NetworkLoss.Event.current(for: configuration) == .nothingFound
     else { return }
     var finding = Finding(.noNetwork, NetworkLoss.explanation)
-    // A local file or program fails for a reason of its own.
+    // The missing network explains only failed cloud and DNS lookups. An entry that reads a local file or runs a
+    // command fails for a different reason.
     let remote = lookups.filter { $0.listsMachines || $0.error?.provider == "dns" }
     finding.explains = [.program] + seeds.map { .node($0.endpoint) } + remote.map { .entry($0.entry) }
     report.findings.insert(finding, at: 0)
   }
 
-  /// Makes the finding about a sidecar's program explain the seeds that fail for the same reason. These are the program
-  /// itself, and the seeds that get the sidecar's wrong key or port.
+  /// If the sidecar cannot read the program that it runs beside, marks that finding as the cause of related seed
+  /// failures.
+  ///
+  /// A seed's failure is related if the seed is the program itself, or if the seed fails because of the same wrong key
+  /// or port in the sidecar's settings.
   mutating func blameProgram(
     for examination: Examination, failing error: MembershipError?, on local: LocalNode, port: UInt16
   ) {
@@ -64,7 +70,8 @@ extension Doctor {
     report.findings[index].explains += (own + alike.map(\.address)).map(Finding.Subject.node)
   }
 
-  /// Finds the address that this node or the sidecar's program advertises, and checks it.
+  /// Determines the advertised address of this node, and reports any problems with it. For a sidecar, this is the
+  /// address of the program that the sidecar runs beside.
   mutating func checkAddress(
     _ configuration: AgentConfiguration, _ examiner: SeedExaminer, entries: [JoinEntry], seeds: [Seed],
     results: [Examination.SeedResult]
@@ -81,7 +88,8 @@ extension Doctor {
           remedy: "give it an address that other members can reach", about: [.ownAddress])
       }
       checkOwner(of: member.endpoint, named: member.name, examiner, local, results)
-      // A running agent tests this itself, and also knows whether members reach that port through a redirection.
+      // Skip this test inside a running agent. The agent runs the same test itself, and also knows whether members
+      // reach the advertised port through port forwarding.
       if agentFacts == nil, let finding = await examiner.wrongPort() { report.findings.append(finding) }
     }
     guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return local }
@@ -103,7 +111,8 @@ extension Doctor {
       if addresses.boundAddress.isUnspecified || addresses.boundAddress.isOnMachine(with: local.interfaces) {
         checkOwner(of: addresses.advertised, named: configuration[Settings.nodeName], examiner, local, results)
       } else if self.addresses == nil {
-        // A running agent had that address, and reports its loss.
+        // Report this only for an address that is not in use yet. A running agent reports the loss of its address
+        // itself.
         report.fail(
           .address, "bind-addr: this machine does not have the address \(addresses.boundAddress)", remedy: "correct it")
       }
@@ -114,20 +123,22 @@ extension Doctor {
     return local
   }
 
-  /// Returns the addresses that the agent would choose at a start.
+  /// Returns the bind address and the advertised address that the agent would choose if it started now.
   private static func chooseAddresses(
     _ configuration: AgentConfiguration, on interfaces: [NetworkInterface], entries: [JoinEntry], seeds: [Seed],
     results: [Examination.SeedResult]
   ) async throws(NodeAddressError) -> NodeAddresses {
     let known = seeds.isEmpty ? KnownSeeds(entries) : KnownSeeds(literals: seeds.map(\.address))
-    // The agent itself may already listen, so only the name tells whether an address is taken.
+    // An open port may belong to this agent. So an address counts as taken only if the seed there has not answered with
+    // this node's name.
     let others: [HostPort] = results.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.address)
     return try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known) {
       others.contains(HostPort($0, port: $1)) && SourceAddress.isInUse($0, port: $1)
     }
   }
 
-  /// Checks who answers at an advertised address that this machine does not have.
+  /// Adds a finding if the advertised address does not belong to this machine. The finding is a problem if another node
+  /// answers at that address. Otherwise it is a note that a NAT is required.
   private mutating func checkOwner(
     of endpoint: HostPort, named name: String, _ examiner: SeedExaminer, _ local: LocalNode,
     _ results: [Examination.SeedResult]
@@ -140,7 +151,9 @@ extension Doctor {
     }
   }
 
-  /// Checks where the gossip port is open, or would be. Returns the seeds on this machine at which it is not.
+  /// Checks the addresses at which this node listens for gossip, or would listen after a start.
+  ///
+  /// Returns the seeds that point to this machine, but to an address at which the node does not listen.
   mutating func checkPort(of local: LocalNode, _ examiner: SeedExaminer, seeds: [Seed]) async -> [HostPort] {
     let own: NodeAddresses? = report.membership == MembershipChoice.gossip.rawValue ? local.own?.addresses : nil
     guard let advertised = own?.advertised ?? examiner.programNode?.0.endpoint,
@@ -153,7 +166,8 @@ extension Doctor {
       )
     }
     var listeners: Set<IPAddress> = open
-    // A running agent keeps the address at which members know it, whatever it would choose now.
+    // Assume the chosen bind address only if no agent is listening yet. A running agent keeps its current address, even
+    // if it would choose a different one now.
     if let bound = own?.boundAddress, !hasAgent || open.isEmpty {
       listeners.insert(bound)
       if open.contains(where: { $0 == bound || $0.isUnspecified || bound.isUnspecified }) {
@@ -163,7 +177,7 @@ extension Doctor {
           remedy: "unless it is this agent, change bind-addr, or join that program with --membership sidecar")
       }
     }
-    // One wrong setting is one problem.
+    // If a problem with the address is already reported, do not report a second problem for the same wrong setting.
     if report.findings.contains(where: { $0.kind == .address && $0.severity == .problem }) { return [] }
     let missed = MissedSeeds(among: seeds, port: port, advertised: advertised, interfaces: interfaces) { listeners }
     guard let missed else { return [] }
@@ -172,7 +186,7 @@ extension Doctor {
     return missed.endpoints
   }
 
-  /// Reports another member that has the name of this node.
+  /// Adds a finding if another live member has the same name as this node.
   mutating func checkName(of local: LocalNode, in clusters: [ClusterView]) {
     guard let name = local.own?.name,
       let other = clusters.compactMap({ $0.live[name] }).first(where: {

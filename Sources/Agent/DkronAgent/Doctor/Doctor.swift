@@ -13,38 +13,45 @@ internal import SeedDialing
 internal import SidecarMembership
 internal import Synchronization
 
-/// Finds out why a node would not join, or its cluster does not work. It changes no cluster.
+/// Runs the tests of `dkron doctor`, which find out why a node cannot join or why its cluster does not work. The tests
+/// never change a cluster.
 ///
-/// It runs inside the agent, which has the secrets, or else in the command.
+/// If possible, the tests run inside the running agent, because the agent has the secrets. Otherwise they run in the
+/// process of the `doctor` command.
 package struct Doctor {
-  /// The most seeds that are tested.
+  /// The maximum number of seeds to test.
   private static let seedLimit: Int = 4096
-  /// The usual port of the agent that `membership: serf` controls.
+  /// The default gossip port of the external Serf agent that is used with `membership: serf`.
   private static let serfPort: UInt16 = 7946
-  /// The number of members that stand in for the seeds of an agent without entries.
+  /// The maximum number of members to test in place of seeds when the agent has no entries.
   private static let memberSeedCount: Int = 3
 
   let environment: CommandEnvironment
   let dataDirectory: String
-  /// Nil if no agent answers.
+  /// The running agent; nil if no agent answers.
   let agent: (any ExaminedAgent)?
-  /// Runs the programs of entries.
+  /// Runs the external commands that entries use to find seeds.
   var commands: any CommandRunner = LocalCommandRunner()
-  /// The address at which members know the running agent, whatever the tested settings say.
+  /// The address that the running agent advertises. The settings under test may specify a different address.
   var agentEndpoint: HostPort?
-  /// What the running agent remembers; nil if the peers file tells that.
+  /// What the running agent knows when it dials a seed, such as the clusters that it remembers. If this is nil, the
+  /// remembered clusters are read from the peers file.
   var agentTerms: JoinTerms?
-  /// What the running agent knows for the advice about servers; nil if the tests run in the command.
+  /// Facts about the running agent that affect the advice about servers; nil if the tests run outside the agent.
   var agentFacts: LocalFacts?
-  /// The addresses in use; nil if they are chosen as at a start.
+  /// The bind address and the advertised address of the running agent. If this is nil, the tests choose both addresses
+  /// the way a starting agent would.
   var addresses: NodeAddresses?
-  /// The most seeds that are tested at the same time.
+  /// The maximum number of seeds to test at the same time.
   var dialLimit: Int = SeedDialer.defaultLimit
-  /// Receives a few words about the current step.
+  /// Called with a short description of the current step.
   var progress: (String) -> Void = { _ in }
   var report: DoctorReport = .init()
 
-  /// Runs all checks. Without arguments, it takes the entries from the configuration.
+  /// Runs all tests and adds their results to `report`.
+  ///
+  /// `arguments` are the entries given on the command line. If there are none, the entries of the configuration are
+  /// used.
   mutating func run(_ arguments: [String], with configuration: AgentConfiguration) async throws {
     report.config = configuration.file
     report.findings += configuration.explainedWarnings.map { Finding(.configuration, $0, severity: .note) }
@@ -80,7 +87,8 @@ package struct Doctor {
         [progress] in progress("\($0) of \(seeds.count) seeds checked")
       }
     }
-    // The address depends on the seeds, but its problems come first.
+    // Choosing the address requires the results of the seeds. Those results are added to the report only later, so that
+    // problems with the address are listed first.
     let local: LocalNode = await checkAddress(
       configuration, examiner, entries: entries, seeds: seeds, results: examination?.seeds ?? [])
     let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds)
@@ -93,7 +101,8 @@ package struct Doctor {
       var finding = Finding(
         .configuration, "there are no entries",
         remedy: "set retry-join,\(flags) or run '\(ProgramName.current) doctor ENTRY'", about: [.entries])
-      // The file may have entries that the agent has not loaded yet.
+      // Give this finding the lowest depth, so that another finding can explain it. For example, the configuration file
+      // may have entries that the agent has not loaded yet.
       finding.ownDepth = .overview
       report.findings.append(finding)
     }
@@ -104,7 +113,8 @@ package struct Doctor {
     let listed: [HostPort] = entries.compactMap { entry in
       if case .host(let seed) = entry.kind { HostPort(host: seed.host, port: seed.port ?? joinPort) } else { nil }
     }
-    // Whoever names only this machine wants to know whether it answers.
+    // A refused connection to this node is normally not a problem, since the node may not be running yet. But if this
+    // node is the only seed given on the command line, the user wants to know whether it answers.
     report.add(examination, listed: Set(listed), missed: missed) {
       (arguments.isEmpty || seeds.count > 1) && local.isAt($0)
     }
@@ -132,7 +142,9 @@ package struct Doctor {
     return terms
   }
 
-  /// Returns some other live members of the agent, which they may have joined although it has no entries.
+  /// Returns a few of the agent's live members, other than the agent itself, to test as seeds.
+  ///
+  /// An agent without entries can still be in a cluster, because other nodes may have joined it.
   private func memberSeeds() async -> [Seed] {
     guard let agent, let name = await agent.status()?.node, let members = await agent.memberList() else { return [] }
     let others: Set<Seed> = Set(
@@ -142,7 +154,7 @@ package struct Doctor {
     return others.sorted { ($0.address, $0.port ?? 0) < ($1.address, $1.port ?? 0) }
   }
 
-  /// Tests seeds as the stub does, for which an open TCP port is enough.
+  /// Tests the seeds the way `membership: stub` does: a seed passes if its TCP port is open.
   private mutating func checkPorts(of seeds: [Seed], from local: LocalNode, _ configuration: AgentConfiguration) async {
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout, limit: dialLimit)
     var results: [Seed: SeedOutcome.Result] = [:]
@@ -155,12 +167,14 @@ package struct Doctor {
     report.add(seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .thisNode) })
   }
 
-  /// Looks up all entries at the same time. Returns their reports, and the first seeds by address, each with a port.
+  /// Looks up all entries concurrently. Returns a report for each entry, and up to `seedLimit` seeds sorted by address.
+  ///
+  /// A seed without a port gets `port`.
   private mutating func lookUp(_ entries: [JoinEntry], port: UInt16) async
     -> (lookups: [(entry: JoinEntry, report: EntryReport)], seeds: [Seed])
   {
     progress("looking up the entries")
-    // The reports contain all warnings.
+    // Discard the log output, because the reports of the entries already contain all warnings.
     let quiet = Logger(label: "dkron") { _ in SwiftLogNoOpLogHandler() }
     let discovery = Discovery(
       environment: environment.variables, files: environment.files, commands: commands, logger: quiet)

@@ -6,12 +6,13 @@ extension DoctorReport {
   /// Adds the findings of the running agent.
   ///
   /// - Parameters:
-  ///   - isTrial: whether the tests have used other settings or entries than the agent does.
-  ///   - hasOtherSettings: whether they have used other settings.
+  ///   - isTrial: whether the tests used settings or entries that differ from the agent's.
+  ///   - hasOtherSettings: whether the tests used settings that differ from the agent's. Entries do not count here.
   mutating func add(_ agent: JoinStatus, isTrial: Bool, hasOtherSettings: Bool = false) {
     let haveTestsPassed = !hasProblem
     var known = agent.shownDiagnosis.findings
-    // This command sees by itself that the agent is not in its cluster. So that is a problem, unless a test has one.
+    // The agent is not in its cluster, but has not reported a problem yet. Turn its pending findings that block the
+    // join into problems, unless a test with the agent's own settings and entries has already found a problem.
     if agent.isOutside, agent.shownDiagnosis.problems.isEmpty, haveTestsPassed || isTrial {
       for index in known.indices
       where known[index].severity == .pending && known[index].kind.has(.blocksJoin) {
@@ -21,10 +22,12 @@ extension DoctorReport {
     let tested = findings.lazy.filter { $0.severity == .problem }.compactMap(\.details.first?.about.first).first
     for index in known.indices {
       if hasOtherSettings {
-        // Tests with other settings say nothing about the running node.
+        // The tests used other settings, so their findings cannot explain the agent's. Clearing the subjects keeps the
+        // two from being merged.
         known[index].about = []
       } else if !isTrial, known[index].actsAs == .notJoined, known[index].severity == .pending, let tested {
-        // A pending join may have no current result, so it is attributed to the first problem of the tests.
+        // The agent may have no recent result that says why it has not joined. Assume that the cause is the first
+        // problem that the tests found.
         known[index].about = [tested]
       }
     }
@@ -35,7 +38,7 @@ extension DoctorReport {
         let remedy = "give them to the agent, and run \(reload), which tells you if they need a restart"
         note(.agent, "the tests pass with your settings", remedy: remedy)
       } else if agent.gaveUp {
-        // The agent's own finding has the remedy.
+        // This note needs no remedy, because the agent's own finding already has one.
         note(.agent, "the tests pass now, but the agent has reached retry-max or retry-deadline")
       } else {
         let remedy = "to let it try at once, run \(reload)"

@@ -5,10 +5,10 @@ internal import LocalSystem
 internal import SidecarMembership
 
 extension DoctorReport {
-  /// Adds the results of the members.
+  /// Adds the test result of each member, and a finding for each member that failed its test.
   ///
-  /// - Parameter isRPCInDoubt: whether the program itself has no open port where its tags say. A closed one then
-  ///   proves nothing about the network.
+  /// - Parameter isRPCInDoubt: whether even the program beside this sidecar does not answer at the RPC address in its
+  ///   tags. If so, a member's closed RPC port does not prove a network problem, and is only a note.
   mutating func add(_ results: [MemberResult], isRPCInDoubt: Bool) {
     for result in results {
       let member: JoinMembership.Member = result.member
@@ -32,15 +32,19 @@ extension DoctorReport {
     }
   }
 
-  /// Adds the leader and the votes. It sees only one moment, so what a start or a restart explains is pending.
+  /// Adds the Raft leader and the voters of one group of servers, with the findings about them.
   ///
-  /// - Parameter agent: the status of the running agent, which has seen more than that moment.
+  /// The tests see only a snapshot of the cluster. So a fault is reported as pending if a server that is starting or
+  /// restarting could explain it.
+  ///
+  /// - Parameter agent: the status of the running agent, which has watched the cluster for longer than the tests.
   mutating func add(_ leadership: Leadership, of cluster: ClusterView, agent: JoinStatus?, local: LocalFacts) {
     var leadership: Leadership = leadership
     let agentVotes: VoteStatus? = agent?.votes?.first { $0.checked && $0.region == leadership.servers.id.place }
     let hasWaited = agent?.shownDiagnosis.problems.contains { $0.kind == .noLeader } == true
-    // From one moment, doctor would assume a leader that is not marked. The agent may know better: it has waited for
-    // the mark in vain, or has seen a single voter lose it.
+    // If no server's answer marks a voter as the leader, the tests may still presume that there is a leader. Do not
+    // presume that if the running agent knows better. The agent may have waited in vain for a leader to be marked, or
+    // it may have seen the only voter stop being marked.
     if agentVotes?.leaders.isEmpty == true, hasWaited || agentVotes?.voters.count == 1 {
       leadership = Leadership(leadership.servers, answers: leadership.answers, requiresMark: true)
     }
@@ -53,7 +57,7 @@ extension DoctorReport {
     }
   }
 
-  /// Returns whether a healthy cluster can have this finding for a while.
+  /// Returns whether the finding may be temporary, because even a healthy cluster can have it for a while.
   private static func mayPass(
     _ finding: Finding, of leadership: Leadership, in cluster: ClusterView, agent: JoinStatus?
   )
@@ -61,27 +65,30 @@ extension DoctorReport {
   {
     if finding.kind.has(.passesAtFirstStart) { return awaitsServers(leadership, in: cluster) }
     if finding.kind.has(.passesWithRestart) {
-      // Gossip has the record of a member for about 30 s after its failure.
+      // Gossip keeps the record of a member for about 30 seconds after the member fails. So a dead voter that still has
+      // a record may just be restarting.
       return agent?.votes?.contains(where: \.checked) == true
         || leadership.deadVoters.allSatisfy { cluster.gone[$0.name] != nil || cluster.leavers.contains($0.name) }
     }
-    // The leader adds and removes votes once a minute.
+    // The leader updates the list of voters only once a minute, so a new server may not be a voter yet.
     return finding.kind.has(.passesWithNewVote)
       && !leadership.voters.contains { $0.name == finding.details.first?.subject }
   }
 
-  /// Returns whether the missing servers have never run, or this one is missing and about to join.
+  /// Returns whether the cluster is just waiting for servers to arrive. That is the case if the missing servers have
+  /// never run, or if this node is a missing server that is about to join.
   private static func awaitsServers(_ leadership: Leadership, in cluster: ClusterView) -> Bool {
     if let node = cluster.node, node.isServer, !cluster.lists(node) {
       return leadership.voters.isEmpty || leadership.voters.contains { $0.name == node.name }
     }
-    // A failed member of which only the name is left may have been a server.
+    // If only the name of a failed member is known, that member may have been a server. So unless a server has
+    // answered, assume a first start only if there is no member like that.
     return leadership.isFirstStart
       && (leadership.isChecked
         || cluster.names.subtracting(cluster.leavers).allSatisfy { cluster.live[$0] ?? cluster.gone[$0] != nil })
   }
 
-  /// Adds what the tests of a cluster have left out to `notChecked`.
+  /// Adds the parts of the cluster that were not tested to `notChecked`.
   mutating func skipUntested(in cluster: ClusterView) {
     let tested: Set<String> = Set(members.map(\.address))
     let asSeeds: Set<String?> = Set(seeds.flatMap { [$0.address, $0.advertised] })

@@ -6,7 +6,7 @@ internal import LocalSystem
 internal import SidecarMembership
 
 extension DoctorReport {
-  /// Adds the results of the lookups.
+  /// Adds the lookup result of each entry, with findings for warnings, failures and empty results.
   mutating func add(_ lookups: [(entry: JoinEntry, report: EntryReport)]) {
     for (entry, report) in lookups {
       var isAddress: Bool = false
@@ -30,7 +30,8 @@ extension DoctorReport {
     }
   }
 
-  /// Returns the explanation for an entry that looks like a configuration file, and removes the note that has it.
+  /// If the entry looks like the name of a configuration file, returns the explanation of that mistake; otherwise nil.
+  /// Also removes the earlier note with the same advice, so that the advice appears only once.
   private mutating func replacingNote(aboutFileName entry: String) -> Explanation? {
     guard let slip = ConfigurationProblem(fileName: entry)?.explanation else { return nil }
     findings.removeAll { $0.severity == .note && $0.remedy == slip.remedy }
@@ -40,13 +41,15 @@ extension DoctorReport {
   /// Adds the results of the seeds and their clusters.
   ///
   /// - Parameters:
-  ///   - listed: the seeds whose addresses are entries.
-  ///   - missed: the seeds on this machine at which this node does not listen. They already have their problem.
-  ///   - isThisNode: whether a seed that refuses connections is this node, which does not have to run.
+  ///   - listed: the seeds that are written directly in the entries, rather than found by a lookup.
+  ///   - missed: the seeds that point to an address of this machine at which this node does not listen. A problem has
+  ///     already been reported for them.
+  ///   - isThisNode: returns whether a seed is this node. A refused connection to this node is not a problem, because
+  ///     the node does not have to be running.
   mutating func add(
     _ examination: Examination, listed: Set<HostPort>, missed: [HostPort] = [], isThisNode: (HostPort) -> Bool
   ) {
-    // With many problems, the output shows only the first ones.
+    // Add the findings about clusters first, because the output omits the later problems if there are many.
     addClusters(of: examination)
     let hasWorkingSeed = examination.seeds.contains {
       $0.faults.isEmpty && $0.node != nil && $0.node?.name != node?.name
@@ -72,14 +75,15 @@ extension DoctorReport {
         let aliases: [Finding.Subject] = member.map { [.node($0.endpoint), .member($0.name)] } ?? []
         var finding = Finding(fault, of: "\(seed.address)", about: [.node(seed.address)] + aliases)
         finding.remedy = remedy
-        // If no seed answers over UDP, the same firewall explains why members cannot reach this node.
+        // If no seed works, the firewall that blocks UDP also explains why members cannot reach this node.
         if !hasWorkingSeed, fault.kind == .udpBlocked { finding.explains = [.ownAddress] }
         findings.append(finding)
       }
     }
   }
 
-  /// Returns how to retire seeds that are down while their cluster works; nil if nothing remembers them.
+  /// Returns advice on how to permanently remove seeds that are down while the rest of their cluster works. Returns nil
+  /// if none of the seeds is written in the entries or listed as a failed member.
   private static func retirement(
     of seeds: [HostPort], _ listed: Set<HostPort>, _ former: [HostPort: JoinMembership.Member]
   ) -> String? {
@@ -92,7 +96,7 @@ extension DoctorReport {
       ? nil : "if \(failed?.name ?? "that machine") is gone for good, \(steps.joined(separator: ", and "))"
   }
 
-  /// Adds the results of connections to the seeds of a stub.
+  /// Adds the results of the TCP connections that test the seeds for `membership: stub`.
   mutating func add(_ outcomes: [SeedOutcome]) {
     for outcome in outcomes {
       let (address, fault) = (outcome.seed.endpoint, SeedFault(outcome.result))
@@ -104,17 +108,18 @@ extension DoctorReport {
 }
 
 extension Finding {
-  /// Creates the finding for a fault of a seed or a member. `Diagnosis` unites those with the same summary.
+  /// Creates the finding for a fault of a seed or a member. `Diagnosis` later merges findings with the same summary.
   init(_ fault: SeedFault, of label: String, about subjects: [Subject]) {
     let detail = Detail(label, fault.explanation, about: subjects)
     self.init(fault.kind, fault.summary, details: [detail], about: fault.sharedName.map { [.sharedName($0)] } ?? [])
-    // The kind usually means that members cannot reach this node, which is much worse.
+    // Here `unreachable` means that this node cannot reach the other node, so rank it like a timeout. Elsewhere the
+    // kind means that members cannot reach this node, which is much worse.
     if fault.kind == .unreachable { actsAs = .timedOut }
   }
 }
 
 extension Product {
-  /// The name in the results.
+  /// The name of the product as it appears in reports.
   var label: String {
     switch self {
     case .dkron, .consulLAN, .nomad: name ?? ""

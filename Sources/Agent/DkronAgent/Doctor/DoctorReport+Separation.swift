@@ -2,9 +2,10 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import SidecarMembership
 
-// The seeds may be in separate clusters. That is a mistake of its own, unless another fault keeps them apart.
+// Reports seeds that belong to separate clusters. The separation is a problem in itself, unless another fault explains
+// why the clusters have not merged.
 extension DoctorReport {
-  /// Adds the clusters of the seeds. More than one is a problem.
+  /// Adds the clusters that the seeds belong to. Reports a problem if there is more than one cluster.
   mutating func addClusters(of examination: Examination) {
     let views = examination.clusters
     clusters = views.map { view in
@@ -25,7 +26,8 @@ extension DoctorReport {
     let names: [String: [JoinMembership.Member]] = Dictionary(grouping: views.flatMap(\.live.values), by: \.name)
     if let (name, twins) = names.filter({ $0.value.count > 1 }).min(by: { $0.key < $1.key }) {
       conflict = .nameConflict(name, at: twins[0].endpoint, and: twins[1].endpoint)
-      // Separate clusters often use the same names. Otherwise, it is the name that keeps the nodes apart.
+      // Clusters that are meant to be separate often use the same node names, so a shared name is then just a symptom.
+      // Otherwise, the name conflict is what keeps the two clusters from merging.
       if examination.seeds.contains(where: { $0.faults.contains { $0.kind == .otherCluster } }) {
         conflict?.actsAs = .severalClusters
         conflict?.about = separation.about
@@ -36,15 +38,15 @@ extension DoctorReport {
     findings += [separation, conflict].compactMap(\.self)
   }
 
-  /// Returns the subjects whose faults would explain why the seeds are in several clusters; none if this node could
-  /// join two of them.
+  /// Returns the seeds, or this node's name, whose faults would explain why the seeds are in several clusters. Returns
+  /// an empty array if no fault explains the separation.
   private func causesOfSeparation(in examination: Examination) -> [Finding.Subject] {
     let groups = examination.seeds.filter { examination.cluster(of: $0) != nil }.grouped(by: examination.cluster)
-    // The faults of a path do not keep a node from a join.
+    // These faults of the network path do not prevent a join, so they cannot explain the separation.
     let pathFaults: [Finding.Kind] = [.udpBlocked, .wrongMTU, .wrongAddress]
     let faulty = groups.filter { $0.allSatisfy { $0.faults.contains { !pathFaults.contains($0.kind) } } }
     if groups.count - faulty.count <= 1 { return faulty.joined().map { .node($0.address) } }
-    // A node that has not joined is a cluster of its own.
+    // Until this node has joined, it counts as a separate cluster with a single member.
     let isAlone = groups.count == 2 && clusters.contains { $0.members == [node?.name] }
     return isAlone ? [.ownName] : []
   }

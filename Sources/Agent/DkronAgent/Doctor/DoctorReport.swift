@@ -2,48 +2,50 @@ package import AgentAPI
 package import JoinMembership
 internal import JoinPrimitives
 
-/// The result of `dkron doctor`, with the field names of its JSON. Text in it may come from the network.
+/// The result of `dkron doctor`. The property names are also the field names in the JSON output.
+///
+/// The strings in a report may come from the network, and must not be trusted.
 package struct DoctorReport: Codable, Sendable {
-  /// This node, or the program of a sidecar.
+  /// The local node. For a sidecar, this is the program that the sidecar runs beside.
   package struct Node: Codable, Sendable {
     package var name: String
-    /// The address that it advertises, or would advertise.
+    /// The address that the node advertises, or would advertise once it is started.
     package var address: String
-    /// Whether it already advertises that address.
+    /// Whether the node is running and already advertises `address`.
     package var isRunning: Bool = true
-    /// The product of a sidecar's program.
+    /// The product that the sidecar runs beside, such as Dkron or Consul; nil if the agent is not a sidecar.
     package var product: String?
   }
 
   package struct Entry: Codable, Sendable {
-    /// The entry without secrets.
+    /// The text of the entry, with its secrets hidden.
     package var entry: String
-    /// What it has found and skipped, in one line.
+    /// A one-line summary of what the lookup found and skipped.
     package var result: String
     package var found: Int
-    /// The number of skipped machines by reason.
+    /// The number of machines that the lookup skipped, for each reason.
     package var skipped: [String: Int]
-    /// Whether it is an address, which needs no lookup.
+    /// Whether the entry is an IP address, which needs no lookup.
     package var isAddress: Bool
   }
 
   package struct Seed: Codable, Sendable {
     package var address: String
-    /// The address that the node there advertises.
+    /// The address that the node at this seed advertises.
     package var advertised: String?
     package var name: String?
     package var product: String?
-    /// The number of its cluster, from 1.
+    /// The position of the seed's cluster in `clusters`, counting from 1.
     package var cluster: Int?
-    /// `ok`, `this_node`, `not_checked`, or the kind of its first problem.
+    /// The test result: `ok`, `this_node`, `not_checked`, or the kind of the seed's first problem.
     package var result: String
   }
 
-  /// A member that was tested at the addresses that it advertises.
+  /// A cluster member that was tested at its advertised addresses.
   package struct Member: Codable, Sendable {
     package var name: String
     package var address: String
-    /// `ok`, or the kind of its problem.
+    /// The test result: `ok`, or the kind of the member's problem.
     package var result: String
   }
 
@@ -58,7 +60,7 @@ package struct DoctorReport: Codable, Sendable {
     package var kind: String
     /// The cause and the remedy.
     package var message: String
-    /// The seeds, members or entries that have it.
+    /// The seeds, members or entries that have this problem.
     package var affected: [String] = []
   }
 
@@ -67,11 +69,11 @@ package struct DoctorReport: Codable, Sendable {
     case votes, diagnosis, warnings, problems, notChecked
   }
 
-  /// Whose settings were tested, in words.
+  /// A phrase that tells the user whose settings were tested: the running agent's or the command's.
   package var settings: String = ""
-  /// Whether the running agent has made the tests.
+  /// Whether the tests ran inside the running agent.
   package var examinesAgent: Bool = false
-  /// True if an agent runs that this user may not ask; else nil.
+  /// True if an agent is running, but the current user has no permission to query it; otherwise nil.
   package var isAgentDenied: Bool?
   /// The configuration file; nil if there is none.
   package var config: String?
@@ -85,23 +87,25 @@ package struct DoctorReport: Codable, Sendable {
   package var clusters: [Cluster] = []
   package var members: [Member] = []
   package var votes: [VoteStatus] = []
-  /// One finding for each mistake; nil if an agent of 0.4.0 has made the tests.
+  /// The merged findings, one for each root cause; nil if an agent of version 0.4.0 ran the tests.
   package private(set) var diagnosis: Diagnosis?
-  /// The notes and the pending findings of the tests and the agent, unmerged. They do not change the exit code.
+  /// The messages of all notes and pending findings, from both the tests and the agent. Unlike in `diagnosis`, related
+  /// findings are not merged. Warnings do not affect the exit code.
   package private(set) var warnings: [String] = []
-  /// The problems of the tests and the agent, unmerged.
+  /// All problems, from both the tests and the agent. Unlike in `diagnosis`, related problems are not merged.
   package private(set) var problems: [Problem] = []
-  /// What the tests have left out, or cannot show on this machine.
+  /// A phrase that lists what the tests skipped, and what cannot be tested from this machine.
   package var notChecked: String = "whether other nodes can reach this machine"
-  /// What the tests and the agent have supplied so far.
+  /// The findings collected so far from the tests and from the running agent.
   var findings: [Finding] = []
-  /// Whether a cloud query has failed in a way that may depend on the variables and files of the process.
+  /// Whether a cloud query failed in a way that the environment variables or files of this process may have caused.
   var hasFailedQuery: Bool = false
-  /// Whether the command could not tell which agent is meant, and had no entries to test. Then only the first finding,
-  /// which says so, is worth showing.
+  /// Whether the command could not tell which agent the user means, and also had no entries to test. In that case only
+  /// the first finding is shown, which explains why no agent was chosen.
   package internal(set) var isUndecided: Bool = false
 
-  /// The diagnosis, also if an agent of 0.4.0 has made the tests.
+  /// The diagnosis to show to the user. An agent of version 0.4.0 sends no `diagnosis`, so in that case it is built
+  /// from `problems` and `warnings`.
   package var shownDiagnosis: Diagnosis {
     if let diagnosis { return diagnosis }
     let faults = problems.map { problem in
@@ -125,7 +129,7 @@ package struct DoctorReport: Codable, Sendable {
     findings.append(Finding(kind, cause, remedy: remedy, severity: .note))
   }
 
-  /// Returns the report with the diagnosis of its findings.
+  /// Returns a copy of the report in which `diagnosis`, `warnings` and `problems` are computed from `findings`.
   func concluded() -> DoctorReport {
     let diagnosis = Diagnosis(findings, calmHeadline: "no problem found")
     func message(_ finding: Finding) -> String {

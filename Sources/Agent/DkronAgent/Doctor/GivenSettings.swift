@@ -4,24 +4,28 @@ internal import LocalSystem
 internal import StatusServer
 internal import Synchronization
 
-/// The settings that the user has given `dkron doctor`, as the agent sees them. Only one value may be in use at a time.
+/// The settings that the user passed to `dkron doctor`, prepared for use inside the running agent.
+///
+/// Only one instance may be in use at a time, because all instances share static state.
 struct GivenSettings {
   private static let paths: TypedPaths = .init()
-  /// Runs a program that the user has named in the folder of the command.
+  /// Runs the external commands of entries. A relative path that the user typed is resolved against the working
+  /// directory of the `doctor` command.
   static var commands: any CommandRunner { paths }
-  /// All commands share this, so that a file that hangs does not cost a further thread each time.
+  /// The file system for all `doctor` requests. It is shared so that a file whose read hangs does not block another
+  /// thread with every request.
   private static let files: DetachedFileSystem = .init(paths)
 
-  /// The agent's variables and files, with those of the command.
+  /// The agent's environment variables and files, combined with the variables and paths from the `doctor` command.
   let environment: CommandEnvironment
-  /// Whether there is nothing that could change a setting.
+  /// Whether the user passed no flag, configuration file or environment variable that could change a setting.
   let isEmpty: Bool
   private let flags: [FlagValue]
   private let configFile: String?
 
   init(_ request: DoctorRequest, agent: CommandEnvironment) {
     let own: Environment = agent.variables
-    // The data-dir only tells which agent is meant.
+    // Ignore the user's data-dir. It only selects the agent, and is not a setting to test.
     let dataDirectory: AnySetting = Settings.dataDirectory.untyped
     let variables: [String: String] = request.variables.filter {
       own.variables[$0.key] != $0.value && $0.key != dataDirectory.variable
@@ -38,10 +42,10 @@ struct GivenSettings {
       variables: Environment(own.variables.merging(variables) { $1 }, hostName: own.hostName), files: Self.files)
   }
 
-  /// Why the agent could not use a file or program that the user has named; nil if it could use all.
+  /// The reason why the agent could not read or run a file that the user named; nil if there was no such failure.
   var unusableFile: String? { Self.paths.firstFailure.withLock { $0 } }
 
-  /// Returns the configuration with which the agent would start if it had these settings too.
+  /// Returns the configuration that the agent would start with if the user's settings were added to its own.
   func applied(to running: AgentConfiguration) async throws(RequestRejection) -> AgentConfiguration {
     let kept: [FlagValue] = running.arguments.flags.filter { own in !flags.contains { $0.key == own.key } }
     do {
@@ -51,24 +55,28 @@ struct GivenSettings {
     }
   }
 
-  /// Returns whether a text has a path that leads to another file in each process, and can usually be read only once.
+  /// Returns whether `text` contains a path such as `/dev/stdin`. These paths refer to a different file in each
+  /// process, and can usually be read only once.
   static func namesPipe(_ text: String) -> Bool {
     ["/dev/stdin", "/dev/fd/", "/proc/self/"].contains { text.contains($0) }
   }
 
-  /// Returns the answer to settings that are invalid, or name a file that only the command can read. The command then
-  /// runs the tests itself.
+  /// Returns the error with which the agent rejects the user's settings. The agent rejects settings that are invalid,
+  /// or that name a file that only the `doctor` command can read. The command then runs the tests itself.
   static func rejection(because cause: String) -> RequestRejection {
     .invalid("the agent cannot use yours (\(cause))")
   }
 }
 
-/// The files and programs of this machine, where a path that the user has typed means what it does for the command.
+/// Reads files and runs commands inside the agent on behalf of `dkron doctor`.
+///
+/// A relative path that the user typed is resolved against the working directory of the `doctor` command. All other
+/// paths are used unchanged.
 private final class TypedPaths: FileSystem, CommandRunner {
   private static let pipeOfCommand: FileError.Reason = .other("it belongs to the command")
 
   let request: Mutex<DoctorRequest?> = Mutex(nil)
-  /// The first of these paths that the agent may not use, with the cause.
+  /// A message about the first path that the user typed and that the agent is not allowed to read or run.
   let firstFailure: Mutex<String?> = Mutex(nil)
 
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
@@ -83,7 +91,7 @@ private final class TypedPaths: FileSystem, CommandRunner {
   }
 
   func run(_ command: Command) async throws(CommandError) -> [UInt8] {
-    // A name without a slash is searched in PATH.
+    // A program name without a slash is looked up in PATH, so it is not relative to the working directory.
     guard command.program.contains("/"), let typed = resolve(command.program) else {
       return try await LocalCommandRunner().run(command)
     }
@@ -97,12 +105,16 @@ private final class TypedPaths: FileSystem, CommandRunner {
     }
   }
 
-  /// Takes the path as it was typed, since a secret would look like a path after the name of a folder.
+  /// Records the failure, unless an earlier failure is already recorded.
+  ///
+  /// Pass `path` exactly as the user typed it. The user may have typed a secret in place of a path. With a directory in
+  /// front, the secret would look like a real path and would not be hidden in the message.
   private func noteFailure(_ cause: String, _ path: String) {
     firstFailure.withLock { $0 = $0 ?? "\(cause) \(FileError.shownPath(path))" }
   }
 
-  /// Returns the absolute path; nil unless the user has typed this one as a whole value.
+  /// Returns the absolute form of a path that the user typed. Returns nil if `path` does not occur in the request as a
+  /// complete value.
   private func resolve(_ path: String) -> String? {
     guard let request = request.withLock(\.self), request.texts.contains(where: { Self.text($0, names: path) }) else {
       return nil

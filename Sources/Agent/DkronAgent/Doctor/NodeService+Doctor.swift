@@ -13,17 +13,21 @@ internal import SidecarMembership
 internal import StatusServer
 internal import Synchronization
 
-// The side of the agent: it runs the tests of `dkron doctor`, so that its secrets stay in this process.
+// The part of `dkron doctor` that runs in the agent. The agent runs the tests itself, so that its secrets never leave
+// its process.
 extension NodeService: ExaminedAgent {
-  /// Lets one command run at a time, because its tests share descriptors and memory with gossip.
+  /// Ensures that only one `doctor` request runs at a time, because the tests compete with gossip for file descriptors
+  /// and memory.
   private static let doctorTurns: Turns = .init()
-  /// The most seeds that are tested at the same time. Each takes about 24 KB, and some time of the agent's threads.
+  /// The maximum number of seeds to test at the same time. Each test uses about 24 KB of memory, and some CPU time on
+  /// the agent's threads.
   private static let dialLimit: Int = 256
 
   func status() async -> JoinStatus? { await joinStatus() }
   func memberList() async -> [Member]? { try? await runningNode?.driver.members() }
 
-  /// Returns whether the node already encrypts with the key of a configuration, as after a change with `keys`.
+  /// Returns whether the running node already encrypts with the gossip key in `configuration`. This happens, for
+  /// example, after the key was changed with `dkron keys`.
   private func usesKey(of configuration: AgentConfiguration) async -> Bool {
     guard let key = configuration[Settings.encrypt].flatMap({ try? GossipKey($0) }) else { return false }
     guard let driver = runningNode?.agentDriver else { return false }
@@ -71,14 +75,17 @@ extension NodeService: ExaminedAgent {
     report.settings =
       "those of the running agent '\(status.node)'"
       + (others.isEmpty ? "" : ", except for \(others.joined(separator: ", "))")
-    // The allocator would keep what the tests have freed.
+    // Return the memory that the tests have freed to the operating system. The allocator would otherwise keep it.
     await BlockingExecutor.run { _ = malloc_trim(0) }
     return report.concluded()
   }
 }
 
 extension Doctor {
-  /// Returns the configuration to test. Throws if it is the user's settings that the agent cannot use.
+  /// Returns the configuration to test: the running configuration, plus the user's settings if there are any. Also
+  /// reports errors and unapplied changes in the agent's configuration files.
+  ///
+  /// Throws if the agent cannot use the user's settings.
   fileprivate mutating func choose(
     between running: AgentConfiguration, and given: GivenSettings, in own: CommandEnvironment,
     usesKey: (AgentConfiguration) async -> Bool
@@ -106,14 +113,16 @@ extension Doctor {
     }
     report.findings += mistakes.map { Finding(.configuration, $0) }
     if !mistakes.isEmpty {
-      // One of the mistakes is enough to explain a reload that has failed.
+      // Link just one of the configuration errors to the settings. That is enough to explain a finding about a failed
+      // reload.
       report.findings[report.findings.count - 1].about = [.settings]
       report.note(.agent, "the agent still uses its earlier settings, and would not start with the present ones")
     }
     return running
   }
 
-  /// Warns of changes in the files of a running agent that it does not use yet.
+  /// Adds pending findings for settings that have changed in the agent's files, but that the running agent does not use
+  /// yet. `inEffect` is the key of a changed setting that is already in use, and needs no finding.
   private mutating func warnOfChanges(
     from running: AgentConfiguration, to stored: AgentConfiguration, inEffect: String?
   ) {
@@ -128,7 +137,9 @@ extension Doctor {
 }
 
 extension AgentConfiguration {
-  /// Returns the keys with another value. The `data-dir` only tells which agent is meant, however it is written.
+  /// Returns the keys of the settings whose values differ in `other`.
+  ///
+  /// `data-dir` is left out. It only selects the agent, and the same directory can be written in different ways.
   fileprivate func differences(to other: AgentConfiguration) -> [String] {
     changes(to: other).map(\.key).filter { $0 != Settings.dataDirectory.key }
   }

@@ -5,7 +5,8 @@ internal import PeerGossip
 internal import SidecarMembership
 
 extension SeedExaminer {
-  /// Creates the examiner with the keys of an agent. For a sidecar, it reads the program.
+  /// Creates an examiner that uses the gossip keys of an agent's configuration. For a sidecar, this also reads the
+  /// state of the program that the sidecar runs beside.
   init(_ configuration: AgentConfiguration, dataDirectory: String) async throws {
     let transport = SocketTransport(
       connectTimeout: configuration[Settings.profile].gossip.connectTimeout, outlastsLoss: true,
@@ -19,6 +20,6 @@ extension SeedExaminer {
     }
   }
 
-  /// The words for the node whose joins it tests.
+  /// The phrase that messages use for the joining node: "this node", or the name of the program beside a sidecar.
   var subject: String { programNode?.product.subject ?? "this node" }
 }

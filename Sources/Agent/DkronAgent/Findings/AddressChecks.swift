@@ -7,16 +7,16 @@ internal import PeerDiscovery
 internal import RetryJoin
 internal import SidecarMembership
 
-/// Compares the address that a running node advertises with those of its entries, its members and its machine.
+/// Checks the advertised address of a running node against its seeds, its members and the addresses of this machine.
 struct AddressChecks: Sendable {
-  /// The time between two questions to the node at the advertised address.
+  /// The minimum time between two checks of which node answers at the advertised address.
   private static let askInterval: Duration = .seconds(30)
 
   private var missedSeeds: Finding?
   private var isAlone: Bool = false
   /// Whether another live member advertises the same address.
   private var hasTwin: Bool = false
-  /// Another node answers at the advertised address.
+  /// The finding that another node answers at this node's advertised address; nil if no other node was found there.
   private var owner: Finding?
   private var nextQuestion: Duration = .zero
 
@@ -42,9 +42,11 @@ struct AddressChecks: Sendable {
     owner = await Self.owner(ofAddressOf: local, isAlone: isAlone, configuration)
   }
 
-  /// Returns whether a member or a seed has the address that this node advertises, and this machine does not.
+  /// Returns whether this node's advertised address may belong to another node. That is the case if a member or a seed
+  /// has the same address, and the address is not on this machine.
   ///
-  /// The loop does not dial such a seed. That is right behind a NAT, but not if the setting was copied from the seed.
+  /// The retry loop assumes that a seed with the advertised address is this node, and never dials it. The assumption is
+  /// right behind a NAT. It is wrong if `advertise-addr` was copied from the seed's configuration.
   private func mayShareAddress(_ local: Member, of node: ClusterNode) async -> Bool {
     let isSeed = await node.foundSeeds().contains { $0.endpoint == local.endpoint }
     return hasTwin || isSeed ? await Self.isForeign(local.address) : false
@@ -58,7 +60,8 @@ struct AddressChecks: Sendable {
       let examination = try? await examiner.examine([seed], limit: 1, clock: ContinuousClock(), progress: { _ in }),
       let other = examination.seeds.first?.node
     else { return nil }
-    // The name may have been copied too.
+    // A node that answers with this node's name may still be a different node, since the name may have been copied
+    // along with the address. It must be a different node if it has other members while this node is alone.
     let hasOtherMembers = isAlone && examination.clusters.contains { $0.live.count > 1 }
     guard other.name != local.name || hasOtherMembers else { return nil }
     return .addressInUse(local.endpoint, by: other.name, advertiser: examiner.subject)
@@ -69,7 +72,7 @@ struct AddressChecks: Sendable {
     return !own.isEmpty && !address.isOnMachine(with: own)
   }
 
-  /// Returns a finding if the node does not listen where its entries find this machine.
+  /// Returns a finding if the entries resolve to an address of this machine at which the node does not listen.
   private static func missedSeeds(of node: ClusterNode) async -> Finding? {
     guard let local = await node.driver.localMember else { return nil }
     let (seeds, addresses) = (await node.foundSeeds(), node.addressMonitor?.addresses)
@@ -80,7 +83,7 @@ struct AddressChecks: Sendable {
         ListeningSockets.addresses(port: port)
       }
     }
-    // Another member on this machine may have stopped.
+    // Report nothing if the address belongs to another member on this machine. That member may simply have stopped.
     guard let missed, let members = try? await node.driver.members(),
       !members.contains(where: { $0.name != local.name && missed.endpoints.contains($0.endpoint) })
     else { return nil }

@@ -1,16 +1,18 @@
 internal import JoinMembership
 
-/// The members that gossip lists as failed, and whether their failures suggest a partition.
+/// Tracks the members that gossip lists as failed, and whether their failures suggest a network partition.
 struct FailedMembers: Sendable {
-  /// The time within which failures probably have one cause.
+  /// Failures within this period are assumed to have a common cause.
   private static let window: Duration = .seconds(600)
 
-  /// Their names, sorted.
+  /// The names of the failed members, sorted.
   private(set) var names: [String] = []
-  /// Whether all seeds began to fail while half of the members had just failed. That lasts until a seed works again, or
-  /// most members are alive.
+  /// Whether this node seems to be cut off from its cluster.
+  ///
+  /// This becomes true when all seeds fail and at least half of the members have failed within `window`. It stays true
+  /// until a seed works again, or until more members are alive than failed.
   private(set) var suggestPartition: Bool = false
-  /// When this agent has noticed each failure.
+  /// The time at which this agent noticed each failure, by member name.
   private var times: [String: Duration] = [:]
   private var liveCount: Int = 0
 

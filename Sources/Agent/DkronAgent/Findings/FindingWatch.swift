@@ -1,21 +1,23 @@
 internal import AgentAPI
 internal import JoinMembership
 
-/// Decides which faults have lasted long enough to be problems. Until then, they are pending.
+/// Tracks how long each fault has lasted. A fault is reported as pending at first, and becomes a problem once it has
+/// lasted for its `delay`.
 struct FindingWatch: Sendable {
-  /// The begin or the end of a problem.
+  /// The start or the end of a problem.
   enum Change: Equatable {
     case began(JoinStatus.Problem)
     case ended(JoinStatus.Problem)
   }
 
-  /// The times by kind and topic.
+  /// The time at which each current fault was first seen, keyed by the `kind` and then the `topic` of its finding.
   private var firstSeen: [Finding.Kind: [[String]: Duration]] = [:]
   private var raised: Set<Finding.Kind> = []
-  /// The problems of the last update.
+  /// The problems as of the last call to `update`.
   private var problems: [JoinStatus.Problem] = []
 
-  /// Returns the diagnosis for what is wrong at a time. Only `update` raises a problem.
+  /// Returns the diagnosis for the given findings, with the age of each fault filled in. A fault stays pending until a
+  /// call to `update` has turned it into a problem.
   func diagnosis(of findings: [Finding], calmHeadline: String, at now: Duration) -> Diagnosis {
     let rated = findings.map { finding in
       var finding = finding
@@ -26,9 +28,10 @@ struct FindingWatch: Sendable {
     return Diagnosis(rated, calmHeadline: calmHeadline)
   }
 
-  /// Stores what is wrong at a time.
+  /// Records the current findings, and returns the problems that have begun or ended since the last call.
   mutating func update(with findings: [Finding], at now: Duration) -> [Change] {
-    // This is the usual case, and a noticeable part of an idle agent's work.
+    // Return early in the usual case that nothing is wrong. The code below would be a noticeable part of an idle
+    // agent's CPU time.
     if firstSeen.isEmpty, findings.allSatisfy({ $0.severity == .note }) { return [] }
     let faults = Diagnosis.unexplained(among: findings).filter { $0.severity != .note }
     firstSeen = Dictionary(grouping: faults, by: \.kind).mapValues { faults in
@@ -48,7 +51,10 @@ struct FindingWatch: Sendable {
     firstSeen[finding.kind]?[finding.topic] ?? finding.kind.traits.twin.flatMap { firstSeen[$0]?[finding.topic] }
   }
 
-  /// Whether its kind is raised, or it has replaced a problem of the twin kind since the last update.
+  /// Returns whether the finding counts as a problem rather than as pending.
+  ///
+  /// A finding counts as a problem if the last `update` reported a problem of its kind. It also counts if it continues
+  /// a problem of its twin kind, which is the kind that the same fault has with a different cause.
   private func isRaised(_ finding: Finding) -> Bool {
     if raised.contains(finding.kind) { return true }
     guard let twin = finding.kind.traits.twin else { return false }

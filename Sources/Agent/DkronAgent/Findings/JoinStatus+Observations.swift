@@ -10,7 +10,8 @@ extension JoinStatus {
     let loop = seen.loop
     let diagnosis = watch.diagnosis(of: seen.findings, calmHeadline: "\(node) \(phase.words)", at: now)
     var causes = StatedCauses(in: diagnosis)
-    // The hint of a node that is alone says that this is correct for the first one.
+    // The hint for a node that is alone says that this is normal for the first node of a cluster. Leave the hint out if
+    // a problem explains why the node is alone.
     let isWronglyAlone = loop?.phase == .alone && !diagnosis.findings.contains { $0.kind == .alone }
     self.init(
       node: node, membership: membership, phase: phase, attempt: loop?.attempt ?? 0,
@@ -24,7 +25,7 @@ extension JoinStatus {
 }
 
 extension JoinStatus.Phase {
-  /// The words after the name of a node that has no fault.
+  /// The phrase that follows the node's name in the headline when nothing is wrong.
   fileprivate var words: String {
     switch self {
     case .joined: "has joined"

@@ -14,7 +14,8 @@ internal import Synchronization
 extension NodeService {
   private static let lookInterval: Duration = .seconds(5)
 
-  /// What the agent has seen. The loop, the address and the settings are current; the rest is from its last look.
+  /// The agent's observations. The status of the retry loop, the address error and the configuration warnings are read
+  /// now. The results of the periodic checks are from the last round of `watchFindings`.
   var observations: Observations {
     let (node, stored, warnings) = state.withLock { ($0.node, $0.seen, $0.configuration.explainedWarnings) }
     var seen = stored
@@ -24,7 +25,7 @@ extension NodeService {
     return seen
   }
 
-  /// Looks at the node and its cluster, and logs when problems begin and end, until the task is cancelled.
+  /// Checks the node and its cluster periodically until the task is cancelled. Logs when a problem begins or ends.
   func watchFindings(of node: ClusterNode) async {
     let file = PeersFile(in: configuration[Settings.dataDirectory], environment) { self.configuration }
     let saved: ClusterMemory = configuration.isSidecar ? await BlockingExecutor.run { file.load().memory } : .init()
@@ -35,15 +36,17 @@ extension NodeService {
     let sidecar = driver?.voteReceiver
     let removalDelay = sidecar == nil ? .zero : configuration[Settings.sidecarRemoveDeadServers]
     state.withLock { $0.seen.removalDelay = removalDelay }
-    // The first look waits for the join. But a single server with a full disk may lead only for a second after its
-    // start, and unless the sidecar sees that, it cannot tell that server from one that is unable to mark itself.
+    // The first full check is delayed to give the node time to join. In the meantime, a sidecar polls its server if
+    // that is the only server. With a full disk, a single server may be the leader for only a second after it starts.
+    // If the sidecar missed that second, the server would look like a working leader that merely cannot report itself
+    // as the leader.
     let firstLook = stopwatch.elapsed + Self.lookInterval
     while let sidecar, stopwatch.elapsed < firstLook, await pause(for: .milliseconds(250)) {
       await servers.askSingleServer(beside: sidecar, connectTimeout: connectTimeout, at: stopwatch.elapsed)
     }
     guard await pause(for: max(firstLook - stopwatch.elapsed, .zero)), !Task.isCancelled else { return }
     repeat {
-      // Listing the members of a large cluster takes time.
+      // List the members only after they have changed, because listing is slow in a large cluster.
       if state.withLock({ exchange(&$0.haveMembersChanged, with: false) }) {
         let view = await driver?.view()
         servers.update(view)
@@ -64,13 +67,14 @@ extension NodeService {
         state.seen.tested = tested
       }
       let findings = observations.findings
-      // A node that leaves loses its members, which ends no problem.
+      // Skip the update during shutdown. A leaving node loses its members, which would wrongly look like the end of its
+      // problems.
       let changes = state.withLock { $0.isStopping ? [] : $0.watch.update(with: findings, at: stopwatch.elapsed) }
       for change in changes { change.log(to: logger) }
     } while await pause(for: Self.lookInterval)
   }
 
-  /// Returns false if the task is cancelled.
+  /// Sleeps for the given time. Returns false if the task is cancelled.
   func pause(for time: Duration) async -> Bool { (try? await ContinuousClock().sleep(for: time)) != nil }
 
   var connectTimeout: Duration { configuration[Settings.profile].gossip.connectTimeout }

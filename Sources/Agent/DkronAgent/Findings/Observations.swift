@@ -5,35 +5,37 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import RetryJoin
 
-/// All that a running agent has seen. Its findings come from here.
+/// Everything that a running agent has observed about itself and its cluster. The agent's findings are derived from
+/// these values.
 struct Observations: Sendable {
-  /// The time in which a program that restarts is back. The alert for it waits as long.
+  /// The time allowed for the program beside a sidecar to restart before its absence becomes a problem. The monitoring
+  /// alert for an unreadable program waits equally long.
   private static let programRestartTime: Duration = .seconds(300)
 
-  /// Nil while this node has no address.
+  /// The status of the retry loop; nil while this node has no address.
   var loop: RetryJoinStatus?
-  /// Why the members cannot be listed, with the remedy. A driver reports both in one text.
+  /// Why the members cannot be listed. The membership driver reports the cause and the remedy as a single string.
   var membershipError: String?
   /// Why other members cannot reach this node.
   var addressError: Explanation?
   /// Why the agent runs without its HTTP server.
   var httpError: Explanation?
-  /// Why a sidecar can no longer use Dkron's file.
+  /// Why a sidecar can no longer use Dkron's configuration file.
   var dkronFileError: Explanation?
   var configurationWarnings: [Explanation] = []
   /// Whether the last reload failed, so that the earlier configuration is still in use.
   var hasReloadFailed: Bool = false
-  /// The keys whose new values wait for a restart.
+  /// The keys of the changed settings that take effect only after a restart.
   var keysForRestart: [String] = []
   var leaderships: [Leadership] = []
-  /// The servers that have stopped leading, for each group in which that keeps happening.
+  /// For each Raft group that keeps losing its leader, the names of the servers that have lost the leadership.
   var changingLeaders: [RaftGroup: [String]] = [:]
   var failedMembers: FailedMembers = .init()
-  /// What the driver, and the last tests of addresses and ports, have found.
+  /// The findings of the membership driver, and of the latest checks of addresses and servers.
   var tested: [Finding] = []
   /// The setting `sidecar-remove-dead-servers`.
   var removalDelay: Duration = .zero
-  /// Why the sidecar keeps dead servers that are overdue.
+  /// Why the sidecar does not remove servers that have been dead for longer than `removalDelay`.
   var removalObjection: Explanation?
 
   var localFacts: LocalFacts {
@@ -80,16 +82,21 @@ struct Observations: Sendable {
   private var serverFindings: [Finding] {
     leaderships.flatMap { $0.findings(localFacts) }.map { finding in
       var finding = finding
-      // A server that is back at a new address is refused for up to a minute.
+      // The cluster refuses a server for up to a minute after it returns with a new address. Wait that much longer
+      // before reporting a problem.
       if loop?.awaitsCluster == true { finding.delay += .seconds(60) }
       return finding
     }
   }
 
-  /// The failed members that no finding about the servers names, or else a partition that their failure suggests.
+  /// The finding about failed members; nil if there is nothing to report.
+  ///
+  /// If the failures suggest a network partition, the finding reports the partition. Otherwise it lists the failed
+  /// members except for servers, which have their own findings.
   private var failureFinding: Finding? {
     guard !failedMembers.names.isEmpty, membershipError == nil else { return nil }
-    // Without a leader, or without a connection to the others, force-leave cannot help.
+    // Findings of these kinds hide this finding. Its advice to run force-leave does not help while there is no leader,
+    // or no connection to the other members.
     let causes: Set<Finding.Kind> = [.noServers, .noLeader, .notJoined, .membersLost]
     if failedMembers.suggestPartition, let seeds = loop?.seedsIfAllFail {
       return Finding(
@@ -111,13 +118,13 @@ struct Observations: Sendable {
 }
 
 extension Finding {
-  /// Creates the finding for a reason why a command has failed.
+  /// Creates a finding from one of the reasons why a command failed.
   init(_ kind: Kind, _ reason: CommandFailure.Reason, severity: Severity = .problem) {
     self.init(kind, reason.explanation, severity: severity)
     if !reason.lines.isEmpty { quote = reason.lines.joined(separator: "\n") }
   }
 
-  /// The agent's files have new values for these keys.
+  /// Returns the finding that these settings have changed in the agent's files, but are not in use yet.
   static func notApplied(_ keys: [String], needsRestart: Bool) -> Finding {
     var finding = Finding(
       .notApplied, "the agent does not use the new value of \(keys.joined(separator: ", ")) yet",
@@ -127,7 +134,7 @@ extension Finding {
     return finding
   }
 
-  /// This machine does not have the address that its node advertises.
+  /// Returns the note that the advertised address does not belong to this machine, and so requires a NAT.
   static func foreignAddress(_ address: IPAddress) -> Finding {
     var finding = Finding(
       .address,

@@ -6,14 +6,15 @@ internal import PeerDiscovery
 internal import SeedDialing
 internal import SidecarMembership
 
-/// Makes the calls that `LeadershipWatch` and `RPCWatch` ask for.
+/// Asks the servers for their Raft leader and voters, and tests the RPC ports of members. `LeadershipWatch` and
+/// `RPCWatch` decide when these checks are due; this type performs the network calls.
 struct ServerChecks: Sendable {
-  /// The roles that an earlier run of this agent has saved.
+  /// What an earlier run of this agent saved about the cluster. It shows which of the failed members were servers.
   private let saved: ClusterMemory
   private var votes: LeadershipWatch = .init()
   private var ports: RPCWatch = .init()
   private var mixedVersions: Finding?
-  /// Nothing is known while the members cannot be read.
+  /// Whether the list of members could be read. While this is false, the checks report nothing.
   private var hasMembers: Bool = false
 
   init(saved: ClusterMemory) {
@@ -32,7 +33,7 @@ struct ServerChecks: Sendable {
     mixedVersions = view.node?.isDkronServer == true ? .mixedVersions(in: view) : nil
   }
 
-  /// Asks the sidecar's program for its vote now, if that program is the only server.
+  /// If the program beside the sidecar is the only server, asks it for its Raft leader and voters right away.
   mutating func askSingleServer(beside sidecar: SidecarMembership, connectTimeout: Duration, at now: Duration) async {
     guard let view = await sidecar.view, let group = view.node.flatMap(RaftGroup.init(of:)), view.hasLoneLeader(group)
     else { return }
@@ -44,7 +45,8 @@ struct ServerChecks: Sendable {
     guard hasMembers else { return }
     let due = votes.advance(to: now)
     let sidecar = node.agentDriver?.voteReceiver
-    // Usually no call is due, and even an empty task group is a noticeable part of an idle agent's work.
+    // Usually no call is due. Skip `ask` in that case, because even an empty task group is a noticeable part of an idle
+    // agent's CPU time.
     if !due.isEmpty { await ask(due, beside: sidecar, connectTimeout: connectTimeout, at: now) }
     guard let sidecar else { return }
     let leadership = votes.leaderships.first
@@ -70,7 +72,8 @@ struct ServerChecks: Sendable {
 }
 
 extension HostPort {
-  /// Opens and closes a TCP connection. Returns why that has failed; nil if it has not.
+  /// Opens a TCP connection to this address and closes it again. Returns the reason if connecting fails, or nil on
+  /// success.
   func connectFailure(within timeout: Duration) async -> String? {
     do {
       try await TCPConnector.connect(to: host, port: port ?? 0, timeout: timeout).close(promise: nil)

@@ -1,13 +1,14 @@
 internal import HashTreeCollections
 package import JoinMembership
 
-/// Two live nodes with one name.
+/// A record that two live nodes were seen using the same name.
 struct NameConflict: Sendable {
-  /// How long it counts without another sign. In a large cluster, minutes pass between two.
+  /// How long a conflict is still reported after it was last seen. In a large cluster, minutes can pass before the same
+  /// conflict is seen again.
   static let lifetime: Duration = .seconds(600)
 
   let name: String
-  /// The address at which this node lists the name.
+  /// The address that this node's member list has for the name.
   let listed: PeerAddress
   let other: PeerAddress
   let seenAt: GossipInstant
@@ -21,7 +22,8 @@ extension GossipNode {
     [networkFault(isAddressDoubtful: isAddressDoubtful), nameFault].compactMap(\.self)
   }
 
-  /// Whether members reach this node at its advertised address. One of them pings it in about each probe interval.
+  /// Whether a member has pinged this node at its advertised address within the last 10 probe intervals. A reachable
+  /// node receives about one ping per interval.
   var isReached: Bool { lastMemberPing.map { now - $0 < configuration.timing.probeInterval * 10 } ?? false }
 
   private func networkFault(isAddressDoubtful: Bool) -> Finding? {
@@ -29,7 +31,9 @@ extension GossipNode {
     if recentSuspicions.areFrequent(at: now.offset) {
       return .unreachable("this node", at: address, hasWorked: lastMemberPing != nil)
     }
-    // A short loss marks some members until their next probes, which in a large cluster follow minutes later.
+    // After brief packet loss, a few members stay marked as reachable only over TCP until they are probed again. In a
+    // large cluster, that takes minutes. So report blocked UDP only if a recent probe needed TCP, and at least a
+    // quarter of the other members are marked.
     let (interval, others): (Duration, Int) = (configuration.timing.probeInterval, roster.liveCount - 1)
     let names: [String] = prober.streamOnlyMembers.filter(peers.isAliveOrSuspect)
     guard let last = lastStreamOnlyProbe, now - last < interval * 15, names.count >= others / 4 else { return nil }
@@ -42,7 +46,7 @@ extension GossipNode {
     guard let conflict = lastNameConflict, now - conflict.seenAt < NameConflict.lifetime,
       let holder = peers[conflict.name], !holder.state.isDeadOrLeft,
       holder.address.hasSameEndpoint(as: conflict.listed),
-      // The other node may have joined under a new name.
+      // The conflict is over if the other node has since joined under a new name.
       conflict.name == configuration.name
         || !peers.others.contains(where: { !$0.state.isDeadOrLeft && $0.address.hasSameEndpoint(as: conflict.other) })
     else { return nil }
