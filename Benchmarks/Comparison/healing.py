@@ -26,7 +26,7 @@ HALF_SIZE = 3
 PARTITION_RUNS = 7
 # Serf needs from under 1 s to 30 s, by chance. So it gets this many clusters for each of ours.
 SERF_CLUSTERS = 4
-# The least seconds between the start of the last member and the partition.
+# The minimum number of seconds between the start of the last member and the partition.
 PARTITION_AGE = 45
 PARTITION_SECONDS = 50
 SERF_RECONNECT_SECONDS = 30

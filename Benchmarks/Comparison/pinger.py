@@ -21,7 +21,7 @@ TIMESPEC = struct.Struct("ll")
 
 
 def longest_wait(address: str, work: Callable[[], None]) -> float:
-    """Returns the most seconds that a ping waits for its ack during some work. Fails if a ping is lost."""
+    """Returns the maximum time in seconds that a ping waits for its ack during some work. Fails if a ping is lost."""
     command = [sys.executable, "-B", __file__, address]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as pinger:
         assert pinger.stdout

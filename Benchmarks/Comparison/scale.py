@@ -92,7 +92,7 @@ def run_round(settings: Settings, size: int) -> list[Row]:
 
 
 def ping_during(agents: Agents, push_pull: bytes, size: int) -> float:
-    """Returns the most milliseconds that a ping waits during some push/pulls, which must leave `size` members."""
+    """Returns the maximum wait of a ping, in milliseconds, during some push/pulls that must leave `size` members."""
 
     def work() -> None:
         answers = [exchange(AGENT, push_pull) for _ in range(PING_STREAMS)]

@@ -2,7 +2,7 @@ import Foundation
 import JoinTestKit
 import Testing
 
-/// A limit of a process, with the least value that docs/limits.md promises to be enough.
+/// A resource limit of a process, with the minimum value that docs/limits.md promises to be enough.
 enum ProcessLimit: String, CaseIterable, CustomTestStringConvertible {
   case descriptors = "nofile"
   case threads = "nproc"

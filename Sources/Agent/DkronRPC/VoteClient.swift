@@ -7,11 +7,11 @@ internal import SeedDialing
 
 /// Asks Dkron servers for their voters with the gRPC method `RaftGetConfiguration`, which changes nothing.
 package struct VoteClient: Sendable {
-  /// The most servers of a group that are asked.
+  /// The maximum number of servers to ask in each group.
   private static let serverLimit: Int = 16
   /// The names of the service in Dkron 4.1, and in earlier versions.
   private static let services: [String] = ["types.v1.Dkron", "types.Dkron"]
-  /// The most bytes that are read from a connection. A server takes about 60.
+  /// The maximum number of bytes to read from a connection. Each server listed in an answer takes about 60 bytes.
   private static let sizeLimit: Int = 64 << 10
 
   private typealias Stream = NIOAsyncChannel<HTTPClientResponsePart, HTTPClientRequestPart>

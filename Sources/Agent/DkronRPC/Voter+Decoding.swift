@@ -5,7 +5,7 @@ extension VoteFailure {
 }
 
 extension [Voter] {
-  /// The most servers in an answer.
+  /// The maximum number of servers in an answer.
   private static let limit: Int = 256
 
   /// Reads the servers with a vote from one uncompressed gRPC message.

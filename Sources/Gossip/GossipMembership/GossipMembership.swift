@@ -9,7 +9,7 @@ internal import Synchronization
 ///
 /// A `GossipNode` makes all decisions. The task in `run` owns it, and everything else reaches it through `inputs`.
 package final class GossipMembership: MembershipDriver {
-  /// The most exchanges of one join that run at the same time.
+  /// The maximum number of state exchanges that one join runs at the same time.
   private static let exchangeLimit = 64
   private static let hasLeftReason = "this node has left"
 

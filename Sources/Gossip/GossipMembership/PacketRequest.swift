@@ -15,7 +15,7 @@ package struct PacketRequest: Sendable {
   package let receiver: PeerAddress
   /// The member that the receiver pings from its own gossip port; nil if the receiver answers itself.
   package let target: NodeState?
-  /// The least size of the packet in bytes, with its label and encryption.
+  /// The minimum size of the packet in bytes, including its label and encryption overhead.
   package let size: Int
   private let label: ClusterLabel
   private let encryption: StreamRequest.Encryption

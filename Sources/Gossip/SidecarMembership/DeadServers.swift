@@ -82,7 +82,7 @@ package struct DeadServers: Sendable {
     deadSince = (evidence?.dead ?? []).reduce(into: [:]) { $0[$1] = deadSince[$1] ?? now }
   }
 
-  /// Lets the time of a server begin anew, in case its vote stays.
+  /// Records an attempt to remove a server. If the server keeps its vote, the wait before its removal starts again.
   mutating func noteRemoval(of server: Server) { deadSince[server] = nil }
 
   /// Returns the servers that have been dead for long enough. The leader usually removes one that has left by itself.

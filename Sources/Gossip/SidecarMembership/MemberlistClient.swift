@@ -6,7 +6,7 @@ internal import JoinPrimitives
 
 /// Sends requests to programs that are built on memberlist. Its methods throw `StreamRequest.Failure`.
 struct MemberlistClient: Sendable {
-  /// The most names that are tried on a seed, which logs a warning for each wrong one.
+  /// The maximum number of node names to try when identifying a seed. The seed logs a warning for each wrong name.
   private static let nameLimit: Int = 8
 
   let label: ClusterLabel

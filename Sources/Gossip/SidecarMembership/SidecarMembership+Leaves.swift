@@ -6,7 +6,7 @@ internal import Logging
 
 // Marking failed members as left.
 extension SidecarMembership {
-  /// The most servers that are asked whether they know a dead one.
+  /// The maximum number of live servers to ask whether they know about a dead server.
   private static let laterServerLimit: Int = 16
   private static let serverTags: Set<String> = ["role", "server", "region", "dc", "version", "port"]
 

@@ -12,7 +12,7 @@ package actor SidecarMembership {
   /// Reads the program's own file. Returns nil if nothing has changed, and throws if the file cannot be used.
   package typealias UpdateSource = @Sendable () async throws(MembershipError) -> ProgramUpdate?
 
-  /// The most seeds whose state is read at the same time.
+  /// The maximum number of seeds whose state is read at the same time.
   private static let exchangeLimit: Int = 32
 
   package nonisolated let events: AsyncStream<MembershipEvent>

@@ -21,7 +21,7 @@ package struct SeedJoin: Sendable {
   /// Creates a join.
   ///
   /// - Parameters:
-  ///   - exchangeLimit: the most exchanges that run at the same time.
+  ///   - exchangeLimit: the maximum number of exchanges that run at the same time.
   ///   - knownResult: returns the result of a seed that needs no exchange: this node, or a live member.
   ///   - exchange: joins through one seed that accepts connections. It ends soon after its task is cancelled.
   ///     Unless the seed had to wait for its turn, it gets the open connection, which it uses or closes.

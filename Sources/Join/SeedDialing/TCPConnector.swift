@@ -3,7 +3,7 @@ package import NIOCore
 internal import NIOPosix
 internal import Synchronization
 
-/// Opens TCP connections. A connect can be cancelled at any time, also while a name is being resolved.
+/// Opens TCP connections. A connect can be cancelled at any time, even while a name is being resolved.
 package enum TCPConnector {
   /// Opens a connection. `configure` runs on the channel's event loop before the connect. If the task is cancelled, the
   /// function throws `CancellationError` at once, and closes the channel. After `timeout`, it throws

@@ -35,7 +35,8 @@ struct TemplateConformanceTests {
     }
   }
 
-  /// A shell script that creates twelve addresses, the most whose ties Go keeps in their order.
+  /// A shell script that creates twelve addresses. Twelve is the maximum number of elements for which Go's sort keeps
+  /// equal elements in their original order.
   private static let network = """
     ip link set lo up
     for name in eth0 eth1 eth2 docker0 vpn0 down0; do

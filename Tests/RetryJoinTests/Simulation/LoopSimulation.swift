@@ -37,7 +37,7 @@ struct LoopSimulation {
     case updateMembers(Int)
   }
 
-  /// The most members that are joined through one list of seeds. The other seeds are not needed.
+  /// The maximum number of members to join through one list of seeds. The other seeds are not needed.
   private static let fanOut = 3
 
   private(set) var nodes: [Node]

@@ -39,7 +39,8 @@ extension Story {
     }
   }
 
-  /// Green was started with the entry of blue. Both start anew, and only their agents keep their data.
+  /// Separates two clusters that merged because the green cluster was started with the blue cluster's entry. Both
+  /// clusters start again from scratch, and only their agents keep their data.
   private func undoMerge() {
     kill(world.hosts, for: 0)
     for host in world.hosts { host.past.election = nil }

@@ -15,7 +15,7 @@ enum Runtime {
     let fail: @Sendable (CommandFailure) -> Never
   }
 
-  /// The least limits with which an agent works. docs/limits.md states them.
+  /// The minimum numbers of file descriptors and threads that an agent needs. docs/limits.md states them.
   private static let minimum: (descriptors: Int, threads: Int) = (32, 20)
   /// The program has no use for more descriptors.
   private static let descriptorLimit: Int = 65536

@@ -5,7 +5,7 @@ import Synchronization
 /// Chooses the servers whose connections stay open after a response. An idle connection has no turn, so a lookup of
 /// many servers would otherwise use up the descriptors.
 final class KeptConnections: Sendable {
-  /// The most connections that AsyncHTTPClient opens to one server.
+  /// The maximum number of connections that AsyncHTTPClient opens to one server.
   private static let connectionsPerServer: Int = 8
 
   /// When the connections of each server will have been closed.

@@ -84,7 +84,7 @@ enum AWS: DiscoveryProvider {
   static let tls: TLSSettings = .init(additionalRoots: "AWS_CA_BUNDLE")
 
   /// ECS lists a task only while its containers run. EC2 lists an instance, with the tag of its Auto Scaling group,
-  /// also while a lifecycle hook or a health check waits for it.
+  /// even while a lifecycle hook or a health check is still waiting for that instance.
   private static func emptyResult(_ options: ResolvedOptions) -> EmptyResult {
     if options[service] == .ecs {
       return .instances(

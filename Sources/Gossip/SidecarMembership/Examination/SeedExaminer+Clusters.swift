@@ -6,7 +6,7 @@ package import JoinPrimitives
 extension SeedExaminer {
   /// The time after which no further test begins.
   package static let timeLimit: Duration = .seconds(60)
-  /// The most states that are read at the same time.
+  /// The maximum number of seeds whose state is read at the same time.
   private static let readLimit: Int = 32
 
   /// What the state of a seed shows.
@@ -29,7 +29,7 @@ extension SeedExaminer {
   ///
   /// - Parameters:
   ///   - seeds: different addresses, each with a port.
-  ///   - limit: the most seeds that are pinged at the same time.
+  ///   - limit: the maximum number of seeds to ping at the same time.
   ///   - progress: receives the number of seeds whose pings have ended.
   package func examine(_ seeds: [Seed], limit: Int, clock: any Clock<Duration>, progress: (Int) -> Void) async throws
     -> Examination

@@ -1,6 +1,6 @@
 package import JoinPrimitives
 
-/// Finds the addresses of host names, also if a name server ignores the queries for one address family.
+/// Finds the addresses of host names, even if a name server ignores the queries for one address family.
 package struct HostLookup: Sendable {
   /// How long to wait for the joint lookup, which asks for IPv4 and IPv6 addresses at once. If it has neither returned
   /// addresses nor failed with `notFound` by then, each address family is also looked up separately.

@@ -1,9 +1,11 @@
 import JoinPrimitives
 
-/// Explains a name that the name servers do not know, from its form and from `/etc/resolv.conf`.
+/// Chooses the advice for a DNS name that the name servers do not know. The advice depends on the form of the name and
+/// on `/etc/resolv.conf`.
 struct MissingName {
   private static let usualRemedy: String = "check the spelling, or wait until the name is published"
-  /// Containers that are healthy only after their join wait forever for a name that lists only healthy ones.
+  /// Advice for a name that lists only healthy containers. If a container becomes healthy only after it has joined, the
+  /// name never appears, and all containers wait forever.
   private static let healthCheckRemedy: String = "so their health check must not wait for the join"
   private static let readinessRemedy: String = "if the service is headless, set its publishNotReadyAddresses"
   private static let podRemedy: String =
@@ -13,7 +15,7 @@ struct MissingName {
 
   /// The labels of an SRV name before its domain, such as `_gossip._tcp`.
   private let portLabels: [String]
-  /// The other labels.
+  /// The labels of the name that follow `portLabels`.
   private let labels: [String]
   private let isAbsolute: Bool
   private let configuration: ResolverConfiguration?
@@ -27,10 +29,10 @@ struct MissingName {
   }
 
   var remedy: String {
-    // The first label is the name of a host, whatever it looks like.
+    // Skip the first label, because it is a host name even if it is "svc".
     if let index = labels.dropFirst().firstIndex(of: "svc") {
       let domain = Array(labels[(index + 1)...])
-      // A company's own names may contain this label too.
+      // A name outside Kubernetes may also contain the label "svc", so check the domain after that label.
       if domain.isEmpty || domain == ["cluster", "local"] || domain == cluster?.domain {
         return remedy(forService: Array(labels[..<index]), in: domain)
       }
@@ -51,10 +53,10 @@ struct MissingName {
     return "check the spelling, or write the full name: \(ResolverConfiguration.path) has \(searched)"
   }
 
-  /// Returns the remedy if a failure may only mean that the name is unknown; otherwise nil.
+  /// Returns the remedy if a name server's error may just mean that the name is unknown; otherwise nil.
   ///
-  /// systemd-resolved does not forward a name without a dot, and answers REFUSED. Docker's name server passes that on
-  /// as SERVFAIL. Both also answer with an error if the servers behind them fail.
+  /// systemd-resolved does not forward a name without a dot, and answers REFUSED. Docker's name server passes that
+  /// answer on as SERVFAIL. Both also answer with an error if their upstream servers fail.
   func remedy(forFailure cause: String) -> String? {
     guard labels.count == 1, let servers = configuration?.servers,
       servers == [Self.dockerServer] || servers == [Self.systemdServer], cause.contains("answered with")
@@ -72,7 +74,8 @@ struct MissingName {
 // MARK: - Kubernetes
 
 extension MissingName {
-  /// What the search domains of a pod say, which begin with `NAMESPACE.svc.DOMAIN svc.DOMAIN`.
+  /// The namespace and the cluster domain of this pod. Both are taken from the pod's search domains, which begin with
+  /// `NAMESPACE.svc.DOMAIN svc.DOMAIN`.
   private struct Cluster {
     let namespace: String
     let domain: [String]
@@ -85,7 +88,7 @@ extension MissingName {
     return Cluster(namespace: own[0], domain: Array(own.dropFirst(2)))
   }
 
-  /// Returns the advice to write the full name of a service, whose labels end with its namespace.
+  /// Returns the advice to write the full name of a service. The last label in `service` must be the namespace.
   private func correction(to service: [String], in cluster: Cluster) -> String {
     let name = (service + ["svc"] + cluster.domain).joined(separator: ".")
     return portLabels.isEmpty ? "write \(name)" : "after \(portLabels.joined(separator: ".")), write \(name)"
@@ -106,7 +109,8 @@ extension MissingName {
         return domain.isEmpty ? "add the domain of the cluster, which is usually cluster.local" : missingService
       }
       let outside = "only the DNS of Kubernetes has such names: run this in a pod, or forward them to it"
-      // A full name needs no search domain, so the server may be that of the cluster after all.
+      // A full name resolves without a search domain, so the name server may belong to the Kubernetes cluster after
+      // all.
       let otherCause = domain.isEmpty ? "" : "; if that server does ask the cluster, \(missingService)"
       return (configuration.isInPod ? foreignDNSRemedy : outside) + otherCause
     }
@@ -126,7 +130,7 @@ extension MissingName {
     return "check that the service exists\(port), and that its selector finds pods; \(headlessRemedy)"
   }
 
-  /// Returns the remedy for a name without `svc`, which the search domains of a pod complete.
+  /// Returns the remedy for a short name without the label `svc`. In a pod, the search domains complete short names.
   private func remedy(forShortNameIn cluster: Cluster) -> String {
     let service = Array(labels.dropLast(cluster.domain.count))
     if service.count > 1, service.last != "pod", labels == service + cluster.domain {
@@ -136,7 +140,7 @@ extension MissingName {
       return "check the spelling, and add .NAMESPACE unless it is a service in \(cluster.namespace), "
         + "or .SERVICE if it is a pod; \(Self.readinessRemedy)"
     }
-    // A longer name is that of a pod, or lies outside the cluster.
+    // A name with more than two labels refers either to a pod or to a host outside the cluster.
     guard labels.count == 2 || labels.last == cluster.namespace else { return Self.usualRemedy }
     return "check the spelling; \(Self.podRemedy)"
   }

@@ -8,7 +8,7 @@ struct SpawnedProcess: ~Copyable {
   private static let checkInterval: Int32 = 100
   /// The number of reads that empty a pipe of the largest size, 1 MiB.
   private static let finalReadLimit: Int = 64
-  /// The most processes of one program in which a stopped one is looked for.
+  /// The maximum number of processes to inspect when checking whether a program or one of its descendants is stopped.
   private static let familyLimit: Int = 64
 
   let id: pid_t

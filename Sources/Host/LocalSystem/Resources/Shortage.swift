@@ -1,9 +1,9 @@
 internal import Glibc
 internal import Synchronization
 
-/// Something that this process lacks for a piece of work.
+/// An error that says that this process has run out of a system resource: file descriptors or threads.
 package struct Shortage: Error, Equatable {
-  /// No descriptor is free. The cause has the words of the system, for which people search.
+  /// No file descriptor is free. The cause uses the operating system's wording, because users search for that text.
   package static let descriptors = Shortage(
     "Too many open files", remedy: "raise the limit of open files (ulimit -n, LimitNOFILE=)")
   /// The system starts no further thread or process.
@@ -30,7 +30,8 @@ package struct Shortage: Error, Equatable {
     }
   }
 
-  /// Returns the lack of descriptors or threads that has this cause. Public errors carry only the text.
+  /// Creates the shortage whose `cause` is the given text; nil for any other text. Public errors carry only the text of
+  /// a shortage.
   package init?(cause: String) {
     guard let shortage = [Self.descriptors, .threads].first(where: { $0.cause == cause }) else { return nil }
     self = shortage
@@ -42,9 +43,10 @@ package struct Shortage: Error, Equatable {
   }
 }
 
-/// Learns of the shortages that a task and its children meet.
+/// Records whether a task or one of its child tasks has run out of file descriptors or threads.
 ///
-/// Their errors alone do not tell: a file that cannot be opened may surface as missing credentials.
+/// The errors that the tasks throw do not always reveal a shortage. For example, a file that cannot be opened may be
+/// reported as missing credentials.
 package final class ShortageObserver: Sendable {
   /// The observer of the current task.
   @TaskLocal package static var current: ShortageObserver?
@@ -53,8 +55,11 @@ package final class ShortageObserver: Sendable {
 
   package init() {}
 
-  /// The first shortage that was noted. Otherwise, a present lack of descriptors, since some calls of the C library
-  /// report it as a name or a folder that does not exist.
+  /// The first shortage that was recorded. If none was recorded, this is `.descriptors` when no file descriptor is free
+  /// right now, and otherwise nil.
+  ///
+  /// The extra check is needed because some C library calls report a lack of descriptors as a name or a directory that
+  /// does not exist.
   package var shortage: Shortage? {
     first.withLock { $0 } ?? (ProcessLimits.hasFreeDescriptors(1) ? nil : .descriptors)
   }

@@ -8,7 +8,7 @@ struct SerfRPCCommand: Sendable {
   /// The data after the header of a successful response.
   enum Answer: Sendable, Hashable {
     case none
-    /// One object, also if the header contains an error.
+    /// One object follows the header, even if the header contains an error.
     case body
     /// Records with headers of their own, until the connection ends.
     case records
