@@ -11,7 +11,7 @@ extension MembershipDriver {
   @available(*, deprecated, message: "a driver needs no name")
   public var name: String { Self.name }
 
-  /// Passes each batch of seeds to the deprecated method, as soon as it arrives.
+  /// Passes each batch of seeds to the deprecated `join(_:)` that takes an array, as soon as the batch arrives.
   @available(*, deprecated, message: "implement the join(_:) that takes an AsyncStream<[Seed]>")
   public func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome> {
     let driver = ObjectIdentifier(Self.self)

@@ -3,46 +3,53 @@ import Synchronization
 
 /// The optional abilities of a membership driver.
 ///
-/// A node works without any of them. A driver that wraps another one returns the capabilities of that driver.
-/// See <doc:WritingAMembershipDriver>.
+/// A node works without any of these abilities. A driver that wraps another driver returns the capabilities of the
+/// wrapped driver. See <doc:WritingAMembershipDriver>.
 public struct DriverCapabilities: Sendable {
-  /// Returns whether a seed is up, at little cost and without joining it.
+  /// A cheap test that returns whether a seed is up, without joining the seed.
   ///
-  /// Between two attempts, the node probes the seeds that have failed, and dials one as soon as it is up. It begins
-  /// up to 16 probes every 750 ms, and cancels each after 10 s. With nil, a seed waits for the next attempt.
+  /// Between two join attempts, the node probes the seeds that have failed, and dials a seed as soon as it is up. The
+  /// node starts up to 16 probes every 750 ms, and cancels each probe after 10 s. If this property is nil, a failed
+  /// seed waits for the next attempt.
   public var probe: (@Sendable (Seed) async -> Bool)?
 
-  /// Whether a repeated ``MembershipEvent/available`` means that a failed join may succeed now.
+  /// Whether the driver sends ``MembershipEvent/available`` again to signal that a failed join may now succeed.
   ///
-  /// The node then starts its next attempt at once. With false, it does so only after
-  /// ``MembershipEvent/unavailable(reason:)``.
+  /// If true, each such event makes the node start its next attempt at once. If false, the event has this effect only
+  /// after ``MembershipEvent/unavailable(reason:)``.
   public var reportsRecovery: Bool
 
-  /// Returns the other live members, without listing them.
+  /// Returns the other live members from a set that the driver keeps up to date, which is cheaper than listing them.
   ///
-  /// The node calls it after each event. With nil, it goes through ``MembershipDriver/members()`` each time.
+  /// The node calls this function after each membership event. If it is nil, the node reads the whole list of
+  /// ``MembershipDriver/members()`` each time.
   public var liveMembers: (@Sendable () -> LiveMembers)?
 
-  /// Returns the addresses at which this node listens and is reached.
+  /// Returns the addresses at which this node listens, and at which other members reach it.
   ///
-  /// The node does not dial them. With nil, it knows only the address of ``MembershipDriver/localMember``.
+  /// The node does not dial these addresses. If this property is nil, the node knows only the address of
+  /// ``MembershipDriver/localMember``.
   public var localAddresses: (@Sendable () -> LocalAddresses)?
 
-  /// Receives each page of seeds, and its entry without secrets. The seeds are dialed after it has returned.
+  /// Called with each page of seeds that a lookup finds, before those seeds are dialed. `entry` is the text of the
+  /// entry that was looked up, without its secrets.
   ///
-  /// A driver can use it to choose an address that reaches the seeds. It must end soon, also when it is cancelled.
+  /// A driver can use this call to choose a local address that reaches the seeds. The function must return soon, even
+  /// if its task is canceled.
   public var prepare: (@Sendable (_ seeds: [Seed], _ entry: String) async -> Void)?
 
-  /// Receives the addresses that `prepare` has received, once no entry finds them any more.
+  /// Called with addresses that were passed to `prepare` earlier, once no entry finds them anymore.
   package var forget: (@Sendable (Set<IPAddress>) -> Void)?
 
-  /// Whether the driver asks `JoinDecision`, and so notices a stranger at the address of a former member.
+  /// Whether the driver checks each seed with `JoinDecision` before joining. If so, the driver notices when an
+  /// unrelated node has taken the address of a former member.
   package var checksSeeds: Bool = false
 
-  /// Returns how many starts of its program a sidecar has seen. With nil, the member starts once, with the loop.
+  /// Returns how many times a sidecar has seen its program start. The program is the service that the sidecar runs
+  /// beside, such as Dkron. If this property is nil, the retry loop assumes a single start.
   package var programStarts: (@Sendable () async -> Int)?
 
-  /// Creates capabilities from the values of its properties. By default, there are none.
+  /// Creates capabilities from the given values. By default, all abilities are absent.
   public init(
     probe: (@Sendable (Seed) async -> Bool)? = nil, reportsRecovery: Bool = false,
     liveMembers: (@Sendable () -> LiveMembers)? = nil, localAddresses: (@Sendable () -> LocalAddresses)? = nil,
@@ -58,22 +65,23 @@ public struct DriverCapabilities: Sendable {
 
 /// What a node knows about the seeds of one join.
 ///
-/// A driver that wraps another one passes it on. It also tells the drivers of `PeerGossip` where each seed comes from,
-/// so that they keep other clusters apart.
+/// A driver that wraps another driver must pass the context on. The context tells the drivers of `PeerGossip` where
+/// each seed comes from, so that they can avoid joining other clusters.
 public struct JoinContext: Sendable {
   private final class Verdicts: Sendable {
     let bySeed: Mutex<[HostPort: JoinVerdict]> = Mutex([:])
   }
 
-  /// They travel here, because a driver that wraps another one may create new outcomes. Nil if nobody reads them.
+  /// The driver's verdicts about the seeds; nil if nobody reads them. They are stored here and not in each
+  /// `SeedOutcome`, because a driver that wraps another driver may replace the outcomes.
   private var verdicts: Verdicts? = .init()
-  /// Returns the terms for a seed at this moment.
+  /// Returns what the retry loop currently knows that matters for the decision about a seed.
   package let terms: @Sendable (Seed) -> JoinTerms
   private let isLookingUp: @Sendable () -> Bool
 
-  /// Whether a lookup still runs at this moment, and so may add seeds.
+  /// Whether a lookup is still running, so that more seeds may arrive.
   ///
-  /// A driver may wait for them if the choice of its first peer matters, as before the election of a leader.
+  /// A driver may wait for those seeds if the choice of its first peer matters, for example before a leader is elected.
   public var expectsSeeds: Bool { isLookingUp() }
 
   /// Creates the context of a join without lookups.
@@ -88,7 +96,7 @@ public struct JoinContext: Sendable {
     isLookingUp = expectsSeeds
   }
 
-  /// Stores the verdict about a seed, before its outcome is reported.
+  /// Stores the verdict about a seed. Call this method before reporting the seed's outcome.
   package func note(_ verdict: JoinVerdict?, about seed: Seed) {
     verdicts?.bySeed.withLock { $0[seed.endpoint] = verdict }
   }

@@ -1,17 +1,19 @@
 package import HashTreeCollections
 package import JoinPrimitives
 
-/// The other live members of a node, which a driver updates at each change.
+/// The live members of a cluster, except this node. A driver updates this set whenever a member changes.
 ///
-/// Copies and changes are cheap, also in a large cluster.
+/// Copying and changing the set is cheap, even in a large cluster.
 public struct LiveMembers: Sendable {
   /// The number of members.
   public private(set) var count: Int = 0
-  /// A change of a tree does not copy it, even if others have kept its earlier value.
+  /// The addresses of the members. Unlike a `Set`, a `TreeSet` is not copied in full when it changes while other code
+  /// still holds its earlier value.
   package private(set) var endpoints: TreeSet<HostPort> = []
-  /// The names at each of them. A node with a new name can have the address of one that has not failed yet.
+  /// The names of the members at each address. An address can have several names, because a new node can take over the
+  /// address of a member that has not been marked as failed yet.
   package private(set) var names: TreeDictionary<HostPort, [String]> = [:]
-  /// The members that need servers, by name.
+  /// The Raft group that each member depends on, by member name. Members that need no servers are omitted.
   private var groups: TreeDictionary<String, RaftGroup> = [:]
   fileprivate var groupSizes: [RaftGroup: Int] = [:]
   fileprivate var servers: [String: Member] = [:]
@@ -19,7 +21,7 @@ public struct LiveMembers: Sendable {
   /// Creates an empty set.
   public init() {}
 
-  /// Keeps those of the other members that are live.
+  /// Creates a set of the members in `others` that are alive or leaving.
   package init(among others: [Member]) {
     for member in others { insert(member) }
   }
@@ -51,11 +53,12 @@ public struct LiveMembers: Sendable {
   }
 }
 
-/// This node and the other live members at one moment.
+/// A snapshot of the membership: this node and the other live members at one moment.
 package struct Census: Sendable {
   package let local: Member?
   package let others: LiveMembers
-  /// The number of the `ProgramRun`.
+  /// How many times the program has started, counted as in `ProgramRun.number`. The program is this process, or the
+  /// service beside a sidecar.
   package let programStarts: Int
   /// The live servers that can vote, including this node.
   let voters: [RaftGroup: [Member]]
@@ -71,7 +74,8 @@ package struct Census: Sendable {
 
   func lists(_ node: KnownNode) -> Bool { others.names[node.endpoint]?.contains(node.name) == true }
 
-  /// Whether the servers that this node needs are alive. If it needs none itself, those of all members count.
+  /// Whether enough servers are alive in the Raft group that this node depends on. If this node depends on no group,
+  /// the groups of all other members are checked instead.
   package var hasServers: Bool {
     (local.flatMap(RaftGroup.init(serving:)).map { [$0] } ?? Array(others.groupSizes.keys)).allSatisfy {
       voters[$0]?.formCluster(hasOtherMember: true) == true
@@ -80,7 +84,7 @@ package struct Census: Sendable {
 }
 
 extension Member {
-  /// Whether the member is alive or leaving. A leaving one counts until it has left, so that a node does not lose its
-  /// cluster early and dial that member again.
+  /// Whether the member is alive or leaving. A leaving member counts as live until it has left. Otherwise, a node would
+  /// consider its cluster lost too early, and would dial the leaving member again.
   package var isLive: Bool { status == .alive || status == .leaving }
 }

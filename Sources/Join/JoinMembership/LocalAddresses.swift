@@ -2,14 +2,14 @@ public import JoinPrimitives
 
 /// The addresses of this node and its machine. Seeds that lead to this node are not dialed.
 ///
-/// Other addresses can lead to this node, too, for example that of a load balancer. The membership driver detects this
-/// after it has dialed them.
+/// Other addresses can lead to this node too, such as the address of a load balancer. The membership driver detects
+/// this after it has dialed them.
 public struct LocalAddresses: Sendable, Equatable {
-  /// The address and port that this node listens on; nil while it does not.
+  /// The address and port that this node listens on; nil while the node is not listening.
   public var bound: HostPort?
   /// The address and port that this node advertises to other members.
   public var advertised: HostPort?
-  /// The addresses of the machine's interfaces, which lead to a node that listens on `0.0.0.0` or `::`.
+  /// The addresses of the machine's network interfaces. They lead to this node if it listens on `0.0.0.0` or `::`.
   public var interfaces: [IPAddress]
 
   /// Creates a list of addresses.
@@ -28,15 +28,15 @@ public struct LocalAddresses: Sendable, Equatable {
     guard let bound, case .address(let wildcard) = bound.host, wildcard.isUnspecified, bound.port == port else {
       return false
     }
-    // A socket on 0.0.0.0 accepts only IPv4, one on :: accepts both.
+    // A socket on 0.0.0.0 accepts only IPv4. A socket on :: accepts both IPv4 and IPv6.
     guard wildcard.family == .v6 || address.family == .v4 else { return false }
     return address.isOnMachine(with: interfaces)
   }
 
-  /// Whether this is the node's own port on any address of its machine.
+  /// Returns whether `port` is the port that this node listens on, and `address` is any address of this machine.
   ///
-  /// A seed there that refuses connections is this node. For example, Debian's hosts file gives the machine's own
-  /// name the address 127.0.1.1. A seed that accepts them is another node.
+  /// If such a seed refuses connections, it stands for this node, which listens on another address. For example,
+  /// Debian's hosts file maps the machine's own name to 127.0.1.1. If the seed accepts connections, it is another node.
   package func isOwnPort(_ address: IPAddress, port: UInt16) -> Bool {
     bound?.port == port && address.isOnMachine(with: interfaces)
   }

@@ -1,26 +1,29 @@
 package import JoinPrimitives
 
-/// Shares the lookups of joined nodes among them, so that their number does not grow with the cluster.
+/// Decides which joined nodes look up their entries, so that the number of lookups does not grow with the cluster.
 ///
-/// Each node decides by itself. About eight take part in a rejoin check. About as many are sentinels, which alone retry
-/// a failed lookup: the servers, and others by a lot that they keep. The servers and four workers ask about a dead
-/// server.
+/// Each node decides on its own. About eight nodes take part in each rejoin check, the periodic search for missing
+/// members. About eight nodes are sentinels: only they keep retrying a failed lookup. Sentinels are chosen at random
+/// among the servers and among the other nodes. When a server is dead, all servers and four workers look up whether the
+/// entries still find it.
 package struct LookupBudget: Sendable {
-  /// When a node makes lookups of its own for a dead server.
+  /// A node's turn to look up whether the entries still find a dead server, before that server is removed.
   package struct RemovalSlot: Sendable {
-    /// The time by which it lets others go first.
+    /// How long the node delays its lookups, so that the nodes with earlier turns go first.
     package let delay: Duration
-    /// Whether it is the first of the servers or of the workers. The others only stand in for it.
+    /// Whether the node has the first turn among the servers, or among the workers. The later nodes are only backups.
     package let isFirst: Bool
   }
 
   private static let participants: Double = 8
-  /// The part of each check that is kept for the sentinels, so that they notice an outage soon.
+  /// The fraction of the participants in each rejoin check that is reserved for sentinels, the nodes that retry failed
+  /// lookups. This lets the sentinels notice failing lookups soon.
   private static let sentinelShare: Double = 0.25
-  /// Enough that a worker whose sidecar is down stops no removal.
+  /// The number of workers that take part in removing a dead server. With several workers, the removal still happens if
+  /// the sidecar of one worker is down.
   private static let removingWorkers: Int = 4
 
-  /// A number from 0 to 1. Low ones make a sentinel.
+  /// A random number from 0 to 1, drawn once for this node. A node with a low number becomes a sentinel.
   private let lot: Double
 
   package init(seed: UInt64) {
@@ -28,11 +31,11 @@ package struct LookupBudget: Sendable {
     lot = random.fraction()
   }
 
-  /// Returns whether this node follows an outage of its entries until that ends.
+  /// Returns whether this node is a sentinel: one of the few nodes that retry a failed lookup until it succeeds.
   package func isSentinel(among liveMembers: Int, _ census: Census) -> Bool {
     let servers = Double(census.voters.values.reduce(0) { $0 + $1.count })
     let others = Double(liveMembers + 1) - servers
-    // Servers and workers often have different credentials, so half of the places are kept for each.
+    // Servers and workers often have different credentials, so half of the sentinels are reserved for each kind.
     let isServer: Bool = census.local.map(KnownNode.init)?.group != nil
     let places: Double = Self.participants - min(isServer ? others : servers, Self.participants / 2)
     return lot * (isServer ? servers : others) < places
@@ -40,15 +43,17 @@ package struct LookupBudget: Sendable {
 
   /// Returns whether this node takes part in a rejoin check.
   ///
-  /// All nodes share most of the places, since any of them may have entries of its own.
+  /// Most participants are drawn from all nodes, not just from the sentinels, because any node may have entries that
+  /// the others lack.
   package func takesPart(among liveMembers: Int, _ census: Census, using random: inout SeededGenerator) -> Bool {
     let sharedChance: Double = Self.participants * (1 - Self.sentinelShare) / Double(liveMembers + 1)
     return random.fraction() < sharedChance + (isSentinel(among: liveMembers, census) ? Self.sentinelShare : 0)
   }
 
-  /// Returns the slot of a view's node, by the order of names; nil if it only uses the results of its rejoin checks.
+  /// Returns the turn of `view.node` to make lookups for a dead server. Turns follow the order of the node names.
+  /// Returns nil if the node has no turn, and only uses the results of its regular rejoin checks.
   ///
-  /// Servers and workers alternate, since perhaps only one kind removes servers.
+  /// Servers and workers take turns alternately, because the removal may be enabled on only one of the two kinds.
   package static func removalSlot(in view: ClusterView) -> RemovalSlot? {
     guard let node = view.node else { return nil }
     let group: RaftGroup? = RaftGroup(serving: node)

@@ -2,7 +2,7 @@ internal import JoinPrimitives
 
 extension Member.Status: Codable {}
 
-// A member has the JSON keys of Dkron's `/v1/members`.
+// A member is encoded with the same JSON keys as in Dkron's `/v1/members`.
 extension Member: Codable {
   private enum CodingKeys: String, CodingKey {
     case name = "Name"
@@ -12,7 +12,7 @@ extension Member: Codable {
     case status = "statusText"
   }
 
-  /// Decodes a member. The address has neither brackets nor a port.
+  /// Decodes a member. The `Addr` field must be a plain IP address, without brackets or a port.
   public init(from decoder: any Decoder) throws {
     let fields = try decoder.container(keyedBy: CodingKeys.self)
     let text = try fields.decode(String.self, forKey: .address)

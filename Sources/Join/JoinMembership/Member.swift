@@ -4,11 +4,11 @@ public import JoinPrimitives
 public struct Member: Sendable, Hashable {
   /// The state of a member.
   ///
-  /// The cases are final: no release adds one, so a `switch` needs no `default`.
+  /// No future release will add a case, so a `switch` needs no `default`.
   public enum Status: String, Sendable, CaseIterable {
     /// The member answers.
     case alive
-    /// The member has announced that it leaves.
+    /// The member has announced that it is leaving.
     case leaving
     /// The member has left, or was marked as left.
     case left
@@ -18,9 +18,9 @@ public struct Member: Sendable, Hashable {
 
   /// The name, unique in the cluster.
   public let name: String
-  /// The address at which other members reach it.
+  /// The address at which other members reach this member.
   public let address: IPAddress
-  /// The port at which other members reach it.
+  /// The port at which other members reach this member.
   public let port: UInt16
   /// The keys and values with which the member describes itself, for example `role=web`.
   public let tags: [String: String]

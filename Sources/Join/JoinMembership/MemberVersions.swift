@@ -2,9 +2,9 @@ import JoinPrimitives
 
 /// The protocol versions of a member, with the names that Serf and Dkron give them in JSON. Zero means unknown.
 package struct MemberVersions: Encodable, Sendable, Equatable {
-  /// The lowest, highest and current version of memberlist, and then those of Serf.
+  /// The JSON keys: the lowest, highest and current protocol version of memberlist, and then the same three for Serf.
   package static let keys = ["ProtocolMin", "ProtocolMax", "ProtocolCur", "DelegateMin", "DelegateMax", "DelegateCur"]
-  /// The versions of a member whose membership layer does not know them.
+  /// All zeros, for use when the membership layer does not know the versions of a member.
   package static let unknown = MemberVersions(keys.map { _ in 0 })
 
   private let numbers: [UInt8]

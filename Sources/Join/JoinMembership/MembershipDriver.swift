@@ -2,18 +2,18 @@ public import JoinPrimitives
 
 /// A membership layer, which keeps this node in a cluster and knows the other members.
 ///
-/// ``ClusterNode`` calls ``run()`` once. All other methods may be called at any time, also before the driver runs and
-/// after it has ended. They then behave as for an empty cluster, or throw ``MembershipError``. ``join(_:)`` may wait
-/// until the driver runs.
+/// ``ClusterNode`` calls ``run()`` once. All other methods may be called at any time, even before the driver runs or
+/// after it has stopped. At those times, they behave as if the cluster were empty, or throw ``MembershipError``.
+/// ``join(_:)`` may wait until the driver runs.
 ///
 /// See <doc:WritingAMembershipDriver>.
 public protocol MembershipDriver: Sendable {
-  /// Runs the layer until the task is cancelled, also after ``leave()``.
+  /// Runs the membership layer until the task is canceled. The method keeps running even after ``leave()``.
   ///
   /// - Throws: An error if the layer cannot start, for example because its port is in use.
   func run() async throws
 
-  /// This node; nil while the layer does not know it.
+  /// This node as a member; nil while the membership layer does not know this node's details.
   var localMember: Member? { get async }
 
   /// Returns all members that the layer knows, including this node.
@@ -21,11 +21,11 @@ public protocol MembershipDriver: Sendable {
 
   /// Whether another member has shown that it has accepted this node.
   ///
-  /// Until then, this node has not joined, even if it knows all members, since perhaps none of them can reach it.
-  /// The default is true.
+  /// Until a member has accepted this node, the node does not count as joined. This holds even if the node knows all
+  /// members, because they may be unable to reach it. The default is true.
   var isAccepted: Bool { get async }
 
-  /// The events in their order, for one reader.
+  /// The membership events, in the order in which they happened. The stream supports only one reader.
   ///
   /// The stream drops the oldest events when it is not read in time, so ``members()`` is the reliable source.
   var events: AsyncStream<MembershipEvent> { get }
@@ -36,15 +36,15 @@ public protocol MembershipDriver: Sendable {
   ///
   /// - Parameter seeds: The seeds, each with a port. More may arrive while others are being dialed.
   /// - Returns: One outcome for each seed, as soon as it is known. The stream ends after `seeds` has ended and the last
-  ///   outcome was reported. When its reader stops, all dials end.
+  ///   outcome has been reported. When the caller stops reading the stream, all dials end.
   func join(_ seeds: AsyncStream<[Seed]>) -> AsyncStream<SeedOutcome>
 
-  /// Joins like ``join(_:)``, with what the node knows about the seeds. This is the method that the node calls.
+  /// Joins like ``join(_:)``, and also receives what the node knows about the seeds. The node calls this method.
   ///
-  /// The default calls ``join(_:)``. A driver that wraps another one passes the context on.
+  /// The default implementation calls ``join(_:)``. A driver that wraps another driver must pass the context on.
   func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome>
 
-  /// The optional abilities of the layer, which never change. By default, it has none.
+  /// The optional abilities of the driver. The value must never change. By default, a driver has no such abilities.
   var capabilities: DriverCapabilities { get }
 
   /// Replaces the tags of this node.
@@ -52,19 +52,19 @@ public protocol MembershipDriver: Sendable {
   /// - Throws: ``MembershipError`` if the tags are invalid, or if the layer has no tags.
   func setTags(_ tags: [String: String]) async throws
 
-  /// Tells the other members that this node leaves the cluster. Later joins fail.
+  /// Tells the other members that this node is leaving the cluster. Later joins fail.
   func leave() async throws
 
   /// Marks a failed member as left on all members.
   ///
   /// - Parameters:
   ///   - name: The name of the member.
-  ///   - prune: Whether the members also remove it from their lists.
-  /// - Throws: ``MembershipError`` if there is no such member, if it has neither failed nor left, or if the layer
-  ///   cannot do this, which is the default.
+  ///   - prune: Whether the other members also remove this member from their lists.
+  /// - Throws: ``MembershipError`` if there is no such member, if the member has neither failed nor left, or if the
+  ///   layer does not support this operation. The default implementation always throws.
   func forceLeave(_ name: String, prune: Bool) async throws
 
-  // Drivers for the first release implement these two. See Deprecated.swift.
+  // Drivers that were written for the first release implement the next two requirements. See Deprecated.swift.
 
   @_documentation(visibility: internal)
   @available(*, deprecated, message: "a driver needs no name")
@@ -76,16 +76,16 @@ public protocol MembershipDriver: Sendable {
 }
 
 extension MembershipDriver {
-  /// True, for layers that list members only once one of them has accepted this node.
+  /// Always true by default. This suits layers that list other members only after a member has accepted this node.
   public var isAccepted: Bool { get async { true } }
 
-  /// Ignores the context, for layers that treat all seeds alike.
+  /// Ignores the context by default. This suits layers that treat all seeds alike.
   public func join(_ seeds: AsyncStream<[Seed]>, in context: JoinContext) -> AsyncStream<SeedOutcome> { join(seeds) }
 
-  /// None of the optional abilities.
+  /// By default, a driver has none of the optional abilities.
   public var capabilities: DriverCapabilities { DriverCapabilities() }
 
-  /// Throws, for layers that cannot make members leave.
+  /// Always throws by default. This suits layers that cannot make members leave.
   public func forceLeave(_ name: String, prune: Bool) async throws {
     throw MembershipError(
       .rejected, "cannot make a member leave: this kind of membership does not support it",
@@ -95,14 +95,15 @@ extension MembershipDriver {
 
 /// An event of a membership layer.
 ///
-/// The cases are final: no release adds one, so a `switch` needs no `default`.
+/// No future release will add a case, so a `switch` needs no `default`.
 public enum MembershipEvent: Sendable, Equatable {
-  /// Members that have joined, left or changed, in their new state. Empty if members were only removed from the list,
-  /// or if only ``MembershipDriver/isAccepted`` has become true.
+  /// Some members have joined, left or changed. The array holds their new state. It is empty if members were only
+  /// removed from the list, or if the only change is that ``MembershipDriver/isAccepted`` has become true.
   case changed([Member])
   /// The layer can be used, for example because its socket is bound.
   ///
-  /// After ``unavailable(reason:)``, a node that waits for its next attempt starts it at once.
+  /// If this event follows ``unavailable(reason:)``, a node that is waiting for its next join attempt starts the
+  /// attempt at once.
   case available
   /// The layer cannot be used. The driver tries to reach it again.
   case unavailable(reason: String)
@@ -130,9 +131,10 @@ public struct MembershipError: Error, Sendable, CustomStringConvertible {
   public let code: Code
   /// The cause.
   public let message: String
-  /// The action that solves it; empty if the evidence points to none.
+  /// What the user can do to fix the error; empty if no remedy is known.
   public let remedy: String
-  /// Whether the layer's port is closed. Any other failure leaves open whether its program runs.
+  /// Whether the port of the membership layer is closed, which shows that the service behind it is not running. After
+  /// any other failure, the service may or may not be running.
   package var isPortClosed: Bool = false
 
   /// Creates an error from its kind, its cause and a remedy.

@@ -1,4 +1,4 @@
-/// The kind of program that a member is, as its tags show. The raw values are in the peers file.
+/// The software that a member runs, as its tags show. The raw values are stored in the peers file.
 package enum Product: String, Sendable, Codable {
   case dkron
   case consulLAN
@@ -6,11 +6,12 @@ package enum Product: String, Sendable, Codable {
   case nomad
   /// Any other program that is built on Serf.
   case serf
-  /// A program without Serf, such as Alertmanager. Only its state shows this.
+  /// A program that uses memberlist without Serf, such as Alertmanager. Tags cannot identify it; only the state that it
+  /// sends in a gossip exchange can.
   case memberlist
 
   package init(of member: Member) {
-    // A plain Serf agent may have any role, but has no tag for a version.
+    // A plain Serf agent may have any `role` tag. Unlike Consul and Nomad, it has no `vsn` (version) tag.
     self =
       switch member.tags["role"] {
       case _ where DkronTags.markDkron(member.tags): .dkron
@@ -22,13 +23,15 @@ package enum Product: String, Sendable, Codable {
       }
   }
 
-  /// In the WAN pool, a server of Consul adds its datacenter to its name. In the LAN pool, a name may end so by chance,
-  /// but there the server has a tag for its WAN port, unless that is turned off.
+  /// Returns whether a Consul server is a member of the WAN pool rather than the LAN pool.
+  ///
+  /// In the WAN pool, a server's name ends with its datacenter. A name in the LAN pool may have that ending by chance.
+  /// But in the LAN pool, the server also has the tag `wan_join_port`, unless its WAN port is turned off.
   private static func isInWANPool(_ member: Member) -> Bool {
     member.name.hasSuffix(".\(member.tags["dc"] ?? "")") && member.tags["wan_join_port"] == nil && member.port != 8301
   }
 
-  /// Nil for programs that may be members of any cluster.
+  /// The product's name for messages; nil for generic Serf and memberlist programs, which may belong to any cluster.
   package var name: String? {
     switch self {
     case .dkron: "Dkron"
@@ -38,11 +41,11 @@ package enum Product: String, Sendable, Codable {
     }
   }
 
-  /// The words for the program of a sidecar in a message.
+  /// How a message refers to the program that a sidecar runs beside: the product's name, or else "the program".
   package var subject: String { name ?? "the program" }
 }
 
-/// Identifies the servers that elect one leader: those of a region of Dkron or Nomad, or of a datacenter of Consul.
+/// Identifies a group of servers that elect one leader: a Dkron region, a Nomad region or a Consul datacenter.
 package struct RaftGroup: Sendable, Hashable, Comparable, Codable, CustomStringConvertible {
   package let product: Product
   /// The region or datacenter.
@@ -76,26 +79,28 @@ extension Member {
   /// Whether this is a server of Dkron, Consul or Nomad.
   package var isServer: Bool { RaftGroup(of: self) != nil || Product(of: self) == .consulWAN }
 
-  /// Whether this server has `bootstrap-expect` 1, and so waits for no other one.
+  /// Whether this server has `bootstrap-expect` 1, and so elects itself without waiting for other servers.
   var electsItself: Bool { tags["bootstrap"] != nil || tags["expect"] == "1" }
 
-  /// False for a server of Consul or Nomad that only copies the data.
+  /// Whether this server may vote in Raft. False for a Consul or Nomad server that only replicates the data.
   var canVote: Bool { tags["nonvoter"] == nil && tags["read_replica"] == nil }
 }
 
 extension Collection<Member> {
-  /// The number of servers that these servers wait for before their first election; nil if none says so.
+  /// The number of servers that must meet before the first election, which is the highest `expect` tag among these
+  /// servers. Nil if no server has that tag.
   package var expectedServers: Int? {
     compactMap { $0.tags["expect"].flatMap { Int($0) } }.filter { $0 > 0 }.max()
   }
 
-  /// Whether these live servers of one group can have elected a leader without any other server.
+  /// Whether these live servers of one group are enough to have elected a leader without any other server.
   package var formCluster: Bool { formCluster(hasOtherMember: false) }
 
-  /// Returns whether these live servers of one group, with some lost ones, are all that they expect.
+  /// Returns whether these live servers of one group, plus `lost` servers that are gone, reach the expected number.
   ///
-  /// This is the one meaning of "is a cluster". Servers need no `expect` after their first election, so without it, one
-  /// and another member are enough. One that is alone may be new, and wait for its cluster.
+  /// This method is the only definition of "is a cluster". Servers need no `expect` tag after their first election. So
+  /// if the tag is missing, one server and any other member count as a cluster. A server that is alone does not count,
+  /// because it may be new and still waiting for its cluster.
   func formCluster(withLost lost: Int = 0, hasOtherMember: Bool) -> Bool {
     if contains(where: \.electsItself) { return true }
     return expectedServers.map { count + lost >= $0 } ?? (!isEmpty && hasOtherMember)

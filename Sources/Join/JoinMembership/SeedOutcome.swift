@@ -4,14 +4,14 @@ public import JoinPrimitives
 public struct SeedOutcome: Sendable, Hashable {
   /// The result of dialing a seed.
   ///
-  /// The cases are final: no release adds one, so a `switch` needs no `default`.
+  /// No future release will add a case, so a `switch` needs no `default`.
   public enum Result: Sendable, Hashable {
-    /// A member of the seed's cluster has accepted this node. The name is that of the member at the seed's address; nil
-    /// if the driver does not know it.
+    /// A member of the seed's cluster has accepted this node. `name` is the name of the member at the seed's address,
+    /// or nil if the driver does not know it.
     case joined(name: String?)
     /// The seed is this node itself.
     case thisNode
-    /// Enough other members were joined before this one. It may have been dialed or not.
+    /// This seed was not needed, because enough other members were joined first. It may or may not have been dialed.
     case notNeeded
     /// The port is closed.
     case refused
@@ -19,7 +19,7 @@ public struct SeedOutcome: Sendable, Hashable {
     case timedOut
     /// The seed belongs to a cluster with another key, label or protocol version.
     case otherCluster(reason: String)
-    /// Another error.
+    /// The join has failed for any other reason.
     case failed(reason: String)
   }
 
@@ -36,12 +36,13 @@ public struct SeedOutcome: Sendable, Hashable {
 }
 
 extension SeedOutcome.Result {
-  /// The reason for `EHOSTUNREACH`, which has no case of its own. firewalld rejects connections in this way.
+  /// The `reason` of a `failed` result for the error `EHOSTUNREACH`, which has no case of its own. A connection that
+  /// firewalld rejects fails with this error.
   package static let noRouteReason: String = "no route to the host"
 
   package var isJoined: Bool { if case .joined = self { true } else { false } }
 
-  /// The remedy for a failure whose words contain none.
+  /// The standard remedy for a failure whose own text includes no remedy; nil for other results.
   package var remedy: String? {
     switch self {
     case .refused: "start the node there, correct the port, or open it in firewalls"
@@ -52,7 +53,7 @@ extension SeedOutcome.Result {
     }
   }
 
-  /// The cause and the remedy of a failure; empty for other results. A driver gives both in one reason.
+  /// The cause and the remedy of a failure; empty for other results. A driver's `reason` text can contain both parts.
   package var explanation: Explanation {
     switch self {
     case .refused: Explanation("refused", remedy: remedy ?? "")

@@ -6,7 +6,7 @@ package struct KnownNode: Sendable, Hashable, Comparable {
   package let name: String
   package let address: IPAddress
   package let port: UInt16
-  /// The group in which it can vote; nil for a worker or client.
+  /// The Raft group in which the node can vote; nil for a worker, a client or a nonvoting server.
   package let group: RaftGroup?
 
   package init(name: String, address: IPAddress, port: UInt16, group: RaftGroup?) {
@@ -28,12 +28,13 @@ package struct KnownNode: Sendable, Hashable, Comparable {
   }
 }
 
-/// Elements with the second at which each was last seen. Beyond a limit, the oldest are dropped.
+/// A set that records when each element was last seen, in seconds. If the set exceeds `limit`, the oldest elements are
+/// dropped.
 package struct RecentSet<Element: Sendable & Hashable & Comparable>: Sendable, Equatable {
   let limit: Int
   package private(set) var times: [Element: Int64] = [:]
 
-  /// The elements, the latest first.
+  /// The elements, the most recently seen first.
   package var all: [Element] { times.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map(\.key) }
 
   package func contains(_ element: Element) -> Bool { times[element] != nil }
@@ -50,24 +51,27 @@ package struct RecentSet<Element: Sendable & Hashable & Comparable>: Sendable, E
   }
 }
 
-/// What a node remembers of its own cluster and of others, also after their members have gone. Times are in seconds.
+/// What a node remembers about its own cluster and about other clusters, even after their members have gone. Times are
+/// in seconds.
 package struct ClusterMemory: Sendable, Equatable {
-  /// How long something is remembered after it was last seen.
+  /// How many seconds a node, name or address is remembered after it was last seen.
   package static let lifetime: Int64 = 72 * 3600
-  /// The most addresses, which are enough to find the other members.
+  /// The maximum number of addresses in `peers`. This many are enough to find the other members again.
   package static let peerLimit: Int = 128
 
-  /// The addresses of the last live members.
+  /// The addresses of the other live members, as of the last time that there were any.
   package var peers: Set<HostPort> = []
-  /// The name at each of them. The files of releases before 0.4.0 have none.
+  /// The name of the member at each address in `peers`. Peers files from releases before 0.4.0 contain no names.
   package var peerNames: [HostPort: String] = [:]
   package var peersTime: Int64 = 0
   package var names: RecentSet<String> = .init(limit: 256)
-  /// The servers of this cluster, from the time at which they were complete.
+  /// The servers of this node's cluster. They are first recorded once the cluster has all its expected servers.
   package var servers: RecentSet<KnownNode> = .init(limit: 64)
-  /// The servers of other clusters, which had them while one of this cluster answered.
+  /// The servers of other clusters, called strangers. A cluster is known to be separate if it had its own servers while
+  /// a server of this node's cluster was answering.
   package var strangers: RecentSet<KnownNode> = .init(limit: 64)
-  /// The seeds in those clusters that are no servers. After a restart, they look like new nodes.
+  /// The seeds that belong to other clusters and are not servers. They are remembered because after a restart they
+  /// would look like new nodes.
   package var strangeWorkers: RecentSet<KnownNode> = .init(limit: 64)
 
   package init() {}
@@ -80,25 +84,27 @@ package struct ClusterMemory: Sendable, Equatable {
     [strangers, strangeWorkers].flatMap(\.times.keys).contains { $0.name == name }
   }
 
-  /// Returns whether a side belongs to a cluster that has run beside this one.
+  /// Returns whether `side` is the view of a stranger: a cluster that this node remembers as separate from its own.
   func hasStranger(on side: ClusterView, in group: RaftGroup) -> Bool {
     let voters: [KnownNode] = side.voters(in: group).map(KnownNode.init)
-    // A single one may have been moved there.
+    // Require at least half of the servers to be known strangers, since one server may just have moved between
+    // clusters.
     if !voters.isEmpty { return voters.count(where: isStranger) * 2 >= voters.count }
-    // Workers that are cut off from their servers still belong to them.
+    // The side has no live servers. Workers that are cut off from their servers still belong to those servers' cluster.
     let isKnownWorker: Bool = side.node.map { isStranger(KnownNode($0)) } ?? false
     return strangers.times.keys.contains { server in
       server.group == group && (isKnownWorker || side.names.contains(server.name) && !names.contains(server.name))
     }
   }
 
-  /// If both clusters have the name of a node, only its address tells.
+  /// Returns whether the node is remembered as part of another cluster. A matching name is enough, unless this node's
+  /// own cluster also uses that name. In that case, the address must match too.
   private func isStranger(_ node: KnownNode) -> Bool {
     let known: RecentSet<KnownNode> = node.group == nil ? strangeWorkers : strangers
     return known.contains(node) || !names.contains(node.name) && known.times.keys.contains { $0.name == node.name }
   }
 
-  /// Records the members of this moment. Returns a warning if another cluster has come to be among them.
+  /// Records the current members. Returns a warning if they show that another cluster has merged with this one.
   package mutating func observe(_ census: Census, during run: inout ProgramRun, at now: Int64) -> String? {
     let warning: String? = mergeWarning(census, run)
     strangers.remove { node, _ in census.lists(node) }
@@ -108,7 +114,8 @@ package struct ClusterMemory: Sendable, Equatable {
       let hasKnownPeer: Bool = voters.contains { $0.name != census.local?.name && hasServer(named: $0.name, in: group) }
       if run.isComplete(group) || hasKnownPeer { addServers(voters.map(KnownNode.init), to: group, at: now) }
     }
-    // The order of a tree is random and stable, so these are from many subnets, and most changes do not affect them.
+    // The order of a `TreeDictionary` is random but stable. So its first entries come from many subnets, and most
+    // membership changes do not affect them.
     let chosen: [(key: HostPort, value: [String])] = Array(census.others.names.prefix(Self.peerLimit))
     if !chosen.isEmpty {
       peers = Set(chosen.map(\.key))
@@ -125,7 +132,8 @@ package struct ClusterMemory: Sendable, Equatable {
   package mutating func learn(from exchange: ExchangeResult, during run: inout ProgramRun, at now: Int64) {
     guard let verdict = exchange.verdict else { return }
     if verdict.answer == .join {
-      // A program that has restarted since is no longer in that cluster.
+      // Ignore a join from before the program's last restart, because the restarted program is no longer in that
+      // cluster.
       guard case .joined = exchange.result, verdict.run ?? run.number >= run.number else { return }
       if let side = verdict.side, side.isCluster, side.isToldByServer, !run.isComplete(side.group) {
         run.complete(side.group)
@@ -143,7 +151,7 @@ package struct ClusterMemory: Sendable, Equatable {
     peerNames = [:]
   }
 
-  /// The gossip protocols allow no longer name.
+  /// Returns whether a name has at most 512 bytes, the limit of the gossip protocols.
   private static func isValidName(_ name: String) -> Bool { name.utf8.count <= 512 }
 
   /// Remembers the live servers of a group. If all their names are new, they have replaced the remembered servers,
@@ -154,7 +162,8 @@ package struct ClusterMemory: Sendable, Equatable {
     servers.add(live, at: now)
   }
 
-  /// The one source of `clusters merged`, whether a join of this node, of another one, or gossip has done it.
+  /// Returns the `clusters merged` warning if nodes of another cluster have become members. This is the only source of
+  /// that warning, whether the merge was caused by this node's join, by another node's join or by gossip.
   private func mergeWarning(_ census: Census, _ run: ProgramRun) -> String? {
     func warning(_ others: [KnownNode]) -> String {
       "clusters merged | the cluster of \(ClusterView.describe(others)) is now part of this one; if they must stay "
@@ -162,7 +171,7 @@ package struct ClusterMemory: Sendable, Equatable {
     }
     for (group, voters) in census.voters where run.isComplete(group) {
       let met: [Member] = voters.filter { strangers.contains(KnownNode($0)) }
-      // A single one may have been moved here.
+      // A single server may have been moved here on purpose, so it counts as a merge only if it is a cluster by itself.
       if met.count < voters.count, met.count > 1 || met.formCluster { return warning(met.map(KnownNode.init)) }
     }
     let met: [KnownNode] = strangeWorkers.times.keys.filter(census.lists)

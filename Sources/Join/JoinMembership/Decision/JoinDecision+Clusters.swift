@@ -1,13 +1,14 @@
 import JoinPrimitives
 
-// The rules about which sides belong together.
+// The rules that decide whether this node and a seed belong in the same cluster. `JoinRule` defines the terms.
 extension JoinDecision {
-  /// The longest wait for the other seeds.
+  /// The maximum time for which a seed is postponed while the other seeds are read.
   private static let longWait: Duration = .seconds(10)
-  /// The wait of a node that has found a cluster, and has no reason to expect a better one. A dead seed delays each new
-  /// node by as much.
+  /// How long a node waits for the other seeds if it has found a cluster and has no reason to expect a better one. The
+  /// time is short, because a single dead seed makes every new node wait this long.
   private static let shortWait: Duration = .milliseconds(300)
-  /// How long another cluster waits while this one may return. A machine restarts within this time.
+  /// How long a node waits for its own cluster to come back before it joins another cluster. This is enough time for a
+  /// machine to restart.
   private static let restartTime: Duration = .seconds(45)
 
   func start(_ facts: JoinFacts, as rule: JoinRule = .start) -> JoinVerdict {
@@ -33,7 +34,7 @@ extension JoinDecision {
   }
 
   private func hasWaitedForRestart(by rule: JoinRule) -> Bool {
-    // A seed waits by these two rules only after it has passed all others.
+    // These two rules are checked last. If a seed is waiting because of either, the wait for a restart is already over.
     [.silentServer, .nameConflict].contains(terms.wait?.rule) || terms.hasWaited(Self.restartTime, for: rule)
   }
 
@@ -44,7 +45,8 @@ extension JoinDecision {
     let isBarred = facts.seed.isStranger || isSeedInCluster && (expectsOthers || meeting.remembersMembers)
     if !isBarred || facts.seed.listsThisNode {
       let choice: JoinVerdict = choose(facts, by: .selfElected)
-      // The better seed may be barred, so there is nothing to wait for.
+      // Do not wait for a better seed, since this rule may forbid joining that seed too. Refuse the current seed
+      // instead.
       guard case .betterSeed = choice.obstacle else { return choice }
     }
     var verdict: JoinVerdict = refusal(facts, by: .selfElected)
@@ -59,13 +61,13 @@ extension JoinDecision {
 
   func serversLost(_ facts: JoinFacts) -> JoinVerdict {
     if facts.seed.isStranger { return refusal(facts, by: .serversLost) }
-    // They may only be cut off for a moment.
+    // This node's servers do not answer, but are still listed as alive. Wait, since they may be cut off only briefly.
     if facts.answeringServers.isEmpty, !facts.seed.servers.isEmpty, let listed = facts.servers.first(where: own.lists) {
       return JoinVerdict(.wait(.silentServer(listed)), by: .serversLost)
     }
     var verdict = start(facts, as: .serversLost)
-    // In a large cluster, few nodes have met the strangers. So an unknown cluster may be one, even if its servers have
-    // familiar names.
+    // In a large cluster, only a few nodes have met a neighboring cluster and remember it as a stranger. So an unknown
+    // cluster may be such a neighbor, even if its servers have familiar names.
     let isUnknownCluster = facts.seed.isCluster && !facts.seed.listsThisNode && !facts.isConnected
     if verdict.answer == .join, isUnknownCluster, mayServersReturn(facts), !hasWaitedForRestart(by: .serversLost) {
       verdict.answer = .wait(.serversMayReturn(facts.rememberedServers.sorted(), seed: seed.node.map(KnownNode.init)))
@@ -74,7 +76,8 @@ extension JoinDecision {
     return verdict
   }
 
-  /// Returns whether the entries may still find a lost server whose address no other node has taken.
+  /// Returns whether a lost server may come back. That requires that the entries still find the server or a lookup is
+  /// incomplete, and that no member on the seed's side has the server's address.
   private func mayServersReturn(_ facts: JoinFacts) -> Bool {
     facts.rememberedServers.contains { server in
       let isFound = terms.survey.foundServers.contains(server) || terms.lacksLookup
@@ -84,14 +87,16 @@ extension JoinDecision {
 
   var noServers: JoinVerdict {
     var verdict = JoinVerdict(.join, by: terms.source == .command ? nil : .noServers)
-    // Groups that start together are no clusters yet.
+    // Nodes that start at the same time may briefly form separate groups. So do not record the seed's side as another
+    // cluster during the first attempt.
     if !terms.run.isFirstAttempt, !seed.live.keys.contains(where: terms.memory.names.contains) {
       verdict.strangers = own.strangers(in: seed)
     }
     return verdict
   }
 
-  /// Returns whether the node at a saved address may be joined. Its name was checked before, if the file has it.
+  /// Returns whether the node at the saved address of a former member may be joined. If the peers file has a name for
+  /// that address, the caller has already checked the name.
   func savedPeer(_ facts: [JoinFacts]) -> Bool {
     if seed.node.map(own.lists) == true { return true }
     if seed.node.map({ own.leavers.contains($0.name) }) == true { return false }
@@ -110,10 +115,12 @@ extension JoinDecision {
 
   private func isServer(_ facts: JoinFacts) -> Bool { own.node.map(KnownNode.init)?.group == facts.group }
 
-  /// Returns whether it is too late for this node to take another cluster, although its own may not be complete.
+  /// Returns whether this node is committed to its own cluster and may no longer choose another, even if some servers
+  /// of its cluster are still missing.
   ///
-  /// A worker has chosen as soon as one of its servers answers. A restarted server may choose during its first attempt.
-  /// After that, it has chosen if it has members, or if the entries find one of its former servers down.
+  /// A worker is committed as soon as one of its servers answers. A restarted server is free to choose during its first
+  /// attempt. After that, the server is committed if it has met other members, or if the entries find one of its former
+  /// servers and that server is down.
   private func hasChosen(_ facts: JoinFacts) -> Bool {
     if facts.isInLiveCluster { return true }
     guard isServer(facts) else { return !facts.answeringServers.isEmpty }
@@ -121,7 +128,7 @@ extension JoinDecision {
     return facts.rememberedServers.contains { !own.isFresh || terms.survey.down.contains($0.endpoint) }
   }
 
-  /// Joins the seed unless another one is better, or may be so.
+  /// Returns the verdict to join the seed, unless another seed is better or may turn out to be better.
   private func choose(_ facts: JoinFacts, by rule: JoinRule) -> JoinVerdict {
     var verdict = JoinVerdict(.join, by: facts.seed.isLastResort ? .onlyStranger : rule)
     verdict.side = facts.seed
@@ -146,10 +153,10 @@ extension JoinDecision {
     return verdict
   }
 
-  /// Returns a verdict that needs no pings, and only postpones the seed; nil unless this node is new.
+  /// Returns a preliminary verdict that postpones the seed without any pings; nil unless this node is new.
   ///
-  /// Pings may take seconds. The verdict tells the loop of the seed's side at once, so that it does not join a worse
-  /// seed meanwhile.
+  /// Pings may take seconds. This verdict tells the retry loop about the seed's cluster at once, so that the loop does
+  /// not join a worse seed in the meantime.
   func firstImpression() -> JoinVerdict? {
     guard terms.mayPostpone, terms.source == .entry, own.isFresh, let group = meeting.groups.first else { return nil }
     var hasty: Meeting = meeting
@@ -160,9 +167,11 @@ extension JoinDecision {
     return verdict
   }
 
-  /// Returns how long the seed waits at most until the others were read; nil if none of them can matter.
+  /// Returns the maximum time to postpone this seed while the other seeds are read; nil if no other seed can change the
+  /// decision.
   ///
-  /// New servers that met each other first would elect a leader, although another seed may have one.
+  /// Without this wait, new servers that met each other first would elect a leader, even though another seed may belong
+  /// to a cluster that already has a leader.
   private func timeForOtherSeeds(_ facts: JoinFacts) -> Duration? {
     let side: SeedSide = facts.seed
     if side.isStranger { return Self.longWait }
@@ -170,14 +179,15 @@ extension JoinDecision {
     let hasMoved: Bool = !side.servers.contains(where: facts.rememberedServers.contains)
     if facts.stage == .starts, !facts.rememberedServers.isEmpty { return hasMoved ? Self.longWait : nil }
     let hasAllSeeds: Bool = Set(terms.openSeeds).isSubset(of: seed.live.values.map(\.endpoint))
-    // A server that is a cluster all by itself may be a forgotten one.
+    // A single server that forms a cluster by itself may be a forgotten leftover, so wait longer for the other seeds.
     if seed.isFresh, !hasAllSeeds || terms.lacksLookup { return Self.longWait }
     return hasAllSeeds ? nil : Self.shortWait
   }
 
   // MARK: - Refusals
 
-  /// Another cluster is reported and remembered. Other nodes are left to ask by themselves.
+  /// Returns the verdict that refuses the seed. If the seed is in another cluster, the verdict reports that cluster and
+  /// lists its nodes to be remembered. Any other seed is a newcomer, which must join through its own entries.
   private func refusal(_ facts: JoinFacts, by rule: JoinRule) -> JoinVerdict {
     guard facts.areTwoClusters || facts.seed.isStranger else {
       return JoinVerdict(.refuse(.newcomer(facts.seed.servers.first ?? seed.node.map(KnownNode.init))), by: rule)

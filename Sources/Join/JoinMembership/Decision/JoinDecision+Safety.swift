@@ -1,9 +1,9 @@
 import JoinPrimitives
 
-// The rules about what a join must not hand on, even within one cluster.
+// The safety rules. They keep a join from spreading harmful state, even between nodes of the same cluster.
 extension JoinDecision {
-  /// The time in which even a single worker suspects all servers that have died. If a silent one is still listed as
-  /// alive after it, only this machine cannot reach it.
+  /// The time that even a single worker needs to suspect all servers that have died. If a silent server is still listed
+  /// as alive after this time, the server is running, and only this machine cannot reach it.
   private static let detectionTime: Duration = .seconds(120)
 
   var otherProduct: JoinObstacle? {
@@ -17,7 +17,7 @@ extension JoinDecision {
   }
 
   var unfinishedStart: JoinObstacle? {
-    // Agents of this program may share Dkron's role among themselves, but have no tag for a version.
+    // Our own agents may also have the tag `role=dkron`. Unlike a real Dkron, they have no `version` tag.
     if let tags = seed.node?.tags, DkronTags.markStart(tags), tags["version"] != nil || !own.isOfAgent {
       return .startingDkron
     }
@@ -30,17 +30,19 @@ extension JoinDecision {
     return .duplicateName(own: ours, seed: theirs, bothAnswer: try meeting.answering([ours, theirs]).count == 2)
   }
 
-  /// Two live members with one name. An agent that is a member itself has a check of its own for its name.
+  /// Two live members, one on each side, that have the same name but different addresses; nil if there are none. If
+  /// this agent is a member itself, its own name is skipped, because a separate check covers it.
   var twins: (own: KnownNode, seed: KnownNode)? {
     let moved: [Member] = seed.live.values.filter { own.lists($0.name, elsewhereThan: $0.endpoint) }
       .filter { !own.isOfAgent || $0.name != own.node?.name }
     return moved.map(KnownNode.init).min().flatMap { theirs in own.live[theirs.name].map { (KnownNode($0), theirs) } }
   }
 
-  /// Returns a server that does not answer, and that the join would make known to other servers of its group.
+  /// Returns a server that does not answer pings, and that the join would announce as alive to other servers of its
+  /// group. Returns nil if there is no such server.
   ///
-  /// Members list killed servers as alive for some seconds. New servers that learn of these count them in their first
-  /// election, or give them votes, and then never have a majority.
+  /// Members still list a killed server as alive for a few seconds. New servers that learn of the dead server would
+  /// count it in their first election or give it a vote, and then might never reach a majority.
   func silentServer() throws(RollCall) -> KnownNode? {
     if terms.hasWaited(Self.detectionTime, for: .silentServer) { return nil }
     let handedOn: [KnownNode] = [(own, seed), (seed, own)].flatMap { giver, taker in

@@ -1,8 +1,9 @@
 import JoinPrimitives
 
-/// Decides whether a seed is joined. The sidecar, the gossip node and `doctor` all ask this type.
+/// Decides whether to join a seed. The sidecar, the gossip node and `doctor` all use this type.
 ///
-/// It gathers the `JoinFacts`, and then applies the `JoinRule`s, each of which is a function with its name.
+/// The decision gathers the `JoinFacts`, and then applies the rules. Each `JoinRule` is implemented by a method or
+/// property of the same name.
 package struct JoinDecision {
   let meeting: Meeting
 
@@ -10,7 +11,9 @@ package struct JoinDecision {
   var seed: ClusterView { meeting.seed }
   var terms: JoinTerms { meeting.terms }
 
-  /// Returns the verdict. If it throws, ping those nodes, add to `answers` whether each has answered, and ask again.
+  /// Returns the verdict about a seed.
+  ///
+  /// - Throws: `RollCall` if nodes must be pinged first. Ping them, add the results to `answers`, and call again.
   package static func verdict(own: ClusterView, seed: ClusterView, terms: JoinTerms, answers: [KnownNode: Bool])
     throws(RollCall) -> JoinVerdict
   {
@@ -21,7 +24,7 @@ package struct JoinDecision {
     return verdict
   }
 
-  /// Returns why a join that has begun must not go on with these later views; nil if it may.
+  /// Checks a join in progress against updated views. Returns the reason to stop the join, or nil if it may continue.
   package static func interruption(own: ClusterView, seed: ClusterView) -> JoinObstacle? {
     let decision = JoinDecision(meeting: Meeting(own: own, seed: seed, terms: JoinTerms(), answers: [:]))
     return decision.unfinishedStart ?? decision.twins.map { .duplicateName(own: $0, seed: $1, bothAnswer: false) }
@@ -49,7 +52,7 @@ package struct JoinDecision {
     return verdict
   }
 
-  /// Returns the verdict within one group of servers.
+  /// Returns the verdict for one group of servers, such as one Dkron region.
   private func verdict(on facts: JoinFacts) -> JoinVerdict {
     var verdict: JoinVerdict =
       switch facts.stage {
@@ -61,7 +64,8 @@ package struct JoinDecision {
       }
     guard verdict.answer == .join, !facts.isConnected else { return verdict }
     verdict.side = facts.seed
-    // Servers without `expect` may only have waited for one that elects itself.
+    // Servers without an `expect` tag may just have been waiting for a server that elects itself. So the join counts as
+    // a merge of two clusters only if both sides are complete, or if an operator has asked for it.
     let isMerge: Bool = facts.areTwoClusters && (terms.source == .command || facts.areBothComplete)
     if isMerge, !facts.seed.servers.contains(where: terms.memory.strangers.contains) {
       verdict.strangers = facts.seed.servers

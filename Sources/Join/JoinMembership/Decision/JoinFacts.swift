@@ -1,11 +1,12 @@
 import JoinPrimitives
 
-/// What the rules ask about the two sides of a meeting, within one group of servers.
+/// The facts about this node and a seed that the join rules need, for one group of servers. A "side" is one of these
+/// two nodes, together with all members that it lists. `JoinRule` defines the other terms.
 struct JoinFacts {
   enum Stage {
-    /// It is in no cluster yet, or its first attempt has not ended.
+    /// This node is not in a cluster yet, or its first join attempt has not ended.
     case starts
-    /// It starts, and is a cluster by itself.
+    /// This node is in its first join attempt, and is a lone server that has elected itself.
     case hasElectedItself
     case runs
     case hasLostServers
@@ -13,29 +14,34 @@ struct JoinFacts {
 
   let group: RaftGroup
   let stage: Stage
-  /// Whether this side has had all its servers, and one of them answers.
+  /// Whether this node's cluster has had all its expected servers, and at least one of them answers.
   let isInLiveCluster: Bool
-  /// The live and the failed servers that the program has met since its start.
+  /// The live and failed servers that this node has met since it started.
   let servers: [KnownNode]
-  /// Those that are known to answer.
+  /// The elements of `servers` that are known to answer.
   let answeringServers: [KnownNode]
-  /// The servers of its last cluster except itself, also from before its start.
+  /// The servers that this node remembers from its last cluster, even from before a restart. This node is not included.
   let rememberedServers: [KnownNode]
   let seed: SeedSide
-  /// Whether each side has as many live servers as `expect` says, and so may have a leader.
+  /// Whether this node's side and the seed's side each have as many live servers as their `expect` tags require. If so,
+  /// each side may have its own leader.
   let areBothComplete: Bool
-  /// Whether gossip connects the sides anyway, since they share the seed or a server.
+  /// Whether gossip will connect the two sides even without a join, because both already list the seed or the same
+  /// server.
   let isConnected: Bool
-  /// Whether the seed's side has a server that this node knows.
+  /// Whether the seed lists a live server that this node knows as one of its own servers.
   let seedHasKnownServer: Bool
-  /// Whether the seed's side lists the answering servers of this one, as the other part of a partition does.
+  /// Whether the seed knows the first of this node's `answeringServers`. This is typical of a seed on the other side of
+  /// a network partition.
   let seedListsServers: Bool
-  /// Whether the seed is a worker for which no other server answers. Only a side with a server asks this.
+  /// Whether the seed is a worker without servers of its own: none of the unknown servers that it lists answers. Always
+  /// false unless one of this node's servers answers.
   let isSeedUnattached: Bool
 
-  /// Whether the servers of the seed are ones that this node misses, and have not gone over to another cluster.
+  /// Whether the seed's servers are lost members of this node's cluster, and have not moved to another cluster.
   ///
-  /// After a restart, servers list nobody. So they count as alone until both sides have all that they expect.
+  /// A restarted server has forgotten its members, so the seed need not list this node. That is required only if the
+  /// seed lists several servers, and both sides have all the servers that they expect.
   var missesSeed: Bool {
     seed.isFamiliar && (seed.listsThisNode || seed.servers.count == 1 || !areBothComplete)
   }
@@ -65,7 +71,8 @@ struct JoinFacts {
     stage = meeting.stage(
       in: group, isInLiveCluster: isInLiveCluster, hasLostServers: hasMetServers && answeringServers.isEmpty)
 
-    // Servers that a complete cluster has not met since its start may have been split off.
+    // If this node's cluster is complete, ignore remembered servers that this node has not met since it started. They
+    // may have been split off into another cluster.
     let lost: Int = remembered.count { own.names.contains($0.name) && own.live[$0.name] == nil }
     let isSettled: Bool = stage == .runs && own.voters(in: group).formCluster(withLost: lost, hasOtherMember: false)
     let knownServers: [KnownNode] = servers + remembered.filter { !isSettled || own.names.contains($0.name) }
@@ -74,7 +81,8 @@ struct JoinFacts {
     let known: Int = isConnected ? theirs.count : try meeting.count(theirs, knownAs: knownServers)
     let isFamiliar: Bool = known > 0 && known * 2 >= theirs.count
     let isStranger: Bool = !isConnected && !isFamiliar && meeting.terms.memory.hasStranger(on: other, in: group)
-    // A stranger keeps the name of its own member after that has stopped answering.
+    // If the other cluster has had its own member with this node's name, it still lists that name after the member has
+    // stopped answering. So the name does not show that the seed lists this node.
     let hasNamesake: Bool = isStranger && local.map { meeting.terms.memory.hasStranger(named: $0.name) } == true
     seed = SeedSide(
       group: group, servers: theirs,
@@ -99,10 +107,11 @@ extension Meeting {
     return own.hasLoneLeader(group) && own.node?.electsItself == true ? .hasElectedItself : .starts
   }
 
-  /// Returns how many of the seed's servers are known ones, perhaps at new addresses.
+  /// Returns how many of the seed's `servers` are among the `known` servers, possibly at new addresses.
   ///
-  /// A name that answers on both sides shows that none is. One that a stranger has too counts only while that
-  /// answers elsewhere.
+  /// If two different nodes answer to the same name, one on each side, the clusters are unrelated and the result is
+  /// zero. If a remembered server of another cluster has the same name, a match by name counts only while that server
+  /// answers at a different address.
   fileprivate func count(_ servers: [KnownNode], knownAs known: [KnownNode]) throws(RollCall) -> Int {
     let moved: [KnownNode] = known.filter { node in servers.contains { $0.name == node.name && $0 != node } }
     for node in try answering(moved.prefix(Self.pingLimit)) where try !seedLists(node) { return 0 }
@@ -113,7 +122,7 @@ extension Meeting {
     return servers.count { server in
       if known.contains(server) { return true }
       if strangeNames.contains(server.name) { return false }
-      // Of the members from before its memory, a sidecar has only the names.
+      // A sidecar knows only the names of members that failed before it began to remember them, so match those by name.
       return moved.contains { $0.name == server.name }
         || own.hasOnlyName(server.name) && !terms.memory.names.contains(server.name)
     }

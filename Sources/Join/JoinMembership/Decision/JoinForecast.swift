@@ -1,6 +1,6 @@
 package import JoinPrimitives
 
-/// What the agent would make of some seeds once it has read them all. `doctor` shows this.
+/// Predicts which seeds the agent would join after reading the state of all of them. `doctor` shows the prediction.
 package struct JoinForecast: Sendable {
   private let own: ClusterView
   private var terms: JoinTerms
@@ -11,14 +11,16 @@ package struct JoinForecast: Sendable {
     self.terms = terms
   }
 
-  /// Adds what a seed knows; nil if it is down.
+  /// Adds a seed's view of its cluster. Pass nil if the seed is down.
   package mutating func add(_ view: ClusterView?, at seed: HostPort) {
     terms.survey.findServers(of: terms.memory) { $0.endpoint == seed }
     guard let view else { return terms.survey.record(ExchangeResult(.refused), of: seed, memory: terms.memory) }
     readings.append((seed, view))
   }
 
-  /// Returns why seeds would not be joined. If it throws, ping those nodes, add their answers, and ask again.
+  /// Returns the obstacle for each seed that would not be joined.
+  ///
+  /// - Throws: `RollCall` if nodes must be pinged first. Ping them, add the results to `answers`, and call again.
   package func obstacles(answers: [KnownNode: Bool]) throws(RollCall) -> [HostPort: JoinObstacle] {
     var terms: JoinTerms = terms
     for (seed, var verdict) in try verdicts(on: terms, answers) {
@@ -26,12 +28,13 @@ package struct JoinForecast: Sendable {
       terms.survey.record(ExchangeResult(.notNeeded, verdict), of: seed, memory: terms.memory)
     }
     return try verdicts(on: terms, answers).compactMapValues { verdict in
-      // A lone node is joined after the better seed.
+      // A seed that is not in a cluster is only delayed, not refused: it is joined after the better seed.
       if case .betterSeed = verdict.obstacle, verdict.side?.isCluster == false { nil } else { verdict.obstacle }
     }
   }
 
-  /// Throws the pings for all seeds together, so that their waits do not add up.
+  /// Returns the verdict for each seed. If pings are needed, throws one `RollCall` for all seeds together, so that the
+  /// waits for the pings do not add up.
   private func verdicts(on terms: JoinTerms, _ answers: [KnownNode: Bool]) throws(RollCall) -> [HostPort: JoinVerdict] {
     var verdicts: [HostPort: JoinVerdict] = [:]
     var unasked: Set<KnownNode> = []

@@ -4,38 +4,44 @@ package import JoinPrimitives
 package enum JoinObstacle: Sendable, Equatable {
   /// What an operator can do about two clusters, other than to correct the entries.
   package enum Remedy: Sendable {
-    /// No server of this side answers, so a join risks no data.
+    /// Move to the other cluster. No server of this node's cluster answers, so the join puts no data at risk.
     case follow
     case merge
-    /// `bootstrap-expect` 1 has made one of them a cluster. A merge would keep both leaders.
+    /// Correct `bootstrap-expect`. One of the clusters is a single server that has elected itself because its value is
+    /// 1. A merge would leave both leaders in place.
     case correctExpect
   }
 
-  /// The seed is no member of the cluster that had its address.
+  /// A member used to have the seed's address, but the node there now is a different node or has left the cluster.
   case unknownNode
   case otherProduct(own: Product, seed: Product)
   case otherDatacenter(own: String, seed: String)
   case twoClusters(Product, own: [KnownNode], seed: [KnownNode], Remedy)
-  /// Nothing tells which of these is meant.
-  /// `isSelfElected` says whether both, or this node, have `bootstrap-expect` 1.
+  /// The entries find two equally good clusters, and nothing shows which one to join. The arrays hold their servers.
+  /// `isSelfElected` is true if this node, or the only server of each cluster, has `bootstrap-expect` 1.
   case equalClusters([KnownNode], [KnownNode], isSelfElected: Bool)
-  /// This side has servers, and does not know this node, which must ask by itself.
+  /// This node's cluster already has servers, and the seed is unknown to it. The seed must join through its own
+  /// entries.
   case newcomer(KnownNode?)
-  /// The seed is a remembered stranger, and this own server is down, or else any other seed.
+  /// The seed is in a cluster that this node remembers as separate, and this node's own cluster may come back. The
+  /// first value is a server of the own cluster that is down. It is nil if another seed is down or a lookup is
+  /// incomplete.
   case ownClusterMayReturn(KnownNode?, strangers: [KnownNode])
-  /// This node has lost these servers, which may only be restarting, and the seed is in an unknown cluster.
+  /// The seed is in an unknown cluster, and this node's lost servers may only be restarting. The array holds those
+  /// servers.
   case serversMayReturn([KnownNode], seed: KnownNode?)
   /// Other seeds have not been read yet, and may be better.
   case unreadSeeds
-  /// This better seed is about to be joined.
+  /// The seed at this address is a better choice, and is about to be joined.
   case betterSeed(HostPort)
   case startingDkron
   case startingAlertmanager(isSeed: Bool)
-  /// Each side lists a live member with one name. If these two meet, Serf's members vote, and the loser shuts down.
+  /// This node and the seed each list a different live member under the same name. If the two members meet, Serf holds
+  /// a vote, and the loser shuts down.
   case duplicateName(own: KnownNode, seed: KnownNode, bothAnswer: Bool)
-  /// One side has refused the other, because it still has the record of a former member with its name.
+  /// One node has refused the other, because it still has the record of a former member with the same name.
   case formerOwner(String, at: HostPort, newAddress: HostPort)
-  /// One side lists a server as alive that does not answer.
+  /// This node or the seed lists a server as alive, but that server does not answer.
   case silentServer(KnownNode)
 
   package static let startingDkronCause: String =
@@ -46,7 +52,7 @@ package enum JoinObstacle: Sendable, Equatable {
     "a server with bootstrap-expect 1 elects itself; for separate clusters, correct the entries; for one cluster, "
     + "\(BootstrapFault.remedy); \(BootstrapFault.dataRemedy)"
 
-  /// What was seen, for the headline of a seed that is in another cluster.
+  /// The summary for the finding that a seed belongs to another cluster.
   package var summary: String {
     switch self {
     case .twoClusters(_, _, _, .correctExpect), .equalClusters(_, _, isSelfElected: true):
@@ -58,7 +64,8 @@ package enum JoinObstacle: Sendable, Equatable {
     }
   }
 
-  /// Returns the result for the seed. Its text has the names of this program, and of the node that would have joined.
+  /// Returns the result to report for the seed. In its text, `program` is the name of this executable, and `side`
+  /// describes the node that would have joined.
   package func result(program: String = "dkron", side: String = "this node") -> SeedOutcome.Result {
     let reason: String = explanation(program: program, side: side).description
     return switch self {
@@ -67,7 +74,8 @@ package enum JoinObstacle: Sendable, Equatable {
     }
   }
 
-  /// Returns the cause and the remedy, with the names of this program, and of the node that would have joined.
+  /// Returns the cause and the remedy. In their text, `program` is the name of this executable, and `side` describes
+  /// the node that would have joined.
   package func explanation(program: String, side: String) -> Explanation {
     Explanation(cause(side: side), remedy: remedy(program: program, side: side))
   }

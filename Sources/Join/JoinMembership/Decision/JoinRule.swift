@@ -1,7 +1,9 @@
-/// The rules that decide about a seed. The debug log and `docs/internals/joining.md` have their raw values.
+/// The rules that decide whether to join a seed. Their raw values appear in the debug log and in
+/// `docs/internals/joining.md`.
 ///
-/// In doubt, they do what the program's own join would do: at a start, it joins what the entries find, and later nobody
-/// new. There are at most twelve. A rare story that would need a further one is a limit, which the manual states.
+/// When in doubt, the rules do what the program's built-in join would do: join what the entries find at the start, and
+/// join no new nodes later. There must be no more than twelve rules. If a rare scenario would need another rule, the
+/// manual lists that scenario as a limitation instead.
 ///
 /// The rules use these terms:
 ///
@@ -22,26 +24,28 @@
 /// | postponed | a seed that was only read, and is decided on after the others |
 /// | blocked | a seed that a rule keeps this node from joining; if the obstacle may go, the loop dials it again |
 package enum JoinRule: String, Sendable, CaseIterable {
-  /// A node that starts joins the best of what its entries find.
+  /// A starting node joins the best cluster or node that its entries find.
   case start
-  /// It joins a remembered stranger if it finds nothing else.
+  /// A starting node joins a stranger (a cluster that it remembers as separate from its own) only if it finds nothing
+  /// else.
   case onlyStranger = "only-stranger"
-  /// A server that has elected itself joins another cluster only if it is new, and that one may be waiting for it.
+  /// A server that has elected itself joins another cluster only if the server is new, and the other cluster expects no
+  /// more than one server. It always joins a cluster that already lists it.
   case selfElected = "self-elected"
-  /// While one of its servers answers, a node joins only members that it misses, and workers without servers.
+  /// While one of its servers answers, a node joins only lost members of its own cluster, and workers without servers.
   case running
-  /// A node that has lost all its servers starts anew, but joins no cluster that has run beside its own. Before
-  /// an unknown cluster, it gives its own servers the time for a restart.
+  /// A node that has lost all its servers chooses again as at a start, but never joins a cluster that it remembers as
+  /// separate from its own. Before it joins an unknown cluster, it gives its own servers time to restart.
   case serversLost = "servers-lost"
-  /// Where there are no servers, everything is joined.
+  /// In a kind of cluster that has no servers, such as Serf or Alertmanager, every seed is joined.
   case noServers = "no-servers"
-  /// A saved address is joined only if its node still belongs to this cluster.
+  /// The saved address of a former member is joined only if the node at that address still belongs to this cluster.
   case savedPeer = "saved-peer"
-  /// A seed is blocked until its program can work.
+  /// A join waits until a Dkron or Alertmanager has finished starting.
   case unfinishedStart = "unfinished-start"
-  /// A seed is blocked while a dead server is listed as alive.
+  /// A join waits while either side still lists a dead server as alive.
   case silentServer = "silent-server"
-  /// A seed is blocked while one name is listed at two addresses.
+  /// A join waits while the two sides list the same node name at different addresses.
   case nameConflict = "name-conflict"
   /// Dkron, Consul and Nomad are never joined to each other.
   case otherProduct = "other-product"

@@ -1,12 +1,12 @@
 package import JoinPrimitives
 
-/// What the retry loop knows when it dials a seed.
+/// What the retry loop knows when it dials a seed. `JoinDecision` uses this context to decide whether to join the seed.
 package struct JoinTerms: Sendable {
   /// Why a seed is dialed.
   package enum Source: Sendable {
-    /// An entry has found it.
+    /// The lookup of an entry has found the seed.
     case entry
-    /// A member had its address. Another node may have it now.
+    /// The seed is the saved address of a former member. Another node may have that address now.
     case memory
     /// An operator has asked for this join, and so may merge two clusters.
     case command
@@ -19,14 +19,14 @@ package struct JoinTerms: Sendable {
   package var name: String?
   /// Whether a lookup has failed or has not ended, so that some seeds may be missing.
   package var lacksLookup: Bool = false
-  /// Whether the seed may wait until the others were read.
+  /// Whether the decision about this seed may be postponed until the other seeds have been read.
   package var mayPostpone: Bool = false
   /// Some of the seeds of this attempt that have no result yet.
   package var openSeeds: [HostPort] = []
   package var survey: SeedSurvey = .init()
-  /// Why the seed has waited, if only that wait has caused this dial.
+  /// The obstacle that made the seed wait, if this dial is only the retry after that wait; otherwise nil.
   package var lastObstacle: JoinObstacle?
-  /// The rule for which the seed waits, and for how long it has done so.
+  /// The rule that is making the seed wait, and how long the seed has waited; nil if the seed is not waiting.
   package var wait: (rule: JoinRule, time: Duration)?
 
   package init(source: Source = .entry, memory: ClusterMemory = ClusterMemory(), name: String? = nil) {

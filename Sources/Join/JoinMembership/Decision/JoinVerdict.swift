@@ -2,7 +2,7 @@
 package struct JoinVerdict: Sendable, Equatable {
   package enum Answer: Sendable, Equatable {
     case join
-    /// The loop dials the seed again soon, without a lookup.
+    /// The seed cannot be joined yet. The retry loop dials it again soon, without a new lookup.
     case wait(JoinObstacle)
     case refuse(JoinObstacle)
   }
@@ -10,16 +10,20 @@ package struct JoinVerdict: Sendable, Equatable {
   package var answer: Answer
   /// The name of the seed; nil if it is unknown.
   package var name: String?
-  /// Nil for `dkron join`, and if another node has taken the address of a waiting seed.
+  /// The rule that made the decision. Nil for a join that `dkron join` has requested, and if another node has taken the
+  /// address of a waiting seed.
   package var rule: JoinRule?
-  /// The side of the seed; nil if it has no part in the choice among the seeds.
+  /// A summary of the seed's cluster, for comparing it with other seeds; nil if the seed is not part of that
+  /// comparison.
   package var side: SeedSide?
-  /// The time after which a waiting seed may be read again, or the longest wait for other seeds.
+  /// How long to wait before the seed is read again. If the obstacle is `unreadSeeds`, this is instead the maximum time
+  /// to wait for the other seeds.
   package var pause: Duration = .seconds(1)
-  /// The nodes of another cluster. Once they are members, the clusters have merged.
+  /// Nodes to remember as belonging to another cluster. If they later appear as members, the two clusters have merged.
   package var strangers: [KnownNode] = []
-  /// The number of the `ProgramRun` for which it was made; nil if it holds for any. A sidecar can notice a restart
-  /// before the retry loop does, or decide just before one.
+  /// The `ProgramRun.number` for which this verdict was made; nil if the verdict holds for any run. The number can
+  /// differ from the retry loop's: a sidecar may notice a restart of its program first, or decide just before a
+  /// restart.
   package var run: Int?
 
   package init(_ answer: Answer, by rule: JoinRule? = nil, name: String? = nil) {
@@ -28,7 +32,8 @@ package struct JoinVerdict: Sendable, Equatable {
     self.name = name
   }
 
-  /// Lets the seed wait for an unfinished start, a silent server or a name.
+  /// Changes the answer to `wait`, and sets the rule that matches the obstacle: an unfinished start, a silent server or
+  /// a name conflict.
   package mutating func wait(for obstacle: JoinObstacle) {
     answer = .wait(obstacle)
     strangers = []
@@ -49,10 +54,10 @@ package struct JoinVerdict: Sendable, Equatable {
   }
 }
 
-/// The end of an exchange with one seed.
+/// The result of a gossip exchange with one seed, together with the verdict about that seed.
 package struct ExchangeResult: Sendable, Equatable {
   package let result: SeedOutcome.Result
-  /// Nil if the exchange has ended before a decision.
+  /// The decision about the seed; nil if the exchange ended before a decision was made.
   package let verdict: JoinVerdict?
 
   package init(_ result: SeedOutcome.Result, _ verdict: JoinVerdict? = nil) {

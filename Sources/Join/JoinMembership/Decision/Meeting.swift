@@ -1,31 +1,34 @@
 import JoinPrimitives
 
-/// The nodes that must be pinged, by name, before a decision is possible.
+/// A request to ping some nodes by name, because a join decision depends on whether they answer.
 ///
-/// It is thrown, so that a rule can ask for pings at any depth, but it is no failure. The caller pings the nodes, and
-/// asks for the decision again with their answers.
+/// The request is thrown as an error so that a rule can make it from any nested call, but it is not a failure. The
+/// caller pings the nodes, and then asks for the decision again with the results.
 package struct RollCall: Error, Sendable {
-  /// The number of answers after which an exchange gives up, since a seed could list new servers each time.
+  /// The maximum number of ping results to collect in one exchange. Without a limit, a seed that lists new servers each
+  /// time could keep the exchange going forever.
   package static let answerLimit: Int = 256
   package static let tooMany: SeedOutcome.Result = .failed(reason: "the servers of the seed keep changing; see its log")
 
   package let nodes: [KnownNode]
 }
 
-/// This node and a seed, after the seed's state was read and before anything is sent to it.
+/// The inputs of a join decision: the views of this node and of a seed, at the point when the seed's state has been
+/// read but this node's state has not been sent.
 struct Meeting {
-  /// The most servers of one side and group that are pinged for one question.
+  /// The maximum number of servers that a single check pings, for each side and group of servers.
   static let pingLimit: Int = 8
 
   let own: ClusterView
   let seed: ClusterView
   let terms: JoinTerms
-  /// Whether the nodes that were pinged have answered.
+  /// For each node that has been pinged, whether it answered.
   let answers: [KnownNode: Bool]
-  /// Whether the others are not pinged. Then all but strangers count as silent, which is the best case for the seed.
+  /// Whether to guess missing ping results instead of throwing `RollCall`. The guess is that only the remembered
+  /// servers of other clusters answer, which is the most favorable case for joining the seed.
   var assumesSilence: Bool = false
 
-  /// The groups of servers to which the seed may belong, with that of this node first.
+  /// The groups of servers to which the seed may belong. This node's own group comes first.
   var groups: [RaftGroup] {
     var groups = Set(seed.servers.keys).union([seed.group].compactMap(\.self))
     if groups.isEmpty { groups = Set(own.servers.keys).union(terms.memory.servers.all.compactMap(\.group)) }
@@ -35,7 +38,7 @@ struct Meeting {
   /// Whether this node has, or has had, other members.
   var remembersMembers: Bool { terms.memory.names.times.keys.contains { $0 != own.node?.name } }
 
-  /// Returns those of the nodes that answer.
+  /// Returns the nodes that answer pings. Throws `RollCall` if some of the nodes must be pinged first.
   func answering(_ nodes: some Collection<KnownNode>) throws(RollCall) -> [KnownNode] {
     let present: [KnownNode] = [own.node, seed.node].compactMap { $0.map(KnownNode.init) }
     let unasked: Set<KnownNode> = Set(nodes.filter { answers[$0] == nil }).subtracting(present)
@@ -43,13 +46,15 @@ struct Meeting {
     return nodes.filter { unasked.contains($0) ? terms.memory.strangers.contains($0) : answers[$0] != false }
   }
 
-  /// Returns whether the seed's side has the name of a node, and that name answers at no other address.
+  /// Returns whether the seed lists `node`. A member with the same name at another address counts as `node`, unless
+  /// that member answers there and so is a different node.
   func seedLists(_ node: KnownNode?) throws(RollCall) -> Bool {
     guard let node, seed.names.contains(node.name) else { return false }
     guard let namesake = seed.live[node.name], namesake.endpoint != node.endpoint else { return true }
     return try answering([KnownNode(namesake)]).isEmpty
   }
 
-  /// Returns whether the seed may have this name.
+  /// Returns whether the seed can be the node called `name`. If the seed's own name is unknown, it is enough that the
+  /// seed lists a live member with that name.
   func isSeed(named name: String) -> Bool { seed.live[name] != nil && seed.node?.name ?? name == name }
 }

@@ -1,19 +1,23 @@
-/// How far a program has come since its start. Unlike the `ClusterMemory`, it ends with the program.
+/// The progress of a program toward a complete cluster since the program last started. The program is this process, or
+/// the service beside a sidecar. Unlike `ClusterMemory`, this state is discarded when the program restarts.
 package struct ProgramRun: Sendable, Equatable {
   private enum Servers: Equatable {
-    /// A new server without `expect` and another member have met at this second.
+    /// A new server without an `expect` tag first had another member at this time, in seconds.
     case met(at: Int64)
     case complete
-    /// They were complete, and then all have failed.
+    /// The group had all its servers, and then all of them failed.
     case lost
   }
 
-  /// The seconds in which new servers without `expect` still look for the old ones.
+  /// How many seconds new servers without an `expect` tag keep looking for an existing cluster, before they count as a
+  /// cluster themselves.
   private static let searchTime: Int64 = 180
 
-  /// How many starts of the program the agent has seen. With 0, the program is older than its sidecar.
+  /// How many times the agent has seen the program start. Zero means that the program was already running when its
+  /// sidecar started.
   package let number: Int
-  /// Whether the program has yet to make one whole attempt, as its own join would.
+  /// Whether the first full join attempt since the program started is still unfinished. This attempt corresponds to the
+  /// one that the program's built-in join would make.
   package var isFirstAttempt: Bool
   private var groups: [RaftGroup: Servers] = [:]
 
@@ -26,8 +30,10 @@ package struct ProgramRun: Sendable, Equatable {
 
   func hasHadServers(_ group: RaftGroup) -> Bool { isComplete(group) || groups[group] == .lost }
 
-  /// Returns whether the program's side has had all its servers during this run. If the program is older than its
-  /// sidecar, nobody has watched that happen, and the lost members in its view count too.
+  /// Returns whether the group has had all its expected servers at some time since the program started.
+  ///
+  /// If the program started before its sidecar, the sidecar may have missed that moment. In that case, the failed
+  /// members in `view` count too.
   func hasFormedCluster(_ group: RaftGroup, in view: ClusterView) -> Bool {
     if number == 0, groups[group] == nil { return view.showsCluster(group) }
     return isComplete(group) || view.voters(in: group).formCluster
@@ -36,7 +42,7 @@ package struct ProgramRun: Sendable, Equatable {
   /// Records that the program has joined a cluster, which may lack some of its servers at the moment.
   mutating func complete(_ group: RaftGroup) { groups[group] = .complete }
 
-  /// Records the members of this moment.
+  /// Updates the state of each group of servers from the current members.
   mutating func observe(_ census: Census, remembering memory: ClusterMemory, at now: Int64) {
     for group in groups.keys where census.voters[group] == nil {
       let isRemembered: Bool = memory.servers.times.keys.contains { $0.group == group }

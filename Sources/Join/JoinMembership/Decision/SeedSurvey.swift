@@ -1,29 +1,31 @@
 package import JoinPrimitives
 
-/// The side of a seed, as this node sees it within one group of servers.
+/// A summary of a seed's side, which is the seed with all members that it lists. The summary covers one group of
+/// servers, and is used to choose the best seed.
 package struct SeedSide: Sendable, Equatable {
   let group: RaftGroup
   /// The live servers, sorted.
   let servers: [KnownNode]
-  /// Their number, with those that a cluster expects but has lost.
+  /// The number of servers, including those that the seed's cluster expects but has lost.
   let size: Int
-  /// Whether it has had all its servers.
+  /// Whether the seed's side has had all its expected servers at some time.
   package let isCluster: Bool
-  /// Whether the seed is one of the servers. A worker may list dead ones, or count those that were replaced.
+  /// Whether the seed is itself one of the servers. A worker's view is less reliable: it may list dead servers as
+  /// alive, or count servers that were replaced.
   let isToldByServer: Bool
   let listsThisNode: Bool
-  /// Whether it has run beside the cluster of this node.
+  /// Whether this node remembers the seed's side as a separate cluster that ran at the same time as its own.
   let isStranger: Bool
   /// Whether this node knows at least half of the servers as its own.
   let isFamiliar: Bool
-  /// Whether its only server has `bootstrap-expect` 1.
+  /// Whether the seed's side has exactly one server, and that server has `bootstrap-expect` 1.
   let hasLoneLeader: Bool
 
-  /// Whether a node that starts takes it only if it finds nothing else.
+  /// Whether a starting node joins this side only if it finds nothing else.
   package var isLastResort: Bool { isStranger && !listsThisNode }
 
-  /// What makes one side better than another, the weightiest first. Lone nodes come after all clusters, except that
-  /// those of this node come before strangers.
+  /// The scores by which sides are compared, the most important first. A cluster beats a side that is not yet a
+  /// cluster. The exception is that nodes from this node's own cluster beat a cluster that is only a last resort.
   private var merits: [Int] {
     let isFirstChoice: Bool = isCluster ? !isLastResort : isFamiliar || listsThisNode
     return [isFirstChoice, isCluster, listsThisNode, !isStranger, isFamiliar].map { $0 ? 1 : 0 } + [size]
@@ -32,17 +34,20 @@ package struct SeedSide: Sendable, Equatable {
   package func isBetter(than other: SeedSide) -> Bool { other.merits.lexicographicallyPrecedes(merits) }
 }
 
-/// What the last dials of the seeds have shown, as far as the choice among them depends on it.
+/// The results of the most recent dials of the seeds, as far as they matter for choosing the best seed.
 package struct SeedSurvey: Sendable {
-  /// The most sides, and the most seeds that are down, apart from remembered servers.
+  /// The maximum number of elements in `sides`, and in `down`. Remembered servers are added to `down` even beyond this
+  /// limit.
   package static let limit: Int = 64
 
-  /// The sides that servers have told of, and that are neither joined nor out of the question.
+  /// The cluster summary of each seed that is a server, and that has been neither joined nor ruled out.
   private(set) var sides: [HostPort: SeedSide] = [:]
   private(set) var down: Set<HostPort> = []
-  /// The remembered servers that the latest lookups have found, unless another node has answered at the address.
+  /// The remembered servers that the latest lookups have found. A server is removed if a different node answers at its
+  /// address.
   ///
-  /// Unlike `down`, it has those whose dial has not ended, or was skipped because they were still members.
+  /// Unlike `down`, this set includes servers that are still being dialed, and servers that were not dialed because
+  /// they were still members.
   private(set) var foundServers: Set<KnownNode> = []
 
   package init() {}
@@ -55,7 +60,7 @@ package struct SeedSurvey: Sendable {
     foundServers.formUnion(memory.servers.times.keys.filter(isFound))
   }
 
-  /// Records the end of an exchange with a seed that an entry has found.
+  /// Records the result of an exchange with a seed that an entry has found.
   package mutating func record(_ exchange: ExchangeResult, of seed: HostPort, memory: ClusterMemory) {
     sides[seed] = nil
     down.remove(seed)
@@ -74,18 +79,20 @@ package struct SeedSurvey: Sendable {
     }
   }
 
-  /// Forgets the seeds that the entries no longer find. After a failed lookup, those that were down may still be so.
+  /// Forgets the seeds that the entries no longer find. After a failed lookup, `down` is kept as it is, because the
+  /// lookup may have missed seeds that are still down.
   package mutating func keep(afterFailure: Bool, where isFound: (HostPort) -> Bool) {
     sides = sides.filter { isFound($0.key) }
     if !afterFailure { down = down.filter(isFound) }
   }
 
-  /// Returns the servers that a server has told of, if they are a cluster that has never had this node.
+  /// Returns the servers that `seed` has listed, if they form a cluster that does not list this node; otherwise nil.
   package func newCluster(at seed: HostPort) -> [KnownNode]? {
     sides[seed].flatMap { $0.isCluster && !$0.listsThisNode ? $0.servers : nil }
   }
 
-  /// Returns the best other side in the group of a side.
+  /// Returns the best competitor of `side`: the best recorded side that is in the same group but shares no server with
+  /// it.
   func rival(of side: SeedSide) -> (seed: HostPort, side: SeedSide)? {
     ranking.first { $0.side.group == side.group && !$0.side.servers.contains(where: side.servers.contains) }
   }

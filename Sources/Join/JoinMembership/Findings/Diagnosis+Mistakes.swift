@@ -1,21 +1,23 @@
 internal import JoinPrimitives
 
-// The tests of `doctor` and the running agent see one mistake from several sides. This merges those findings into one.
+// The tests of `doctor` and the running agent can each report the same mistake as a different finding. This extension
+// merges such findings into one.
 extension Diagnosis {
   /// Returns the diagnosis with one finding for each mistake.
   ///
-  /// A finding explains another one about the same subject if it is deeper, or of the same kind. Findings about
-  /// different subjects stay apart, and so do two different kinds that are equally deep.
+  /// A finding absorbs another finding about the same subject if it is closer to the root cause (see `Finding.Depth`),
+  /// or if both have the same kind and depth. Findings about different subjects stay separate. So do findings of
+  /// different kinds that have the same depth.
   package func mergedBySubject() -> Diagnosis {
     var mistakes = Mistakes()
-    // At equal depth, the agent's finding about this node comes first. The agent knows more than a test does, such as
-    // where its program has listened.
+    // At equal depth, the running agent's finding about this node comes first. The agent knows more than a test does,
+    // such as the addresses at which the service beside a sidecar has listened.
     let order = { (finding: Finding) in (finding.depth, finding.seconds != nil && finding.details.isEmpty ? 1 : 0) }
     for finding in findings.flatMap(Self.split).sorted(by: { order($0) > order($1) }) { mistakes.add(finding) }
     return Diagnosis(ordering: mistakes.findings, calmHeadline: headline)
   }
 
-  /// Returns one finding for each remedy, if the details can be different mistakes.
+  /// Splits a finding into one finding for each remedy in its details, if its kind can have several unrelated causes.
   private static func split(_ finding: Finding) -> [Finding] {
     guard (finding.actsAs ?? finding.kind).has(.hasSeveralCauses), !finding.details.isEmpty else { return [finding] }
     return finding.details.grouped(by: \.remedy).map { details in
@@ -26,9 +28,10 @@ extension Diagnosis {
   }
 }
 
-/// Findings of which none explains another. The deepest must be added first.
+/// A list of findings in which no finding explains another. Add the findings in order of `Finding.Depth`, starting with
+/// the finding that is closest to the root cause.
 private struct Mistakes {
-  /// A finding in the list, with the kind and the depth with which it was added.
+  /// Refers to an element of `findings`, and keeps the kind and depth that the finding had when it was added.
   private struct Cause {
     let index: Int
     let kind: Finding.Kind
@@ -55,7 +58,7 @@ private struct Mistakes {
     }
   }
 
-  /// Returns the first of some causes; nil if any is missing.
+  /// Returns the first cause, or nil if any of the causes is nil.
   private static func first(ofAll causes: [Cause?]) -> Cause? {
     causes.contains { $0 == nil } ? nil : causes.first.flatMap(\.self)
   }
@@ -74,13 +77,15 @@ private struct Mistakes {
 extension Finding {
   fileprivate mutating func worsen(to other: Severity) { severity = min(severity, other) }
 
-  /// Merges a finding into this one, which explains it.
+  /// Merges `symptom` into this finding, which is the cause of the symptom.
   fileprivate mutating func absorb(_ symptom: Finding, isOnlyCause: Bool) {
     worsen(to: symptom.severity)
-    // The remedy of a missing join follows the correction, such as a reload after the agent has given up.
+    // Append the remedy for the failed join, because it is the next step once the cause is fixed. An example is a
+    // reload after the agent has given up.
     if symptom.actsAs == .notJoined, let next = symptom.remedy { remedy = remedy?.withRemedy(next) ?? next }
-    // The details have the cause, so the summary can say what is at stake, as `join-status` does. A danger to the
-    // cluster must stay in the headline even if it has several causes.
+    // The details already state the cause, so the summary can state the consequence, as in `join-status`. Take the
+    // symptom's summary if this finding is its only cause. If the symptom endangers the cluster, take its summary even
+    // if it has several causes.
     let isWorthSaying = symptom.depth > .state || symptom.depth == .state && isOnlyCause
     if isWorthSaying, !details.isEmpty, symptom.rank <= rank {
       kind = symptom.kind

@@ -1,13 +1,14 @@
-/// What is wrong with a node and its cluster. Each view only displays this.
+/// Everything that is wrong with a node and its cluster. Commands and status pages only display this value.
 package struct Diagnosis: Sendable, Equatable, Codable {
-  /// The summary of the worst problem or pending finding; without any, the state of the node.
+  /// The summary of the worst problem or pending finding. If there is no such finding, the headline describes the state
+  /// of the node.
   package let headline: String
-  /// The severity of that finding; nil if there are only notes.
+  /// The severity of the finding in the headline; nil if there are no findings other than notes.
   package let severity: Finding.Severity?
   /// The problems, the pending findings and the notes. Within each group, a cause comes before its consequences.
   package let findings: [Finding]
 
-  /// Merges and orders what the modules supply.
+  /// Creates a diagnosis by merging and sorting the findings that the modules supply.
   ///
   /// - Parameter calmHeadline: the headline if all is well.
   package init(_ supplied: [Finding], calmHeadline: String) {
@@ -16,7 +17,7 @@ package struct Diagnosis: Sendable, Equatable, Codable {
 
   init(ordering unordered: [Finding], calmHeadline: String) {
     findings = unordered.sorted { ($0.severity, $0.kind.traits.stage) < ($1.severity, $1.kind.traits.stage) }
-    // Among equals, that of the running agent counts, so that `doctor` has the same headline.
+    // If findings are equally bad, prefer the running agent's, so that `doctor` shows the same headline as the agent.
     let worst = findings.filter { $0.severity != .note }.min {
       ($0.severity, $0.rank, $0.seconds == nil ? 1 : 0) < ($1.severity, $1.rank, $1.seconds == nil ? 1 : 0)
     }
@@ -24,19 +25,21 @@ package struct Diagnosis: Sendable, Equatable, Codable {
     severity = worst?.severity
   }
 
-  /// The findings that raise alerts, and let `doctor` fail.
+  /// The findings that raise alerts and make `doctor` fail.
   package var problems: [Finding] { findings.filter { $0.severity == .problem } }
 
-  /// Returns the findings without those that a fault among them explains.
+  /// Returns the findings, except those that are explained by another problem or pending finding in the list.
   package static func unexplained(among findings: [Finding]) -> [Finding] {
     let faults = Set(findings.filter { $0.severity != .note }.map(\.kind))
     return findings.filter { $0.explainedBy.isDisjoint(with: faults) }
   }
 
-  /// Unites the findings that have one kind and summary. For each subject, the details of the first finding count.
+  /// Merges findings that have the same kind and summary. If several of them have details about the same subject, only
+  /// the details of the first finding are kept.
   private static func merged(_ findings: [Finding]) -> [Finding] {
     findings.grouped { [$0.kind.rawValue, $0.summary] }.map { group in
-      // The running agent has seen more than one moment, such as that an address has worked.
+      // Prefer the running agent's finding. Unlike a test, the agent knows the past, such as that an address has
+      // worked.
       var result = group.first { $0.seconds != nil } ?? group[0]
       var subjects = Set<String>()
       result.details = group.flatMap { finding in

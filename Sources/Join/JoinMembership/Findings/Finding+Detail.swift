@@ -1,7 +1,7 @@
 package import JoinPrimitives
 
 extension Finding {
-  /// What was seen of one entry, seed or member.
+  /// The part of a finding that describes a single entry, seed or member.
   package struct Detail: Sendable, Hashable, Codable {
     private enum CodingKeys: CodingKey { case subject, cause, remedy }
 
@@ -9,7 +9,8 @@ extension Finding {
     package let subject: String
     package let cause: String
     package var remedy: String?
-    /// A deeper finding about any one of these explains the detail.
+    /// The subjects that this detail concerns. If a finding about any of them is closer to the root cause (see
+    /// `Depth`), that finding explains this detail.
     package var about: [Subject] = []
 
     package init(_ subject: String, cause: String, remedy: String? = nil, about: [Subject] = []) {
@@ -26,15 +27,16 @@ extension Finding {
     package var explanation: Explanation { Explanation(cause, remedy: remedy ?? "") }
   }
 
-  /// The maximum number of causes that the lines of the details name.
+  /// The maximum number of different causes that `detailLines` shows.
   private static let causeLimit: Int = 8
-  /// The maximum number of subjects that one line names.
+  /// The maximum number of subjects that one line of `detailLines` names.
   private static let subjectLimit: Int = 3
 
-  /// The details that `detailLines` describes. Those with the same cause and remedy form a group.
+  /// The details that `detailLines` shows, grouped so that each group has the same cause and remedy.
   package var shownDetails: [[Detail]] { Array(details.grouped(by: \.explanation).prefix(Self.causeLimit)) }
 
-  /// The details as a few lines. Subjects with the same cause share a line, and so do those with the same remedy.
+  /// The details as a few lines of text. Subjects with the same cause share a line. A remedy that applies to several
+  /// causes appears only once.
   package var detailLines: [String] {
     let shown = shownDetails
     let lines = shown.grouped { $0[0].remedy }.flatMap { groups in
@@ -63,7 +65,8 @@ extension Array {
 }
 
 extension String {
-  /// Returns this cause without a leading `NAME: `, if it will follow the subject `NAME` or `NAME:PORT`.
+  /// Removes a leading `NAME: ` from this text if `subject` is `NAME` or `NAME:PORT`. The text is displayed after the
+  /// subject, so the name would otherwise appear twice.
   package func withoutSubject(_ subject: String) -> String {
     guard let separator = firstRange(of: ": ") else { return self }
     let name = self[..<separator.lowerBound]
@@ -72,8 +75,8 @@ extension String {
     return isRepeated ? String(self[separator.upperBound...]) : self
   }
 
-  /// This name of a member as the argument of a suggested command. A name that a shell would not pass on unchanged
-  /// becomes `NAME`, because other machines choose the names.
+  /// This member name in a form that is safe to use as an argument in a suggested shell command. Names come from other
+  /// machines, so a name that a shell might interpret is replaced with the placeholder `NAME`.
   package var asArgument: String {
     let isPlain = allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-@:".contains($0)) }
     return isPlain && (1...128).contains(count) && first != "-" ? self : "NAME"

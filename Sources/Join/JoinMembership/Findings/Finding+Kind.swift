@@ -1,5 +1,5 @@
 extension Finding {
-  /// All kinds of findings. Their raw values are in metrics and JSON.
+  /// All kinds of findings. Their raw values appear in metrics and JSON.
   package enum Kind: String, Sendable, CaseIterable, Codable {
     // The problems that a running agent raises, the worst first.
     case program
@@ -46,7 +46,7 @@ extension Finding {
     case memberUnreachable = "member_unreachable"
     case notChecked = "not_checked"
 
-    // What is never a problem.
+    // The kinds that never have the severity `problem`.
     case mixedVersions = "mixed_versions"
     case notApplied = "not_applied"
     case failedMembers = "failed_members"
@@ -56,17 +56,17 @@ extension Finding {
     case unusedEntries = "unused_entries"
     case lookupWarning = "lookup_warning"
     case alone
-    /// A kind that only a later release knows.
+    /// Stands for any decoded kind that this release does not know, such as a kind from a later release.
     case unknown
 
     package init(from decoder: any Decoder) throws {
       self = Kind(rawValue: try String(from: decoder)) ?? .unknown
     }
 
-    /// The position in the list; lower is worse.
+    /// The position of this kind in `allCases`. A lower rank means a worse finding.
     var rank: Int { Self.allCases.firstIndex(of: self) ?? .max }
 
-    /// All that the code knows about the kind, apart from its rank.
+    /// The stage, depth and other fixed attributes of this kind.
     package var traits: Traits {
       switch self {
       case .program: Traits(.machine, .node, [.isMetric, .blocksJoin, .replacesMissingJoin])
@@ -113,12 +113,13 @@ extension Finding {
     package func has(_ property: Property) -> Bool { traits.properties.contains(property) }
   }
 
-  /// What the code knows about a kind.
+  /// The fixed attributes of a kind of finding, which determine how findings are sorted, merged and reported.
   package struct Traits {
     let stage: Stage
     let depth: Depth
     let properties: [Property]
-    /// The kind that the same fault gets when its cause changes. The time for which it has lasted goes on.
+    /// The kind under which the same fault is reported if its cause changes. When a finding turns into its twin, the
+    /// duration of the fault keeps counting and does not restart.
     package let twin: Kind?
 
     init(_ stage: Stage, _ depth: Depth, _ properties: [Property], twin: Kind? = nil) {
@@ -129,46 +130,47 @@ extension Finding {
     }
   }
 
-  /// Something that is true of some kinds.
+  /// A flag that applies to some kinds of findings.
   package enum Property {
-    /// A running agent raises it, and the metric `dkron_problems` lists it.
+    /// A running agent raises findings of this kind, and the metric `dkron_problems` lists the kind.
     case isMetric
-    /// It can keep a node from its cluster.
+    /// The fault can prevent a node from joining its cluster.
     case blocksJoin
-    /// It already says why no seed accepts this node, so the agent does not add `not_joined`.
+    /// The finding already says why no seed accepts this node, so the agent does not add a `not_joined` finding.
     case replacesMissingJoin
     /// The agent reports the result of its last try, so the fault may have been corrected since.
     case showsLastTry
-    /// Details with different remedies are different mistakes.
+    /// The finding can cover several mistakes: details with different remedies count as separate mistakes.
     case hasSeveralCauses
-    /// A healthy cluster has it until its servers have started for the first time.
+    /// The finding is normal in a new cluster, until all servers have started for the first time.
     case passesAtFirstStart
-    /// A healthy cluster has it while a server restarts.
+    /// The finding is normal while a server restarts.
     case passesWithRestart
-    /// A healthy cluster has it until the leader has given a new server its vote.
+    /// The finding is normal after a new server joins, until the leader has given that server a vote.
     case passesWithNewVote
   }
 
-  /// The steps from the start of a node to a cluster that works. A fault in one of them causes faults in later ones.
+  /// The steps from starting a node to having a working cluster. A fault in one step causes faults in later steps.
   enum Stage: Comparable {
     case machine, entries, seeds, join, members, servers
   }
 
-  /// How close a finding is to the mistake. Of two findings about one subject, the deeper one explains the other.
+  /// How close a finding is to the root cause; later cases are closer, or "deeper". If two findings are about the same
+  /// subject, the deeper finding explains the other.
   package enum Depth: Comparable {
-    /// It only counts or lists something.
+    /// The finding only counts or lists something.
     case overview
-    /// It says what this node has not achieved.
+    /// The finding says what this node has not achieved, such as a join, but not why.
     case state
-    /// It says that an address does not answer.
+    /// The finding says that an address does not answer.
     case silence
-    /// It says what another node means to the cluster, such as a lost vote.
+    /// The finding says how another node affects the cluster, for example that its vote is lost.
     case cluster
-    /// It names what is wrong with an entry, another node or the path to it.
+    /// The finding says what is wrong with an entry, with another node, or with the network path to that node.
     case path
-    /// It names what is wrong with this node.
+    /// The finding says what is wrong with this node.
     case node
-    /// It names what is wrong with the whole machine.
+    /// The finding says what is wrong with the whole machine.
     case machine
   }
 }

@@ -2,22 +2,24 @@ package import JoinPrimitives
 
 // The findings that several modules supply.
 extension Finding {
-  /// The lookups of some entries fail.
+  /// Returns the finding that the lookups of some entries fail.
   package static func failedLookups(_ entries: [Detail], severity: Severity = .problem) -> Finding {
     Finding(.lookupFailed, "lookups fail, so this node may miss members", details: entries, severity: severity)
   }
 
-  /// Some seeds belong to another cluster. Without an obstacle, the exchange itself was refused.
+  /// Returns the finding that some seeds belong to another cluster. `obstacle` is nil if the gossip exchange itself was
+  /// refused, for example because the keys differ.
   package static func otherCluster(_ seeds: [Detail], because obstacle: JoinObstacle?) -> Finding {
     let summary = obstacle?.summary ?? "a seed has another key, or other gossip settings"
-    // While entries are changed, they may find two clusters for a moment.
+    // While an operator is changing the entries, they may briefly find two clusters. The delay allows for that.
     var finding = Finding(.otherCluster, summary, details: seeds, delay: .seconds(20))
-    // A test tells more exactly why an exchange is refused.
+    // A test of `doctor` can say more precisely why an exchange was refused. Lower the depth so that its finding wins.
     if obstacle == nil { finding.ownDepth = .cluster }
     return finding
   }
 
-  /// Members suspect a node again and again. `hasWorked` says whether one has ever reached it at its address.
+  /// Returns the finding that members repeatedly suspect a node of having failed. `hasWorked` says whether any member
+  /// has ever reached the node at `address`.
   package static func unreachable(_ node: String, at address: HostPort, hasWorked: Bool) -> Finding {
     let summary = "members cannot reach \(node), and suspect it again and again"
     guard hasWorked else {
@@ -32,12 +34,14 @@ extension Finding {
         + "give it more processor time", explainedBy: [.address], about: [.ownAddress])
   }
 
-  /// Members answer a node only over TCP. Returns nil if a single one of several does, since that is its own problem.
+  /// Returns the finding that the members in `names` answer this node over TCP, but not over UDP. Returns nil if no
+  /// member is affected, or only one of several. In the latter case, the fault lies with that member.
   ///
   /// - Parameters:
-  ///   - unproven: the advertised address, to which they send their answers, unless it has worked before.
-  ///   - isAddressDoubtful: whether that address looks wrong on this machine. If not, and there is only one member, the
-  ///     fault can just as well be on that member's side. The finding then does not name the address.
+  ///   - unproven: a detail about this node's advertised address, to which members send their UDP answers; nil if that
+  ///     address has worked before.
+  ///   - isAddressDoubtful: whether the advertised address looks wrong for this machine. If it looks right and there is
+  ///     only one member, the fault may just as well lie with that member. The finding then does not name the address.
   package static func udpBlocked(
     to names: [String], of memberCount: Int, unproven: Detail?, isAddressDoubtful: Bool = false, delay: Duration
   ) -> Finding? {
@@ -58,14 +62,15 @@ extension Finding {
       explainedBy: [.address], about: [.ownAddress])
   }
 
-  /// Two live nodes have one name.
+  /// Returns the finding that two live nodes have the same name.
   package static func nameConflict(_ name: String, at one: HostPort, and other: HostPort) -> Finding {
     Finding(
       .nameConflict, "name conflict: the nodes at \(one) and \(other) are both named '\(name.prefix(64))'",
       remedy: "give one of them another node-name", about: [.sharedName(name)])
   }
 
-  /// Another node answers at the address that this one advertises, and this machine does not have that address.
+  /// Returns the finding that this node advertises an address that its machine does not have, and that another node
+  /// answers at that address.
   package static func addressInUse(_ address: HostPort, by owner: String, advertiser: String) -> Finding {
     Finding(
       .address, "\(advertiser) advertises \(address), where another node answers ('\(owner.prefix(64))')",
@@ -73,7 +78,8 @@ extension Finding {
       about: [.ownAddress])
   }
 
-  /// A sidecar's program advertises another port of this machine than it listens at, and does not answer there.
+  /// Returns the finding that the service beside a sidecar listens at `port`, but advertises a different port of this
+  /// machine, where it does not answer.
   package static func wrongPort(of program: Member, listeningAt port: UInt16) -> Finding {
     let name = Product(of: program).subject
     var finding = Finding(
@@ -84,7 +90,7 @@ extension Finding {
     return finding
   }
 
-  /// A member answers gossip, but a connection to its RPC port fails for this reason.
+  /// Returns the finding that a member answers gossip, but that connections to its RPC port fail with `cause`.
   package static func rpcBlocked(_ member: Member, cause: String) -> Finding {
     let endpoint = member.rpcEndpoint ?? member.endpoint
     let product = Product(of: member)
@@ -99,8 +105,8 @@ extension Finding {
     return Finding(.rpcBlocked, summary, details: [detail], delay: .seconds(15), topic: [member.name])
   }
 
-  /// Returns this finding with the true cause, if packets of members do not reach a sidecar's program because that
-  /// listens only on loopback.
+  /// Returns this finding with a more precise cause if members cannot reach `program` because it listens only on
+  /// loopback addresses. Otherwise, returns the finding unchanged. `program` is the service beside a sidecar.
   package func blamingLoopback(of program: Member, listeningAt listeners: Set<IPAddress>) -> Finding {
     let name = Product(of: program).subject
     guard [.unreachable, .udpBlocked].contains(kind), !program.address.isLoopback,
@@ -110,18 +116,18 @@ extension Finding {
     let cause = "\(name) advertises this address, but listens only at \(HostPort(listener, port: program.port))"
     finding.details = [Detail("\(program.endpoint)", cause: cause)]
     finding.remedy = "set its bind-addr to an address that members can reach, and restart it"
-    // The program opens its RPC port at the same address.
+    // The RPC port is bound to the same loopback address, so this finding also explains why that port is unreachable.
     finding.explains = [.rpcPort(program.name)]
     finding.ownDepth = .node
     return finding
   }
 
-  /// The most members that a finding lists, if their number grows with the cluster.
+  /// The maximum number of members that a finding lists. Without a limit, the list could grow with the cluster.
   static let memberLimit: Int = 100
 }
 
 extension Finding.Detail {
-  /// No packet of a member has arrived at the address that a node advertises.
+  /// Returns the detail that no member has reached a node over UDP at the address that the node advertises.
   package static func unprovenAddress(_ address: HostPort, of node: String) -> Finding.Detail {
     Finding.Detail(
       "\(address)", cause: "no member has reached this advertised address over UDP",

@@ -1,14 +1,14 @@
 package import JoinPrimitives
 
-/// Something that is wrong, or worth knowing. Its texts may contain names from the network.
+/// A report of something that is wrong or worth knowing. Its texts may contain names that came from the network.
 ///
 /// Each module supplies findings about what it has seen, and `Diagnosis` combines them.
 package struct Finding: Sendable, Equatable, Codable {
-  /// The severities, the worst first. Their raw values are in JSON.
+  /// The severities, the worst first. Their raw values appear in JSON.
   package enum Severity: String, Sendable, Codable, CaseIterable, Comparable {
-    /// A fault that has lasted, or that a test has confirmed.
+    /// A fault that has lasted longer than its `delay`, or that a test has confirmed.
     case problem
-    /// A fault whose waiting time has not passed, or a setting that is not in use yet. It raises no alert.
+    /// A fault that has not yet lasted for its `delay`, or a setting that is not in effect yet. It raises no alert.
     case pending
     /// Something that may be intended.
     case note
@@ -18,10 +18,10 @@ package struct Finding: Sendable, Equatable, Codable {
     }
   }
 
-  /// What a finding or a detail is about. `doctor` merges findings by this, and it is not in JSON.
+  /// What a finding or a detail is about. `doctor` uses subjects to merge related findings. They are omitted from JSON.
   package enum Subject: Sendable, Hashable {
     case settings
-    /// The program of a sidecar.
+    /// The service that a sidecar runs beside, such as Dkron.
     case program
     case ownAddress
     /// The advertised address, if this machine does not have it.
@@ -49,26 +49,30 @@ package struct Finding: Sendable, Equatable, Codable {
   /// What is wrong, in one line.
   package internal(set) var summary: String
   package var details: [Detail]
-  /// What to do, apart from the remedies of the details.
+  /// What to do about the finding as a whole. Each detail can also have its own remedy.
   package var remedy: String?
-  /// The lines of a file that show the place of a mistake.
+  /// An excerpt from a file that shows where the mistake is.
   package var quote: String?
-  /// For how long a running agent has seen it; nil for a note, and for the result of a test.
+  /// How long a running agent has been seeing this finding, in seconds; nil for a note or for the result of a test.
   package var seconds: Int?
 
-  /// For how long a running agent keeps a problem pending, since a healthy cluster can have it for a shorter time.
+  /// How long a running agent reports this finding as pending before it becomes a problem. The delay avoids alerts for
+  /// faults that also occur briefly in a healthy cluster.
   package var delay: Duration = .zero
-  /// What it is about. The delay begins anew for each topic, so that one restart after another does not add up.
+  /// Distinguishes findings of the same kind, for example by the name of a server. The `delay` is timed separately for
+  /// each topic, so that restarts of several servers in a row do not add up to one long fault.
   package var topic: [String] = []
-  /// The kinds of faults that would explain it. Beside one of those, it is left out.
+  /// The kinds of faults that would explain this finding. If such a fault is also present, this finding is omitted.
   package var explainedBy: Set<Kind> = []
-  /// What it is about as a whole. Deeper findings about all of these explain it. Each detail has subjects of its own.
+  /// The subjects of the finding as a whole; each detail has its own subjects. This finding counts as explained if each
+  /// of these subjects has a finding that is closer to the root cause (see `Depth`).
   package var about: [Subject] = []
-  /// Further subjects whose faults it explains.
+  /// Subjects, in addition to `about`, whose faults this finding explains.
   package var explains: [Subject] = []
-  /// The kind whose rank and depth it has, if its own kind usually means something else.
+  /// If set, the finding is ranked and merged as if it had this kind. Use this when the rank and depth of `kind` do not
+  /// fit the situation.
   package var actsAs: Kind?
-  /// Replaces the depth of its kind.
+  /// If set, overrides the `Depth` that the finding would get from its kind.
   package var ownDepth: Depth?
 
   package init(
@@ -97,7 +101,7 @@ package struct Finding: Sendable, Equatable, Codable {
   var rank: Int { (actsAs ?? kind).rank }
   var depth: Depth { ownDepth ?? (actsAs ?? kind).traits.depth }
 
-  /// All of it as one text, for a log line or a field that cannot hold a list.
+  /// The whole finding as one string, for a log line or a field that cannot hold a list.
   package var message: String {
     let text =
       details.isEmpty

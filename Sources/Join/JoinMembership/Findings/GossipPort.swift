@@ -1,4 +1,5 @@
-/// The port of a seed that accepts a connection, but gives no gossip answer. The advice depends on whether it is right.
+/// Chooses the advice for a seed that accepts connections, but does not answer gossip. The advice depends on whether
+/// the dialed port is likely to be the right gossip port.
 package struct GossipPort: Sendable {
   package let dialed: UInt16
   private let own: UInt16?
@@ -6,17 +7,18 @@ package struct GossipPort: Sendable {
 
   /// - Parameters:
   ///   - own: the gossip port of the node that would join; nil if it is unknown.
-  ///   - product: what that node is. This program uses the ports of Dkron.
+  ///   - product: the product of the node that would join. The default is Dkron, because this agent uses Dkron's ports.
   package init(_ dialed: UInt16, own: UInt16?, product: Product = .dkron) {
     self.dialed = dialed
     self.own = own
     self.product = product
   }
 
-  /// Whether the product, or the node that would join, uses this port for gossip.
+  /// Whether the dialed port is the product's default gossip port, or the gossip port of the node that would join.
   package var isLikelyRight: Bool { dialed == own || dialed == product.usualPort }
 
-  /// The advice to correct the port. If that is probably right, the advice names what else may answer there.
+  /// The advice for the operator. If the port is probably wrong, the advice is to correct it. Otherwise, the advice is
+  /// to check whether another program answers at that port.
   package var remedy: String {
     if isLikelyRight {
       return "check whether a proxy, a service mesh or another program takes the gossip port \(dialed)"
@@ -26,10 +28,10 @@ package struct GossipPort: Sendable {
 }
 
 extension Product {
-  /// Examples of gossip ports, for a program that may be any product.
+  /// Examples of gossip ports, for use in a message when the product has no default port.
   package static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
 
-  /// The default port for gossip; nil if several programs count as this product.
+  /// The default gossip port; nil for `serf` and `memberlist`, which each cover several programs.
   package var usualPort: UInt16? {
     switch self {
     case .dkron: 8946

@@ -1,4 +1,4 @@
-/// A version of Dkron whose behaviour is known.
+/// A version of Dkron whose behavior is known.
 struct DkronVersion: Comparable, CustomStringConvertible {
   private static let known: ClosedRange<DkronVersion> = DkronVersion([3, 0, 0])...DkronVersion([4, 1, 2])
 
@@ -8,7 +8,8 @@ struct DkronVersion: Comparable, CustomStringConvertible {
     self.numbers = numbers
   }
 
-  /// Reads the tag `version`. Returns nil if it is missing or names another version, such as a later one or a beta.
+  /// Reads the member's `version` tag. Returns nil if the tag is missing, or if the version is not a known one, such as
+  /// a later release or a beta.
   init?(of member: Member) {
     guard member.isDkron, let text = member.tags["version"]?.trimmingPrefix("v") else { return nil }
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
@@ -19,7 +20,8 @@ struct DkronVersion: Comparable, CustomStringConvertible {
   /// Whether this is Dkron 3, whose Raft does not learn the addresses of the servers from gossip.
   var isVersion3: Bool { numbers[0] == 3 }
 
-  /// Whether it has the gRPC services that 4.0.9 has renamed. No job passes between the old names and the new ones.
+  /// Whether this version uses the new names of the gRPC services, which Dkron 4.0.9 introduced. Nodes with the old
+  /// names and nodes with the new names cannot send each other jobs.
   var hasRenamedServices: Bool { self >= DkronVersion([4, 0, 9]) }
 
   var description: String { "Dkron " + numbers.map(String.init).joined(separator: ".") }

@@ -1,23 +1,24 @@
-/// What the answers of the servers have shown since a server has last started or stopped.
+/// Tracks the leaders that a group of servers has reported since the last time that a server started or stopped.
 ///
-/// A single answer cannot tell a fault from an election, or from a leader that is unable to mark itself.
+/// A single answer without a leader is ambiguous. The cause may be a fault, an ongoing election, or a leader that the
+/// servers cannot mark in their lists of voters.
 struct LeaderHistory: Sendable {
-  /// The number of lost leaders that is a fault.
+  /// The number of times that the group must lose its leader within `window` for this to count as a fault.
   private static let threshold: Int = 3
-  /// The time within which they must be lost.
+  /// The period within which `threshold` leaders must be lost for this to count as a fault.
   private static let window: Duration = .seconds(180)
-  /// The time without another loss after which the fault has ended.
+  /// How long the group must go without losing another leader before the fault counts as over.
   private static let calm: Duration = .seconds(60)
 
   private var leaders: [String] = []
-  /// The last leaders that have stopped leading, the oldest first.
+  /// The most recent servers to lose the leadership, the oldest loss first.
   private var losses: [(name: String, time: Duration)] = []
-  /// The addresses in the last list of voters that had a mark, by name.
+  /// The Raft address of each voter by name, taken from the last list of voters that marked a leader.
   private var markedList: [String: String]?
-  /// Whether the last loss was less than `calm` ago.
+  /// Whether the group has lost a leader within the last `calm` period.
   private(set) var hasRecentLoss: Bool = false
 
-  /// The servers that have stopped leading, if that keeps happening.
+  /// The names of the recent former leaders if the group keeps losing its leader; otherwise empty.
   var changingLeaders: [String] {
     guard hasRecentLoss, losses.count == Self.threshold, let first = losses.first, let last = losses.last,
       last.time - first.time < Self.window
@@ -25,7 +26,8 @@ struct LeaderHistory: Sendable {
     return Set(losses.map(\.name)).sorted()
   }
 
-  /// Returns whether these voters have marked a leader before, at the same addresses. If so, they are able to.
+  /// Returns whether an earlier list with the same voters and addresses marked a leader. If so, a current leader would
+  /// be marked too.
   func expectsMark(in voters: [Voter]) -> Bool { markedList == Self.addresses(of: voters) }
 
   mutating func record(_ leadership: Leadership, at now: Duration) {
@@ -47,7 +49,7 @@ struct LeaderHistory: Sendable {
 
 /// A value that changes when one of the servers restarts, even if gossip lists that server as alive all the time.
 package struct ServerRuns: Sendable, Equatable {
-  /// The number of starts of the sidecar's own program.
+  /// How many times the server beside this sidecar has started.
   private let ownStarts: Int
   /// The Lamport time of the last join of each other server. A server joins after each start, and rarely otherwise.
   private let joinTimes: [UInt64?]

@@ -1,22 +1,22 @@
 internal import JoinPrimitives
 
-// What is wrong with a group of servers. One cause is one kind of finding.
+// The findings about a group of servers. Each cause has its own kind of finding.
 extension Leadership {
-  /// The time in which an election ends, and a server that restarts is back.
+  /// The time allowed for an election to finish, or for a restarting server to come back.
   static let restartTime: Duration = .seconds(30)
-  /// The time in which the servers of a new cluster all start.
+  /// The time allowed for all servers of a new cluster to start.
   static let firstStartTime: Duration = .seconds(180)
-  /// The time in which the leader, which looks once a minute, adds or removes the vote of a server.
+  /// The time allowed for the leader to add or remove the vote of a server. The leader checks for this once a minute.
   package static let removalTime: Duration = .seconds(120)
   static let formerServerCause: String = "it is alive, but as a worker or in another region"
 
-  /// Whether nothing shows an earlier election, or a server that has gone.
+  /// Whether the cluster seems new: no voters are known, and no server has failed or left.
   var isNew: Bool { voters.isEmpty && servers.failed.isEmpty && servers.left.isEmpty }
 
-  /// Whether servers are missing that have never been there.
+  /// Whether the cluster seems new, and is still waiting for some of its expected servers.
   package var isFirstStart: Bool { isNew && servers.live.count < servers.live.expectedServers ?? 1 }
 
-  /// Returns the faults, the worst first. Without any, returns what may be harmless.
+  /// Returns the faults of the group, the worst first. If there are no faults, returns remarks that may be harmless.
   package func findings(_ local: LocalFacts) -> [Finding] {
     let faults = faults(local)
     return faults.isEmpty ? remarks : faults
@@ -93,10 +93,10 @@ extension Leadership {
       delay: .zero)
   }
 
-  /// Returns the name of a dead server, and its gossip address as far as that is known.
+  /// Returns the subjects for a finding about a dead server: its name and, if known, its gossip address.
   func subjects(ofLost name: String) -> [Finding.Subject] {
     let known = (servers.failed + servers.left).first { $0.name == name }?.endpoint
-    // Gossip forgets the address of a failed member, but the voters still have its host.
+    // Gossip forgets the address of a failed member, but the list of voters still has its host.
     let host = voters.first { $0.name == name }?.endpoint?.host
     let address = known ?? host.map { HostPort(host: $0, port: servers.live.first?.port) }
     return [.member(name)] + [address].compactMap { $0.map(Finding.Subject.node) }

@@ -1,13 +1,16 @@
-// Why this node finds no leader. It may be cut off, so it says what it sees, unless all voters have answered.
+// The findings that explain why this node finds no leader. This node may be cut off from the leader. So unless all
+// voters have answered, the messages only say what this node sees.
 extension Leadership {
   private typealias Reason = (details: [Finding.Detail], remedy: String?)
 
-  /// A recovery on one side of a partition would create a second leader.
+  /// The remedy for a lost majority. It advises recovering Raft only as a last resort, because a recovery on one side
+  /// of a network partition would create a second leader.
   private static let majorityRemedy: String =
     "start the dead voters with their data, or repair the network; only if they are gone for good, recover Raft with "
     + "peers.json"
 
-  /// Returns nil if no server has answered, and gossip shows enough of them.
+  /// Returns the finding that explains why the group has no leader. Returns nil if there is no sign of a fault: no
+  /// server has answered, but gossip shows enough live servers.
   func missingLeader(_ local: LocalFacts) -> Finding? {
     if isChecked, voters.isEmpty, silentServers.isEmpty, let fault = servers.bootstrapFault {
       let exception = fault == .missing ? ", unless the entries miss a running cluster" : ""
@@ -15,7 +18,7 @@ extension Leadership {
         "has no leader, since \(fault.cause)", remedy: BootstrapFault.remedy + exception,
         delay: fault == .missing ? Self.firstStartTime : Self.restartTime)
     }
-    // Servers that leave at the same time cannot give up their votes.
+    // Servers that leave at the same time keep their votes, so servers that have left can also cost the majority.
     if servers.lacksMajority || isChecked && servers.seemsTooSmall, renaming == nil { return missingServers(local) }
     if isChecked {
       let (details, remedy) = renaming ?? whyLeaderless
@@ -32,7 +35,8 @@ extension Leadership {
       delay: .zero)
   }
 
-  /// A voter that has not answered may lead on the other side of a partition, or unmarked at a new address.
+  /// The summary for a missing leader. It is definite only if all voters have answered. A silent voter may be leading
+  /// on the other side of a partition, or at a new address where no server marks it as the leader.
   private var leaderlessState: String {
     let doubt = "this node finds no leader of \(servers.id); no job runs, unless"
     if mayHideLeader { return "\(doubt) one leads without a mark, as Dkron 3 does if it listens at 0.0.0.0" }
@@ -40,19 +44,23 @@ extension Leadership {
     return "\(doubt) a server leads that it cannot reach"
   }
 
-  /// Whether most voters are alive, and one of them runs Dkron 3, so that a leader may lack its mark.
+  /// Whether there may be a leader that no list of voters marks. This is possible if most voters are alive and at least
+  /// one of them runs Dkron 3.
   private var mayHideLeader: Bool { !dkron3Voters.isEmpty && voters.count > 1 && !lacksVoters && !dialsOldAddresses }
 
-  /// Whether so many servers of Dkron 3 have moved that no election can succeed. Dkron 3 cannot reach a server that has
-  /// moved, so a candidate can count only on its own vote and on the servers that have stayed.
+  /// Whether so many Dkron 3 servers have changed their address that no election can succeed. Dkron 3 cannot reach a
+  /// server at a new address. So a candidate gets only its own vote and the votes of servers that kept their address.
   private var dialsOldAddresses: Bool {
     let liveCount = voters.count - deadVoters.count
     let bestResult = liveCount - movedVoters.count + 1
     return dkron3Voters.count == liveCount && !movedVoters.isEmpty && bestResult * 2 <= voters.count
   }
 
-  /// Raft knows a server by its name, which is the host name by default, and so changes with each new container.
-  /// A server whose vote was removed gives the same answer, and must not take the name of another one.
+  /// The explanation for a missing leader if servers seem to have restarted under new names; otherwise nil.
+  ///
+  /// Raft identifies a server by its name. The default name is the host name, which changes with each new container.
+  /// The remedy is conditional, because a server whose vote was removed looks just like a renamed server, and must not
+  /// take over another server's name.
   private var renaming: Reason? {
     guard lacksVoters, !selfOmittingServers.isEmpty else { return nil }
     let dead = deadVoters.map(\.name)
@@ -153,7 +161,8 @@ extension Leadership {
     return result
   }
 
-  /// The setting that keeps this node from using the servers that it lists.
+  /// The explanation for missing servers if live servers exist in another region or datacenter than this node's;
+  /// otherwise nil.
   private var otherPlace: Reason? {
     if servers.elsewhere.isEmpty { return nil }
     let setting = servers.id.product == .consulLAN ? "datacenter" : "region"

@@ -1,8 +1,8 @@
 internal import JoinPrimitives
 
-// What is wrong with single servers while there is one leader, or may be one.
+// The findings about individual servers, for a group that has one leader or may have one.
 extension Leadership {
-  /// The time for which a single server may be away.
+  /// How long a single server may be absent before its absence becomes a problem.
   private static let absenceTime: Duration = .seconds(60)
 
   func voterFindings(_ local: LocalFacts) -> [Finding] {
@@ -60,7 +60,8 @@ extension Leadership {
       details: [Finding.Detail(name, explanation, about: subjects(ofLost: name))], about: name, delay: delay)
   }
 
-  /// A live member cannot be marked as left, so `force-leave` does not free its vote.
+  /// Returns the finding for a voter that is alive, but is no longer a server of this group. The remedy does not
+  /// suggest `force-leave`, because that command cannot mark a live member as left.
   private func formerServer(_ name: String, risk: String) -> Finding {
     let remedy = "start it as a server of this region again, or run \(removePeer(name))"
     return finding(
@@ -87,7 +88,7 @@ extension Leadership {
     let removal = "run \(local.forceLeave(name)) beside a live server"
     let byHand = hasReplacement ? removal : "start a replacement and \(removal)"
     if let objection = local.removalObjection {
-      // Without a replacement, the objection is that one is missing.
+      // If there is no replacement server, the objection only says so, and `byHand` already includes that step.
       let steps = hasReplacement && !objection.remedy.isEmpty ? "\(objection.remedy), or \(removal)" : byHand
       return Explanation("it has failed, and this sidecar keeps it, since \(objection.cause)", remedy: restart + steps)
     }

@@ -1,9 +1,9 @@
 package import JoinPrimitives
 
-/// A server with a vote, as a Dkron server lists it.
+/// A server that has a vote in Raft, as reported by a Dkron server.
 package struct Voter: Sendable, Hashable {
   package let name: String
-  /// Its address in Raft.
+  /// The address that Raft has recorded for this server.
   package let address: String
   package let isLeader: Bool
 
@@ -16,7 +16,7 @@ package struct Voter: Sendable, Hashable {
   package var endpoint: HostPort? { try? HostPort(parsing: address) }
 }
 
-/// The reason why a server has not told its voters.
+/// The reason why a server has not returned its list of voters.
 package struct VoteFailure: Error, Equatable {
   package let reason: String
 
@@ -25,24 +25,30 @@ package struct VoteFailure: Error, Equatable {
   }
 }
 
-/// What the servers that were asked have said, by name. A server that belongs to no cluster yet lists no voter.
+/// The list of voters that each queried server has returned, or the failure, by server name. A server that does not
+/// belong to a cluster yet returns an empty list.
 package typealias VoteAnswers = [String: Result<[Voter], VoteFailure>]
 
-/// Decides who leads a group of servers, and who votes. Their answers count, and without any, gossip does.
+/// Determines which server leads a group, and which servers vote. The result is based on the lists of voters that the
+/// servers return, in which each server marks its leader. If no server has answered, gossip is used instead.
 ///
-/// The status, the metrics, `doctor` and the removal of dead servers all ask this type.
+/// The status, the metrics, `doctor` and the removal of dead servers all use this type.
 package struct Leadership: Sendable, Equatable {
   package let servers: ServerGroup
   package let answers: VoteAnswers
-  /// The servers that any server takes for its leader, sorted.
+  /// The sorted names of all servers that at least one server regards as its leader.
   package let leaders: [String]
-  /// The leader if no server marks it, and that is expected to change within a minute.
+  /// The server that probably leads, although no list of voters marks it as the leader because its address has changed.
+  /// The mark is expected to appear within a minute.
   package let presumedLeader: String?
-  /// The list of the leader, sorted by name. Without a leader, it is the list that best explains why there is none.
+  /// The voters according to the leader, sorted by name. If there is no leader, this is the server's list that best
+  /// explains why no leader is elected.
   package let voters: [Voter]
-  /// The failed servers that were replaced while no majority was alive, so that no leader could pass on their votes.
+  /// The failed servers that were replaced while no majority was alive. Without a majority, there was no leader to
+  /// transfer their votes to the replacements.
   package let replacedTooLate: [String]
-  /// Whether earlier answers have shown that a leader would be marked by now. No mark then means no leader.
+  /// Whether earlier answers show that the servers would have marked a leader in their lists by now. If so, a missing
+  /// mark means that there is no leader.
   private let requiresMark: Bool
 
   package init(
@@ -53,12 +59,13 @@ package struct Leadership: Sendable, Equatable {
     self.replacedTooLate = replacedTooLate
     self.requiresMark = requiresMark
     let lists: [String: [Voter]] = self.answers.compactMapValues { try? $0.get().sorted { $0.name < $1.name } }
-    // A leader that listens at 0.0.0.0 does not mark itself, but its followers mark it.
+    // A leader that listens at 0.0.0.0 does not mark itself as the leader in its list, but its followers mark it.
     var leaders = Set(lists.values.compactMap { $0.first(where: \.isLeader)?.name })
     var presumed: [String] = []
     for list in Set(lists.values) where !requiresMark {
       guard let name = Self.unmarkedLeader(in: list, lists, servers) else { continue }
-      // A leader corrects its own address once a minute, but only if it has three voters.
+      // A leader corrects its own Raft address once a minute, but only if there are at least three voters. With fewer
+      // voters, the mark will never appear, so count the server as the leader right away.
       if list.count < 3 { leaders.insert(name) } else { presumed.append(name) }
     }
     presumedLeader = leaders.isEmpty ? presumed.min() : nil
@@ -69,8 +76,10 @@ package struct Leadership: Sendable, Equatable {
       ?? Self.leaderlessList(among: candidates, servers)
   }
 
-  /// Without a leader, nothing shows which list is current. A list that lacks its majority would explain why there is
-  /// none, so it comes before the most common one.
+  /// Chooses the list of voters to report when there is no leader, and so no way to tell which list is current.
+  ///
+  /// A list in which at most half of the voters are alive is preferred, because it explains why there is no leader.
+  /// Otherwise, the most common list is chosen.
   private static func leaderlessList(among lists: [[Voter]], _ servers: ServerGroup) -> [Voter] {
     let live = Set(servers.live.map(\.name))
     func rank(_ list: [Voter]) -> (Int, Int) {
@@ -79,8 +88,11 @@ package struct Leadership: Sendable, Equatable {
     return lists.max { rank($0) < rank($1) } ?? []
   }
 
-  /// Dkron marks its leader by its address in Raft, so nobody marks one that has moved. A leader corrects the addresses
-  /// of the others at once. So if a majority agrees on a list, only the single voter with an old address can lead.
+  /// Returns the server that probably leads although `list` marks no leader; nil if there is no clear candidate.
+  ///
+  /// Dkron identifies the leader by its Raft address, so no server marks a leader whose address has changed. A leader
+  /// corrects the addresses of all other servers at once. So if a majority agrees on the list, and exactly one of those
+  /// voters still has an outdated address, only that voter can be the leader.
   private static func unmarkedLeader(in list: [Voter], _ lists: [String: [Voter]], _ servers: ServerGroup) -> String? {
     let agreeing: [Voter] = list.filter { lists[$0.name] == list }
     guard !list.contains(where: \.isLeader), agreeing.count * 2 > list.count else { return nil }
@@ -93,19 +105,21 @@ package struct Leadership: Sendable, Equatable {
   /// Whether any server has answered.
   package var isChecked: Bool { silentServers.count < answers.count }
 
-  /// Whether there is certainly one leader, and `voters` is its own list.
+  /// Whether there is certainly exactly one leader, and `voters` comes from that leader's own answer.
   package var hasLeadersList: Bool {
     leaders.count == 1 && presumedLeader == nil && (try? answers[leaders[0]]?.get()) != nil
   }
 
-  /// Whether the answers would be the same with a leader and without one. Dkron 3 marks no leader that listens at
-  /// 0.0.0.0, so all voters then answer with one list, from the addresses in that list.
+  /// Whether the answers cannot show if there is a leader.
+  ///
+  /// Dkron 3 does not mark a leader that listens at 0.0.0.0. So a healthy cluster may return lists without a leader, in
+  /// which all voters agree, are alive and have their current addresses.
   package var isLeaderUnknown: Bool {
     leaders.isEmpty && !requiresMark && !dkron3Voters.isEmpty && deadVoters.isEmpty && movedVoters.isEmpty
       && voters.allSatisfy { (try? answers[$0.name]?.get()).map(Set.init) == Set(voters) }
   }
 
-  /// Whether the servers name no leader or several, as they also do during an election.
+  /// Whether the servers report no leader, or several leaders. This also happens briefly during a normal election.
   package var lacksSingleLeader: Bool { isChecked && leaders.count != 1 && !isLeaderUnknown }
 
   /// The live voters that run Dkron 3.
@@ -115,14 +129,15 @@ package struct Leadership: Sendable, Equatable {
     }
   }
 
-  /// The live voters whose address in Raft is not the one that they advertise.
+  /// The live voters whose Raft address differs from the RPC address that they advertise.
   var movedVoters: [(voter: Voter, newAddress: HostPort)] {
     voters.compactMap { voter in
       servers.live.first { $0.name == voter.name }?.rpcEndpoint.flatMap { $0 == voter.endpoint ? nil : (voter, $0) }
     }
   }
 
-  /// The server whose list `voters` is, if there is no leader and other servers list other voters.
+  /// The name of the server that `voters` came from. Nil unless there is no leader and the servers disagree about the
+  /// voters.
   var listOwner: String? {
     let names = voters.map(\.name)
     let listing = answers.keys.sorted().filter { voterNames(listedBy: $0) != nil }
@@ -130,14 +145,16 @@ package struct Leadership: Sendable, Equatable {
     return listing.first { voterNames(listedBy: $0) == names }
   }
 
-  /// The voters of the leader that list other voters than it does. They do not have its log, and so not its jobs.
+  /// The voters whose own list of voters differs from the leader's. These servers do not have the leader's Raft log,
+  /// and so do not have its jobs.
   package var divergedVoters: [String] {
     guard hasLeadersList else { return [] }
     let names: [String] = voters.map(\.name)
     return names.filter { name in voterNames(listedBy: name).map { $0 != names } ?? false }
   }
 
-  /// The voters that mark no leader, or list no voters, although another server marks one.
+  /// The voters that do not follow the leader: their own list is empty or marks no leader, although another server's
+  /// list marks a leader.
   package var strayVoters: [String] {
     let lists = answers.compactMapValues { try? $0.get() }
     let unmarked = lists.filter { !$0.value.contains(where: \.isLeader) }.keys
@@ -145,19 +162,19 @@ package struct Leadership: Sendable, Equatable {
     return Set(unmarked).intersection(voters.map(\.name)).subtracting(leaders + divergedVoters).sorted()
   }
 
-  /// The servers that answer, but are not among the voters of the leader.
+  /// The servers that answer, but are not in the leader's list of voters.
   var serversWithoutVote: [String] {
     guard presumedLeader == nil else { return [] }
     return answers.compactMapValues { try? $0.get() }.keys.filter { name in !voters.contains { $0.name == name } }
       .sorted()
   }
 
-  /// The live servers whose data has voters, but not their own name.
+  /// The live servers that return a nonempty list of voters without their own name in it.
   var selfOmittingServers: [String] {
     servers.live.map(\.name).filter { voterNames(listedBy: $0)?.contains($0) == false }
   }
 
-  /// Returns the sorted names in the answer of a server; nil if it has told none.
+  /// Returns the sorted names of the voters that a server has listed; nil if it has not answered or its list is empty.
   func voterNames(listedBy server: String) -> [String]? {
     guard let list = try? answers[server]?.get(), !list.isEmpty else { return nil }
     return list.map(\.name).sorted()
@@ -166,17 +183,18 @@ package struct Leadership: Sendable, Equatable {
   /// The voters that gossip does not list as live servers.
   package var deadVoters: [Voter] { voters.filter { voter in !servers.live.contains { $0.name == voter.name } } }
 
-  /// Whether gossip lacks at least half of the voters. If there is a leader, some of those still run.
+  /// Whether at least half of the voters are not live servers according to gossip. If there is a leader nevertheless,
+  /// some of those voters must still be running.
   package var lacksVoters: Bool { !voters.isEmpty && deadVoters.count * 2 >= voters.count }
 
-  /// The servers that were asked in vain, sorted by name.
+  /// The servers that were asked for their voters but did not answer, sorted by name.
   var silentServers: [(name: String, reason: String)] {
     answers.sorted { $0.key < $1.key }.compactMap { name, answer in
       if case .failure(let failure) = answer { (name, failure.reason) } else { nil }
     }
   }
 
-  /// The command of the product that shows the votes.
+  /// The product's own command for listing the Raft voters, quoted for use in a message.
   var ownCommand: String {
     switch servers.id.product {
     case .dkron: "Dkron's own 'dkron raft list-peers'"
@@ -185,7 +203,8 @@ package struct Leadership: Sendable, Equatable {
     }
   }
 
-  /// Returns the leader and the votes in one line, or why they are unknown. `program` is the name of this program.
+  /// Returns one line that names the leader and the voters, or says why they are unknown. `program` is the name of this
+  /// executable, for use in suggested commands.
   package func summary(program: String) -> String {
     guard isChecked else { return "\(servers.id): votes not checked\(whyUnchecked(program: program))" }
     let (all, dead): ([String], [String]) = (voters.map(\.name), deadVoters.map(\.name))

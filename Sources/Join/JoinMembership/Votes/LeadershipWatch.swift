@@ -1,18 +1,21 @@
-/// Decides when a running agent asks the servers for their votes, and remembers what only the order of events shows.
+/// Decides when a running agent asks the servers for their lists of voters. Also keeps the history that a single answer
+/// cannot show, such as repeated changes of the leader.
 package struct LeadershipWatch: Sendable {
   private struct Group: Sendable {
     var servers: ServerGroup
     var answers: VoteAnswers = [:]
     var nextCall: Duration = .zero
-    /// Since when gossip has shown too few servers.
+    /// The time since which gossip has shown live servers, but too few for a majority; nil otherwise.
     var minoritySince: Duration?
-    /// The live and failed servers at the time when that had lasted. Only they can have votes.
+    /// The live and failed servers at the moment when the group had lacked a majority for `Leadership.restartTime`.
+    /// Only these servers can have votes, because there has been no leader to add new ones.
     var formerServers: Set<String> = []
-    /// The presumed leader, and the time of the first answers that have suggested it.
+    /// The value of `Leadership.presumedLeader`, and the time at which the answers first pointed to that server.
     var presumption: (leader: String, since: Duration)?
-    /// Whether a leader would be marked by now, so that no mark means no leader.
+    /// Whether the servers would have marked a leader in their lists by now. If so, a missing mark means no leader.
     var requiresMark: Bool = false
-    /// Nil if this node cannot tell whether servers restart. It then keeps no history.
+    /// Changes whenever a server restarts. Nil if this node cannot detect restarts, in which case it keeps no
+    /// `history`.
     var runs: ServerRuns?
     var history: LeaderHistory = .init()
 
@@ -22,7 +25,8 @@ package struct LeadershipWatch: Sendable {
         requiresMark: requiresMark)
     }
 
-    /// Whether only the servers can tell if the missing ones have yet to start, or were retired.
+    /// Whether gossip cannot tell if the missing servers have yet to start or were retired. Only asking the live
+    /// servers can settle that.
     var isAmbiguous: Bool { !servers.live.isEmpty && servers.failed.isEmpty && servers.seemsTooSmall }
 
     mutating func trackMark(at now: Duration) {
@@ -35,7 +39,8 @@ package struct LeadershipWatch: Sendable {
 
     mutating func trackMajority(at now: Duration) {
       let survivors: Int = servers.live.count { formerServers.contains($0.name) }
-      // Without a survivor, the servers may be a new cluster, or only this node may be cut off.
+      // If none of the former servers is alive, draw no conclusion: the live servers may be a new cluster, or this node
+      // alone may be cut off.
       if survivors == 0 || survivors * 2 > servers.live.expectedServers ?? 0 || leadership.replacedTooLate.isEmpty {
         formerServers = []
       }
@@ -46,9 +51,11 @@ package struct LeadershipWatch: Sendable {
     }
   }
 
-  /// The wait between two calls, unless the servers change, have no single leader, or have just lost one.
+  /// The time between two requests for the voters. The next request comes sooner if the servers change, have no single
+  /// leader, or have just lost a leader.
   private static let interval: Duration = .seconds(15)
-  /// The time in which a leader corrects its own address. The delay of the problem comes on top of it.
+  /// The time allowed for a leader to correct its own Raft address, so that the servers mark it as the leader again.
+  /// The `delay` of the resulting finding starts only after this time.
   private static let markTime: Duration = .seconds(70)
 
   private var groups: [Group] = []
@@ -58,7 +65,7 @@ package struct LeadershipWatch: Sendable {
 
   package var leaderships: [Leadership] { groups.map(\.leadership) }
 
-  /// The servers that have stopped leading, for each group in which that keeps happening.
+  /// The names of the recent former leaders, for each group that keeps losing its leader.
   package var changingLeaders: [RaftGroup: [String]] {
     groups.reduce(into: [:]) { result, group in
       let names = group.history.changingLeaders
@@ -66,7 +73,7 @@ package struct LeadershipWatch: Sendable {
     }
   }
 
-  /// Stores the members. `memory` has the roles of those that had failed before the start of this agent.
+  /// Stores the current members. `memory` supplies the roles of members that failed before this agent started.
   package mutating func update(_ view: ClusterView, memory: ClusterMemory) {
     isCaller = Self.isCaller(in: view)
     groups = ServerGroup.all(in: view, memory: memory).map { servers in
@@ -82,17 +89,18 @@ package struct LeadershipWatch: Sendable {
     }
   }
 
-  /// Lets time pass, and returns the groups to ask now.
+  /// Advances the state to `now`, and returns the groups whose servers should be asked for their voters now.
   package mutating func advance(to now: Duration) -> [ServerGroup] {
     for index in groups.indices {
       groups[index].trackMajority(at: now)
-      // A node that does not ask would never learn of a recovery. Those that ask know better.
+      // Only nodes that query Dkron's servers track `formerServers`. Any other node would never learn that Raft was
+      // recovered, and would keep reporting the fault.
       if !isCaller, groups[index].servers.id.product == .dkron { groups[index].formerServers = [] }
     }
     return groups.filter { (isCaller || $0.isAmbiguous) && $0.nextCall <= now }.map(\.servers)
   }
 
-  /// Stores the answers of a group's servers. Only a sidecar knows their `runs`.
+  /// Stores the answers of a group's servers. `runs` is nil except in a sidecar, which can detect server restarts.
   package mutating func record(_ answers: VoteAnswers, of id: RaftGroup, runs: ServerRuns? = nil, at now: Duration) {
     guard let index = groups.firstIndex(where: { $0.servers.id == id }) else { return }
     if exchange(&groups[index].runs, with: runs) != runs || runs == nil { groups[index].history = LeaderHistory() }
@@ -106,12 +114,14 @@ package struct LeadershipWatch: Sendable {
 
   private func pause(after result: Leadership) -> Duration {
     if isCaller { return result.lacksSingleLeader ? .zero : Self.interval }
-    // The other nodes may be many. But they must hear of the end of a fault before it becomes a problem.
+    // There may be many nodes that are not regular callers, so they ask rarely. During a fault they ask more often, so
+    // that they see it end before it is raised as a problem.
     guard result.isChecked else { return .seconds(60) }
     return result.findings(LocalFacts(program: "")).allSatisfy { $0.severity == .note } ? .seconds(300) : Self.interval
   }
 
-  /// All servers ask. Of the workers and of the observers, only the first does, so that their number costs nothing.
+  /// Returns whether this node regularly asks the servers for their voters. All servers do. Among the workers, and
+  /// among the observers, only the node whose name sorts first does, so that more nodes cause no more requests.
   private static func isCaller(in view: ClusterView) -> Bool {
     guard let node = view.node else { return false }
     let group: RaftGroup? = RaftGroup(serving: node)

@@ -1,8 +1,8 @@
 package import JoinPrimitives
 
-/// What a node knows about itself that changes its advice about the servers.
+/// Facts about this node that affect which remedies it suggests for problems with the servers.
 package struct LocalFacts: Sendable {
-  /// What the entries say about servers that this node has never seen.
+  /// The state of the `retry-join` entries, which helps to explain why this node has never seen some servers.
   package enum Entries: Sendable {
     case missing
     /// All lookups have succeeded, and each seed is a member or this node.
@@ -14,11 +14,12 @@ package struct LocalFacts: Sendable {
   /// The name of this program.
   let program: String
   package var entries: Entries = .incomplete
-  /// The setting `sidecar-remove-dead-servers`; zero if the sidecar removes no server.
+  /// The value of the setting `sidecar-remove-dead-servers`: how long a server must be dead before the sidecar removes
+  /// it. Zero if the sidecar never removes servers.
   package var removalDelay: Duration = .zero
-  /// Why the sidecar keeps the servers that have been dead for that time; nil if it has no objection.
+  /// Why the sidecar does not remove servers that have been dead for `removalDelay`; nil if nothing prevents it.
   package var removalObjection: Explanation?
-  /// The servers that have stopped leading, for each group in which a running sidecar sees that happen again and again.
+  /// The names of the recent former leaders, for each group that a running sidecar has seen lose its leader repeatedly.
   package var changingLeaders: [RaftGroup: [String]] = [:]
 
   package init(program: String) {

@@ -2,7 +2,8 @@ internal import JoinPrimitives
 
 /// Decides which RPC ports the sidecar of Dkron's leader tests.
 ///
-/// Gossip lists a worker as alive even if no job reaches it. So each member is tested once, and again while it fails.
+/// Gossip lists a worker as alive even if no job can reach its RPC port. So the port of each member is tested once, and
+/// the test is repeated for as long as it fails.
 package struct RPCWatch: Sendable {
   /// The result of a test.
   package enum Outcome: Sendable {
@@ -15,26 +16,27 @@ package struct RPCWatch: Sendable {
 
   private struct Test: Sendable {
     var due: Duration = .zero
-    /// The failures in a row.
+    /// The number of consecutive failures.
     var failures: Int = 0
     var cause: String = ""
 
-    /// Lower comes first. A port that has begun to fail is tested to the end, so that a finding comes soon even in a
-    /// large cluster. Then follow the untested ports, and last those that are already reported.
+    /// The order of the tests; a lower value comes first. Ports that have just begun to fail come first, so that they
+    /// are reported soon even in a large cluster. Untested ports come next, and ports that are already reported come
+    /// last.
     var priority: Int { failures >= RPCWatch.threshold ? 2 : failures == 0 ? 1 : 0 }
   }
 
-  /// The most tests that begin at one time.
+  /// The maximum number of tests that start at the same time.
   private static let batchLimit: Int = 32
-  /// The failures in a row that are a finding.
+  /// The number of consecutive failures after which a port is reported as blocked.
   private static let threshold: Int = 3
   /// The wait between two tests of a port that is known to be closed.
   private static let pause: Duration = .seconds(15)
 
   private var node: Member?
-  /// The other started members of this node's region, if it is a Dkron server.
+  /// The other members in this node's region that have finished starting. Empty unless this node is a Dkron server.
   private var members: [String: Member] = [:]
-  /// The tests of those whose ports are not known to be open.
+  /// The state of the test for each member whose RPC port is not known to be open, by member name.
   private var tests: [String: Test] = [:]
 
   package init() {}
@@ -44,7 +46,7 @@ package struct RPCWatch: Sendable {
       .compactMap { name, test in members[name].map { .rpcBlocked($0, cause: test.cause) } }
   }
 
-  /// Stores the members. One that has been away, or has another address, is tested anew.
+  /// Stores the current members. A member is tested again if it has been away or its RPC address has changed.
   package mutating func update(_ view: ClusterView) {
     let formerNode = exchange(&node, with: view.node)
     let earlier = exchange(&members, with: [:])
@@ -61,14 +63,15 @@ package struct RPCWatch: Sendable {
     }
   }
 
-  /// Returns the members to test now; none unless this node leads.
+  /// Returns the members to test now. The result is empty unless this node is the leader.
   package mutating func advance(to now: Duration, in leadership: Leadership?) -> [Member] {
     guard let leadership, let node, leadership.leaders == [node.name] else {
-      // What this node has seen as the leader is of no use to another one.
+      // This node is not the leader. Forget the failures that it saw as the leader: they say nothing about whether
+      // another leader can reach those ports.
       for (name, test) in tests where test.failures > 0 { tests[name] = Test() }
       return []
     }
-    // The call for the votes shows when the port of a server stops working.
+    // Test a server again if it has not answered the request for its voters, since its RPC port may have closed.
     for (name, _) in leadership.silentServers where members[name] != nil && tests[name] == nil { tests[name] = Test() }
     let due = tests.filter { $0.value.due <= now }
       .sorted { ($0.value.priority, $0.value.due, $0.key) < ($1.value.priority, $1.value.due, $1.key) }

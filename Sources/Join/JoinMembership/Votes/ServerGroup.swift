@@ -1,21 +1,23 @@
 package import JoinPrimitives
 
-/// The servers that elect one leader, as gossip and the saved roles show them.
+/// The servers that elect one leader, according to gossip and to the servers that `ClusterMemory` remembers.
 package struct ServerGroup: Sendable, Equatable {
-  /// The most groups that a node without servers of its own watches.
+  /// The maximum number of groups that a node watches if it belongs to no group itself. Also limits `elsewhere`.
   private static let limit: Int = 8
 
   package let id: RaftGroup
-  /// Each list is sorted by name.
+  /// The live servers. This list, `failed` and `left` are each sorted by name.
   package let live: [Member]
   package let failed: [KnownNode]
   package let left: [KnownNode]
-  /// Some live servers of the same product in other regions or datacenters, if the node needs only this group.
+  /// A few live servers of the same product in other regions or datacenters. Servers of groups that this node watches
+  /// are not included.
   let elsewhere: [Member]
   /// The names of all live members, whatever their role and region.
   let liveNames: Set<String>
 
-  /// Returns the group that the node of a view needs. If it needs none, returns those of all members.
+  /// Returns the group of servers that `view.node` depends on. If that node depends on no group, returns the groups
+  /// that the other members depend on.
   package static func all(in view: ClusterView, memory: ClusterMemory = .init()) -> [ServerGroup] {
     let ids: Set<RaftGroup> =
       view.node.flatMap(RaftGroup.init(serving:)).map { [$0] }
@@ -23,7 +25,7 @@ package struct ServerGroup: Sendable, Equatable {
         (view.live.values + view.gone.values.filter { !view.leavers.contains($0.name) })
           .compactMap(RaftGroup.init(serving:)))
     var lost: [String: KnownNode] = view.gone.mapValues(KnownNode.init)
-    // About 30 s after a failure, Serf sends only the name.
+    // About 30 s after a member fails, Serf sends only its name. So take the role and address from the memory.
     for server in memory.servers.all where view.names.contains(server.name) && view.live[server.name] == nil {
       let wasWorkerLater: Bool = memory.names.times[server.name] ?? .min > memory.servers.times[server] ?? .min
       if lost[server.name] == nil, !wasWorkerLater { lost[server.name] = server }
@@ -39,21 +41,22 @@ package struct ServerGroup: Sendable, Equatable {
     }
   }
 
-  /// Returns whether both have the same live, failed and left servers. Other members do not count.
+  /// Returns whether both groups have the same live, failed and left servers. Other members are ignored.
   func hasSameServers(as other: ServerGroup) -> Bool {
     live == other.live && failed == other.failed && left == other.left
   }
 
-  /// The number of servers that should be alive. Those that have left on purpose are not missing.
+  /// The number of servers that should be alive. Servers that have left on purpose do not count as missing.
   var expectedCount: Int {
     let configured = live.expectedServers ?? 0
     return min(configured, max(configured - left.count, live.count + failed.count))
   }
 
-  /// Whether no server is alive, or at most half of the expected ones.
+  /// Whether at most half of the expected servers are alive. This is always true if no server is alive.
   var lacksMajority: Bool { live.count * 2 <= expectedCount }
 
-  /// Whether at most half as many servers are alive as `bootstrap-expect` says. The others may have been retired.
+  /// Whether the live servers number at most half of `bootstrap-expect`. This need not be a fault, because the missing
+  /// servers may have been retired.
   var seemsTooSmall: Bool { live.count * 2 <= live.expectedServers ?? 0 }
 
   var liveShare: String { "only \(live.count) of \(live.expectedServers ?? 0) expected servers" }
@@ -67,7 +70,8 @@ package struct ServerGroup: Sendable, Equatable {
     }
   }
 
-  /// What keeps the values of `bootstrap-expect` from electing one leader; nil if nothing does.
+  /// The mistake in the servers' `bootstrap-expect` values that keeps them from electing a single leader; nil if the
+  /// values are fine.
   package var bootstrapFault: BootstrapFault? {
     let voters: [Member] = live.filter(\.canVote)
     if voters.count(where: \.electsItself) > 1 { return .severalAlone(voters.filter(\.electsItself).map(\.name)) }
@@ -76,15 +80,16 @@ package struct ServerGroup: Sendable, Equatable {
   }
 }
 
-/// Values of `bootstrap-expect` with which new servers do not elect one leader.
+/// A mistake in the `bootstrap-expect` settings that keeps new servers from electing a single leader.
 package enum BootstrapFault: Sendable, Equatable {
-  /// These servers have the value 1.
+  /// Several servers have `bootstrap-expect` 1, so each elects itself. The array holds their names.
   case severalAlone([String])
   case different([Int])
   case missing
 
   static let remedy: String = "set bootstrap-expect to the number of servers on all of them, and restart them"
-  /// What servers with several leaders also need. Empty servers of Dkron 3 elect a leader without asking the others.
+  /// The additional remedy if the servers already have several leaders. It mentions Dkron 3 because Dkron 3 servers
+  /// without data elect a leader without asking the other servers.
   static let dataRemedy: String =
     "only one leader and its followers can keep their data: for the others, save it, and start them with an "
     + "empty data-dir, and if they run Dkron 3, without bootstrap-expect"
@@ -100,10 +105,12 @@ package enum BootstrapFault: Sendable, Equatable {
 }
 
 extension Member {
-  /// The address for the calls of Dkron, Consul or Nomad; nil if the tags have none, or a host name.
+  /// The address at which a Dkron, Consul or Nomad member accepts RPC calls. Nil if the tags give no such address, or
+  /// give a host name instead of an IP address.
   package var rpcEndpoint: HostPort? {
     guard Product(of: self).name != nil else { return nil }
-    // Dkron's tag has a port, Nomad's has none, and Consul has only `port`.
+    // Dkron's `rpc_addr` tag includes the port. Nomad's does not, so the port comes from the `port` tag. Consul has
+    // only the `port` tag.
     let tagged: HostPort? =
       tags[DkronTags.rpcAddress].map { try? HostPort(parsing: $0) } ?? HostPort(address, port: nil)
     guard case .address(let host)? = tagged?.host, let port = tagged?.port ?? tags["port"].flatMap({ UInt16($0) })
@@ -111,7 +118,7 @@ extension Member {
     return HostPort(host, port: port)
   }
 
-  /// Returns whether this node calls another member at its `rpcEndpoint`.
+  /// Returns whether this member makes RPC calls to `other`, and so must be able to reach `other.rpcEndpoint`.
   package func calls(_ other: Member) -> Bool {
     let product = Product(of: self)
     if product == .nomad || product == .consulWAN { return Product(of: other) == product }
@@ -122,7 +129,7 @@ extension Member {
 }
 
 extension [String] {
-  /// The first names, and the number of the others.
+  /// The first five names, separated by commas and followed by "and N more" if there are more.
   package var abridged: String {
     let shown: [Substring] = prefix(5).map { $0.prefix(64) }
     return shown.joined(separator: ", ") + (count > shown.count ? " and \(count - shown.count) more" : "")
