@@ -1,5 +1,6 @@
 // swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
-// Deprecated declarations of the first release. Their messages name the replacements, which have the documentation.
+// Deprecated declarations, kept for source compatibility. Each message names the replacement, which has the
+// documentation.
 
 public import JoinDiscovery
 public import JoinMembership
@@ -8,10 +9,10 @@ public import Logging
 @available(*, deprecated, message: "implement DiscoveryProvider, and use ClusterNode from PeerDiscovery")
 @_documentation(visibility: internal)
 public protocol SeedSource: Sendable {
-  /// The entry without secrets.
+  /// The text of the entry, without secrets.
   var text: String { get }
 
-  /// Looks up the entry, and reports each page of seeds as it comes.
+  /// Looks up the entry, and reports each page of seeds as it arrives.
   func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport
 }
 
@@ -20,7 +21,7 @@ extension EntrySource: SeedSource {
   public var text: String { entry.label }
 }
 
-/// A source of the user's own, as the loop needs it.
+/// Adapts a user-defined `SeedSource` to the protocol `LoopSource`.
 @available(*, deprecated)
 private struct AdaptedSource: LoopSource {
   let source: any SeedSource
@@ -79,7 +80,7 @@ extension PeersFile {
 }
 
 extension PeersFile.Fingerprint {
-  /// Creates a fingerprint that is the same in all versions of the file.
+  /// Creates a fingerprint that uses `text` as the digest for every version of the file format.
   fileprivate init(_ text: String) {
     (current, scope) = (text, text)
     accepted = [current]

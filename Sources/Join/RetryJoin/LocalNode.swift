@@ -4,34 +4,37 @@ package import JoinPrimitives
 /// The facts about this node that decide which seeds are dialed.
 @_documentation(visibility: internal)
 public struct LocalNode: Sendable, Equatable {
-  /// The port of seeds that name none. While it is unknown, it is nil, and such seeds wait.
+  /// The port at which to dial seeds that have no port. Nil while the port is unknown; such seeds wait until it is
+  /// known.
   public var joinPort: UInt16?
-  /// The default port of members. Nil unless this node uses another port, and `joinPort` is assumed to be the same.
+  /// The default port of members. Set only if this node listens on a different port, and `joinPort` is merely assumed
+  /// to be that different port.
   package var usualPort: UInt16?
   /// The addresses of this node.
   public var addresses: LocalAddresses
 
-  /// Creates a description.
+  /// Creates a description of this node.
   public init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
     self.joinPort = joinPort
     self.usualPort = usualPort
     self.addresses = addresses
   }
 
-  /// Creates the description of a driver's local member. Without a `joinPort`, the member's own port is used.
+  /// Creates a description of this node from the driver's local member. If `joinPort` is nil, the member's own port is
+  /// used.
   package init(_ member: Member?, joinPort: UInt16? = nil, interfaces: [IPAddress] = []) {
     self.init(
       joinPort: joinPort ?? member?.port, addresses: LocalAddresses(bound: member?.endpoint, interfaces: interfaces))
   }
 }
 
-/// An entry without a port whose seeds were dialed at this node's own port.
+/// An entry that may be missing a port. Its seeds had no port, and were dialed at this node's own port without success.
 struct AssumedPort: Sendable, Equatable {
   private let entry: LoopEntry
   private let port: UInt16
   private let usualPort: UInt16
 
-  /// Returns nil unless a seed got this node's own port, and led to no other node.
+  /// Returns nil unless at least one seed was given this node's own port and did not lead to another node.
   init?(_ entry: LoopEntry, _ seeds: SeedCounts?, _ local: LocalNode?) {
     guard let seeds, seeds.atOwnPort > 0, let port = local?.joinPort, let usualPort = local?.usualPort else {
       return nil
@@ -41,7 +44,7 @@ struct AssumedPort: Sendable, Equatable {
     self.usualPort = usualPort
   }
 
-  /// The cause, with the remedy.
+  /// A message that explains which port was dialed, and how to set a different port.
   var hint: String {
     let host = entry.kind.host?.host
     let example = host.map { "add it, as in \(HostPort(host: $0, port: usualPort)), or " } ?? ""

@@ -2,7 +2,8 @@ import JoinDiscovery
 package import JoinMembership
 import JoinPrimitives
 
-/// The join that `dkron join` requests: one lookup of its entries, independent of the retry loop.
+/// The join that `dkron join` requests. It looks up the given entries once and dials their seeds, independently of the
+/// retry loop.
 package struct ManualJoin: Sendable {
   private let sources: [any LoopSource]
   private let driver: any MembershipDriver
@@ -14,8 +15,8 @@ package struct ManualJoin: Sendable {
   /// Creates a join.
   ///
   /// - Parameters:
-  ///   - seed: the start value of the random order in which seeds are dialed.
-  ///   - dialLimit: the most seeds that are dialed at the same time.
+  ///   - seed: the seed of the random number generator that shuffles the dials.
+  ///   - dialLimit: the maximum number of concurrent dials.
   package init(
     _ sources: [any LoopSource], driver: any MembershipDriver, seed: UInt64, dialLimit: Int,
     clock: any Clock<Duration> = ContinuousClock(), localNode: @escaping @Sendable () async -> LocalNode
@@ -28,8 +29,11 @@ package struct ManualJoin: Sendable {
     self.localNode = localNode
   }
 
-  /// Joins until all lookups and dials have ended, or the time is over. Returns the outcomes of the entries in their
-  /// order. `loop` lends its memory, and takes over the seeds that are blocked.
+  /// Runs the join until all lookups and dials have ended, or `limit` has passed. Returns one outcome for each entry,
+  /// in order.
+  ///
+  /// If `loop` is given, the join uses what that service remembers about clusters. The service also takes over any
+  /// blocked seeds, and dials them again later.
   package func run(within limit: Duration, beside loop: RetryJoinService? = nil) async -> [EntryOutcome] {
     let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
     let join = RunningJoin(sources, queue, seed: seed, clock: clock)
@@ -113,7 +117,7 @@ private actor RunningJoin {
     queue.removeUndialedSeeds(except: .ofEntriesWithoutPeer)
   }
 
-  /// Dials the next seeds, or ends the join after the last one.
+  /// Dials the next seeds. Ends the join once all lookups and dials have ended.
   private func dialSeeds() {
     let next = queue.next(using: &random)
     if !next.isEmpty { input.yield(next) }
@@ -138,7 +142,7 @@ package struct EntryOutcome: Sendable, Equatable {
     self.source = source
   }
 
-  /// The entry without secrets.
+  /// The text of the entry, without secrets.
   package var entry: String { source.label }
 
   /// The number of seeds that were found.

@@ -4,20 +4,23 @@ package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
 
-/// A file with what a node remembers of its cluster and of others.
+/// The file in which a node saves what it remembers about its own cluster and about other clusters.
 ///
-/// A fingerprint ties it to one machine and cluster label, and the addresses that are dialed also to the entries.
+/// A fingerprint ties the file to one machine and one cluster label. The saved addresses are dialed only if the entries
+/// are also unchanged.
 @_documentation(visibility: internal)
 public struct PeersFile: Sendable {
-  /// The digests of a configuration and a machine.
+  /// The digests that identify the configuration and the machine for which a peers file was written.
   package struct Fingerprint: Sendable {
-    /// The digest that is written. It leaves out the gossip key, which can change while the cluster stays.
+    /// The digest that is written to the file. It leaves out the gossip key, because the key can change while the
+    /// cluster stays the same.
     let current: String
-    /// The digest without the entries.
+    /// The digest of only the cluster label and the machine, without the entries.
     let scope: String
-    /// The digests that a file of version 2 or later can have. Earlier releases have included the key.
+    /// The digests that are accepted in a file of version 2 or later. Files from earlier releases have a digest that
+    /// includes the gossip key.
     let accepted: [String]
-    /// The digests that earlier releases have written into a file of version 1.
+    /// The digests that are accepted in a file of version 1.
     let earlier: [String]
 
     /// Creates the fingerprint of entries, a cluster label and the ID of a machine.
@@ -44,15 +47,16 @@ public struct PeersFile: Sendable {
 
   /// The content of a file.
   package struct Content: Sendable, Equatable {
-    /// Its times count from the moment of reading.
+    /// What the node remembers. The times in the memory are seconds relative to the moment at which the file was read.
     package var memory: ClusterMemory = .init()
-    /// Why the addresses in the file cannot be used.
+    /// The reason why the addresses in the file cannot be used; nil if they can be used.
     var objection: String?
     /// Whether the file exists, but cannot be read.
     var isUnreadable: Bool = false
-    /// Why the system does not return the bytes of the file; nil if it does.
+    /// The file system error that occurred while reading the file; nil if there was none.
     var fileError: FileError?
-    /// The file that was read instead, because the host had another name.
+    /// The path of the file that was read in place of the expected file; nil if there is none. Such a file was written
+    /// when the host had a different name.
     var formerPath: String?
 
     var seeds: [Seed] { memory.peers.compactMap(Seed.init(saved:)).sorted { $0.isOrdered(before: $1) } }
@@ -62,30 +66,33 @@ public struct PeersFile: Sendable {
     let name: String
     let address: String
     let group: RaftGroup?
-    /// Seconds since 1970.
+    /// The time at which the node was last seen, in seconds since 1970.
     let seen: Int64
   }
 
   private struct Document: Codable {
     var version = PeersFile.version
     let fingerprint: String
-    /// Seconds since 1970.
+    /// The time at which the file was written, in seconds since 1970.
     let written: Int64
     let peers: [String]
-    /// When each member was last alive, in seconds since 1970. Versions 1 and 2 have no names.
+    /// The time at which each member was last alive, in seconds since 1970, keyed by name. Nil in files of versions 1
+    /// and 2.
     let names: [String: Int64]?
-    // Releases before 0.3.0 neither write nor read these.
+    // Releases before 0.3.0 neither write nor read the following fields.
     let peersSeen: Int64?
     let scope: String?
     let servers: [Node]?
     let strangers: [Node]?
-    /// The name at each address of `peers`, since version 4.
+    /// The name of the member at each address in `peers`. Nil in files before version 4.
     let peerNames: [String: String]?
   }
 
-  /// Version 1 has another fingerprint, which is made of the entries as logs show them.
+  /// The current version of the file format. Files of version 1 have a different fingerprint, which is computed from
+  /// the entries as they appear in logs.
   private static let version = 4
-  /// Enough for the most and the longest names, even if JSON escapes all their bytes.
+  /// The maximum size of the file, in bytes. It fits the maximum number of names at their maximum length, even if JSON
+  /// escapes every byte.
   private static let sizeLimit = 3 << 20
 
   /// The path of the file.
@@ -96,13 +103,14 @@ public struct PeersFile: Sendable {
   private let fingerprint: @Sendable () -> Fingerprint
   private let wallClock: any WallClock
 
-  /// Creates the description of a file, which need not exist.
+  /// Creates a value that refers to a peers file. The file need not exist.
   ///
   /// - Parameters:
   ///   - dataDirectory: the data folder of the agent.
   ///   - nodeName: the name of the node. Nodes that share a folder have different files.
-  ///   - ownsFolder: whether the name means nothing, as for a sidecar. The latest file in the folder then counts.
-  ///   - files: reads the file.
+  ///   - ownsFolder: whether only this node uses the folder, as is the case for a sidecar. If so, and there is no file
+  ///     for `nodeName`, the newest file in the folder is read instead.
+  ///   - files: the file system from which the file is read.
   ///   - fingerprint: returns the fingerprint of the current configuration.
   package init(
     dataDirectory: String, nodeName: String, ownsFolder: Bool = false, files: any FileSystem,
@@ -116,10 +124,10 @@ public struct PeersFile: Sendable {
     self.wallClock = wallClock
   }
 
-  /// Seconds since 1970.
+  /// The current time, in seconds since 1970.
   var now: Int64 { Int64(wallClock.now.timeIntervalSince1970) }
 
-  /// Blocks the thread until the file is read, the task is cancelled, or five seconds have passed.
+  /// Reads the file. Blocks the thread until the file is read, the task is canceled, or five seconds have passed.
   package func load() -> Content {
     if let content = load(path) { return content }
     guard ownsFolder, let former = latestFile, var content = load(former), !content.isUnreadable else {
@@ -137,7 +145,7 @@ public struct PeersFile: Sendable {
     }.max { $0.time < $1.time }?.path
   }
 
-  /// Returns nil if there is no such file.
+  /// Reads the file at `path`. Returns nil if the file does not exist.
   private func load(_ path: String) -> Content? {
     let document: Document
     do {
@@ -158,8 +166,8 @@ public struct PeersFile: Sendable {
     let (fingerprint, now): (Fingerprint, Int64) = (fingerprint(), now)
     let hasSameEntries: Bool = (document.version == 1 ? fingerprint.earlier : fingerprint.accepted)
       .contains(document.fingerprint)
-    // A time in the future counts as the present, because the clock can be behind after a boot. `now - time` could
-    // overflow, since the file may contain any number.
+    // Treat a time in the future as the present, because the clock can be behind after a boot. Compare before
+    // subtracting: the file may contain any number, so the subtraction could overflow.
     let age: (Int64) -> Int64? = { $0 < now - ClusterMemory.lifetime ? nil : min($0, now) - now }
     var content = Content()
     if !hasSameEntries {
@@ -189,7 +197,8 @@ public struct PeersFile: Sendable {
     return content
   }
 
-  /// Replaces the file. `time` is the present on the clock of the memory.
+  /// Replaces the file with `memory`. `time` is the current time in seconds, on the same scale as the times in
+  /// `memory`.
   func store(_ memory: ClusterMemory, at time: Int64) throws(PrivateFile.Failure) {
     let (fingerprint, now): (Fingerprint, Int64) = (fingerprint(), now)
     func nodes(_ known: RecentSet<KnownNode>) -> [Node] {
@@ -207,8 +216,8 @@ public struct PeersFile: Sendable {
     try PrivateFile.write(Array(bytes), to: path)
   }
 
-  /// Returns the name with percent escapes for all characters except ASCII letters, digits, `-`, `_`, and dots after
-  /// the first character.
+  /// Returns the node name in a form that is safe as a file name. All characters are percent-encoded, except for ASCII
+  /// letters, digits, `-`, `_`, and any dot that is not the first character.
   private static func fileName(of nodeName: String) -> String {
     var name = ""
     for byte in nodeName.utf8 {
@@ -223,7 +232,7 @@ public struct PeersFile: Sendable {
 }
 
 extension Seed {
-  /// Creates the seed for the address of a member; nil for a name.
+  /// Creates a seed from the address of a member. Returns nil if the host is a DNS name instead of an IP address.
   init?(saved endpoint: HostPort) {
     guard case .address(let address) = endpoint.host else { return nil }
     self.init(address, port: endpoint.port)

@@ -10,21 +10,24 @@ final class PeersFileStore: Sendable {
   private typealias Save = (memory: ClusterMemory, time: Int64)
 
   private struct State {
-    /// Why the file could not be read at the start, and the second at which that was.
+    /// Why the file could not be read at startup, the remedy, and the time of the failure in seconds since 1970.
     var readFailure: (cause: String, remedy: String, time: Int64)?
     var writeFailure: Finding?
     var isReadable: Bool = true
-    /// The file of an earlier host name, which is removed after the first write.
+    /// The path of a file that was written under an earlier host name. That file is removed after the first successful
+    /// write.
     var formerPath: String?
   }
 
-  /// The least seconds for which an unreadable file is a problem. It is often replaced at once, and its content lost.
+  /// The minimum number of seconds for which an unreadable file is reported as a problem. The file is often overwritten
+  /// at once, so the loss of its content would otherwise go unnoticed.
   private static let noticeTime: Int64 = 60
 
   let file: PeersFile
   private let state: Mutex<State> = Mutex(State())
   private let logger: Logger
-  /// The last message about reading the file. Its repeats are logged at debug level until the file is written.
+  /// The last log message about reading the file. Repeats of the message are logged at debug level until the file is
+  /// written.
   private let lastMessage = Mutex("")
   private let saves: (stream: AsyncStream<Save>, continuation: AsyncStream<Save>.Continuation) =
     AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -47,7 +50,8 @@ final class PeersFileStore: Sendable {
 
   private var shownPath: String { file.path.escapingControls }
 
-  /// Returns the remedy for a file that cannot be read. Without an error of the system, its content is of no use.
+  /// Returns the remedy for a file that cannot be read. If `error` is nil, the bytes could be read, but the content is
+  /// unusable.
   private static func remedy(for error: FileError?) -> String {
     guard let error else { return "delete it" }
     return switch error.reason {
@@ -57,7 +61,7 @@ final class PeersFileStore: Sendable {
     }
   }
 
-  /// Reads the memory at the start, and logs if all of it is lost.
+  /// Reads what the node remembers at startup. Logs the reason if a file exists but none of its content can be used.
   func recall() -> ClusterMemory {
     let content: PeersFile.Content = file.load()
     if let reason = content.objection, content.memory == ClusterMemory(), !Task.isCancelled { logIgnored(reason) }
@@ -71,7 +75,8 @@ final class PeersFileStore: Sendable {
     return content.memory
   }
 
-  /// Reads an unreadable file again and again, until it is repaired, removed or replaced. It blocks the thread.
+  /// Rereads an unreadable file every 10 s, until the file is repaired, removed or replaced. Each read blocks the
+  /// thread.
   func awaitRepair(on clock: some Clock<Duration>) async {
     while !state.withLock({ $0.isReadable }), (try? await clock.sleep(for: .seconds(10))) != nil {
       if !file.load().isUnreadable { state.withLock { $0.isReadable = true } }
@@ -100,13 +105,14 @@ final class PeersFileStore: Sendable {
     logger.log(level: isNew ? .info : .debug, "\(message)")
   }
 
-  /// Lets `run` write the memory, whose clock shows `time`.
+  /// Queues `memory` for `run` to write. `time` is the current time in seconds, on the same scale as the times in
+  /// `memory`.
   func save(_ memory: ClusterMemory, at time: Int64) { saves.continuation.yield((memory, time)) }
 
-  /// Lets `run` end after the last write.
+  /// Makes `run` return after it has finished any pending write.
   func finish() { saves.continuation.finish() }
 
-  /// Writes the file until `finish` is called. It blocks the thread.
+  /// Writes the memory that `save` queues to the file, until `finish` is called. Each write blocks the thread.
   func run(onFailure: () async -> Void) async {
     for await (memory, time) in saves.stream {
       do {

@@ -1,30 +1,32 @@
 /// The intervals and limits of the retry loop.
 @_documentation(visibility: internal)
 public struct RetryJoinConfiguration: Sendable, Equatable {
-  /// The action when `maxAttempts` or `deadline` is reached before the first join.
+  /// What the loop does when `maxAttempts` or `deadline` is reached before the first join.
   public enum ExhaustedPolicy: String, Sendable, CaseIterable {
     /// The service ends with `RetryJoinExhausted`.
     case exit
     /// The loop goes on, at ten times the interval.
     case `continue`
-    /// The loop looks nothing up until a reload or a manual join.
+    /// The loop makes no lookups until a reload or a manual join.
     case standalone
   }
 
-  /// The longest usual wait between two attempts, and the longest time that an attempt waits for slow entries. At least
-  /// 100 ms.
+  /// The usual wait between two attempts; the first waits may be shorter. The interval is also the maximum time that an
+  /// attempt waits for slow entries. The minimum value is 100 ms.
   public var interval: Duration {
     didSet { interval = max(interval, Self.shortestInterval) }
   }
-  /// The number of attempts that may fail before the first join; 0 for no limit.
+  /// The maximum number of failed attempts before the first join; 0 for no limit.
   public var maxAttempts: Int
   /// The time within which the first join must succeed; zero for no limit.
   public var deadline: Duration
-  /// The interval of rejoin checks, in which about eight nodes of a cluster take part; zero for none.
+  /// The interval of rejoin checks, in which a joined node looks up its entries again; zero turns the checks off. About
+  /// eight nodes of a cluster take part in each check.
   public var rejoinInterval: Duration
-  /// The action when `maxAttempts` or `deadline` is reached.
+  /// What the loop does when `maxAttempts` or `deadline` is reached.
   public var onExhausted: ExhaustedPolicy
-  /// Whether there is only one attempt, and its failure is only a warning, as for the option `join`.
+  /// Whether the node makes only one attempt, as it does for the option `join`. A failure of that attempt is only
+  /// logged as a warning.
   public var isOneShot = false
 
   private static let shortestInterval = Duration.milliseconds(100)

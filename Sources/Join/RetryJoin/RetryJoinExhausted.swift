@@ -1,14 +1,14 @@
 import LocalSystem
 
-/// The error of a node that has reached its limit of attempts or time before its first join.
+/// The error that is thrown when a node reaches its limit on attempts or time before its first join.
 public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConvertible {
   /// The last result of an entry.
   public struct Reason: Sendable, Equatable {
-    /// The entry without secrets.
+    /// The text of the entry, without secrets.
     public let entry: String
-    /// The result of its last lookup, in words.
+    /// A description of the result of the entry's last lookup.
     public let reason: String
-    /// What the entry names.
+    /// Whether the entry is a host, a DNS query, or something else.
     package let kind: LoopEntry.Kind
   }
 
@@ -21,13 +21,13 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
   /// The results of the seeds in the last report, in words; empty if there were none.
   public let seeds: String
 
-  /// Whether there was only one attempt, as for `join`.
+  /// Whether only one attempt was allowed, as for the option `join`.
   @_documentation(visibility: internal)
   public let isOneShot: Bool
-  /// The remedies for the results of seeds that contain none. The other results have their own.
+  /// The remedies for seed results that do not include their own remedy, such as `refused`.
   var seedRemedies: [String] = []
 
-  /// The remedy.
+  /// What an operator can do about the error.
   public var remedy: String {
     let next =
       isOneShot
@@ -40,7 +40,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
   public var description: String {
     let tries = attempts == 1 ? "1 failed attempt" : "\(attempts) failed attempts"
     var parts = ["gave up after \(tries) in \(AttemptLine.format(elapsed))"]
-    // Entries that are addresses appear only among the seeds.
+    // Leave out the entries that are IP addresses, because the results of the seeds already cover them.
     let shown = reasons.filter { seeds.isEmpty || $0.kind.address == nil }
     parts += shown.prefix(AttemptLine.longestList).map { "\($0.entry): \($0.reason)" }
     if shown.count > AttemptLine.longestList {

@@ -7,25 +7,26 @@ import Synchronization
 
 /// Runs a `RetryJoinStateMachine`: passes events to it, and performs its actions.
 actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
-  /// The longest time that one probe of a driver may take.
+  /// The maximum time that the driver may take to probe one seed.
   private static var probeTimeout: Duration { .seconds(10) }
 
   private static var pageWaiterLimit: Int { 256 }
 
   private let service: RetryJoinService
   private let clock: C
-  /// Only the loop changes the machine. The status is read from other threads.
+  /// The state machine. Only this actor changes it, but other threads read the status, so it needs a mutex.
   private let machine: Mutex<RetryJoinStateMachine<C.Instant>>
   private var sources: [any LoopSource]
   private let peersFile: PeersFileStore?
   private var log: AttemptLog
 
-  /// The tasks for the current entries: lookups, the open join, the timer. A reload cancels them.
+  /// The running tasks for the current entries, such as the lookups, the driver's join and the timer. A reload cancels
+  /// all of them.
   private var tasks: [Int: Task<Void, Never>] = [:]
   private var lastTaskNumber = 0
   private var join: (seeds: AsyncStream<[Seed]>.Continuation, task: Task<Void, Never>)?
   private var timer: (time: C.Instant, task: Task<Void, Never>)?
-  /// The lookups that wait for the decision about their next page.
+  /// The lookups that are waiting to learn whether they should request their next page.
   private var pageWaiters: [AsyncStream<Never>.Continuation] = []
   private var failure: RetryJoinExhausted?
 
@@ -47,7 +48,8 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
 
   nonisolated var terms: JoinTerms { machine.withLock { $0.terms } }
 
-  /// Serves until the service's requests end or the task is cancelled. Returns an error if the loop gives up for good.
+  /// Runs the loop until the service's stream of requests ends or the task is canceled. Returns an error if the loop
+  /// gives up with the policy `exit`.
   func run() async -> RetryJoinExhausted? {
     if let peersFile { handle(.remembered(await BlockingExecutor.run { peersFile.recall() })) }
     await withDiscardingTaskGroup { group in
@@ -78,7 +80,8 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
     return failure
   }
 
-  /// Handles an event that a task reports, unless the task was cancelled, since its entries may have been replaced.
+  /// Handles an event that a task reports. Ignores the event if the task was canceled, because a reload may have
+  /// replaced the entries that the event refers to.
   private func report(_ event: RetryJoinEvent) {
     if !Task.isCancelled, failure == nil { handle(event) }
   }
@@ -106,7 +109,7 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
     case .readSavedPeers:
       start { [peersFile] in
         let content: PeersFile.Content? = await BlockingExecutor.run { peersFile?.read() }
-        // The file may have been too slow at the start.
+        // If the node remembers nothing, reading the file may have timed out at startup. Restore the memory now.
         if let content, self.terms.memory == ClusterMemory() { await self.report(.remembered(content.memory)) }
         await self.report(.savedPeers(content?.seeds ?? []))
       }
@@ -134,7 +137,7 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
 // MARK: - Tasks
 
 extension RetryJoinRunner {
-  /// Starts a task that ends with the loop, or is cancelled by a reload.
+  /// Starts a task that is canceled when the loop ends or the configuration is reloaded.
   @discardableResult
   private func start(_ work: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
     lastTaskNumber += 1
@@ -166,18 +169,18 @@ extension RetryJoinRunner {
   }
 
   private func pageDemand(of index: Int) async -> PageDemand {
-    // The gate may cancel this task, while the lookup goes on.
+    // Call `handle` instead of `report`, because `PageGate` may cancel this task while the lookup itself continues.
     if machine.withLock({ $0.pageDemand }) != .skip, failure == nil { handle(.pageRequested(index)) }
     if !Task.isCancelled, machine.withLock({ $0.pageDemand }) == .undecided {
       let (decision, waiter) = AsyncStream.makeStream(of: Never.self)
-      // Lookups that have stopped waiting are the oldest.
+      // Limit the list by dropping the oldest waiters, whose lookups have probably stopped waiting already.
       pageWaiters = pageWaiters.suffix(Self.pageWaiterLimit - 1) + [waiter]
       for await _ in decision {}
     }
     return machine.withLock { $0.pageDemand }
   }
 
-  /// Adds seeds to the open join, or to a new one.
+  /// Passes seeds to the driver's running join. Starts a new join if none is running.
   private func dial(_ seeds: [Seed]) {
     if join == nil {
       let (stream, continuation) = AsyncStream.makeStream(of: [Seed].self)
@@ -197,7 +200,8 @@ extension RetryJoinRunner {
     machine.withLock { $0.terms(for: seed, at: clock.now) }
   }
 
-  /// Fails the open seeds of a join that the driver has ended early. Otherwise, the loop would wait for them forever.
+  /// Marks the seeds that are still being dialed as failed, if the driver has ended its join early. Otherwise, the loop
+  /// would wait for their outcomes forever.
   private func closeJoin() {
     if Task.isCancelled { return }
     join = nil
@@ -244,13 +248,15 @@ extension RetryJoinRunner {
         var filter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
         for await event in service.driver.events {
           service.observe(event)
-          // First, so that an earlier attempt does not count as that of a program that has just started.
+          // Report the recovery before the change of members. Otherwise, an earlier attempt could count as the first
+          // attempt of a program that has just restarted.
           if filter.isRecovery(event) { await self.report(.driverRecovered) }
           change.yield()
         }
       }
       for await _ in changes {
-        // Read first, so that the members of one run never count for the next.
+        // Read the number of program starts before the members. That way, members from before a restart are never
+        // attributed to the new run of the program.
         let starts: Int = await service.capabilities.programStarts?() ?? 1
         guard let live = await liveMembers() else {
           report(.membersUnknown)

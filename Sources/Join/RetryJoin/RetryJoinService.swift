@@ -4,10 +4,10 @@ package import Logging
 public import ServiceLifecycle
 import Synchronization
 
-/// Finds other members and joins them, and does so again when this node loses its cluster.
+/// A service that finds other members and joins them, and does so again when this node loses its cluster.
 ///
-/// `run()` is called once. It returns when it is cancelled or shut down gracefully. It throws `RetryJoinExhausted` if a
-/// limit is reached and the policy is `exit`.
+/// Call `run()` only once. The method returns when its task is canceled or the service is shut down gracefully. It
+/// throws `RetryJoinExhausted` if a limit is reached and the policy is `exit`.
 @_documentation(visibility: internal)
 public final class RetryJoinService: Service {
   /// A request that the loop handles.
@@ -17,7 +17,8 @@ public final class RetryJoinService: Service {
     case manualOutcome(SeedOutcome, JoinVerdict)
   }
 
-  /// A function in a struct. A `Mutex` would store a bare function with one more wrapper after each access.
+  /// The closures that read the status and the join terms. They are stored in a struct, because a `Mutex` that holds a
+  /// bare closure wraps the closure in one more thunk on each access.
   private struct StatusReader {
     let read: @Sendable () -> RetryJoinStatus
     var terms: @Sendable () -> JoinTerms = { JoinTerms() }
@@ -32,30 +33,31 @@ public final class RetryJoinService: Service {
   let onResult: @Sendable () -> Void
   let onFailure: @Sendable (RetryJoinExhausted) -> Void
   let peersFile: PeersFile?
-  /// The loop stops when the requests end.
+  /// The requests for the loop. The loop stops when this stream ends.
   let requests: AsyncStream<Request>
   private let requestInput: AsyncStream<Request>.Continuation
   private let configuration: RetryJoinConfiguration
   private let seed: UInt64
   private let clock: any Clock<Duration>
-  /// Returns the state of the loop; nil before it runs.
+  /// The closures that read the state of the loop; nil until the loop runs.
   private let currentStatus = Mutex<StatusReader?>(nil)
 
   /// Creates a service.
   ///
   /// - Parameters:
-  ///   - sources: the entries.
-  ///   - driver: the membership layer, which the caller runs. Only this service may read its `events`.
+  ///   - sources: the entries to look up.
+  ///   - driver: the membership layer. The caller must run the driver, and only this service may read its `events`.
   ///   - configuration: intervals and limits.
-  ///   - seed: the start value of all random numbers.
+  ///   - seed: the seed of the random number generator.
   ///   - clock: the clock that measures the waits.
   ///   - logger: receives the results of attempts, and details at debug level.
-  ///   - localNode: returns the join port and the addresses of this node. By default they are those of the driver's
-  ///     local member.
+  ///   - localNode: returns the join port and the addresses of this node. By default, these values come from the
+  ///     driver's local member.
   ///   - peersFile: stores what the node remembers; nil for no file.
   ///   - observe: receives the events of the driver.
-  ///   - onResult: is called when `status` contains the result of another attempt.
-  ///   - onFailure: receives the error that `run()` will throw, even if a file that hangs delays this.
+  ///   - onResult: called each time `status` contains the result of a new attempt.
+  ///   - onFailure: receives the error that `run()` will throw. It is called at once, even if a hanging file operation
+  ///     keeps `run()` from returning.
   package init(
     sources: [any LoopSource], driver: any MembershipDriver, configuration: RetryJoinConfiguration, seed: UInt64,
     clock: any Clock<Duration> = ContinuousClock(), logger: Logger,
@@ -83,8 +85,8 @@ public final class RetryJoinService: Service {
     currentStatus.withLock { $0 }?.read() ?? firstStatus(on: clock)
   }
 
-  /// Replaces the entries, and the configuration if one is given. The membership stays, and so does a hold for
-  /// throttling.
+  /// Replaces the entries, and the configuration if one is given. The node stays in its cluster, and throttled entries
+  /// stay paused.
   package func reload(_ sources: [any LoopSource], configuration: RetryJoinConfiguration? = nil) {
     requestInput.yield(.reload(sources, configuration))
   }
@@ -94,15 +96,15 @@ public final class RetryJoinService: Service {
     requestInput.yield(.manualJoin)
   }
 
-  /// What the node remembers at this moment.
+  /// The current join terms that all dials share: what the node remembers, and the current run of its program.
   package var terms: JoinTerms { currentStatus.withLock { $0 }?.terms() ?? JoinTerms() }
 
-  /// Takes over the outcome of a manual join, and dials its seed again if that is blocked.
+  /// Passes the outcome of a dial in a manual join to the loop. If the seed is blocked, the loop dials it again later.
   @Sendable package func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict) {
     requestInput.yield(.manualOutcome(outcome, verdict))
   }
 
-  /// Serves until it is stopped.
+  /// Runs the retry loop until the service is stopped.
   public func run() async throws {
     try await run(on: clock)
   }
@@ -115,7 +117,8 @@ public final class RetryJoinService: Service {
     } onGracefulShutdown: {
       self.stop()
     }
-    // The loop refers to the service, so the service must not keep the loop.
+    // Keep only the final status. The runner refers to the service, so keeping the runner would create a reference
+    // cycle.
     let lastStatus = loop.status
     currentStatus.withLock { $0 = StatusReader(read: { lastStatus }) }
     if let failure { throw failure }

@@ -2,15 +2,16 @@ import JoinDiscovery
 import JoinPrimitives
 import Synchronization
 
-/// The seeds of all pages of one lookup, without their names.
+/// Collects the addresses and ports of the seeds from all pages of one lookup. The names of the seeds are not kept.
 struct CollectedPages: Sendable {
   private let sampleLimit: Int
   private let ownAddresses: Set<IPAddress>
-  /// The first seeds, and as many more on this machine.
+  /// The first `sampleLimit` seeds. Seeds with an address of this machine are still added after that, up to twice the
+  /// limit.
   private(set) var sample: Set<Seed> = []
-  /// Nil unless all are kept.
+  /// All seeds that were found; nil unless `keepingAll` was true.
   private(set) var all: Set<Seed>?
-  /// Whether a page has said that seeds may be missing.
+  /// Whether any page has reported that seeds may be missing.
   private(set) var isPartial: Bool = false
   private(set) var partialCause: String?
 
@@ -32,7 +33,7 @@ struct CollectedPages: Sendable {
   }
 }
 
-/// Lets an escaping closure share the mutex.
+/// A reference type around the mutex, so that an escaping closure can capture it.
 private final class SharedPages: Sendable {
   let pages: Mutex<CollectedPages>
 
@@ -42,12 +43,13 @@ private final class SharedPages: Sendable {
 }
 
 extension LoopSource {
-  /// Looks up the entry, and adds each page to `pages` before it is reported.
+  /// Looks up the entry. Adds each page to `pages`, and then passes the page to `report`.
   func lookUp(
     into pages: inout CollectedPages, demand: PageDemand.Source? = nil,
     report: @escaping @Sendable (SeedPage) async throws -> Void = { _ in }
   ) async -> EntryReport {
-    // With a second reference, the first new seed would copy all earlier ones.
+    // Move the value out of `pages`. If a second reference remained, adding the first new seed would copy all earlier
+    // seeds.
     let shared = SharedPages(exchange(&pages, with: CollectedPages(keepingAll: false)))
     let result = await lookUp(demand: demand) { page in
       shared.pages.withLock { $0.add(page) }

@@ -2,7 +2,8 @@ import JoinDiscovery
 package import JoinPrimitives
 import LocalSystem
 
-/// Finds all addresses of some entries, for decisions that depend on what they do not find.
+/// Looks up all addresses of a list of entries, and fails if any address may be missing. Use this type for decisions
+/// that depend on an address being absent.
 package actor CompleteLookup {
   /// The reason why addresses may be missing.
   package struct Failure: Error, CustomStringConvertible {
@@ -11,16 +12,18 @@ package actor CompleteLookup {
 
   private var hold = Hold<ContinuousClock.Instant>()
   private var random: SeededGenerator = .init(seed: .random(in: .min ... .max))
-  /// The failure that has caused the hold.
+  /// The failure that paused the lookups. `run` throws it again until `hold` ends.
   private var failure: Failure?
 
   package init() {}
 
-  /// Ends the holds that a new configuration may have made needless.
+  /// Resumes lookups that were paused because of a refused password. The new configuration may have a new password.
   package func reload() { hold = hold.afterReload() }
 
-  /// Looks up the entries one after the other. After an error that more requests would make worse, it repeats that
-  /// error for as long as the retry loop would hold the entry.
+  /// Looks up the entries one after another, and returns all their addresses.
+  ///
+  /// Some errors, such as throttling, get worse with more requests. After such an error, this method makes no requests
+  /// and throws the same error, for as long as the retry loop would pause the entry (see `Hold`).
   package func run(_ sources: [any LoopSource], joinPort: UInt16?) async throws(Failure) -> Set<HostPort> {
     if let failure, hold.remaining(at: .now) != nil { throw failure }
     var pages = CollectedPages(keepingAll: true)
@@ -41,7 +44,8 @@ package actor CompleteLookup {
     return Set(pages.all?.map { HostPort($0.address, port: $0.port ?? joinPort) } ?? [])
   }
 
-  /// Returns what may have cut a lookup short whose pages name no cause. A warning may be about something else.
+  /// Returns possible reasons and remedies for an incomplete lookup whose pages give no cause. The warnings of the
+  /// lookup are included, although they may be unrelated.
   private static func possibleCauses(in report: EntryReport, of entry: LoopEntry) -> [String] {
     var causes = Array(report.warnings.prefix(2))
     if entry.label.contains(" max=") { causes.append("remove max=") }

@@ -3,14 +3,16 @@ package import JoinMembership
 package import JoinPrimitives
 import Synchronization
 
-/// What the loop's lookups of one configuration's entries find at present, for readers outside the loop.
+/// The seeds that the retry loop's latest lookups have found, for use outside the loop. An instance covers the entries
+/// of one configuration.
 ///
-/// The choice of this node's address reads a sample. The removal of dead servers reads whole results, and so saves a
-/// `CompleteLookup`. Those are kept only after the first request for them, and count for 30 s.
+/// The code that chooses this node's address reads a sample of the seeds. The code that removes dead servers reads the
+/// complete results, which saves it a `CompleteLookup`. Complete results are kept only after they are first requested,
+/// and are valid for 30 s.
 package final class FoundSeeds: Sendable {
   private struct Record {
     var sample: Set<Seed> = []
-    /// The latest result, if it is complete, and the time at which that lookup began.
+    /// All seeds of the latest lookup, and the time at which that lookup began; nil unless the lookup was complete.
     var whole: (seeds: Set<Seed>, start: Duration)?
   }
 
@@ -42,24 +44,26 @@ package final class FoundSeeds: Sendable {
     }
   }
 
-  /// How long after its start a lookup counts as current.
+  /// How long the result of a lookup stays valid, measured from the start of the lookup.
   private static let lifetime: Duration = .seconds(30)
 
   private let sampleLimit: Int
   private let stopwatch: Stopwatch
   private let state: Mutex<State> = .init(State())
 
-  /// `sampleLimit` is the most seeds of other machines in the sample of each entry.
+  /// Creates an empty record of seeds. `sampleLimit` is the maximum number of seeds on other machines in the sample of
+  /// each entry.
   package init(sampleLimit: Int, clock: any Clock<Duration> = ContinuousClock()) {
     self.sampleLimit = sampleLimit
     stopwatch = .start(clock)
   }
 
-  /// The first seeds of each entry, and those on this machine.
+  /// A sample of the seeds: the first seeds that each entry has found, and the seeds that have an address of this
+  /// machine.
   package var sample: [Seed] { state.withLock { $0.records.flatMap(\.sample) } }
 
-  /// Returns the sources of all entries, each of which records its results here. The driver is told to forget the
-  /// addresses that no entry finds any more.
+  /// Wraps each source so that its lookups record their results in this object. The wrappers also tell the driver to
+  /// forget addresses that no entry finds anymore.
   package func recording(_ sources: [any LoopSource], _ capabilities: DriverCapabilities) -> [any LoopSource] {
     state.withLock { $0.records = sources.map { _ in Record() } }
     return sources.enumerated().map { Source(source: $1, index: $0, found: self, capabilities: capabilities) }
@@ -68,7 +72,8 @@ package final class FoundSeeds: Sendable {
   /// Returns whether a lookup has ended since the last call.
   package func takeNews() -> Bool { state.withLock { exchange(&$0.hasNews, with: false) } }
 
-  /// Returns the seeds of all entries, once; nil unless each has just been looked up completely.
+  /// Returns the seeds of all entries, and clears them so that they are returned only once. Returns nil unless every
+  /// entry has had a complete lookup that began within the last 30 s.
   package func takeWholeResults() -> [Seed]? {
     let now = stopwatch.elapsed
     return state.withLock { state in
@@ -82,7 +87,8 @@ package final class FoundSeeds: Sendable {
     }
   }
 
-  /// Returns the addresses that no entry finds any more. The sample of an incomplete lookup replaces no earlier one.
+  /// Records the result of a lookup, and returns the addresses that are no longer in the sample of any entry. An
+  /// incomplete lookup does not replace an earlier sample.
   private func record(_ pages: CollectedPages, of index: Int, with report: EntryReport, startedAt start: Duration)
     -> Set<IPAddress>
   {

@@ -2,32 +2,32 @@ import JoinCryptography
 public import JoinDiscovery
 package import JoinPrimitives
 
-/// An entry as the retry loop knows it.
+/// The retry loop's description of an entry: its identity, its kind, and a label to display.
 package struct LoopEntry: Sendable, Hashable {
-  /// What an entry names.
+  /// The kind of an entry.
   package enum Kind: Sendable, Hashable {
     /// An IP address or a DNS name.
     case host(HostPort)
-    /// A query of the provider `dns`.
+    /// A query that uses the provider `dns`.
     case dnsQuery
     /// Any other query, or an address template.
     case other
 
-    /// The host, if the entry is one.
+    /// The host and port, if the entry is an IP address or a DNS name.
     var host: HostPort? { if case .host(let host) = self { host } else { nil } }
 
-    /// The IP address, if the entry is one.
+    /// The address and port, if the entry is an IP address.
     var address: HostPort? { if case .address = host?.host { host } else { nil } }
   }
 
-  /// A digest that is the same for entries that ask for the same machines, even with other secrets.
+  /// A digest that is equal for entries that look for the same machines, even if their secrets differ.
   package let identity: String
-  /// What the entry names.
+  /// Whether the entry is a host, a DNS query, or something else.
   package let kind: Kind
-  /// The entry without secrets, for people. Different entries may have the same label.
+  /// The text of the entry without secrets, for display. Different entries may have the same label.
   package let label: String
 
-  /// Describes an entry. `environment` contains the variables to which it refers.
+  /// Creates the description of a configured entry. `environment` contains the variables that the entry refers to.
   package init(_ entry: JoinEntry, registry: ProviderRegistry, environment: Environment) {
     identity = Hex.encode(Digest.sha256(Array(entry.identifyingText(using: registry, environment: environment).utf8)))
     label = entry.redacted(using: registry)
@@ -52,10 +52,10 @@ package protocol LoopSource: Sendable {
   /// The identity, kind and label of the entry.
   var entry: LoopEntry { get }
 
-  /// Looks up the entry, and reports each page of seeds as it comes.
+  /// Looks up the entry, and reports each page of seeds as it arrives.
   ///
-  /// The function has a time limit of its own, and ends soon after its task is cancelled. The result contains the error
-  /// of a failed lookup. Without `demand`, all pages are read.
+  /// The method applies its own time limit, and returns soon after its task is canceled. If the lookup fails, the
+  /// returned report contains the error. If `demand` is nil, all pages are read.
   func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
     -> EntryReport
 }
@@ -75,7 +75,7 @@ public struct EntrySource: LoopSource {
     self.entry = LoopEntry(entry, registry: session.registry, environment: session.environment)
   }
 
-  /// Looks up the entry within the time that the entry allows.
+  /// Looks up the entry within the entry's time limit, and reports each page of seeds as it arrives.
   public func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
     await lookUp(demand: nil, report: report)
   }

@@ -1,13 +1,15 @@
 package import JoinPrimitives
 
-/// The waits between attempts.
+/// Computes the waits between attempts.
 ///
-/// They are decorrelated jitter: each wait is random between 1 s and three times the last one, and never longer than
-/// the retry interval. Within the first minute, they settle at the interval, since short ones would cost the cloud
-/// lookups for ever. Without this ramp, each wait is the interval, plus or minus a tenth.
+/// The waits ramp up with decorrelated jitter: each wait is a random time between 1 s and three times the previous
+/// wait, and never exceeds the retry interval. After about a minute, the waits stay close to the interval, because
+/// short waits would keep up a high rate of cloud lookups forever.
+///
+/// If the ramp is turned off, each wait is the interval plus or minus 10%.
 package struct Backoff: Sendable, Equatable {
   private static let floor = Duration.seconds(1)
-  /// The sum of the waits at which the ramp ends. The attempts take some time too.
+  /// The ramp ends once the waits add up to this time. It is less than a minute because the attempts take time too.
   private static let rampTime: Duration = .seconds(45)
 
   private let interval: Duration
@@ -15,14 +17,14 @@ package struct Backoff: Sendable, Equatable {
   private var last = Backoff.floor
   private var total: Duration = .zero
 
-  /// Creates waits.
+  /// Creates a backoff. If `isRamping` is true, the waits start short and grow toward `interval`.
   package init(interval: Duration, isRamping: Bool) {
     self.interval = interval
     self.isRamping = isRamping
   }
 
   init(_ configuration: RetryJoinConfiguration) {
-    // A ramp would use up a limited number of attempts within seconds.
+    // If the number of attempts is limited, do not ramp up. The short waits would use up all attempts within seconds.
     self.init(interval: configuration.interval, isRamping: configuration.maxAttempts == 0)
   }
 
@@ -42,14 +44,15 @@ package struct Backoff: Sendable, Equatable {
     total = .zero
   }
 
-  /// Returns a random wait that differs from this one by up to a tenth, so that nodes that started together drift
-  /// apart.
+  /// Returns a random duration within 10% of `wait`, so that nodes that started together drift apart.
   package static func spread(_ wait: Duration, using random: inout SeededGenerator) -> Duration {
     random.duration(from: wait * 0.9, to: wait * 1.1)
   }
 
-  /// Returns a random delay for something that all members of a cluster do for the same reason. Without it, they would
-  /// all ask the same cloud at once.
+  /// Returns a random delay of up to 10 ms per member, and at most 30 s.
+  ///
+  /// Use the delay when all members of a cluster react to the same event. Otherwise, they would all query the same
+  /// cloud API at once.
   static func stagger(among members: Int, using random: inout SeededGenerator) -> Duration {
     random.duration(from: .zero, to: min(.seconds(30), .milliseconds(10) * members))
   }

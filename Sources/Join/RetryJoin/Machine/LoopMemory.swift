@@ -1,23 +1,26 @@
 import JoinMembership
 
-/// What the loop knows about its node's past, and when that is saved. Its seconds count from the creation of the loop.
+/// Holds what the node remembers about its own and other clusters, and decides when to save that to the peers file.
+///
+/// The times in the memory are seconds since the loop was created.
 struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// The least time between two saves after a change of the servers or strangers.
+  /// The minimum time between two saves when the known servers or the known nodes of other clusters have changed.
   private static var shortPause: Duration { .seconds(1) }
-  /// The same after a change of the members, and after a failure.
+  /// The minimum time between two saves when the members have changed, or when the last save has failed.
   private static var longPause: Duration { .seconds(10) }
-  /// Unchanged members are saved again after this time, because the age of the file counts from its last write.
+  /// The memory is saved again after this time even if nothing has changed. The age of the file is measured from its
+  /// last write, so the file would otherwise expire.
   private static var saveInterval: Duration { .seconds(600) }
 
   private let createdAt: Instant
   private(set) var clusters: ClusterMemory = .init()
   private(set) var run: ProgramRun = .init()
   private(set) var census: Census = .init()
-  /// The warning of a merge, until the loop has taken it.
+  /// A warning that two clusters have merged. It is kept until `takeMergeWarning` is called.
   private var mergeWarning: String?
   private var hasFile: Bool = false
   private var lastSave: Instant?
-  /// When the latest changes are saved; nil if there are none.
+  /// The time at which the unsaved changes will be saved; nil if there are none.
   private var pendingSave: Instant?
 
   init(at now: Instant) {
@@ -33,19 +36,21 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   }
 
   mutating func observe(_ new: Census, at now: Instant) {
-    // The members of the last census have lived until now.
+    // The members in the previous snapshot were alive until now. Update their timestamps before the snapshot is
+    // replaced.
     if seconds(at: now) - clusters.peersTime > 60 { refresh(at: now) }
     if new.programStarts != run.number { run = ProgramRun(number: new.programStarts) }
     census = new
     refresh(at: now)
   }
 
-  /// Records that the driver lists no members at the moment.
+  /// Records that the driver cannot list the members at the moment.
   mutating func loseTrackOfMembers(at now: Instant) {
     observe(Census(local: census.local, programStarts: run.number), at: now)
   }
 
-  /// Records that the last census still holds, and what an exchange has shown.
+  /// Updates the memory from the latest snapshot of the members, and from the result of a dial if `exchange` is given.
+  /// Schedules a save if the servers, the members or the nodes of other clusters have changed.
   mutating func refresh(after exchange: ExchangeResult? = nil, at now: Instant) {
     let old = clusters
     let second = seconds(at: now)

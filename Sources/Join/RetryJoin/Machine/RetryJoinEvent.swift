@@ -3,41 +3,43 @@ package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
 
-/// An event that the retry loop handles. Entries are named by their index in the list.
+/// An event that the retry loop handles. An `Int` value identifies an entry by its index in the list of entries.
 package enum RetryJoinEvent: Sendable {
-  /// The node has a peers file, with this content. Its times count from the start of the loop.
+  /// The node has a peers file, which contains this memory. The times in the memory are seconds relative to the start
+  /// of the loop.
   case remembered(ClusterMemory)
   /// The loop starts.
   case started
-  /// The answer to `askLocal`.
+  /// The addresses and the join port of this node, in reply to the action `askLocal`.
   case local(LocalNode)
-  /// A lookup has found seeds.
+  /// The lookup of an entry has found a page of seeds.
   case page(Int, [Seed])
-  /// A lookup may ask a cloud for a further page of its list.
+  /// The lookup of an entry may be about to request another page of results from a cloud API.
   case pageRequested(Int)
   /// A lookup has ended, after its last page.
   case lookupFinished(Int, EntryReport)
-  /// The peers file was read; empty if it cannot be used.
+  /// The peers file was read. The list of seeds is empty if the file cannot be used.
   case savedPeers([Seed])
-  /// A dialed seed has a result.
+  /// The dial of a seed has ended.
   case seedOutcome(SeedOutcome, JoinVerdict? = nil)
-  /// A seed of a manual join has a result.
+  /// The dial of a seed in a manual join has ended.
   case manualOutcome(SeedOutcome, JoinVerdict)
-  /// A probed seed accepts connections, or does not.
+  /// A probe has ended. `isUp` is true if the seed accepts connections.
   case probeOutcome(Seed, isUp: Bool)
   /// The peers file could not be written.
   case saveFailed
-  /// The members, for the memory. `members` follows.
+  /// A snapshot of this node and the other live members, which updates what the node remembers. A `members` event
+  /// follows.
   case census(Census)
   /// The number of other live members, and their addresses.
   case members(live: Int, at: TreeSet<HostPort> = [])
-  /// The membership layer does not list members at the moment.
+  /// The membership layer cannot list the members at the moment.
   case membersUnknown
   /// The membership layer is available again, or an obstacle to joining has gone.
   case driverRecovered
   /// A timer has fired.
   case timerFired(RetryJoinTimer)
-  /// The configuration was reloaded. It contains these entries.
+  /// The configuration was reloaded. The values are the new entries and, optionally, new intervals and limits.
   case reloaded([LoopEntry], RetryJoinConfiguration? = nil)
   /// An operator has started a manual join. A loop that has given up starts again.
   case manualJoin
@@ -45,11 +47,13 @@ package enum RetryJoinEvent: Sendable {
   case stopRequested
 }
 
-/// Decides which events of a driver become `driverRecovered`.
+/// Decides which membership events mean that the driver has recovered. The runner reports each such event as
+/// `driverRecovered`.
 struct RecoveryFilter {
-  /// Whether the driver has the capability `reportsRecovery`.
+  /// Whether a repeated `available` event counts as a recovery. True if the driver has the capability
+  /// `reportsRecovery`.
   let countsRepeats: Bool
-  /// Nil before the driver has said either.
+  /// Whether the driver is available; nil until the driver first reports its availability.
   var isAvailable: Bool?
 
   mutating func isRecovery(_ event: MembershipEvent) -> Bool {
@@ -73,12 +77,13 @@ package enum RetryJoinAction: Sendable, Equatable {
   case probe([Seed])
   /// Log the result of an attempt.
   case report(AttemptReport)
-  /// Log that a blocked seed was joined.
+  /// Log that a seed that had been blocked is now joined.
   case reportAwaited(AttemptReport.Peer)
-  /// Write the peers file. The number is the present time on the clock of the memory.
+  /// Write the memory to the peers file. `at` is the current time in seconds, on the same scale as the times in the
+  /// memory.
   case save(ClusterMemory, at: Int64)
   /// Log a warning.
   case warn(String)
-  /// The limit of attempts or time is reached. With the policy `exit`, the loop ends with this error.
+  /// Report that the limit on attempts or time is reached. With the policy `exit`, the loop ends with this error.
   case giveUp(RetryJoinExhausted)
 }

@@ -2,20 +2,21 @@ package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
 
-// What the machine can be asked. Nothing here changes it.
+// Read-only queries about the state machine.
 extension RetryJoinStateMachine {
   /// Whether another live member has accepted this node.
   package var isJoined: Bool { joined != nil }
-  /// Whether a dialed seed has no result yet.
+  /// Whether any dial is still in progress.
   package var isDialing: Bool { search.isDialing }
-  /// Whether more seeds may be dialed soon.
+  /// Whether more seeds may be dialed soon, because seeds are queued, a lookup is running, or the peers file is being
+  /// read.
   package var expectsSeeds: Bool { search.expectsSeeds }
   /// The timer that fires next.
   package var nextTimer: (timer: RetryJoinTimer, at: Instant)? { timers.next }
-  /// What the node remembers, without what only holds for one dial.
+  /// The join terms that all dials share: what the node remembers, and the current run of its program.
   package var terms: JoinTerms { search.terms }
 
-  /// Returns the terms for a seed that is being dialed.
+  /// Returns the facts that the driver needs to decide whether to join a seed that is being dialed.
   package func terms(for seed: Seed, at now: Instant) -> JoinTerms { search.terms(for: seed, at: now) }
 
   var timers: Timers<Instant> {
@@ -31,7 +32,8 @@ extension RetryJoinStateMachine {
     }
   }
 
-  /// False if dials may have failed only because the program of a sidecar was not up.
+  /// Whether the results of the search can be trusted. False if dials may have failed only because the driver was
+  /// unavailable, for example while the program next to a sidecar was down.
   var isSearchReliable: Bool { members.areKnown && !search.isOutdated }
 
   func progress(at now: Instant) -> RetryLoop<Instant>.Progress {
@@ -40,14 +42,16 @@ extension RetryJoinStateMachine {
       needsSavedPeers: search.needsSavedPeers, isOutdated: search.isOutdated, hold: search.remainingHold(at: now))
   }
 
-  /// Whether the running lookups need further pages. A node can do without them only if later rejoin checks read them,
-  /// and if its servers are complete. A server must meet all others before an election.
+  /// Whether the running lookups should request further pages of results.
+  ///
+  /// A node may skip pages only if later rejoin checks will read them, and if the servers that the node needs are
+  /// alive. A server never skips pages, because it must meet all other servers before an election.
   package var pageDemand: PageDemand {
     let configuration = loop.configuration
     guard configuration.rejoinInterval > .zero, !configuration.isOneShot, search.census.local?.isServer != true else {
       return .read
     }
-    // A later page may be the one that fails.
+    // A retry reads all pages, because the failure that it tests may occur only on a later page.
     if search.isRetrying { return .read }
     switch loop.phase {
     case .attempting, .waiting: return search.hasUnfinishedSeeds ? .undecided : .read
@@ -62,7 +66,8 @@ extension RetryJoinStateMachine {
   package func status(at now: Instant) -> RetryJoinStatus {
     var counters = search.counters
     counters.isolations = members.isolations
-    // In a large cluster, other nodes make the next checks, so a result that nothing confirms must expire.
+    // In a large cluster, this node may not take part in the next rejoin checks. So a fault about another cluster must
+    // expire if no new dial confirms it.
     let lifetime: Duration = joined?.hasChecks == true ? max(loop.rejoinInterval * 2, .seconds(120)) : .seconds(3600)
     let faults = search.faults(at: now, lifetime: lifetime) + [members.fault(at: now)].compactMap(\.self)
     return RetryJoinStatus(

@@ -2,27 +2,28 @@ import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
-/// Takes an event and the time, and returns the actions that `RetryJoinRunner` performs.
+/// The logic of joining and rejoining a cluster, without any I/O.
 ///
-/// It connects four parts, which do not know each other. Begin with `RetryLoop`. All random numbers come from one
-/// `SeededGenerator`, so a test can replay every schedule.
+/// The state machine takes an event and the current time, and returns the actions that `RetryJoinRunner` performs. It
+/// connects four independent parts: `RetryLoop`, `Search`, `MemberWatch` and `JoinedNode`. Read `RetryLoop` first. All
+/// random numbers come from one `SeededGenerator`, so a test can replay every schedule.
 package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// Decides when attempts begin and end.
   private(set) var loop: RetryLoop<Instant>
   /// Looks up the entries and dials the seeds, for an attempt or a rejoin check.
   private(set) var search: Search<Instant>
-  /// Knows the other members.
+  /// Tracks the other live members.
   private(set) var members: MemberWatch<Instant>
-  /// Decides on rejoin checks and isolation; nil unless this node has joined.
+  /// Decides when a rejoin check is due, and when this node counts as isolated. Nil unless this node has joined.
   private(set) var joined: JoinedNode<Instant>?
   private(set) var history: AttemptHistory<Instant> = .init()
   private var random: SeededGenerator
-  /// The actions of the event that is being handled.
+  /// The actions collected so far for the event that is being handled.
   private var actions: [RetryJoinAction] = []
 
-  /// Creates a machine that has not started.
+  /// Creates a state machine that has not started.
   ///
-  /// With `checksSeeds`, the driver notices another node at the address of a former member.
+  /// Pass true for `checksSeeds` if the driver can detect that a different node now has the address of a former member.
   package init(
     entries: [LoopEntry], configuration: RetryJoinConfiguration, canProbe: Bool = false, checksSeeds: Bool = false,
     seed: UInt64, now: Instant
@@ -33,7 +34,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     random = SeededGenerator(seed: seed)
   }
 
-  /// Handles an event, and returns the actions to take, in their order.
+  /// Handles an event, and returns the actions to perform, in order.
   package mutating func handle(_ event: RetryJoinEvent, now: Instant) -> [RetryJoinAction] {
     if loop.phase == .stopped { return [] }
     switch event {
@@ -85,7 +86,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   }
 
   private mutating func fire(_ timer: RetryJoinTimer, at now: Instant) {
-    // The timer may have been changed in the meantime.
+    // The timer may have been canceled or moved since the runner scheduled it.
     guard let time = timers[timer], time <= now else { return }
     switch timer {
     case .wait: take(loop.beginAttempt(hold: search.remainingHold(at: now), at: now), at: now)
@@ -100,9 +101,10 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     }
   }
 
-  /// Does what any event may have made possible.
+  /// Does the follow-up work after every event, such as dialing postponed seeds and planning retries of failed lookups.
   private mutating func settle(at now: Instant) {
-    // A check skips the members, so it cannot choose a cluster for a restarted program. The next lookup does that.
+    // A rejoin check does not dial current members, so it sees too few seeds to choose a cluster for a program that has
+    // restarted. Drop the postponed seeds, and leave that choice to the next lookup.
     if joined?.isChecking == true, !isSearchReliable, search.dropPostponedSeeds() { endSearchIfDone(at: now) }
     actions += search.settle(for: goal, at: now)
     if isSearchReliable || search.hasNoEntries { search.endFirstAttemptIfDone(hasMembers: members.count > 0, at: now) }
@@ -167,21 +169,24 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     actions += [.report(report)] + warnings
   }
 
-  /// Replaces the entries and the configuration. The membership stays, and so do holds for throttling.
+  /// Replaces the entries and the configuration. The node stays in its cluster, and throttled entries stay paused.
   private mutating func reload(_ entries: [LoopEntry], _ configuration: RetryJoinConfiguration, at now: Instant) {
     let hasNewEntries = search.reload(entries, among: members.count, for: goal, at: now, using: &random)
     let hold = search.remainingHold(at: now)
     take(loop.reload(configuration, hasEntries: !entries.isEmpty, hold: hold, at: now), at: now)
     guard joined != nil else { return }
-    // The members of a cluster are often reloaded together.
+    // The members of a cluster are often reloaded together. A random delay keeps them from all doing lookups at once.
     let delay = Backoff.stagger(among: members.count, using: &random)
     joined?.endCheck()
     joined?.restartChecks(
       every: loop.rejoinInterval, hasNewEntries: hasNewEntries, after: delay, at: now, using: &random)
   }
 
-  /// Tries again soon, since earlier joins may have failed only because of the driver. A joined node repeats the early
-  /// rejoin checks, since its membership layer may have restarted and know only a part of the cluster.
+  /// Handles the recovery of the driver by trying again soon, because earlier dials may have failed only while the
+  /// driver was unavailable.
+  ///
+  /// A joined node repeats the early rejoin checks. Its membership layer may have restarted, and may now know only a
+  /// part of the cluster.
   private mutating func recover(at now: Instant) {
     if goal != .nothing { search.outdate() }
     take(loop.recover(hold: search.remainingHold(at: now), at: now), at: now)
@@ -203,7 +208,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     actions += members.probe(at: now)
   }
 
-  /// Handles that another live member has accepted this node.
+  /// Records that another live member has accepted this node.
   private mutating func join(at now: Instant) {
     if joined == nil {
       search.recordJoin(for: goal)
@@ -231,7 +236,8 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
   private mutating func loseAllMembers(at now: Instant) {
     reportJoin(at: now)
     members.recordIsolation(at: now)
-    // The lookups of a check have skipped the former members, which the attempt needs.
+    // The running lookups of a rejoin check have skipped the addresses of the members that are now lost. The next
+    // attempt needs those addresses, so the lookups must be repeated.
     if joined?.isChecking == true { search.repeatRunningLookups() }
     joined = nil
     take(loop.loseAllMembers(hold: search.remainingHold(at: now), at: now), at: now)

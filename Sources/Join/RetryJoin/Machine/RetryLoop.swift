@@ -2,49 +2,56 @@ import JoinPrimitives
 
 /// Decides when a node makes an attempt to join, how long it waits after a failed one, and when it gives up.
 ///
-/// An attempt looks up the *entries* of `retry-join`, and dials the addresses that they find, the *seeds*. It may also
-/// dial the *saved peers*, the members of the node's last cluster. It ends in one of three ways:
+/// An attempt looks up the *entries* of `retry-join`, and dials the addresses that they find. These addresses are the
+/// *seeds*. The attempt may also dial the *saved peers*, which are the members of the node's last cluster. An attempt
+/// ends in one of three ways:
 ///
 /// - Joined: a member accepts this node. The attempts stop until all members are lost, and limits never apply again.
-/// - Alone: all lookups answer, but find no other node. That is no failure, since one node of a cluster is the first.
+/// - Alone: all lookups succeed, but find no other node. This is not a failure, because some node has to be the first.
 /// - Failed: in any other case, once all lookups and dials have ended, or when the attempt's time is up.
 ///
 /// Unless the node has joined, a wait of about `retry-interval` follows. Without `retry-max`, the waits of the first
 /// minute are shorter (see `Backoff`). Slow lookups and dials continue meanwhile, and may still join the node. After
 /// `retry-max` failures, or at `retry-deadline`, the loop gives up, and does what `retry-exhausted` says.
 ///
-/// An entry is *held* while more lookups would do harm, for example after throttling. If all are held, no attempt
-/// begins, and each parameter `hold` is the time until the earliest hold ends. Otherwise, it is nil.
+/// An entry is *held* (paused) while more lookups would do harm, for example after throttling. If all entries are held,
+/// no attempt begins. In that case, the `hold` parameter of the methods below is the time until the earliest hold ends.
+/// Otherwise, `hold` is nil.
 ///
-/// The loop only decides. `RetryJoinStateMachine` takes the steps that it returns, and calls nothing after `stop`.
+/// This type only makes decisions. `RetryJoinStateMachine` performs the returned steps, and makes no calls after
+/// `stop`.
 struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// A diagram in `docs/internals/architecture.md` shows all transitions, and a test checks it.
+  /// The phase of the loop. A diagram in `docs/internals/architecture.md` shows all transitions, and a test checks that
+  /// diagram.
   enum Phase: Sendable, Equatable {
     /// There is no entry, or the loop has not started.
     case idle
-    /// With `isLastChance`, the attempt was extended to dial the saved peers before the loop gives up.
+    /// An attempt is running. If `isLastChance` is true, the attempt was extended to dial the saved peers before the
+    /// loop gives up.
     case attempting(until: Instant, isLastChance: Bool)
     case waiting(until: Instant)
-    /// If the loop was already exhausted at the join, the node is passive: it still looks nothing up.
+    /// The node is in a cluster. The node is *passive* if the loop was already exhausted when the node joined. A
+    /// passive node makes no lookups.
     case joined(isPassive: Bool)
-    /// Nothing is looked up until a reload or a manual join. Without `hasGivenUp`, no limit was reached, but the node
-    /// may not try again.
+    /// The loop makes no lookups until a reload or a manual join. If `hasGivenUp` is false, no limit was reached, but
+    /// the node is not allowed another attempt, for example because it uses the option `join`.
     case exhausted(hasGivenUp: Bool)
-    /// The agent stops. This phase does not end.
+    /// The agent is shutting down. This phase is final.
     case stopped
   }
 
   enum Step: Sendable, Equatable {
     /// Look up the entries, and dial their seeds.
     case search
-    /// Dial only the saved peers, since all entries are held.
+    /// Dial only the saved peers, because the lookups of all entries are paused.
     case searchSavedPeers
     /// Add the saved peers to the seeds of the attempt.
     case addSavedPeers
-    /// During the wait, watch the seeds that were down, and dial one as soon as it is up.
+    /// During the wait, probe the seeds that were down, and dial each seed as soon as it is up.
     case probeSeeds
     case stopDialing
-    /// Let a node that was passive look up its entries now and then, to find further members.
+    /// Start the periodic lookups that find further members. This step is for a joined node that has made no lookups so
+    /// far, because its loop was exhausted.
     case beginRejoinChecks
     case report(AttemptReport.Conclusion, nextAttempt: Duration?)
     case warn(String)
@@ -52,13 +59,14 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     case giveUp(failures: Int, elapsed: Duration)
   }
 
-  /// How far the lookups and dials of an attempt have come.
+  /// The progress of the lookups and dials of an attempt.
   struct Progress: Sendable {
-    /// Whether all lookups have answered, and find no other node. A lookup that has failed is no answer.
+    /// Whether all lookups have answered, and have found no other node. A failed lookup does not count as an answer.
     var isAlone: Bool = false
     /// Whether a lookup still runs, and this attempt has not added the saved peers yet.
     var needsSavedPeers: Bool = false
-    /// Whether the membership driver, which makes the dials, was not available for a part of the attempt.
+    /// Whether the membership driver was unavailable during part of the attempt. The driver makes the dials, so they
+    /// may have failed for that reason alone.
     var isOutdated: Bool = false
     var hold: Duration?
   }
@@ -66,22 +74,22 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// Whether `retry-max` and `retry-deadline` apply.
   private enum Limits: Sendable {
     case active
-    /// One is reached, and `retry-exhausted: continue` lets the loop go on slowly.
+    /// A limit was reached, but `retry-exhausted: continue` keeps the loop running at ten times the interval.
     case exceeded
-    /// This node has joined once. Not even a reload brings them back.
+    /// The limits no longer apply, because this node has joined once. Not even a reload restores them.
     case lifted
   }
 
   private(set) var configuration: RetryJoinConfiguration
   private var hasEntries: Bool
   private(set) var phase: Phase = .idle
-  /// The number of the current or last attempt, from 1.
+  /// The number of the current or last attempt, starting at 1.
   private(set) var attempt: Int = 0
   /// Whether the last attempt has found no other node.
   private(set) var isAlone: Bool = false
   private var backoff: Backoff
   private var limits: Limits = .active
-  /// The time from which `failures` counts.
+  /// The time at which the loop began to count `failures`.
   private var startedAt: Instant
   private var failures: Int = 0
   private var deadline: Instant?
@@ -103,10 +111,11 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   var hasGivenUp: Bool { phase == .exhausted(hasGivenUp: true) || limits == .exceeded }
 
-  /// The interval at which a joined node looks up its entries, to find further members; zero for never.
+  /// The interval at which a joined node looks up its entries to find further members; zero if it never does.
   var rejoinInterval: Duration { hasEntries && mayTryAgain ? configuration.rejoinInterval : .zero }
 
-  /// False for a passive node, and for the option `join`, which allows only one attempt.
+  /// Whether the node may look up its entries again. False if the node joined after the loop was exhausted, and for the
+  /// option `join`, which allows only one attempt.
   private var mayTryAgain: Bool { phase != .joined(isPassive: true) && !configuration.isOneShot }
 
   // MARK: - Attempts
@@ -117,19 +126,23 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return beginAttempt(hold: hold, at: now)
   }
 
-  /// Begins the next attempt, for example when the timer `wait` fires. With a hold, it waits for that instead.
+  /// Begins the next attempt, for example when the timer `wait` fires.
+  ///
+  /// If `hold` is not nil, all lookups are paused. The loop then waits for that time, and dials only the saved peers.
   mutating func beginAttempt(hold: Duration?, at now: Instant) -> [Step] {
     if let hold {
       phase = .waiting(until: now.advanced(by: hold))
       return [.warn("all lookups paused next_attempt=\(AttemptLine.format(hold))"), .searchSavedPeers]
     }
     attempt += 1
-    // The interval is also the time of an attempt. A seed needs a second to answer, however short that is.
+    // The interval is also the time limit of an attempt. The limit is at least one second, so that seeds have time to
+    // answer.
     phase = .attempting(until: now.advanced(by: max(configuration.interval, .seconds(1))), isLastChance: false)
     return [.search]
   }
 
-  /// Ends an attempt that has joined no member, because all its work is done, or the timer `attemptEnd` fires.
+  /// Ends an attempt that has joined no member. Called when all lookups and dials are done, or when the timer
+  /// `attemptEnd` fires.
   mutating func endAttempt(_ progress: Progress, at now: Instant, using random: inout SeededGenerator) -> [Step] {
     guard case .attempting(_, let isLastChance) = phase else { return [] }
     if progress.isAlone { return endAlone(progress, at: now, using: &random) }
@@ -150,7 +163,8 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
       phase = .exhausted(hasGivenUp: false)
       return [.report(.alone, nextAttempt: nil), .stopDialing]
     }
-    // A last chance may have used up the deadline.
+    // The deadline may have expired while the attempt was extended to dial the saved peers. If so, start a new
+    // deadline.
     if deadline == nil { startDeadline(at: now) }
     return beginWait(after: progress, at: now, using: &random)
   }
@@ -174,7 +188,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   // MARK: - Limits
 
-  /// Whether a failure of the current attempt is the last that is allowed. A `retry-max` of 0 allows any number.
+  /// Whether the current attempt is the last one that is allowed. A `retry-max` of 0 allows any number of attempts.
   private var isLastAttempt: Bool {
     configuration.isOneShot || (limits == .active && failures + 1 == configuration.maxAttempts)
   }
@@ -192,7 +206,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     deadline = limits == .active && configuration.deadline > .zero ? now.advanced(by: configuration.deadline) : nil
   }
 
-  /// Gives up when the timer `deadline` fires. If the last attempt has ended alone, the time begins again instead.
+  /// Gives up when the timer `deadline` fires. If the last attempt found no other node, restarts the deadline instead.
   mutating func reachDeadline(_ progress: Progress, at now: Instant, using random: inout SeededGenerator) -> [Step] {
     if isAlone {
       startDeadline(at: now)
@@ -206,13 +220,15 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return giveUp(at: now, using: &random)
   }
 
-  /// Extends the last attempt, so that a slow lookup does not keep the node from a cluster that it remembers.
+  /// Extends the last attempt by 5 s to dial the saved peers. Otherwise, a slow lookup could keep the node from
+  /// rejoining a cluster that it remembers.
   private mutating func takeLastChance(at now: Instant) -> [Step] {
     phase = .attempting(until: now.advanced(by: .seconds(5)), isLastChance: true)
     return [.addSavedPeers]
   }
 
-  /// Does what `retry-exhausted` says: `continue` goes on slowly, and `standalone` and `exit` make no further attempt.
+  /// Applies the policy `retry-exhausted`. With `continue`, attempts go on at ten times the interval. With `standalone`
+  /// or `exit`, there are no further attempts.
   private mutating func giveUp(at now: Instant, using random: inout SeededGenerator) -> [Step] {
     let wait = configuration.onExhausted == .continue ? slowWait(using: &random) : nil
     var steps: [Step] = []
@@ -234,7 +250,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   // MARK: - Members
 
-  /// Records that a node without a cluster has one now, through a seed or because another member has joined it.
+  /// Records that this node is now in a cluster. Either it has joined a seed, or another member has joined this node.
   mutating func join() {
     let wasExhausted = if case .exhausted = phase { true } else { false }
     phase = .joined(isPassive: wasExhausted)
@@ -244,7 +260,8 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     backoff.reset()
   }
 
-  /// Makes attempts again, at once and without limits, unless the node has no entries or may not try again.
+  /// Handles the loss of all other members by starting attempts again, at once and without limits. Starts no attempt if
+  /// the node has no entries or is not allowed to try again.
   mutating func loseAllMembers(hold: Duration?, at now: Instant) -> [Step] {
     guard hasEntries, mayTryAgain else {
       phase = hasEntries ? .exhausted(hasGivenUp: false) : .idle
@@ -256,10 +273,10 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   // MARK: - What an operator does
 
-  /// Starts over with new entries and a new configuration, after the running lookups and dials were cancelled.
+  /// Starts over with new entries and a new configuration. The caller must have canceled all lookups and dials.
   ///
-  /// Attempts, backoff and limits count from zero, and an attempt begins at once, even if the loop had given up. A
-  /// joined node stays joined and makes no attempt; it looks up the new entries in a rejoin check a moment later.
+  /// The attempt count, the backoff and the limits are reset. An attempt begins at once, even if the loop had given up.
+  /// A joined node stays joined and makes no attempt; it looks up the new entries in a rejoin check a moment later.
   mutating func reload(_ new: RetryJoinConfiguration, hasEntries: Bool, hold: Duration?, at now: Instant) -> [Step] {
     configuration = new
     self.hasEntries = hasEntries
@@ -273,7 +290,8 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return hasEntries ? beginAttempt(hold: hold, at: now) : []
   }
 
-  /// Starts an exhausted or passive loop again, because of a manual join.
+  /// Resumes lookups after an operator has started a manual join. Affects only a loop that is exhausted, or that was
+  /// exhausted when the node joined.
   mutating func resume(hold: Duration?, at now: Instant) -> [Step] {
     if configuration.isOneShot { return [] }
     switch phase {

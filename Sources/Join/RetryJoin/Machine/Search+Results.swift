@@ -1,10 +1,10 @@
 import JoinMembership
 import JoinPrimitives
 
-// What a search has found so far. Nothing here changes it.
+// Read-only queries about what a search has found so far.
 extension Search {
   var hasNoEntries: Bool { entries.all.isEmpty }
-  /// Whether all lookups have ended, except those that only test whether an outage lasts.
+  /// Whether all lookups have ended. Retries do not count, because they only test whether an outage is over.
   var hasFinishedLookups: Bool { entries.running.count == entries.retryCount }
   var isRetrying: Bool { entries.retryCount > 0 }
   var hasUnfinishedSeeds: Bool { seeds.hasUnfinishedSeeds }
@@ -14,31 +14,36 @@ extension Search {
   var isReadingSavedPeers: Bool { savedPeers == .requested }
   var census: Census { memory.census }
 
-  /// Whether more seeds may be dialed soon.
+  /// Whether more seeds may be dialed soon, because seeds are queued, a lookup is running, or the peers file is being
+  /// read.
   var expectsSeeds: Bool { !entries.running.isEmpty || seeds.hasQueuedSeeds || isReadingSavedPeers }
 
-  /// Whether a lookup still runs, and the saved peers were not tried instead.
+  /// Whether a lookup is still running, and this search has not requested the saved peers as a fallback yet.
   var needsSavedPeers: Bool { !entries.running.isEmpty && savedPeers == .unused }
 
-  /// Whether the last report lacks the results of some seeds. A node that is alone stays so if its saved peers fail.
+  /// Whether the last report was made before all seeds had a result, so that a second report is needed.
+  ///
+  /// False after the conclusion `alone`. The unfinished seeds are then saved peers, and their failure would not change
+  /// that conclusion.
   var hasReportedTooEarly: Bool { lastReport.map { $0.conclusion != .alone && $0.seeds.unfinished > 0 } ?? false }
 
   func isLookingUp(_ index: Int) -> Bool { entries.running.contains(index) }
   func hasEndedOutage(of index: Int) -> Bool { entries.all[index].hasEndedOutage }
 
-  /// Returns the time until the first hold ends; nil unless all entries are held.
+  /// Returns the time until the first entry may be looked up again; nil unless every entry is paused by a `Hold`.
   func remainingHold(at now: Instant) -> Duration? { entries.remainingHold(at: now) }
 
   /// Returns whether the entries lead to no other node.
   ///
-  /// The other nodes may start only when this one is ready, as in a StatefulSet of Kubernetes. Until then, their DNS
-  /// names do not exist, and nothing listens at the addresses of the saved peers. So neither counts as another node.
+  /// The other nodes may start only after this node is ready, as in a Kubernetes StatefulSet. Until then, their DNS
+  /// names do not exist, and nothing listens at the addresses of the saved peers. So neither a missing DNS name nor a
+  /// saved peer counts as another node.
   ///
-  /// A missing name is still a failure if no entry leads to this node, because all names may be wrong, and if this is
-  /// the only attempt, because this node would not notice when the name exists.
+  /// A missing name still counts as a failure if no entry leads to this node, because all names may be wrong. It also
+  /// counts as a failure if this is the only attempt, because this node would not notice when the name appears.
   ///
-  /// A cloud lists its machines whether or not a node runs on them, so it should list at least this one. Any other
-  /// source may be empty until this node is ready.
+  /// A cloud lists its machines whether or not a node runs on them, so a cloud query should find at least this machine.
+  /// Any other source may be empty until this node is ready.
   func findsNoOtherNode(isOnlyAttempt: Bool) -> Bool {
     if entries.all.allSatisfy(\.findsNoMachine) { return false }
     let counts = seeds.countsOfEntries
@@ -56,7 +61,7 @@ extension Search {
 
   // MARK: - The terms of a dial
 
-  /// What the node remembers, without what only holds for one dial.
+  /// The join terms that all dials share: what the node remembers, and the current run of its program.
   var terms: JoinTerms {
     var terms = JoinTerms(memory: memory.clusters)
     terms.run = memory.run
@@ -69,10 +74,11 @@ extension Search {
     terms.survey = survey
     if terms.source == .memory {
       terms.name = memory.clusters.peerNames[seed.endpoint]
-      // A running lookup counts only once it is so slow that the saved peers were read.
+      // A running lookup counts as missing only if it is so slow that the saved peers were requested as a fallback.
       terms.lacksLookup = entries.hasAnyFailed || !entries.running.isEmpty && savedPeers != .unused
     } else {
-      // A check from before a restart of the program has left out the seeds that were members.
+      // An outdated search may lack seeds too. A rejoin check that began before the program restarted has skipped the
+      // seeds that were members then.
       terms.lacksLookup = !entries.haveAllAnswered || isOutdated
     }
     seeds.complete(&terms, for: seed, at: now)
@@ -81,13 +87,14 @@ extension Search {
 
   // MARK: - The status
 
-  /// Returns the faults. Another cluster counts if it has been dialed within `lifetime`.
+  /// Returns the faults that the seeds and the lookups show. A seed of another cluster is reported only if it was
+  /// dialed within the last `lifetime`.
   func faults(at now: Instant, lifetime: Duration) -> [Finding] {
     seeds.faults(at: now, lifetime: lifetime) + [entries.fault].compactMap(\.self)
   }
 
   func entryStatus(at now: Instant) -> [RetryJoinStatus.Entry] {
-    // An address counts as joined while a live member has it.
+    // An entry that is an IP address counts as joined for as long as a live member has that address.
     var joined = SeedCounts()
     joined.joined = 1
     return entries.all.enumerated().map { index, state in

@@ -3,14 +3,16 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
-/// The work of an attempt or a rejoin check. It passes what the entries find to the seeds, and remembers the results.
+/// Runs the lookups and dials of an attempt or a rejoin check. Either of these is called a *search*.
 ///
-/// Lookups and dials outlast the search that began them, and are not started a second time meanwhile.
+/// This type passes the addresses that the lookups of `Entries` find on to `Seeds`, and remembers the results. A lookup
+/// or dial can outlast the search that started it. A later search does not start the same lookup or dial again while it
+/// is still running.
 struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// The use of the peers file, which is read at most once in each search.
+  /// How far the current search has gotten with reading the peers file. Each search reads the file at most once.
   enum SavedPeers: Sendable { case unused, requested, read }
 
-  /// Whether the driver notices another node at the address of a former member.
+  /// Whether the driver can detect that a different node now has the address of a former member.
   private let checksSeeds: Bool
   private(set) var entries: Entries<Instant>
   private(set) var seeds: Seeds<Instant>
@@ -18,7 +20,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   private(set) var survey: SeedSurvey = .init()
   private(set) var startedAt: Instant
   private(set) var savedPeers: SavedPeers = .unused
-  /// Whether the driver has recovered, or its program has restarted, since the search began.
+  /// Whether the results of this search may be out of date. True if the driver has recovered since the search began, or
+  /// if the program next to a sidecar has restarted.
   private(set) var isOutdated: Bool = false
   private(set) var lastReport: AttemptReport?
   private(set) var counters: RetryJoinCounters = .init()
@@ -46,7 +49,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     }
   }
 
-  /// Does what any event may have made possible.
+  /// Does the follow-up work after every event: dials the postponed seeds that are due, and returns any pending warning
+  /// that two clusters have merged.
   mutating func settle(for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
     let dials = seeds.settle(for: goal, expectsSeeds: expectsSeeds, at: now)
     return dials + (memory.takeMergeWarning().map { [.warn($0)] } ?? [])
@@ -54,7 +58,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
 
   // MARK: - Beginning and end
 
-  /// Looks up every entry that is neither held nor still running.
+  /// Begins an attempt, and looks up the entries. Skips each entry that is paused by a `Hold` or is still being looked
+  /// up.
   mutating func beginAttempt(at now: Instant) -> [RetryJoinAction] {
     memory.refresh(at: now)
     restart(at: now)
@@ -76,7 +81,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     return [.askLocal] + startLookups(for: goal, at: now)
   }
 
-  /// Forgets what holds for only one search.
+  /// Resets the state that belongs to a single search.
   mutating func restart(at now: Instant) {
     startedAt = now
     savedPeers = .unused
@@ -88,20 +93,23 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     seeds.forgetRecentResults()
   }
 
-  /// Records the first join, which has happened while the search had this goal.
+  /// Records that this node has joined a cluster. `goal` is the goal that the search had at that moment.
   mutating func recordJoin(for goal: SearchGoal) {
-    // The driver has recovered in time for all dials. A second first attempt would join what appears after the start.
+    // If no dial failed with an error, the driver recovered in time for all dials, so the results are still valid. An
+    // outdated search would make the program repeat its first attempt, and join nodes that appeared after its start.
     if goal == .attempt, isOutdated, seeds.counts.failed.isEmpty { isOutdated = false }
     seeds.recordJoin()
   }
 
-  /// Adds the results of the entries and seeds to a report, and removes the finished seeds. Returns warnings.
+  /// Adds the results of the entries and seeds to a report, and removes the finished seeds. Returns warnings about
+  /// cloud queries that find no machine.
   mutating func complete(_ report: inout AttemptReport, for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
     if report.conclusion != .finishedLate { report.entries = entries.all.map { $0.reported(at: now) } }
     seeds.complete(&report, of: entries.all.map(\.entry))
     lastReport = report
     counters.count(report.conclusion)
-    // Other entries would hide the mistake of a query that finds nothing.
+    // Warn about cloud queries that find no machine if another entry works. The working entry would otherwise hide the
+    // mistake.
     let hasWorkingEntry = goal.isJoined || report.conclusion == .alone && report.seeds.thisNode > 0
     return hasWorkingEntry ? entries.warnOfEmptyQueries() : []
   }
@@ -116,7 +124,9 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
         seedRemedies: lastReport.map(AttemptLine.seedRemedies) ?? []))
   }
 
-  /// Replaces the entries after their lookups and dials were cancelled. Returns whether they ask for other machines.
+  /// Replaces the entries. The caller must have canceled all lookups and dials.
+  ///
+  /// Returns true if the new entries look for different machines than the old entries.
   mutating func reload(
     _ new: [LoopEntry], among liveMembers: Int, for goal: SearchGoal, at now: Instant,
     using random: inout SeededGenerator
@@ -129,7 +139,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
       case .command: origin
       }
     }
-    // A removed entry may have brought the members that have gone since.
+    // The saved peers may have come from an entry that is now removed, so they must not be dialed again.
     if change.hasNewEntries { memory.forgetPeers() }
     memory.refresh(at: now)
     survey = SeedSurvey()
@@ -141,7 +151,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   // MARK: - Lookups
 
   private mutating func startLookups(for goal: SearchGoal, at now: Instant) -> [RetryJoinAction] {
-    // A lookup that still runs does not deliver its earlier pages again.
+    // Reset the survey only if no lookup is running, because a running lookup does not deliver its earlier pages again.
     if entries.running.isEmpty { survey.beginLookups() }
     entries.cancelRetries()
     return entries.all.indices.flatMap { startLookup(of: $0, for: goal, at: now) }
@@ -162,7 +172,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
 
   mutating func receive(_ page: [Seed], from index: Int, for goal: SearchGoal, at now: Instant) {
     guard isLookingUp(index) else { return }
-    // A page that was worth its request is dialed even after the join, since it may have another part of the cluster.
+    // If the lookup made an extra request for this page, dial the seeds even after the join. They may belong to another
+    // part of the cluster.
     if entries.receivePage(of: page.count, from: index) { seeds.forgetPeer(of: index) }
     seeds.confirm(page, from: index)
     survey.findServers(of: memory.clusters) { [joinPort = seeds.joinPort] server in
@@ -188,14 +199,17 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
       survey.keep(afterFailure: !entries.haveAllAnswered, where: seeds.isInSearch)
     }
     if goal.isJoined { actions += entries.warnOfEmptyQueries() }
-    // This lookup dropped seeds while none were wanted. The current attempt needs them.
+    // This lookup dropped seeds at a time when no seeds were wanted. The current attempt needs them, so repeat the
+    // lookup.
     if goal == .attempt, entries.all[index].hasDroppedSeeds { actions += startLookup(of: index, for: goal, at: now) }
     return actions
   }
 
-  /// Returns whether this node must take part in the rejoin check that is due, because of one of its own entries.
+  /// Returns whether this node must take part in the rejoin check that is due. That is the case if one of its entries
+  /// has unread pages that may matter, or has just recovered from an outage.
   mutating func takeNeedForCheck() -> Bool {
-    // The rest of a list that has brought no peer may have another part of the cluster, and no other node this entry.
+    // If an entry has not led to a member, its unread pages may list another part of the cluster. This node cannot
+    // leave those pages to other nodes, because they may not have the same entry.
     let mayMissSeeds = entries.takeUnreadLists().contains { seeds.wantsSeeds(of: $0, for: .betweenChecks) }
     return mayMissSeeds || entries.all.contains(where: \.hasEndedOutage)
   }
@@ -216,7 +230,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     return [.readSavedPeers]
   }
 
-  /// Reads the saved peers at the end of an attempt, since the entries may not know the members' present addresses.
+  /// Requests the saved peers once all lookups of an attempt have ended without a join. The entries may not know the
+  /// current addresses of the members.
   mutating func fallBackOnSavedPeers() -> [RetryJoinAction] {
     guard hasFinishedLookups, checksSeeds, !memory.clusters.peers.isEmpty, !seeds.awaitsEntry else { return [] }
     return readSavedPeers(for: .attempt)
@@ -236,7 +251,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     using random: inout SeededGenerator
   ) -> [RetryJoinAction] {
     let exchange = ExchangeResult(outcome.result, verdict)
-    // The verdict may be the first news of a restart, after which a rejoin check lacks the seeds that it has skipped.
+    // The verdict may be the first sign that the program has restarted. A rejoin check is then out of date, because it
+    // has skipped the seeds that were members before the restart.
     if goal.isJoined, let run = verdict?.run, run > memory.run.number { isOutdated = true }
     if seeds.source(of: outcome.seed) == .entry {
       survey.record(exchange, of: outcome.seed.endpoint, memory: memory.clusters)
@@ -251,7 +267,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     return seeds.finishDial(outcome, verdict, for: goal, at: now, using: &random)
   }
 
-  /// Takes over the outcome of a manual join.
+  /// Records the outcome of a dial that a manual join has made. If the seed is blocked, the loop dials it again later.
   mutating func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict, for goal: SearchGoal, at now: Instant)
     -> [RetryJoinAction]
   {
@@ -259,7 +275,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     return seeds.adopt(outcome, verdict, for: goal, at: now)
   }
 
-  /// Returns whether the seed is dialed now.
+  /// Records the result of a probe. Returns true if the seed is queued to be dialed again.
   mutating func finishProbe(of seed: Seed, isUp: Bool, for goal: SearchGoal, at now: Instant) -> Bool {
     seeds.finishProbe(of: seed, isUp: isUp, for: goal, at: now)
   }
@@ -280,7 +296,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
 
   // MARK: - The memory
 
-  /// Ends the program's first attempt. Like the program's own join, that lasts until a search has found somebody.
+  /// Ends the first attempt since the program started, once a search has found a node. The program's built-in join
+  /// would last just as long. If there are no entries, the first attempt ends at once.
   mutating func endFirstAttemptIfDone(hasMembers: Bool, at now: Instant) {
     guard memory.run.isFirstAttempt else { return }
     if hasNoEntries || hasFoundAnswer(hasMembers: hasMembers, at: now) { memory.endFirstAttempt() }

@@ -1,10 +1,13 @@
-/// What the lookups and dials are for at the moment. It is all that they know of the loop and of a joined node.
+/// The current purpose of the lookups and dials.
+///
+/// The goal is all that `Search` knows about the state of `RetryLoop` and `JoinedNode`.
 enum SearchGoal: Sendable, Equatable {
-  /// The loop is idle or exhausted.
+  /// No seeds are needed, because the loop is idle, exhausted or stopped.
   case nothing
   case attempt
   case betweenAttempts
-  /// A joined node looks for the members that it misses. Later checks may reuse its results for `resultLifetime`.
+  /// A joined node is looking for members that it does not know yet. Later checks may reuse the results of the dials
+  /// for `resultLifetime`. If that value is nil, the results are not reused.
   case rejoinCheck(resultLifetime: Duration?)
   case betweenChecks
 
@@ -25,13 +28,13 @@ enum SearchGoal: Sendable, Equatable {
   }
 }
 
-/// The seeds that are dialed.
+/// Selects which seeds are dialed, based on where they come from.
 enum WantedSeeds: Sendable, Equatable {
   case none
-  /// Also the saved peers.
+  /// The seeds of all entries, and the saved peers.
   case all
   case ofAllEntries
-  /// An entry through which no member was joined may know another part of the cluster.
+  /// The seeds of each entry that has not led to a member yet. Such an entry may know another part of the cluster.
   case ofEntriesWithoutPeer
   case ofEntries(Set<Int>)
 }

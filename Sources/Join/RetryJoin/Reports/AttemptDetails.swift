@@ -1,27 +1,28 @@
 import JoinDiscovery
 package import Logging
 
-/// The details of an attempt as one value of a log event: a string for the text format, fields for JSON.
+/// The details of an attempt, as a single metadata value of a log event. The text log shows `description`, and the JSON
+/// log shows `fields`.
 package struct AttemptDetails: CustomStringConvertible, Sendable {
   private let report: AttemptReport
   private let repeats: Int?
 
-  /// Creates the details of a report. `repeats` is the number of equal attempts before this one. If it is given, the
-  /// details omit the results and the hint.
+  /// Creates the details of a report. `repeats` is the number of preceding attempts that had the same results. If
+  /// `repeats` is given, the details omit the results and the hint.
   init(_ report: AttemptReport, repeats: Int? = nil) {
     self.report = report
     self.repeats = repeats
   }
 
-  /// The facts as `key=value`, then the results and the hint.
+  /// The details as text: the `key=value` pairs, followed by the results and the hint.
   package var description: String {
     let results = repeats == nil ? AttemptLine.parts(report) : []
     let facts: String = AttemptLine.facts(report, repeats: repeats)
-    // Only a rejoin check that has joined nobody has no facts.
+    // `facts` is empty only for a rejoin check that has joined no member.
     return ([facts.isEmpty ? "without finding a new member" : facts] + results).joined(separator: " | ")
   }
 
-  /// The details as fields.
+  /// The details as structured fields for the JSON log.
   package var fields: Logger.Metadata {
     var fields: Logger.Metadata = ["attempt": .stringConvertible(report.number), "result": "\(report.conclusion.word)"]
     fields["next_attempt_ms"] = report.nextAttempt.map { .stringConvertible($0.milliseconds) }
@@ -80,7 +81,7 @@ extension SeedCounts {
     return Dictionary(uniqueKeysWithValues: all.filter { $0.1 > 0 })
   }
 
-  /// One object for each result.
+  /// The results for the JSON log, with one object for each kind of result.
   fileprivate var outcomes: [Logger.MetadataValue] {
     var objects: [Logger.MetadataValue] = []
     for (word, count) in counted where count > 0 {
@@ -102,6 +103,6 @@ extension SeedCounts {
 }
 
 extension Duration {
-  /// Whole milliseconds.
+  /// The duration, rounded to whole milliseconds.
   fileprivate var milliseconds: Int { Int((self / .milliseconds(1)).rounded()) }
 }

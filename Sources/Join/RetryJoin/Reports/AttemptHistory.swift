@@ -1,19 +1,19 @@
-/// The results of the latest attempts and rejoin checks, in words.
+/// The results of the latest attempts and rejoin checks, as text.
 ///
-/// It does not store the reports, because a report can contain thousands of entries.
+/// The history does not store the reports themselves, because a report can contain thousands of entries.
 struct AttemptHistory<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   private static var limit: Int { 120 }
   private static var maximumAge: Duration { .seconds(3600) }
 
-  /// The oldest first.
+  /// The stored results, oldest first.
   private var items: [(endedAt: Instant, number: Int?, event: String, details: String, summary: String)] = []
 
   mutating func append(_ report: AttemptReport, at now: Instant) {
-    // The details omit the number, because it has its own property.
+    // Leave the attempt number out of the details, because it is stored separately.
     var unnumbered = report
     unnumbered.number = 0
     let hasNumber = report.conclusion != .rejoinChecked && report.number > 0
-    // Programs may compare the event, so it does not follow the wording of the log.
+    // Other programs may match on the event name, so it stays `rejoin check` even though the log uses different words.
     let event: String = report.conclusion == .rejoinChecked ? "rejoin check" : AttemptLine.event(report)
     let details: String = AttemptDetails(unnumbered).description
     if items.count == Self.limit { items.removeFirst() }

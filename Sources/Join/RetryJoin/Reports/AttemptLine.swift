@@ -6,7 +6,7 @@ import LocalSystem
 /// Describes an attempt in one line: the members that were joined, the results of entries and seeds, and the time until
 /// the next attempt.
 package enum AttemptLine {
-  /// The most items of a list that are shown.
+  /// The maximum number of items that are shown from a list.
   package static let longestList = 8
   private static let shownPeers = 3
   private static let shownReasons = 3
@@ -21,7 +21,8 @@ package enum AttemptLine {
     }
   }
 
-  /// Returns the facts as `key=value`. `repeats` is the number of equal attempts before this one.
+  /// Returns the `key=value` pairs of the log line, such as `attempt=3 next_attempt=30s`. `repeats` is the number of
+  /// preceding attempts that had the same results.
   static func facts(_ report: AttemptReport, repeats: Int?) -> String {
     var facts: [(key: String, value: String?)] = [("attempt", report.number > 0 ? "\(report.number)" : nil)]
     switch report.conclusion {
@@ -48,7 +49,8 @@ package enum AttemptLine {
     return (shown + (peers.count > shownPeers ? ["+\(peers.count - shownPeers)"] : [])).joined(separator: ",")
   }
 
-  /// Returns the results of entries and seeds, and the hint.
+  /// Returns the parts of the log line that follow the `key=value` pairs: the results of the entries and seeds, and the
+  /// hint.
   package static func parts(_ report: AttemptReport) -> [String] {
     let entries = shownEntries(in: report.entries)
     var parts = entries.prefix(longestList).map { "\($0.entry.label): \(describe($0.result))" }
@@ -59,7 +61,10 @@ package enum AttemptLine {
     return parts
   }
 
-  /// Returns the remedies for results that contain none, such as `refused`, and the next step; nil if none is needed.
+  /// Returns advice for the operator; nil if no advice is needed.
+  ///
+  /// The advice has the next step to take, and the remedies for results that do not include their own, such as
+  /// `refused`.
   package static func hint(_ report: AttemptReport) -> String? {
     switch report.conclusion {
     case .joined, .rejoinChecked: return nil
@@ -82,10 +87,12 @@ package enum AttemptLine {
     return hints.isEmpty ? nil : hints.joined(separator: "; ")
   }
 
-  /// Returns the remedies for the results of seeds that contain none, each after its cause.
+  /// Returns the remedies for seed results that do not include their own, such as `refused`. Each remedy is preceded by
+  /// its cause.
   static func seedRemedies(_ report: AttemptReport) -> [String] {
     var remedies = [report.assumedPort?.hint].compactMap(\.self)
-    // Once a seed rejects this node, its own remedy counts. The others are probably just down.
+    // If a seed has rejected this node, only the remedy in that rejection matters. The other seeds are probably just
+    // down.
     if report.hasOtherCluster { return remedies }
     let seeds = report.seeds
     let noRoute = SeedOutcome.Result.noRouteReason
@@ -97,7 +104,8 @@ package enum AttemptLine {
     return remedies
   }
 
-  /// Returns the entries to show. Addresses whose lookup succeeded are left out, because their seeds show the result.
+  /// Returns the entries to show. An entry that is an IP address is left out if its lookup succeeded, because the
+  /// results of the seeds already cover it.
   package static func shownEntries(in entries: [AttemptReport.Entry]) -> [AttemptReport.Entry] {
     entries.filter { entry in
       guard case .answered(let report) = entry.result, report.error == nil else { return true }
@@ -105,7 +113,7 @@ package enum AttemptLine {
     }
   }
 
-  /// Returns the first peers, and the number of the others.
+  /// Returns a list of the first three peers, followed by the number of remaining peers.
   static func list(_ peers: [AttemptReport.Peer]) -> String {
     let shown = peers.prefix(shownPeers).map(describe).joined(separator: ", ")
     return peers.count > shownPeers ? "\(shown) and \(peers.count - shownPeers) more" : shown
@@ -151,7 +159,7 @@ extension AttemptLine {
     }
   }
 
-  /// Describes the results of seeds; empty if there were none.
+  /// Describes the results of seeds. Returns an empty string if there were no seeds.
   package static func describe(_ counts: SeedCounts) -> String { describe(counts) { $0 } }
 
   private static func describe(_ counts: SeedCounts, wordsForCause: (String) -> String?) -> String {
@@ -189,7 +197,8 @@ extension AttemptLine {
   /// Describes the last result of an entry for `dkron join-status`.
   package static func describe(_ entry: RetryJoinStatus.Entry) -> String { describe(entry) { $0 } }
 
-  /// Describes the last result of an entry. Each cause is replaced by what `wordsForCause` returns, or left out.
+  /// Describes the last result of an entry. `wordsForCause` receives each cause of a failure, and returns the text to
+  /// show in its place, or nil to omit the cause.
   static func describe(_ entry: RetryJoinStatus.Entry, wordsForCause: (String) -> String?) -> String {
     if let error = entry.error {
       let cause = error.withoutSubject(entry.entry)
@@ -204,7 +213,8 @@ extension AttemptLine {
     guard let seeds = entry.seeds else { return "\(summary), not dialed yet" }
     guard let place = entry.kind.address else { return "\(summary): \(describe(seeds, wordsForCause: wordsForCause))" }
     if case .failed(let reason) = seeds.onlyResult { return explained("failed", by: wordsForCause(reason)) }
-    // `dkron join-status` shows many entries with the same result in one line, so the result omits the address.
+    // Omit the address from the result, so that `dkron join-status` can combine entries with the same result in one
+    // line.
     let port = seeds.refused.named.first?.port ?? seeds.timedOut.named.first?.port
     let words = seeds.onlyResult.map(describe) ?? "being dialed"
     return place.port == nil ? words + (port.map { " at port \($0)" } ?? "") : words
@@ -214,7 +224,8 @@ extension AttemptLine {
     cause.map { "\(result): \($0)" } ?? result
   }
 
-  /// Describes an entry that still waits after a reload, which has dropped its error.
+  /// Describes an entry whose lookups are still paused after a reload. The reload has discarded the error that caused
+  /// the pause.
   private static func paused(for wait: Duration) -> String {
     "paused\(nextLookup(in: wait)): the service has asked for fewer requests"
   }

@@ -18,11 +18,12 @@ struct AttemptLog {
     if report.conclusion == .rejoinChecked {
       return write(report.peers.isEmpty ? .debug : .info, report)
     }
-    // A late result can come between two equal reports, so it has its own filter.
+    // A `finishedLate` report can come between two identical reports. It has its own filter, so that those two reports
+    // still count as repeats.
     let verdict = report.conclusion == .finishedLate ? lateRepeats.verdict(for: report) : repeats.verdict(for: report)
     switch verdict {
     case .full:
-      // A seed that rejects this node rarely accepts it later without a change.
+      // Log a warning if a seed has rejected this node, because that rarely changes unless an operator acts.
       let isUnjoined = [.failed, .finishedLate].contains(report.conclusion)
       write(isUnjoined && !report.seeds.failed.isEmpty ? .warning : .info, report)
     case .repeated(let count):
@@ -55,7 +56,7 @@ struct AttemptLog {
     }
   }
 
-  /// Logs an event at debug level; `entry` returns the text of the entry with an index.
+  /// Logs an event at debug level. `entry` returns the text of the entry at a given index.
   func debug(_ event: RetryJoinEvent, entry: (Int) -> String) {
     guard logger.logLevel <= .debug else { return }
     switch event {

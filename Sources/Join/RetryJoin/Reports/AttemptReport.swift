@@ -1,19 +1,19 @@
 package import JoinDiscovery
 package import JoinPrimitives
 
-/// The result of an attempt. `AttemptLine` puts it into words.
+/// The result of an attempt or a rejoin check. `AttemptLine` formats it for the log.
 package struct AttemptReport: Sendable, Equatable {
-  /// The end of an attempt.
+  /// How an attempt or a rejoin check ended.
   package enum Conclusion: Sendable, Equatable {
-    /// Another live member has accepted this node, this long after the attempt began.
+    /// Another live member has accepted this node. `after` is the time from the start of the attempt to the join.
     case joined(after: Duration)
     /// The entries lead to no other node.
     case alone
     /// No member was joined.
     case failed
-    /// The end of a rejoin check. The peers are the members that were missing.
+    /// A rejoin check has ended. The `peers` of the report are the members that the check has joined.
     case rejoinChecked
-    /// The last seeds of an attempt have a result after its report, and no member was joined.
+    /// The remaining dials of an attempt ended after the attempt was reported, and none of them joined a member.
     case finishedLate
   }
 
@@ -21,9 +21,10 @@ package struct AttemptReport: Sendable, Equatable {
   package enum EntryResult: Sendable, Equatable {
     /// The lookup has ended, perhaps with an error.
     case answered(EntryReport)
-    /// The entry is held for this time, because of its last error. The error is nil after a reload.
+    /// The lookups of the entry are paused for the given time, because of its last error. The error is nil after a
+    /// reload.
     case held(for: Duration, because: DiscoveryError?)
-    /// The lookup runs, and has found this many seeds.
+    /// The lookup is still running, and has found `found` seeds so far.
     case running(found: Int)
   }
 
@@ -55,9 +56,9 @@ package struct AttemptReport: Sendable, Equatable {
     }
   }
 
-  /// The number of the attempt, from 1; 0 before the first.
+  /// The number of the attempt, starting at 1; 0 before the first attempt.
   package var number: Int
-  /// The end of the attempt.
+  /// How the attempt ended.
   package var conclusion: Conclusion
   /// The entries, in the order of the list; empty for `finishedLate`.
   package var entries: [Entry]
@@ -67,14 +68,14 @@ package struct AttemptReport: Sendable, Equatable {
   package var liveMembers: Int
   /// The results of the seeds.
   package var seeds: SeedCounts
-  /// An entry that may need a port.
+  /// An entry that may be missing a port, because its seeds were dialed at this node's own port without success.
   var assumedPort: AssumedPort?
-  /// Whether a seed has answered, but has another key or cluster.
+  /// Whether a seed has answered, but uses a different gossip key or belongs to another cluster.
   var hasOtherCluster: Bool = false
   /// The time until the next attempt; nil if none follows.
   package var nextAttempt: Duration?
 
-  /// Whether all lookups have succeeded, and none has found an address, not even that of this node.
+  /// Whether all lookups have succeeded without finding any address, not even the address of this node.
   var findsNothing: Bool {
     !entries.isEmpty
       && entries.allSatisfy { entry in
@@ -82,7 +83,7 @@ package struct AttemptReport: Sendable, Equatable {
       }
   }
 
-  /// Whether each entry has found nothing, and its lookup says why.
+  /// Whether every lookup has ended with an explanation of why it found nothing.
   var explainsEmptyResults: Bool {
     entries.allSatisfy { entry in
       if case .answered(let lookup) = entry.result { lookup.explanation != nil } else { false }

@@ -1,6 +1,7 @@
 import JoinDiscovery
 
-/// Describes an attempt in a sentence for the status page. It has no causes or remedies, since the entries show them.
+/// Describes an attempt in one sentence for the status page. The sentence omits causes and remedies, because the page
+/// shows them with the entries.
 enum AttemptSentence {
   static func text(_ report: AttemptReport) -> String {
     let peers: String = AttemptLine.list(report.peers)

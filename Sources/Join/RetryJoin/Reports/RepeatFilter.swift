@@ -1,19 +1,21 @@
 import JoinDiscovery
 
-/// Keeps equal reports out of the log. The first report is logged in full. Its repeats are counted, and the count is
-/// logged less and less often, and after the last attempt.
+/// Keeps repeated reports out of the log.
+///
+/// The first report is logged in full. Identical reports after it are only counted. The count is logged at growing
+/// intervals, and also after the final attempt.
 package struct RepeatFilter: Sendable {
-  /// The part of a report to log.
+  /// How much of a report to log.
   package enum Verdict: Sendable, Equatable {
     /// The full report.
     case full
-    /// The number of equal reports since the full one.
+    /// Only the number of identical reports since the last report that was logged in full.
     case repeated(Int)
     /// Nothing.
     case silent
   }
 
-  /// The most repeats between two log lines.
+  /// The maximum number of repeats between two log lines.
   private static let longestGap = 64
 
   private var last: AttemptReport?
@@ -23,9 +25,9 @@ package struct RepeatFilter: Sendable {
   /// Creates a filter that has seen no report.
   package init() {}
 
-  /// Returns the part of the next report to log.
+  /// Records a report, and returns how much of it to log.
   package mutating func verdict(for report: AttemptReport) -> Verdict {
-    // The number starts at 1 again after a reload or a manual join.
+    // The attempt number restarts at 1 after a reload or a manual join. The report is then logged in full again.
     guard let last, report.number > last.number, report.hasSameResults(as: last) else {
       last = report
       count = 0
@@ -57,7 +59,8 @@ extension AttemptReport.Entry {
     case (.answered(let report), .answered(let other)): return Self.gist(report.summary) == Self.gist(other.summary)
     case (.held(_, let error), .held(_, let other)):
       return error.map { Self.gist("\($0)") } == other.map { Self.gist("\($0)") }
-    // Attempts during a hold alternate with those that get the same error again.
+    // An entry that keeps failing alternates between being held and getting the same error again. Treat both as the
+    // same result.
     case (.answered(let report), .held(_, let error?)), (.held(_, let error?), .answered(let report)):
       return report.error.map { Self.gist("\($0)") } == Self.gist("\(error)")
     case (.running(let found), .running(let other)): return found == other
@@ -65,7 +68,8 @@ extension AttemptReport.Entry {
     }
   }
 
-  /// Returns the words of a text without long ones that contain digits, because a request ID differs each time.
+  /// Splits a text into words for comparison. Drops long words that contain digits, because they are probably request
+  /// IDs, which differ each time.
   private static func gist(_ text: String) -> [Substring] {
     text.split { !$0.isLetter && !$0.isNumber && $0 != "-" }.filter { word in
       word.utf8.count < 12 || !word.contains(where: \.isNumber)

@@ -4,15 +4,21 @@ package import JoinPrimitives
 import LocalSystem
 
 extension RetryJoinStatus {
-  /// Returns `faults`, and the state of the join with the cause of each entry. `others` are those of other modules.
+  /// Returns the findings about joining: the `faults`, and a finding about the state of the join with details for each
+  /// entry.
+  ///
+  /// `others` are the findings of other modules. They are not returned, but may already explain why this node has not
+  /// joined.
   package func findings(beside others: [Finding] = []) -> [Finding] {
     guard let missingJoin else { return faults + [firstNodeNote, unusedEntriesNote].compactMap(\.self) }
-    // The missing join has the failures of the lookups, unless another fault explains it.
+    // The finding `missingJoin` includes the failed lookups, so they are not listed twice. Leave `missingJoin` out if
+    // another fault already explains why this node has not joined.
     let isExplained = (faults + others).contains { $0.kind.has(.replacesMissingJoin) }
     return isExplained ? faults : faults.filter { $0.kind != .lookupFailed } + [missingJoin]
   }
 
-  /// What the entries say about servers that this node has never seen.
+  /// Whether this node has entries, and whether it has joined every seed that they find. If it has not, the entries may
+  /// lead to servers that this node has never seen.
   package var entryFacts: LocalFacts.Entries {
     if entries.isEmpty { return .missing }
     let areAllJoined = entries.allSatisfy { entry in
@@ -21,7 +27,8 @@ extension RetryJoinStatus {
     return areAllJoined ? .allJoined : .incomplete
   }
 
-  /// The first seeds of each entry, if all seeds have failed; nil if there are none, or if this node is one of them.
+  /// A few failed seeds of each entry, if no entry leads to a member. Nil if any entry works, if no seed has failed, or
+  /// if one of the seeds is this node.
   package var seedsIfAllFail: [HostPort]? {
     guard entries.allSatisfy(\.isFruitless), !entries.contains(where: { $0.seeds?.thisNode ?? 0 > 0 }) else {
       return nil
@@ -30,25 +37,27 @@ extension RetryJoinStatus {
     return seeds.isEmpty ? nil : seeds
   }
 
-  /// The finding of a node whose entries find nothing, or whose attempts fail.
+  /// The finding that this node has not joined, because its entries find nothing or its attempts fail; nil otherwise.
   private var missingJoin: Finding? {
     switch phase {
     case .idle, .joined, .stopped: return nil
     case .alone: if seedCounts.thisNode > 0 { return nil }
     case .attempting, .waiting, .exhausted: break
     }
-    // The node has lost a cluster that it had joined, and was told to make no further attempt.
+    // True if the node has stopped trying without reaching a limit, for example after it has lost a cluster that it
+    // joined with the option `join`. That is the configured behavior, so it is not reported as a problem.
     let isAsTold = phase == .exhausted && !hasGivenUp
     let command = ProgramName.current
     let restart = "correct the cause, and run '\(command) reload', or '\(command) join ADDRESS'"
     var details = entries.filter { !$0.findsOnlyThisNode }.flatMap(\.details)
-    // A fault of this node keeps it from all seeds.
+    // A fault of this node itself can make every seed fail, so mark each detail as being about this node too.
     for index in details.indices { details[index].about += [.program, .ownAddress, .ownName] }
     var finding = Finding(
       entries.contains(where: \.hasOutage) ? .lookupFailed : .notJoined, joinState,
       details: details,
       remedy: portHint ?? (phase == .exhausted ? restart : nil), severity: isAsTold ? .pending : .problem,
-      // A server that is back at a new address is refused for up to a minute.
+      // Wait longer if a cluster is expected to accept this node. A server that returns at a new address is refused for
+      // up to a minute.
       delay: awaitsCluster ? .seconds(120) : .seconds(60), topic: entries.map(\.entry))
     finding.actsAs = .notJoined
     return finding
@@ -68,7 +77,8 @@ extension RetryJoinStatus {
       severity: .note, explainedBy: [.notListening, .address])
   }
 
-  /// One entry that works would hide the mistake in another.
+  /// A note that lists the entries that lead to no member, although this node has joined. Without the note, one working
+  /// entry would hide a mistake in another entry.
   private var unusedEntriesNote: Finding? {
     guard phase == .joined else { return nil }
     let stated = Set(faults.flatMap(\.details).map(\.subject))
@@ -80,7 +90,7 @@ extension RetryJoinStatus {
 }
 
 extension RetryJoinStatus.Entry {
-  /// Whether its lookup fails or finds nothing, or none of its seeds can be joined.
+  /// Whether the entry leads to no member: its lookup fails or finds nothing, or none of its seeds can be joined.
   package var isFruitless: Bool {
     if error != nil || found == 0 { return true }
     guard let seeds else { return false }
@@ -92,7 +102,8 @@ extension RetryJoinStatus.Entry {
     error == nil && seeds.map { $0.thisNode > 0 && $0.possibleMembers == 0 } == true
   }
 
-  /// The last result with its remedy. Seeds that have failed in different ways have a detail for each.
+  /// The last result of the entry with its remedy. If the seeds have failed in different ways, there is one detail for
+  /// each way.
   fileprivate var details: [Finding.Detail] {
     func detail(_ explanation: Explanation, seeds: [HostPort] = []) -> Finding.Detail {
       Finding.Detail(entry, explanation, about: [.entry(entry)] + seeds.map(Finding.Subject.node))

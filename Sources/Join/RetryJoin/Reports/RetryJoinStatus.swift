@@ -18,7 +18,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
     case alone
     /// At least one other live member has accepted this node.
     case joined
-    /// The node has given up, and looks nothing up.
+    /// The node has given up or is not allowed another attempt, and makes no more lookups.
     case exhausted
     /// The node has stopped.
     case stopped
@@ -26,45 +26,49 @@ public struct RetryJoinStatus: Sendable, Equatable {
 
   /// The state of one entry.
   public struct Entry: Sendable, Equatable {
-    /// The entry without secrets.
+    /// The text of the entry, without secrets.
     public let entry: String
-    /// What the entry names.
+    /// Whether the entry is a host, a DNS query, or something else.
     package let kind: LoopEntry.Kind
-    /// Whether a lookup runs.
+    /// Whether the entry is being looked up.
     @_documentation(visibility: internal)
     public let isRunning: Bool
-    /// The number of seeds that the last successful lookup has found; nil before the first.
+    /// The number of seeds that the last successful lookup found; nil if no lookup has succeeded yet.
     public let found: Int?
-    /// Whether that lookup has not read its list to the end, because this node had joined.
+    /// Whether the last successful lookup skipped the remaining pages of results, because this node had already joined.
     public let hasSkippedPages: Bool
     /// The error of the last lookup, with the remedy.
     public let error: String?
     /// The time until the entry may be looked up again, for example after throttling; nil if there is no such wait.
     public let heldFor: Duration?
-    /// The result of the last successful lookup in words; nil before the first.
+    /// A description of the result of the last successful lookup; nil if no lookup has succeeded yet.
     package let summary: String?
-    /// The results of the entry's seeds; nil before the first.
+    /// The results of dialing the entry's seeds; nil if the entry has not provided any seeds yet.
     package let seeds: SeedCounts?
-    /// The time since the last lookup; nil before the first, and zero for the address of a live member.
+    /// The time since the last lookup ended; nil if no lookup has ended yet. Zero if the entry is the address of a live
+    /// member.
     package let age: Duration?
-    /// Whether its lookups have failed for most of a minute, for another reason than a name that is not published yet.
+    /// Whether the lookups of the entry have been failing for at least 45 s. A DNS name that is not published yet does
+    /// not count as a failure.
     package var hasOutage: Bool = false
     /// The error of the last lookup.
     var failure: DiscoveryError?
-    /// What the last successful lookup has read, and what to check, if it has found nothing.
+    /// An explanation of why the last successful lookup found nothing, and what to check; nil if that lookup found
+    /// seeds.
     var emptiness: Explanation?
   }
 
-  /// The result of an attempt or rejoin check, in the words of the log.
+  /// The result of an attempt or rejoin check, as text like that in the log.
   package struct Attempt: Sendable, Equatable {
-    /// The time since its end.
+    /// The time since the attempt or rejoin check ended.
     package let age: Duration
-    /// The number of the attempt; 1 after a start or reload. Nil for a rejoin check, and if another member joined this
-    /// node before the first attempt.
+    /// The number of the attempt, starting at 1 after a start or reload. Nil for a rejoin check. Also nil if another
+    /// member joined this node before the first attempt.
     package let number: Int?
     /// The event: `joined`, `alone`, `join failed` or `rejoin check`.
     package let event: String
-    /// The facts as `key=value`, then the results and the hint, separated by ` | `. They contain no secrets.
+    /// The `key=value` pairs, the results and the hint of the log line, separated by ` | `. The text contains no
+    /// secrets.
     package let details: String
     /// The result in a sentence, without causes and remedies.
     package let summary: String
@@ -72,9 +76,10 @@ public struct RetryJoinStatus: Sendable, Equatable {
 
   /// The current phase.
   public let phase: Phase
-  /// The number of the current or last attempt, from 1; 0 before the first.
+  /// The number of the current or last attempt, starting at 1; 0 before the first attempt.
   public let attempt: Int
-  /// Whether the limit of attempts or time was reached. It stays true while the loop goes on slowly.
+  /// Whether the limit on attempts or time was reached. The value stays true while the policy `continue` keeps the loop
+  /// running at a longer interval.
   @_documentation(visibility: internal)
   public let hasGivenUp: Bool
   /// The entries, in the order of the list.
@@ -85,52 +90,53 @@ public struct RetryJoinStatus: Sendable, Equatable {
   public let liveMembers: Int
   /// The results of the seeds in the last report.
   package let seedCounts: SeedCounts
-  /// The suggested remedy for the last attempt; nil if none is needed, or if the results contain it.
+  /// The suggested remedy for the last attempt; nil if no remedy is needed, or if the results already include a remedy.
   public let hint: String?
-  /// The attempts and rejoin checks of the last hour, the newest first, at most 120. An attempt has a second result if
-  /// some of its seeds answer after its end.
+  /// The attempts and rejoin checks of the last hour, newest first, and at most 120. An attempt is listed a second time
+  /// if some of its seeds answer after the attempt has ended.
   package let attempts: [Attempt]
   /// The counters for the metrics.
   package let counters: RetryJoinCounters
   /// The faults that lookups, dials and probes show.
   package internal(set) var faults: [Finding]
-  /// Whether a seed answers, and is joined once a name is free or a failure is noticed.
+  /// Whether a seed answers, but can be joined only after its cluster releases a node name or notices that a server has
+  /// failed.
   package var awaitsCluster: Bool = false
-  /// The advice for an entry that may need a port; nil if there is none.
+  /// The advice to add a port to an entry; nil unless an entry seems to be missing its port.
   var portHint: String?
 
   /// The results of the seeds in the last report, in words; empty if there were none.
   public var seeds: String { AttemptLine.describe(seedCounts) }
 }
 
-/// The counters of the retry loop since its start. Everyone may read them as metrics, so they name no node, address or
-/// entry.
+/// The counters of the retry loop since it started. Anyone may read the counters as metrics, so they contain no node
+/// names, addresses or entries.
 package struct RetryJoinCounters: Sendable, Equatable {
   /// The provider and the cause of a failed lookup.
   package struct LookupFailure: Sendable, Hashable {
     /// The provider's name, or `dns`.
     package let provider: String
-    /// The cause.
+    /// The error code of the failed lookup.
     package let code: DiscoveryError.Code
   }
 
-  /// Attempts that have joined a member.
+  /// The number of attempts that joined a member.
   package private(set) var joined = 0
-  /// Attempts that have found no other node.
+  /// The number of attempts that found no other node.
   package private(set) var alone = 0
-  /// Attempts that have joined no member.
+  /// The number of failed attempts.
   package private(set) var failed = 0
-  /// Rejoin checks.
+  /// The number of completed rejoin checks.
   package private(set) var rejoinChecks = 0
-  /// Successful lookups.
+  /// The number of successful lookups.
   package private(set) var lookups = 0
-  /// Failed lookups.
+  /// The number of failed lookups, by provider and cause.
   package private(set) var lookupFailures: [LookupFailure: Int] = [:]
-  /// Dialed seeds by their result, in one word.
+  /// The number of dialed seeds, keyed by the name of their result, such as `joined` or `timed_out`.
   package private(set) var seeds: [String: Int] = [:]
-  /// The number of times when no other live member was left.
+  /// The number of times that this node has lost all other members.
   package internal(set) var isolations = 0
-  /// The number of times when the limit of attempts or time was reached.
+  /// The number of times that the limit on attempts or time was reached.
   package internal(set) var exhaustions = 0
 
   mutating func count(_ report: EntryReport) {

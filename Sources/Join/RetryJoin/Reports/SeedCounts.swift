@@ -13,18 +13,19 @@ package struct SeedCounts: Sendable, Equatable {
   package var refused = SeedGroup()
   /// Seeds that are this node.
   package var thisNode = 0
-  /// Seeds that failed for other reasons, by reason.
+  /// Seeds that failed for other reasons, keyed by the reason.
   package var failed: [String: SeedGroup] = [:]
   /// Seeds that cannot be dialed until the join port is known.
   package var withoutPort = 0
   /// Seeds that are being dialed, or are about to be.
   package var open = 0
-  /// How many seeds of `thisNode`, `refused` and `timedOut` had no port, and got this node's own.
+  /// The number of seeds in `thisNode`, `refused` and `timedOut` that had no port, and were given this node's own port
+  /// instead of the default port.
   package var atOwnPort = 0
-  /// Seeds that were not dialed, because an attempt has a limit.
+  /// Seeds that were not dialed, because the attempt had reached `SeedQueue.seedLimit`.
   package var leftOut = 0
 
-  /// Creates counts of zero.
+  /// Creates a value in which all counts are zero.
   package init() {}
 
   /// Counts a result.
@@ -40,7 +41,7 @@ package struct SeedCounts: Sendable, Equatable {
     }
   }
 
-  /// Counts the result of a seed that was open.
+  /// Counts the result of a seed that was counted in `open` until now.
   mutating func close(_ result: SeedOutcome.Result, of endpoint: HostPort, isAtOwnPort: Bool) {
     open -= 1
     count(result, of: endpoint)
@@ -50,7 +51,7 @@ package struct SeedCounts: Sendable, Equatable {
     }
   }
 
-  /// The result, if these are the counts of one seed; nil while it has none.
+  /// The result of the seed, for counts that cover a single seed; nil while that seed has no result.
   var onlyResult: SeedOutcome.Result? {
     if joined > 0 { return .joined(name: nil) }
     if notNeeded > 0 { return .notNeeded }
@@ -60,7 +61,7 @@ package struct SeedCounts: Sendable, Equatable {
     return failed.keys.first.map { .failed(reason: $0) }
   }
 
-  /// The seeds that could not be joined, by their result.
+  /// The seeds that could not be joined, grouped by their result.
   var failures: [(result: SeedOutcome.Result, seeds: SeedGroup)] {
     let others = failed.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
     let all: [(result: SeedOutcome.Result, seeds: SeedGroup)] =
@@ -77,13 +78,16 @@ package struct SeedCounts: Sendable, Equatable {
   package var unfinished: Int { withoutPort + open }
 }
 
-/// Seeds with the same result: their number, and the first ones by address, so that equal attempts have equal reports.
+/// A group of seeds that had the same result.
+///
+/// The group stores the number of seeds and the three lowest addresses. The order in which seeds answer does not
+/// matter, so attempts with the same results have equal reports.
 package struct SeedGroup: Sendable, Equatable {
   private static let namedLimit = 3
 
   /// The number of seeds.
   package private(set) var count = 0
-  /// The first seeds by address.
+  /// The seeds with the lowest addresses, in order, and at most three.
   package private(set) var named: [HostPort] = []
 
   /// Creates a group of these seeds.
@@ -100,7 +104,7 @@ package struct SeedGroup: Sendable, Equatable {
     if named.count > Self.namedLimit { named.removeLast() }
   }
 
-  /// The first seeds, and the number of the others.
+  /// The addresses in `named` as text, followed by the number of remaining seeds.
   package var words: String {
     let names = named.map(\.description).joined(separator: ", ")
     return count > named.count ? "\(names) and \(count - named.count) more" : names

@@ -1,11 +1,13 @@
 package import JoinMembership
 import JoinPrimitives
 
-/// The causes that a reader of the status has already been told, so that the results of entries do not repeat them.
+/// Tracks which causes of failures the status output has already shown, so that the results of the entries do not
+/// repeat them.
 package struct StatedCauses {
   /// The causes that the findings show, each with its remedy.
   private let stated: [String]
-  /// The words that stand for each cause from now on; nil if a finding states it.
+  /// For each cause that was already seen, the text to show when it occurs again. The value is nil if a finding already
+  /// states the cause.
   private var references: [String: String?] = [:]
 
   package init(in diagnosis: Diagnosis) {
@@ -14,8 +16,8 @@ package struct StatedCauses {
     }
   }
 
-  /// Describes the result of the next entry. It leaves out a cause that a finding has in full, and refers to an earlier
-  /// entry with the same one.
+  /// Describes the result of the next entry. Omits the cause if a finding already states it in full. If an earlier
+  /// entry had the same cause, refers to that entry where doing so is shorter.
   package mutating func describe(_ entry: RetryJoinStatus.Entry) -> String {
     AttemptLine.describe(entry) { cause in
       if let known = references[cause] { return known.map { $0.count < cause.count ? $0 : cause } }

@@ -3,15 +3,16 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
-/// The lookup, hold, retry and last result of each entry. An entry is named by its index in the list.
+/// The state of all entries: their lookups, holds, retries and last results. An entry is identified by its index.
 ///
-/// There may be thousands. Only the beginning and the end of a search, a reload and the status walk through them all.
+/// There may be thousands of entries. So only a few operations iterate over all of them: the start and the end of a
+/// search, a reload, and reading the status.
 struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// What a reload has changed.
   struct Change: Sendable {
     /// The new index of each former entry; nil if it was removed.
     let newIndices: [Int?]
-    /// Whether the entries ask for other machines than before.
+    /// Whether the new entries look for different machines than the old entries.
     let hasNewEntries: Bool
   }
 
@@ -24,7 +25,8 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
 
   private var table: EntryTable<Instant>
   private var retries: Heap<PlannedRetry> = []
-  /// Holds for throttling at the last reload, by identity. An entry that is removed and comes back is still held.
+  /// The holds for throttling that were active at the last reload, keyed by the identity of the entry. They keep an
+  /// entry paused even if one reload removes it and another reload adds it back.
   private var throttled: [String: Hold<Instant>] = [:]
 
   init(_ entries: [LoopEntry]) {
@@ -32,22 +34,23 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
   }
 
   var all: [EntryState<Instant>] { table.states }
-  /// The entries whose lookups run.
+  /// The indices of the entries that are being looked up.
   var running: Set<Int> { table.indices(where: .isRunning) }
-  /// How many of those only test whether an outage has ended.
+  /// The number of running lookups that are retries. A retry only tests whether an outage has ended.
   var retryCount: Int { table.indices(where: .isRetry).count }
   var haveAllAnswered: Bool { table.indices(where: .hasAnswered).count == all.count }
   var hasAnyAnswered: Bool { !table.indices(where: .hasAnswered).isEmpty }
   var hasAnyFailed: Bool { !table.indices(where: .hasFailed).isEmpty }
   var nextRetry: Instant? { retries.min?.time }
 
-  /// Returns the time until the first hold ends; nil unless all entries are held.
+  /// Returns the time until the first entry may be looked up again; nil unless every entry is paused by a `Hold`.
   func remainingHold(at now: Instant) -> Duration? {
     guard running.isEmpty, all.allSatisfy({ $0.hold.remaining(at: now) != nil }) else { return nil }
     return all.compactMap { $0.hold.remaining(at: now) }.min()
   }
 
-  /// The lookups that fail. They are pending until one of them has failed for a minute.
+  /// A finding that lists the failing lookups; nil if none fails. Its severity is `pending` until a lookup has been
+  /// failing for a minute, and `problem` after that.
   var fault: Finding? {
     let failing = all.filter { $0.retry.error != nil }
     if failing.isEmpty { return nil }
@@ -68,15 +71,16 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
     if all.indices.contains(index) { table[index].expectPage() }
   }
 
-  /// Returns whether the page has seeds that the lookup has asked for with a further request.
+  /// Records a page of `count` seeds. Returns true if the page is not empty, and the lookup made an extra request to
+  /// get it.
   mutating func receivePage(of count: Int, from index: Int) -> Bool { table[index].receivePage(of: count) }
 
-  /// Records that these lookups have found seeds that were not dialed.
+  /// Records that the lookups of these entries have found seeds that were not dialed.
   mutating func recordDroppedSeeds(of indices: Set<Int>) {
     for index in indices { table[index].recordDroppedSeeds() }
   }
 
-  /// Returns a warning if a password is refused for the first time.
+  /// Records the end of a lookup. Returns a warning if the service has refused the entry's password for the first time.
   mutating func finishLookup(
     of index: Int, with report: EntryReport, at now: Instant, using random: inout SeededGenerator
   ) -> [RetryJoinAction] {
@@ -94,19 +98,22 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
 
   // MARK: - Warnings
 
-  /// Returns those of a lookup's warnings that are new.
+  /// Returns actions that log the warnings of a lookup. Leaves out warnings that were already logged for the entry.
   mutating func warn(of warnings: [String], from index: Int) -> [RetryJoinAction] {
     warnings.compactMap { table[index].warn(of: $0).map(RetryJoinAction.warn) }
   }
 
-  /// Warns once of each query that finds no machine.
+  /// Returns a warning for each cloud query that finds no machine. Each query causes this warning only once.
   mutating func warnOfEmptyQueries() -> [RetryJoinAction] {
     table.indices(where: .needsWarningOfNoMachine).sorted().map { .warn(table[$0].warnOfNoMachine()) }
   }
 
   // MARK: - Retries
 
-  /// Plans a retry for each entry that has an outage. A node that is no sentinel leaves most of them to others.
+  /// Plans a retry for each entry whose lookups are failing.
+  ///
+  /// A sentinel is one of the few nodes that retry failed lookups on behalf of the cluster (see `LookupBudget`). Any
+  /// other node retries only new entries, and only a few times.
   mutating func planRetries(isSentinel: Bool, at now: Instant, using random: inout SeededGenerator) {
     if !isSentinel {
       for index in table.indices(where: .hasOutageForSentinels) { table[index].retry.leaveToOthers() }
@@ -118,17 +125,18 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
     }
   }
 
-  /// Returns the entries whose retries are due, in their order.
+  /// Removes the retries that are due, and returns the indices of their entries in ascending order.
   mutating func takeDueRetries(at now: Instant) -> [Int] {
     var due: [Int] = []
     while let time = nextRetry, time <= now { due.append(retries.removeMin().index) }
     return due.sorted()
   }
 
-  /// Call this before all entries are looked up anyway.
+  /// Cancels the planned retries. Call this before looking up all entries, which makes the retries unnecessary.
   mutating func cancelRetries() { retries = [] }
 
-  /// Call this if no lookup follows, since nothing could end the outages.
+  /// Forgets all failed lookups, and cancels their retries. Call this if no more lookups will be made, because the
+  /// outages would otherwise be reported forever.
   mutating func forgetOutages() {
     for index in table.indices(where: .remembersFailure) { table[index].retry.forgetOutage() }
     retries = []
@@ -136,11 +144,12 @@ struct Entries<Instant: InstantProtocol>: Sendable where Instant.Duration == Dur
 
   // MARK: - Reloads
 
-  /// Replaces the entries. Holds for throttling and outages stay.
+  /// Replaces the entries. An entry that is still in the list keeps its hold for throttling and its record of failed
+  /// lookups.
   mutating func reload(
     _ entries: [LoopEntry], among liveMembers: Int, at now: Instant, using random: inout SeededGenerator
   ) -> Change {
-    // Entries that differ only in a secret have the same identity. The longest hold counts for all of them.
+    // Entries that differ only in a secret have the same identity. The longest of their holds applies to all of them.
     let holds = Dictionary(all.map { ($0.entry.identity, $0.hold.afterReload()) }) { $0.later(of: $1) }
     throttled.merge(holds) { $1 }
     var states = entries.map { EntryState($0, hold: throttled[$0.identity] ?? Hold()) }

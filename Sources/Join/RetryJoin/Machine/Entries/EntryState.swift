@@ -3,35 +3,35 @@ import JoinPrimitives
 
 /// The state of one entry.
 struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// What has become of the wish for a lookup.
+  /// The result of a request to start a lookup.
   enum Start: Sendable { case started, stillRunning, held }
 
   /// The lookup of the current search.
   private enum Lookup: Sendable, Equatable {
     case pending
-    /// The lookup runs, and has found this many seeds. It may have begun in an earlier search.
+    /// The lookup is running, and has found `found` seeds so far. It may have begun in an earlier search.
     case running(found: Int)
     case ended(EntryReport)
-    /// The entry is not looked up in this search.
+    /// The entry is not looked up in this search, because a `Hold` has paused its lookups.
     case held
   }
 
-  /// The most warnings that are logged for one entry.
+  /// The maximum number of warnings that are logged for one entry.
   private static var warningLimit: Int { 16 }
 
   let entry: LoopEntry
   private(set) var hold: Hold<Instant>
   var retry: LookupRetry<Instant> = .init()
   private var lookup: Lookup = .pending
-  /// Whether the lookup found seeds while they were not wanted.
+  /// Whether the lookup has found seeds that were dropped, because no seeds were wanted at that time.
   private(set) var hasDroppedSeeds: Bool = false
-  /// Whether the lookup may have asked for a further page, whose seeds have not come yet.
+  /// Whether the lookup may have requested another page that has not arrived yet.
   private var expectsPage: Bool = false
-  /// Whether a lookup has skipped pages, and no rejoin check was due since.
+  /// Whether the last lookup skipped pages, and no rejoin check has been due since then.
   private(set) var hasUnreadPages: Bool = false
-  /// The end of the last lookup.
+  /// The time at which the last lookup ended.
   private var lookedUpAt: Instant?
-  /// The error of the last lookup. Its words are created once, because the status is read often.
+  /// The error of the last lookup. The text of the error is cached, because the status is read often.
   private var lastFailure: (error: DiscoveryError, text: String)?
   /// The result of the last successful lookup.
   private var lastAnswer: (found: Int, summary: String, emptiness: Explanation?, hasSkippedPages: Bool)?
@@ -45,13 +45,13 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
 
   var label: String { entry.label }
   var isRunning: Bool { if case .running = lookup { true } else { false } }
-  /// Whether the running lookup only tests if an outage has ended.
+  /// Whether the running lookup is a retry, which only tests whether an outage has ended.
   var isRetry: Bool { retry.state == .running }
   /// Whether a retry has succeeded, and no rejoin check has followed yet.
   var hasEndedOutage: Bool { retry.state == .succeeded }
   /// Whether the lookup of the current search has succeeded.
   var hasAnswered: Bool { if case .ended(let report) = lookup { report.error == nil } else { false } }
-  /// Whether the last lookup has failed, or was not made because of a hold.
+  /// Whether the last lookup has failed, or was skipped because a `Hold` has paused the entry.
   var hasFailed: Bool { lastFailure != nil || lookup == .held }
   /// Whether the last lookup has succeeded, and has found seeds.
   var hasSeeds: Bool { lastFailure == nil && lastAnswer?.found ?? 0 > 0 }
@@ -64,19 +64,20 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   }
 
   /// Whether the entry is a DNS name that does not exist or has no address. False if a name server has failed, because
-  /// the name may exist then.
+  /// the name may still exist in that case.
   var isMissingName: Bool {
     guard case .ended(let report) = lookup, report.error?.isMissingName == true else { return false }
     return switch entry.kind {
     case .host, .dnsQuery: true
-    // The name belongs to a machine that a cloud lists, so another node may exist.
+    // Here, the missing name belongs to a machine that a provider has listed, so another node may exist.
     case .other: false
     }
   }
 
   // MARK: - A lookup
 
-  /// A retry that still runs becomes an ordinary lookup.
+  /// Starts a lookup, unless the entry is held or is already being looked up. If a retry is still running, it becomes
+  /// an ordinary lookup.
   mutating func startLookup(isRetry: Bool, at now: Instant) -> Start {
     retry.state = .idle
     if isRunning { return .stillRunning }
@@ -96,14 +97,17 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   mutating func recordDroppedSeeds() { hasDroppedSeeds = true }
   mutating func forgetUnreadPages() { hasUnreadPages = false }
 
-  /// Returns whether the page has seeds that the lookup has asked for with a further request.
+  /// Records a page of `count` seeds. Returns true if the page is not empty, and the lookup made an extra request to
+  /// get it.
   mutating func receivePage(of count: Int) -> Bool {
     guard case .running(let found) = lookup, count > 0 else { return false }
     lookup = .running(found: found + count)
     return exchange(&expectsPage, with: false)
   }
 
-  /// Returns a warning if a password is refused for the first time. With `hasOtherSeeds`, another entry finds seeds.
+  /// Records the end of a lookup. Returns a warning if the service has refused the entry's password for the first time.
+  ///
+  /// Pass true for `hasOtherSeeds` if another entry has found seeds.
   mutating func finishLookup(
     with report: EntryReport, hasOtherSeeds: Bool, at now: Instant, using random: inout SeededGenerator
   ) -> String? {
@@ -117,7 +121,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
       retry.recordSuccess()
       return nil
     }
-    // The name of a node that has not started, or is down, is no fault of the lookup.
+    // A DNS name may be missing only because its node is down or has not started. That is not an outage if this entry
+    // has never had a successful lookup, or if any entry finds seeds.
     if error.isMissingName, !retry.hasEverAnswered || report.found > 0 || hasOtherSeeds {
       retry.forgetOutage()
     } else {
@@ -129,7 +134,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
 
   // MARK: - What operators see
 
-  /// Returns the line for a warning of a lookup; nil if it was logged before, or the limit is reached.
+  /// Returns the log line for a warning of a lookup; nil if the warning was logged before, or `warningLimit` is
+  /// reached.
   mutating func warn(of warning: String) -> String? {
     guard warnings.count < Self.warningLimit, warnings.insert(warning).inserted else { return nil }
     return "lookup warning | \(label): \(warning)"
@@ -140,7 +146,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     return "lookup warning | \(label): \(lastAnswer?.summary ?? "")"
   }
 
-  /// Returns the entry with the result that a report shows.
+  /// Returns the entry and its current result, for an `AttemptReport`.
   func reported(at now: Instant) -> AttemptReport.Entry {
     switch lookup {
     case .pending: .init(entry, .running(found: 0))
@@ -150,7 +156,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     }
   }
 
-  /// With `isMember`, the entry is the address of a live member, so its result does not age.
+  /// Returns the status of the entry. Pass true for `isMember` if the entry is the address of a live member. The age of
+  /// the result is then zero.
   func status(seeds: SeedCounts?, isMember: Bool, at now: Instant) -> RetryJoinStatus.Entry {
     RetryJoinStatus.Entry(
       entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.found,

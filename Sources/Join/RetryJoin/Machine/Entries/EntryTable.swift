@@ -1,8 +1,9 @@
-/// The states of the entries, with an index for each question that an event may ask about all of them.
+/// The states of all entries. For each `Condition`, the table keeps the set of entries that meet it, so that handling
+/// an event need not scan all entries.
 struct EntryTable<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   enum Condition: Int, Sendable, CaseIterable {
     case isRunning, isRetry, hasAnswered, hasFailed, hasSeeds, hasUnreadPages, needsWarningOfNoMachine
-    // These hold only while no lookup runs, since that may end the outage.
+    // The following conditions are false while the entry is being looked up, because that lookup may end the outage.
     case remembersFailure, hasOutageForSentinels, needsRetry
 
     fileprivate func isMet(by state: EntryState<Instant>) -> Bool {
@@ -22,7 +23,7 @@ struct EntryTable<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   }
 
   private(set) var states: [EntryState<Instant>]
-  /// The entries that meet each condition, by its raw value.
+  /// The indices of the entries that meet each condition. The array is indexed by the raw value of the condition.
   private var matches: [Set<Int>] = Condition.allCases.map { _ in [] }
 
   init(_ states: [EntryState<Instant>]) {

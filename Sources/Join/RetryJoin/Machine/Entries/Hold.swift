@@ -1,21 +1,22 @@
 package import JoinDiscovery
 package import JoinPrimitives
 
-/// The time for which an entry is not looked up, after an error that more requests would make worse.
+/// A pause in the lookups of an entry, after an error that more requests would make worse.
 ///
-/// That is a refused password, throttling, or any error with Retry-After. The first two double their hold each time, up
-/// to a limit, until a lookup succeeds. A refused token or role has no hold, since a new one can need minutes to work.
+/// Three kinds of errors cause a hold: a refused password, throttling, and any error with a Retry-After header. For a
+/// refused password and for throttling, the maximum hold doubles with each error, up to a limit. A successful lookup
+/// resets it. A refused token or role causes no hold, because new credentials can take minutes to start working.
 package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant.Duration == Duration {
-  /// The longest hold, whatever Retry-After says.
+  /// The maximum length of a hold, even if Retry-After asks for more.
   private static var longest: Duration { .seconds(3600) }
 
-  /// The upper limit of the last hold for throttling.
+  /// The upper bound of the random length of the last hold for throttling.
   private var throttledStep: Duration?
-  /// The last hold for a password.
+  /// The length of the last hold for a refused password.
   private var passwordStep: Duration?
-  /// Whether the current or last hold protects an account.
+  /// Whether the current or last hold is for a refused password. Such a hold keeps the account from being locked.
   private var isForPassword: Bool = false
-  /// The end of that hold.
+  /// The time at which the current or last hold ends.
   private var until: Instant?
 
   /// Creates a state without a hold.
@@ -27,7 +28,8 @@ package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant
     return now.duration(to: until)
   }
 
-  /// Records the end of a lookup. Returns true for the first refusal of a password since a success.
+  /// Records the end of a lookup, and starts a hold if `error` calls for it. Returns true if a password was refused for
+  /// the first time since the last successful lookup or reload.
   package mutating func record(_ error: DiscoveryError?, at now: Instant, using random: inout SeededGenerator) -> Bool {
     guard let error else {
       self = Hold()
@@ -36,7 +38,7 @@ package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant
     let isFirstRefusal = error.mayLockAccount && passwordStep == nil
     var wait = nextWait(after: error, using: &random)
     if let requested = error.retryAfter.map({ min($0, Self.longest) }) {
-      // Other nodes may have been told the same second.
+      // Add jitter, because the service may have told other nodes to retry at the same moment.
       wait = max(wait, random.duration(from: requested, to: requested + max(requested / 10, .seconds(1))))
     }
     isForPassword = error.mayLockAccount
@@ -53,7 +55,7 @@ package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant
     guard error.code == .throttled else { return .zero }
     let step = min(throttledStep.map { $0 * 2 } ?? .seconds(5), .seconds(60))
     throttledStep = step
-    // Full jitter. With equal waits, nodes would return in waves, and leave the quota unused in between.
+    // Use full jitter. With equal waits, the nodes would all retry at once, and leave the API quota unused in between.
     return random.duration(from: .zero, to: step)
   }
 
@@ -63,7 +65,8 @@ package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant
     return other.until.map { $0 > until } == true ? other : self
   }
 
-  /// Returns the hold after a reload, which may bring a new password, but no new quota.
+  /// Returns the hold that remains after a reload. A hold for a refused password ends, because the reload may bring a
+  /// new password. Any other hold stays, because a reload does not restore the API quota.
   package func afterReload() -> Hold {
     var hold = isForPassword ? Hold() : self
     hold.passwordStep = nil

@@ -1,14 +1,14 @@
 import JoinPrimitives
 
-/// A node from its join until it has lost all other members.
+/// The state of this node from the time it joins a cluster until it loses all other members.
 ///
-/// It decides when the join is reported, when the node counts as isolated, and when a rejoin check is due. In such a
-/// check, the node looks up its entries again, and joins the members that it misses.
+/// This type decides when the join is reported, when the node counts as isolated, and when a rejoin check is due. In a
+/// rejoin check, the node looks up its entries again, and joins any members that it does not know yet.
 struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   struct DueCheck: Sendable, Equatable {
-    /// Whether this node takes part in any case, because perhaps no other one has its entries.
+    /// Whether this node has new entries. If so, it must take part in the check, because other nodes may not have them.
     let hasNewEntries: Bool
-    /// Until when the seeds that are down are probed; nil unless the check follows the loss of a member.
+    /// The time at which to stop probing the seeds that are down; nil unless the check follows the loss of a member.
     let probeEnd: Instant?
   }
 
@@ -16,31 +16,35 @@ struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     case idle
     /// Entries are looked up, and seeds are dialed.
     case running
-    /// The check had ended, but one of its probed seeds is up, and is dialed.
+    /// The check had ended, but a probe has since found that one of its seeds is up. That seed is being dialed.
     case resumed
   }
 
-  /// Peers that answer within this time are part of the same report.
+  /// How long the report of a join is delayed at most, so that it includes the peers that answer shortly after the
+  /// first.
   private static var reportDelay: Duration { .milliseconds(250) }
-  /// The time in which the driver must list a member that was joined.
+  /// How long to wait for the driver to list a member after a join. If no member is listed by then, the node counts as
+  /// isolated.
   private static var confirmationTime: Duration { .seconds(5) }
-  /// How long the seeds of a check after a loss are probed at most. Later, their addresses may belong to others.
+  /// The maximum time for which seeds are probed after a check that follows the loss of a member. Later, their
+  /// addresses may belong to other machines.
   private static var probeTime: Duration { .seconds(60) }
 
   private let since: Instant
   private(set) var isReported: Bool = false
-  /// The number of other live members before all were lost; 0 if none was ever listed.
+  /// The latest nonzero number of other live members; 0 if the driver has never listed a member.
   private var formerMembers: Int
   private var isolationTime: Instant?
   private var schedule: RejoinSchedule = .init(interval: .zero)
   private var nextCheck: Instant?
   private var check: Check = .idle
 
-  /// Creates a node that has just joined, and makes no checks yet. `liveMembers` is nil if the driver lists none.
+  /// Creates the state of a node that has just joined. No rejoin check is planned yet. `liveMembers` is nil if the
+  /// driver cannot list the members at the moment.
   init(liveMembers: Int?, at now: Instant) {
     since = now
     formerMembers = liveMembers ?? 0
-    // The peer may fail before it is ever listed.
+    // The joined peer may fail before the driver ever lists it, so start the isolation timer now.
     if liveMembers == 0 { isolationTime = now.advanced(by: Self.confirmationTime) }
   }
 
@@ -51,9 +55,9 @@ struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     ]
   }
 
-  /// Whether a further check is planned.
+  /// Whether another rejoin check is planned.
   var hasChecks: Bool { nextCheck != nil }
-  /// Whether the seeds of a check are dialed, and a report follows.
+  /// Whether a rejoin check is in progress. The check ends with a report.
   var isChecking: Bool { check != .idle }
 
   var goal: SearchGoal {
@@ -64,7 +68,7 @@ struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     }
   }
 
-  /// Returns the time of the join, once.
+  /// Returns the time of the join on the first call, and nil on later calls.
   mutating func takeUnreportedJoin() -> Instant? { exchange(&isReported, with: true) ? nil : since }
 
   // MARK: - Isolation
@@ -79,12 +83,14 @@ struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     }
   }
 
-  /// Records that the driver lists no members at the moment, which does not mean that there are none.
+  /// Stops the isolation timer, because the driver cannot list the members at the moment. The members may still be
+  /// alive.
   mutating func loseTrackOfMembers() { isolationTime = nil }
 
   // MARK: - Rejoin checks
 
-  /// Begins the schedule again with its early checks. With an interval of zero, there are none.
+  /// Restarts the schedule of rejoin checks, including the frequent checks at its start. An interval of zero turns the
+  /// checks off.
   mutating func restartChecks(
     every interval: Duration, hasNewEntries: Bool = false, after delay: Duration = .zero, at now: Instant,
     using random: inout SeededGenerator
@@ -93,7 +99,8 @@ struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     nextCheck = planCheck(at: now, using: &random)?.advanced(by: delay)
   }
 
-  /// Makes the checks frequent after a member has failed or left. A check that is due sooner is not put off.
+  /// Makes rejoin checks more frequent after a member has failed or left. Never delays the check that is already
+  /// planned.
   mutating func recordLoss(at now: Instant, using random: inout SeededGenerator) {
     guard let due = nextCheck else { return }
     schedule.recordLoss(at: since.duration(to: now))
@@ -104,7 +111,8 @@ struct JoinedNode<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     if hasChecks { nextCheck = now }
   }
 
-  /// Plans the next check, and returns the one that is due; nil if the last one still runs.
+  /// Plans the next rejoin check, and returns the check that is due now. Returns nil if the previous check is still
+  /// running.
   mutating func takeDueCheck(at now: Instant, using random: inout SeededGenerator) -> DueCheck? {
     let probeEnd = schedule.followsLoss ? now.advanced(by: Self.probeTime) : nil
     schedule.recordCheck(at: since.duration(to: now))

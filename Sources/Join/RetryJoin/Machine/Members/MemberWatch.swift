@@ -2,18 +2,21 @@ import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
-/// The other live members, this node's share of their lookups, and how often it has lost them all.
+/// Tracks the other live members, and how often this node has lost all of them.
+///
+/// This type also decides, through `LookupBudget`, whether this node takes part in the lookups that the members share.
 struct MemberWatch<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// The time between two probes of a member. It is longer than a probe may take.
+  /// The time between two probes of a member. It is longer than the timeout of a probe.
   private static var probeInterval: Duration { .seconds(11) }
 
   private let budget: LookupBudget
   private let canProbe: Bool
   private(set) var count: Int = 0
   private var endpoints: TreeSet<HostPort> = []
-  /// Whether the driver lists members at the moment. If not, `count` is the last one that it has told.
+  /// Whether the driver can list the members at the moment. If not, `count` is the last number that the driver
+  /// reported.
   private(set) var areKnown: Bool = true
-  /// The number of times when no other live member was left.
+  /// The number of times that this node has lost all other members.
   private(set) var isolations: Int = 0
   private var losses: RepeatedLosses<Instant> = .init()
   /// The earliest time of the next probe.
@@ -33,9 +36,9 @@ struct MemberWatch<Instant: InstantProtocol>: Sendable where Instant.Duration ==
     budget.takesPart(among: count, census, using: &random)
   }
 
-  /// Returns whether a member has failed or left.
+  /// Stores the current members. Returns true if a member has failed or left since the last update.
   mutating func update(count: Int, endpoints: TreeSet<HostPort>) -> Bool {
-    // The number stays the same if one member is lost while another one joins.
+    // Compare the addresses too, because the count stays the same if one member is lost while another member joins.
     let hasLostMember = count < self.count || !self.endpoints.isSubset(of: endpoints)
     self.count = count
     self.endpoints = endpoints
@@ -50,7 +53,7 @@ struct MemberWatch<Instant: InstantProtocol>: Sendable where Instant.Duration ==
     losses.record(at: now)
   }
 
-  /// Probes one live member after repeated losses, unless the last probe was a moment ago.
+  /// Probes one live member if this node has repeatedly lost all members. Starts at most one probe per `probeInterval`.
   mutating func probe(at now: Instant) -> [RetryJoinAction] {
     guard canProbe, nextProbe == nil, let seed = endpoints.first.flatMap(Seed.init(saved:)),
       losses.beginProbe(of: seed.endpoint, at: now)

@@ -1,44 +1,53 @@
 import JoinPrimitives
 
-/// Decides when a joined node looks up its entries again, to find members that it misses.
+/// Decides when a joined node makes a rejoin check: a new lookup of its entries, to find members that it does not know.
 ///
-/// The first checks follow soon after the join, because nodes that start together know few of each other. Later ones
-/// follow once per rejoin interval. The `LookupBudget` lets about eight nodes take part in each.
+/// The first checks follow soon after the join, because nodes that start together may each know only a few of the
+/// others. After that, there is one check per rejoin interval. `LookupBudget` lets about eight nodes take part in each
+/// check.
 ///
-/// When a member is lost, new nodes may replace it. The time after that is divided into rounds, which are short for a
-/// minute and then grow until they reach the interval. Each node has its check at a random moment of a round, so the
-/// cluster looks about eight times in each. However many members are lost, only twenty rounds follow each other
-/// closely, and then one per minute.
+/// When a member is lost, new nodes may replace it. So the time after a loss is divided into *rounds*, with one check
+/// in each. The rounds are short for a minute, and then grow until they reach the interval. Each node makes its check
+/// at a random moment of the round, so the cluster as a whole makes about eight checks per round. No matter how many
+/// members are lost, at most twenty rounds follow in quick succession. After that, there is at most one round per
+/// minute.
 struct RejoinSchedule: Sendable {
-  /// The rounds after the loss of a member. All times count from the join.
+  /// The time of the latest loss of a member, and the start of the next round of checks. Both are measured from the
+  /// join.
   private struct Loss: Sendable {
     let time: Duration
     var nextRound: Duration
   }
 
   private static let firstWait = Duration.seconds(5)
-  /// The shortest wait between later checks, as a part of the interval. The longest is the interval.
+  /// The minimum wait between regular checks, as a fraction of the interval. The maximum wait is the whole interval.
   private static let shortestWait: Double = 0.9
-  /// The time from a loss to the first round. A member that has left still answers for a moment.
+  /// The time from the loss of a member to the first round of checks. The delay is needed because a member that has
+  /// left still answers for a moment.
   private static let lossDelay: Duration = .seconds(2)
   private static let shortestRound: Duration = .seconds(5)
-  /// How long after a loss the rounds begin to grow, by half of the further time.
+  /// How long after a loss the rounds keep their minimum length. After that, the length of a round grows by half a
+  /// second for each second that passes.
   private static let steadyTime: Duration = .seconds(60)
-  /// The number of rounds that need not keep the pace.
+  /// The number of rounds that may follow in quick succession before the rate limit `lossPace` applies.
   private static let lossBurst: Int = 20
-  /// The least length of further ones.
+  /// The minimum length of a round once the `lossBurst` quick rounds are used up.
   private static let lossPace: Duration = .seconds(60)
 
   private let interval: Duration
-  /// The time from the join to the next early check. Once it reaches the interval, there are no more.
+  /// The time from the join to the next early check. The early checks end once this time reaches the interval.
   private var nextEarlyCheck = firstWait
-  /// Whether this node takes part in the next check in any case, because perhaps no other node has its entries.
+  /// Whether this node has new entries. If so, it must take part in the next check, because other nodes may not have
+  /// them.
   private(set) var hasNewEntries: Bool
   private var loss: Loss?
-  /// The moment of the next check within its round, from 0 to 1. It stays if a further loss moves the round, because
-  /// the earliest of many random moments would be the same for all nodes.
+  /// The position of the next check within its round, from 0 to 1.
+  ///
+  /// The position is kept if another loss moves the round. If each loss drew a new position and the earliest one won,
+  /// all nodes would end up checking at the start of the round.
   private var position: Double?
-  /// The time since the join at which the checks after losses would have ended, had they all kept the pace.
+  /// The state of the rate limit for checks after losses. This is the time at which those checks would have ended if
+  /// each had taken `lossPace`, measured from the join.
   private var pacedTime: Duration = .zero
 
   /// Creates a schedule. With an interval of zero there are no checks.
@@ -50,17 +59,20 @@ struct RejoinSchedule: Sendable {
   /// Whether the next check belongs to a round after the loss of a member.
   var followsLoss: Bool { loss != nil }
 
-  /// How long the results of a check stand in for a dial. Checks that follow soon reuse them, but not one that follows
-  /// an interval later. Nil after a loss, since the replacement of a member may be found before it has started.
+  /// How long later checks may reuse the results of a check instead of dialing again.
+  ///
+  /// The time covers the early checks, but ends before the next regular check. It is nil after the loss of a member,
+  /// because a check may find the replacement node before that node has started.
   var resultLifetime: Duration? { followsLoss ? nil : interval * Self.shortestWait }
 
-  /// Begins the rounds again, at a time since the join. They replace the early checks.
+  /// Starts new rounds of checks after the loss of a member. The rounds replace any remaining early checks. `age` is
+  /// the time since the join.
   mutating func recordLoss(at age: Duration) {
     nextEarlyCheck = interval
     loss = Loss(time: age, nextRound: age + Self.lossDelay)
   }
 
-  /// Records that a check is due at a time since the join, whether this node takes part or not.
+  /// Records that a check is due, whether or not this node takes part in it. `age` is the time since the join.
   mutating func recordCheck(at age: Duration) {
     if followsLoss { pacedTime = max(pacedTime, age) + Self.lossPace }
     position = nil
@@ -72,7 +84,8 @@ struct RejoinSchedule: Sendable {
     if let time = nextCheckAfterLoss(at: age, using: &random) { return min(time - age, interval) }
     loss = nil
     guard nextEarlyCheck < interval else { return random.duration(from: interval * Self.shortestWait, to: interval) }
-    // Checks follow 5, 10, 20, 40 seconds after the join, so each wait but the first is half of that time.
+    // The early checks come 5, 10, 20, 40, ... seconds after the join. So each wait after the first is half of
+    // `nextEarlyCheck`.
     let wait = nextEarlyCheck == Self.firstWait ? nextEarlyCheck : nextEarlyCheck / 2
     nextEarlyCheck *= 2
     return Backoff.spread(wait, using: &random)
@@ -92,6 +105,6 @@ struct RejoinSchedule: Sendable {
     return start + length * position
   }
 
-  /// Returns whether this node has new entries. They are no longer new afterwards.
+  /// Returns whether this node has new entries, and resets that flag.
   mutating func takeNewEntries() -> Bool { exchange(&hasNewEntries, with: false) }
 }

@@ -1,16 +1,17 @@
 import JoinMembership
 import JoinPrimitives
 
-/// The losses of all members since one was last reached at its advertised address.
+/// Detects that this node keeps losing all members because it cannot reach their advertised addresses.
 ///
-/// A seed may accept every join, but advertise an address that this node cannot reach. Restarts and partitions also
-/// cause repeated losses. A probe tells them apart: after those, a member that is listed again accepts connections.
+/// A seed may accept every join, but advertise an address that this node cannot reach. Restarts and network partitions
+/// also cause repeated losses. A probe tells the causes apart: after a restart or a partition, a member that is listed
+/// again accepts connections. A successful probe resets the count of losses.
 struct RepeatedLosses<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
-  /// Longer than any profile needs to declare a member failed.
+  /// How long losses are remembered. This is longer than any gossip profile needs to declare a member failed.
   private static var lifetime: Duration { .seconds(300) }
 
   private var count: Int = 0
-  /// They are forgotten at this time, unless another one follows.
+  /// The time at which the counted losses are forgotten, unless another loss happens first.
   private var expiry: Instant?
   /// The address of the member that is probed.
   private var probed: HostPort?
@@ -34,7 +35,8 @@ struct RepeatedLosses<Instant: InstantProtocol>: Sendable where Instant.Duration
     expiry = now.advanced(by: Self.lifetime)
   }
 
-  /// Returns whether a live member is probed now, as it is after the second loss.
+  /// Returns whether `member` should be probed, and remembers its address if so. Probes begin after this node has lost
+  /// all members twice.
   mutating func beginProbe(of member: HostPort, at now: Instant) -> Bool {
     guard count(at: now) >= 2 else { return false }
     probed = member

@@ -1,19 +1,20 @@
 import JoinMembership
 import JoinPrimitives
 
-/// The seeds that a `JoinRule` keeps this node from joining, for as long as an entry finds them.
+/// The seeds that a `JoinRule` keeps this node from joining. A seed stays here for as long as an entry finds it.
 ///
-/// One whose obstacle may go is dialed again without a lookup. One of another cluster is only reported as a problem.
+/// If the obstacle may be temporary, the seed is dialed again without a new lookup. Such a dial is called a *redial*. A
+/// seed that belongs to another cluster is not redialed; it is only reported as a problem.
 struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   /// The plan to dial a seed again until its obstacle has gone.
   struct Redial: Sendable {
     /// The name of the blocked node; nil if it is unknown.
     let name: String?
-    /// Nil while the seed is down.
+    /// The latest decision about the seed; nil while the seed is down.
     var verdict: JoinVerdict?
-    /// Since when it has had this obstacle.
+    /// The time since which the seed has had its current obstacle.
     let since: Instant
-    /// The time of the next dial; nil while that runs.
+    /// The time of the next dial; nil while a dial is in progress.
     var due: Instant?
   }
 
@@ -21,19 +22,21 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     let seed: Seed
     var origins: Set<SeedOrigin>
     let result: SeedOutcome.Result
-    /// The obstacle that has caused the result; nil if the exchange itself was refused.
+    /// The obstacle that caused the result; nil if the exchange with the seed was refused before any rule was applied.
     let obstacle: JoinObstacle?
-    /// The last dial that a lookup or an operator has caused.
+    /// The time of the last dial that a lookup or an operator caused. Redials do not change this time.
     let dialedAt: Instant
-    /// Nil for a seed of another cluster.
+    /// The plan for dialing the seed again; nil if the seed belongs to another cluster, because such a seed is not
+    /// redialed.
     var redial: Redial?
-    /// The origins whose running lookups have not found it again.
+    /// The origins that have started a new lookup, and have not found this seed again yet.
     var unconfirmed: Set<SeedOrigin> = []
   }
 
-  /// The most seeds of each kind. Further ones are left to the next lookup.
+  /// The maximum number of seeds to redial, and also the maximum number of seeds of other clusters. Seeds that do not
+  /// fit are left to the next lookup.
   private static var limit: Int { 16 }
-  /// How long a seed is dialed again after the last lookup that has found it.
+  /// How long redials of a seed continue after the last dial that a lookup or an operator caused.
   private static var redialTime: Duration { .seconds(900) }
   private static var pauseAfterFailure: Duration { .seconds(5) }
 
@@ -41,7 +44,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
 
   subscript(_ seed: Seed) -> Record? { records[seed.endpoint] }
 
-  // Each event asks for these. In a generic type, a key path would be built anew for each call.
+  // This property is read on every event. It uses a closure because, in a generic type, a key path would be built again
+  // on each call.
   private var redials: [Redial] { records.values.compactMap { $0.redial } }
 
   var hasRedials: Bool { !redials.isEmpty }
@@ -49,14 +53,14 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
   var dialedSeeds: [Seed] { records.values.filter { $0.redial != nil && $0.redial?.due == nil }.map(\.seed) }
   var nextDial: Instant? { redials.compactMap { $0.due }.min() }
 
-  /// Whether a seed of an entry answers, and is about to be joined.
+  /// Whether a blocked seed that an entry has found is answering, and is expected to be joined soon.
   var awaitsEntry: Bool {
     records.values.filter { $0.origins != [.savedPeers] }.compactMap(\.redial?.verdict).contains { verdict in
       if case .serversMayReturn = verdict.obstacle { false } else { verdict.rule != .onlyStranger }
     }
   }
 
-  /// Whether a cluster would accept this node, once a name is free or a failure is noticed.
+  /// Whether a seed is blocked only until its cluster releases a node name, or notices that a server has failed.
   var awaitsCluster: Bool {
     redials.contains { redial in
       switch redial.verdict?.obstacle {
@@ -66,12 +70,14 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     }
   }
 
-  /// Returns whether a seed is about to finish its start. One that takes longer than 10 s may never do so.
+  /// Returns whether a blocked seed is still starting up, and has been doing so for less than 10 s. A seed that takes
+  /// longer may never finish.
   func awaitsStart(at now: Instant) -> Bool {
     redials.contains { $0.verdict?.rule == .unfinishedStart && $0.since.duration(to: now) < .seconds(10) }
   }
 
-  /// Returns the faults. Another cluster counts if it has been dialed within `lifetime`.
+  /// Returns the name conflicts and the seeds of other clusters as faults. A seed of another cluster is reported only
+  /// if it was dialed within the last `lifetime`.
   func faults(at now: Instant, lifetime: Duration) -> [Finding] {
     records.values.sorted { $0.seed.isOrdered(before: $1.seed) }.compactMap { record in
       if case .duplicateName(let own, let other, bothAnswer: true) = record.redial?.verdict?.obstacle {
@@ -86,13 +92,13 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
 
   // MARK: - Dials
 
-  /// Records the outcome of a dial, which has no origins if it was a redial. Returns true if the seed is blocked for a
-  /// new reason.
+  /// Records the outcome of a dial. `origins` is empty for a redial. Returns true if the seed is blocked for a new
+  /// reason.
   mutating func record(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, from origins: [SeedOrigin], at now: Instant)
     -> Bool
   {
     let endpoint = outcome.seed.endpoint
-    // All seeds of another cluster have the same reason.
+    // All seeds of another cluster fail for the same reason, so that reason counts as new only for the first of them.
     let isKnown = records.values.contains {
       $0.result == outcome.result && ($0.redial == nil || $0.seed.endpoint == endpoint)
     }
@@ -109,7 +115,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     case (_, _, .otherCluster): record.origins.subtract([.savedPeers, .command])
     case (_, .refuse, _), (_, _, .joined), (_, _, .thisNode): return false
     default:
-      // A blocked seed that is down may restart. Meanwhile, it has no obstacle that would delay other seeds.
+      // A blocked seed that is down may be restarting, so keep redialing it. Clear its verdict in the meantime, so that
+      // its obstacle does not delay other seeds.
       former?.redial?.due = now.advanced(by: Self.pauseAfterFailure)
       if outcome.result != .notNeeded { former?.redial?.verdict = nil }
       if former?.redial != nil || outcome.result == .notNeeded { records[endpoint] = former }
@@ -118,7 +125,10 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     return insert(record) && !isKnown
   }
 
-  /// Returns false if the record is not kept. At the limit, another cluster replaces the oldest, but no redial does.
+  /// Stores a record, and returns whether it was stored.
+  ///
+  /// At the limit, a seed of another cluster replaces the oldest record of that kind, but a new seed to redial is
+  /// dropped.
   private mutating func insert(_ record: Record) -> Bool {
     if record.origins.isEmpty { return false }
     let sameKind = records.values.filter { ($0.redial == nil) == (record.redial == nil) }
@@ -130,7 +140,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     return true
   }
 
-  /// Returns the seeds to dial now. Those that would disturb the dials of the queue are put off for a moment.
+  /// Returns the blocked seeds to redial now. A redial that would interfere with the dials of `queue` is delayed by 250
+  /// ms.
   mutating func takeDue(beside queue: SeedQueue, at now: Instant) -> [Seed] {
     let due = records.values.filter { $0.redial?.due.map { $0 <= now } == true }
     var seeds: [Seed] = []
@@ -150,7 +161,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
 
   private static func mustYield(_ record: Record, to queue: SeedQueue) -> Bool {
     if !queue.origins(ofDialed: record.seed).isEmpty { return true }
-    // New servers must not meet while a cluster that has its own is still being read.
+    // Let the queued seeds answer first, because one of them may belong to an established cluster. New servers must not
+    // join each other and form a second cluster in the meantime.
     let isSecondChoice = record.redial?.verdict?.side.map { !$0.isCluster || $0.isLastResort } ?? false
     let wasDown = record.redial?.verdict == nil
     return (isSecondChoice || wasDown) && queue.hasUnfinishedSeeds
@@ -159,7 +171,7 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
   // MARK: - What the entries still find
 
   mutating func beginLookup(of entry: Int) {
-    // A loop over the dictionary itself would copy the set of each record.
+    // Iterate over a copy of the keys. Iterating over the dictionary itself would copy the set in each record.
     for seed in Array(records.keys) { records[seed]?.unconfirmed.insert(.entry(entry)) }
   }
 
@@ -168,7 +180,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     for seed in page { records[HostPort(seed.address, port: seed.port ?? joinPort)]?.unconfirmed.remove(.entry(entry)) }
   }
 
-  /// Removes the seeds that a successful lookup no longer finds.
+  /// Ends a successful lookup. Removes the blocked seeds that the entry no longer finds, unless they have another
+  /// origin.
   mutating func completeLookup(of entry: Int) {
     for seed in Array(records.keys) where records[seed]?.unconfirmed.contains(.entry(entry)) == true {
       records[seed]?.origins.remove(.entry(entry))
@@ -176,7 +189,8 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     records = records.filter { !$0.value.origins.isEmpty }
   }
 
-  /// Keeps only the redials whose origin still exists after a reload, which has cancelled all dials.
+  /// Handles a reload. Keeps only the seeds to redial whose origin still exists. Those seeds are due at once, because
+  /// the reload has canceled all dials.
   mutating func reload(at now: Instant, newOrigin: (SeedOrigin) -> SeedOrigin?) {
     for (seed, var record) in records {
       record.origins = Set(record.origins.compactMap(newOrigin))
@@ -186,7 +200,7 @@ struct BlockedSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration =
     }
   }
 
-  /// Removes the seeds of other clusters that have become members.
+  /// Removes each seed that was recorded as belonging to another cluster, but is now a member of this cluster.
   mutating func forgetOtherClusters(where isMember: (HostPort) -> Bool) {
     if !records.isEmpty { records = records.filter { $0.value.redial != nil || !isMember($0.key) } }
   }

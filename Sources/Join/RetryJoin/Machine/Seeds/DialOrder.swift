@@ -3,17 +3,17 @@ import JoinPrimitives
 
 /// The order in which the queued and the postponed seeds of a `SeedQueue` are dialed.
 struct DialOrder: Sendable {
-  /// The last one is dialed first.
+  /// The queued seeds, in reverse order: the last element is dialed first.
   private var queued: [HostPort] = []
-  /// The number of seeds at the end of `queued` that have no random order yet.
+  /// The number of seeds at the end of `queued` that have not been shuffled yet.
   private var newCount: Int = 0
-  /// The best one comes first.
+  /// The seeds that wait until the other seeds have answered. The seed whose cluster is the best choice comes first.
   private var postponed: [(seed: Seed, side: SeedSide?, patience: Duration)] = []
-  /// The first of the postponed seeds that were taken last.
+  /// The first seed that the latest call of `takePostponed` returned; nil if that call returned no seeds.
   private(set) var lastReleased: HostPort?
 
   var hasQueuedSeeds: Bool { !queued.isEmpty }
-  /// How long the best postponed seed leaves to the others; nil if none is postponed.
+  /// The maximum time that the first postponed seed waits for the other seeds to answer; nil if no seed is postponed.
   var patience: Duration? { postponed.first?.patience }
 
   mutating func enqueue(_ endpoint: HostPort) {
@@ -21,8 +21,10 @@ struct DialOrder: Sendable {
     newCount += 1
   }
 
-  /// The newest seeds come first, so that a hundred thousand silent ones that were found earlier do not delay a live
-  /// one. The new seeds are shuffled, and those that the provider reports as ready come first.
+  /// Removes and returns up to `limit` queued seeds, in the order in which to dial them.
+  ///
+  /// The newest seeds come first, so that a large backlog of unresponsive seeds does not delay a live seed. The new
+  /// seeds are shuffled. Among them, the seeds that the provider reports as ready come first.
   mutating func takeQueued(limit: Int, using random: inout SeededGenerator, isReady: (HostPort) -> Bool) -> [HostPort] {
     let new = queued.suffix(newCount).shuffled(using: &random)
     queued.removeLast(newCount)
@@ -42,7 +44,8 @@ struct DialOrder: Sendable {
     return removed
   }
 
-  /// Inserts a seed by the merits of its side, and then by its address.
+  /// Adds a seed to the postponed seeds. They are sorted by how good a choice their cluster is (see `SeedSide`), and
+  /// then by address.
   mutating func postpone(_ seed: Seed, _ verdict: JoinVerdict) {
     let index = postponed.firstIndex { other in
       guard let side = verdict.side, let rival = other.side else { return false }
@@ -62,6 +65,6 @@ struct DialOrder: Sendable {
 }
 
 extension Seed {
-  /// An order on which all nodes agree.
+  /// Compares seeds by address and then by port, so that all nodes sort seeds in the same order.
   func isOrdered(before other: Seed) -> Bool { (address, port ?? 0) < (other.address, other.port ?? 0) }
 }

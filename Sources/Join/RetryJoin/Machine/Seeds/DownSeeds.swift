@@ -2,11 +2,12 @@ import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
-/// The seeds of a search that may not have started yet, or were too busy. They are probed in turns.
+/// The seeds whose dial has failed in this search, perhaps because they had not started yet or were too busy.
 ///
-/// The backoff protects the APIs behind the entries, but a connect costs almost nothing. So between two attempts, these
-/// seeds are probed, and one is dialed as soon as it is up. After the loss of a member, the same happens between two
-/// rejoin checks, which shows the end of a partition. Probes are neither logged nor counted.
+/// The backoff between attempts protects the APIs behind the entries, but opening a connection costs almost nothing. So
+/// between two attempts, these seeds are probed in turn, and each seed is dialed as soon as it is up. After the loss of
+/// a member, seeds are also probed between rejoin checks, to detect the end of a network partition. Probes are neither
+/// logged nor counted.
 struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   private struct Record: Sendable {
     let seed: Seed
@@ -14,17 +15,18 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     let hasTimedOut: Bool
   }
 
-  /// The most seeds. Further ones are left to the next search.
+  /// The maximum number of seeds that are tracked. Any further seeds wait for the next search.
   private static var limit: Int { 1024 }
   private static var probeInterval: Duration { .milliseconds(750) }
 
   private let canProbe: Bool
-  /// The first one is probed next.
+  /// The seeds that are waiting for a probe. The first element is probed next.
   private var inLine: [Record] = []
   private var probing: [HostPort: Record] = [:]
-  /// Each seed is added once. One that accepts connections and still fails is thus dialed only one more time.
+  /// All seeds that were added in this search. A seed is added only once, so a seed that accepts connections but cannot
+  /// be joined is dialed only one more time.
   private var added: Set<HostPort> = []
-  /// Until when a joined node probes; nil if it does not.
+  /// The time at which a joined node stops probing; nil if it does not probe between rejoin checks.
   private var end: Instant?
   private(set) var nextProbe: Instant?
 
@@ -32,13 +34,14 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     self.canProbe = canProbe
   }
 
-  /// The running probes that should end in a moment, since their machines have answered the dial.
+  /// The seeds whose running probe should end soon, because their last dial failed without timing out.
   var expected: [HostPort] { probing.filter { !$0.value.hasTimedOut }.map(\.key) }
 
-  /// The most probes at the same time. The entries of a joined node may find many machines that never become members.
+  /// The maximum number of concurrent probes. The limit is lower for a joined node, because its entries may find many
+  /// machines that never become members.
   private var probeLimit: Int { end == nil ? 16 : 4 }
 
-  /// Removes all seeds. The probes keep their rhythm.
+  /// Removes all seeds. The time of the next probe does not change.
   mutating func reset(probingUntil end: Instant? = nil) {
     inLine = []
     probing = [:]
@@ -68,7 +71,7 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
 
   mutating func stopProbes() { nextProbe = nil }
 
-  /// Returns the seeds to probe now, and removes those that have become members.
+  /// Returns the seeds to probe now. Seeds that have become members are removed instead.
   mutating func probe(
     except members: TreeSet<HostPort>, for goal: SearchGoal, at now: Instant, using random: inout SeededGenerator
   ) -> [Seed] {
@@ -81,7 +84,8 @@ struct DownSeeds<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     return next.map(\.seed)
   }
 
-  /// Returns the origins of a seed that is up, if it is still wanted.
+  /// Records the result of a probe. Returns the origins of the seed if it is up and should be dialed, and nil
+  /// otherwise.
   mutating func finishProbe(of seed: Seed, isUp: Bool, for goal: SearchGoal, at now: Instant) -> [SeedOrigin]? {
     guard let record = probing.removeValue(forKey: seed.endpoint) else { return nil }
     if !isUp { inLine.append(record) }

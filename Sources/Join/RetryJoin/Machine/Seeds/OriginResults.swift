@@ -7,20 +7,24 @@ enum SeedOrigin: Sendable, Hashable {
   case entry(Int)
   /// The members that the node remembers.
   case savedPeers
-  /// A manual join, whose seed is blocked.
+  /// A manual join. The loop tracks a seed of a manual join only if the seed is blocked.
   case command
 }
 
-/// The results of the seeds of each origin, in this search and in the last one.
+/// Counts the results of the dials separately for each origin of seeds: each entry, and the saved peers.
+///
+/// The counts are kept for the current search and for the previous search.
 struct OriginResults: Sendable {
   private var current: [SeedOrigin: SeedCounts] = [:]
   private var last: [SeedOrigin: SeedCounts] = [:]
-  /// The origins through whose seeds a member was joined.
+  /// The origins that have led to a member, because one of their seeds was joined.
   private var withPeer: Set<SeedOrigin> = []
-  /// The entries that have ever found this node, so that no event must search all entries for them.
+  /// The entries that have ever found this node. With this set, `hasFoundThisNode` need not scan all entries on each
+  /// event.
   private var withThisNode: Set<SeedOrigin> = []
 
-  /// The results of the last search, until all seeds of this one are finished.
+  /// The counts for an origin. Until all its seeds in the current search have a result, these are the counts of the
+  /// previous search, if there are any.
   subscript(origin: SeedOrigin) -> SeedCounts? {
     guard let counts = current[origin], counts.open == 0 else { return last[origin] ?? current[origin] }
     return counts
@@ -38,7 +42,7 @@ struct OriginResults: Sendable {
     }
   }
 
-  /// Begins a search with the seeds that are still open, each with its origins.
+  /// Begins a new search. `origins` has one element for each origin of each seed that still has no result.
   mutating func beginSearch(withOpen origins: [SeedOrigin]) {
     last = exchange(&current, with: [:])
     for origin in origins { open(for: origin) }
@@ -47,13 +51,14 @@ struct OriginResults: Sendable {
   /// Counts a seed that has no result yet.
   mutating func open(for origin: SeedOrigin) { current[origin, default: SeedCounts()].open += 1 }
 
-  /// Counts the result of a seed that was open.
+  /// Counts the result of a seed that `open(for:)` has counted as unfinished.
   mutating func close(_ result: SeedOutcome.Result, of endpoint: HostPort, isAtOwnPort: Bool, for origin: SeedOrigin) {
     current[origin, default: SeedCounts()].close(result, of: endpoint, isAtOwnPort: isAtOwnPort)
     if result == .thisNode, origin != .savedPeers { withThisNode.insert(origin) }
   }
 
-  /// Counts the join of a seed that had failed. The counts cannot tell which failure was its own, so all are dropped.
+  /// Counts the join of a seed that had failed earlier. The counts do not show which failure belongs to that seed, so
+  /// all failures of the origin are dropped.
   mutating func replaceFailuresWithJoin(for origin: SeedOrigin) {
     var counts = SeedCounts()
     counts.open = current[origin]?.open ?? 0

@@ -1,14 +1,15 @@
 import JoinMembership
 import JoinPrimitives
 
-/// The seeds of a search or a manual join. Each address and port is dialed once, even if several entries name it.
+/// The seeds of a search or a manual join. Each address and port is dialed once, even if several entries find it.
 ///
-/// Dials that outlast their search stay, so that no seed is dialed twice at the same time.
+/// A dial that outlasts its search stays in the queue, so that no seed is dialed twice at the same time.
 struct SeedQueue: Sendable {
   private enum State: Sendable, Equatable {
     case queued
     case dialing
-    /// It was only read, and is dialed again after the others.
+    /// The seed has answered, but was not joined because another seed may be a better choice. It is dialed again after
+    /// the other seeds.
     case postponed
     case finished(SeedOutcome.Result)
 
@@ -18,24 +19,24 @@ struct SeedQueue: Sendable {
   private struct Record: Sendable {
     let seed: Seed
     var origins: [SeedOrigin]
-    /// Whether the seed names no port, and is dialed at this node's own.
+    /// Whether the seed had no port, and is dialed at this node's own port instead of the default port.
     let isAtOwnPort: Bool
     var state: State = .queued
     var mayPostpone: Bool = true
   }
 
-  /// The default for the most seeds that are dialed at the same time.
+  /// The default for the maximum number of concurrent dials.
   static let defaultDialLimit: Int = 4096
-  /// The most seeds of one search. Further ones are counted, but not dialed.
+  /// The maximum number of seeds in one search. Any further seeds are counted, but not dialed.
   static let seedLimit: Int = 200_000
 
   private let dialLimit: Int
   private(set) var local: LocalNode?
   private var records: [HostPort: Record] = [:]
-  /// Seeds that get a record once `local` and its join port are known.
+  /// The seeds that cannot be queued yet, because `local` or the join port is still unknown.
   private var portless: [Seed: Set<SeedOrigin>] = [:]
   private var order: DialOrder = .init()
-  /// The seeds of `addAgain`.
+  /// The seeds that `addAgain` has queued for a second dial in this search.
   private var repeated: Set<HostPort> = []
   private var dialCount: Int = 0
   private var leftOut: Int = 0
@@ -50,13 +51,13 @@ struct SeedQueue: Sendable {
 
   var hasPortlessSeeds: Bool { !portless.isEmpty }
   var hasQueuedSeeds: Bool { order.hasQueuedSeeds }
-  /// How long the best postponed seed leaves to the others; nil if none is postponed.
+  /// The maximum time that the first postponed seed waits for the other seeds to answer; nil if no seed is postponed.
   var patience: Duration? { order.patience }
   var isDialing: Bool { dialCount > 0 }
   var dialedSeeds: [Seed] { records.values.filter { $0.state == .dialing }.map(\.seed) }
   /// Whether any seed has no result yet.
   var hasUnfinishedSeeds: Bool { hasPortlessSeeds || hasQueuedSeeds || patience != nil || isDialing }
-  /// Whether the results of an entry include this node.
+  /// Whether any entry has found this node itself.
   var hasFoundThisNode: Bool { results.hasFoundThisNode }
   /// The results of all seeds.
   var counts: SeedCounts { counts(where: { _ in true }) }
@@ -72,10 +73,11 @@ struct SeedQueue: Sendable {
   func isWanted(_ origin: SeedOrigin, by wanted: WantedSeeds) -> Bool { results.isWanted(origin, by: wanted) }
   func countPortlessSeeds(of origin: SeedOrigin) -> Int { portless.values.count { $0.contains(origin) } }
 
-  /// Returns the results of an entry's seeds: those of the last search until all seeds of this one are finished.
+  /// Returns the results of the seeds from one origin. Until all those seeds have a result in the current search,
+  /// returns the results of the previous search.
   func result(of origin: SeedOrigin) -> SeedCounts? { results[origin] }
 
-  /// Returns the results of the seeds that have an origin for which the condition is true.
+  /// Returns the results of the seeds that have at least one origin for which `isCounted` returns true.
   func counts(where isCounted: (SeedOrigin) -> Bool) -> SeedCounts {
     var counts = SeedCounts()
     counts.withoutPort = portless.values.count { $0.contains(where: isCounted) }
@@ -89,14 +91,14 @@ struct SeedQueue: Sendable {
     return counts
   }
 
-  /// Returns the first of the entries that may need a port.
+  /// Returns the first entry that may be missing a port: its seeds were dialed at this node's own port without success.
   func assumedPort(among entries: [LoopEntry]) -> AssumedPort? {
     entries.indices.lazy.compactMap { AssumedPort(entries[$0], results[.entry($0)], local) }.first
   }
 
   // MARK: - Adding
 
-  /// Stores the facts about this node, and adds the seeds that have lacked them.
+  /// Stores the addresses and the join port of this node, and adds the seeds that were waiting for that information.
   mutating func update(_ local: LocalNode, knownResult: (HostPort) -> SeedOutcome.Result? = { _ in nil }) {
     self.local = local
     for (seed, origins) in exchange(&portless, with: [:]).sorted(by: { $0.key.isOrdered(before: $1.key) }) {
@@ -104,7 +106,7 @@ struct SeedQueue: Sendable {
     }
   }
 
-  /// Adds a seed. It is not dialed if `knownResult` has its result.
+  /// Adds a seed. If `knownResult` returns a result for the seed, that result is counted, and the seed is not dialed.
   mutating func add(
     _ seed: Seed, from origin: SeedOrigin, knownResult: (HostPort) -> SeedOutcome.Result? = { _ in nil }
   ) {
@@ -134,24 +136,25 @@ struct SeedQueue: Sendable {
     order.enqueue(endpoint)
   }
 
-  /// Queues a seed that has failed in this search. If it fails again, the results of its entries stay as reported.
+  /// Queues a seed that has already failed in this search. A second failure does not change the results of its entries.
   mutating func addAgain(_ seed: Seed, from origins: [SeedOrigin]) {
     records[seed.endpoint] = Record(seed: seed, origins: origins, isAtOwnPort: false)
     repeated.insert(seed.endpoint)
     order.enqueue(seed.endpoint)
   }
 
-  /// Adds a member that was joined through a blocked seed.
+  /// Records a member for the report. Use this when a seed that had been blocked is joined outside this queue.
   mutating func add(_ peer: AttemptReport.Peer) { peers.append(peer) }
 
-  /// Records that one more entry names a seed.
+  /// Records that a seed that is already known was also found through `origin`.
   private mutating func add(_ origin: SeedOrigin, to endpoint: HostPort) {
     guard let record = records[endpoint], !record.origins.contains(origin) else { return }
     records[endpoint]?.origins.append(origin)
     results.open(for: origin)
     guard case .finished(let result) = record.state else { return }
     guard record.origins == [.savedPeers], case .failed = result else { return count(result, of: record, for: origin) }
-    // The node there may have been left alone only because no entry had named it.
+    // The seed has failed as a saved peer. This node may have declined to join it only because no entry had found the
+    // address. An entry has found it now, so dial it again.
     records[endpoint]?.state = .queued
     results.open(for: .savedPeers)
     order.enqueue(endpoint)
@@ -168,8 +171,10 @@ struct SeedQueue: Sendable {
     return next.compactMap { records[$0]?.seed }
   }
 
-  /// Returns the postponed seeds to dial now: one at a time until a member is joined, in an order on which all nodes
-  /// agree. So nodes that start together form one group.
+  /// Returns the postponed seeds to dial now.
+  ///
+  /// The seeds are released one at a time until a member is joined. All nodes use the same order, so nodes that start
+  /// together form a single cluster.
   mutating func releasePostponedSeeds() -> [Seed] {
     if let last = order.lastReleased, records[last]?.state == .dialing { return [] }
     let hasJoined = peers.contains { $0.endpoint == order.lastReleased }
@@ -183,17 +188,18 @@ struct SeedQueue: Sendable {
     for endpoint in endpoints { records[endpoint]?.state = .dialing }
   }
 
-  /// Returns the origins of a seed; none if it is not being dialed.
+  /// Returns the origins of a seed that is being dialed, or an empty array for any other seed.
   func origins(ofDialed seed: Seed) -> [SeedOrigin] {
     if let record = records[seed.endpoint], record.state == .dialing { record.origins } else { [] }
   }
 
-  /// Returns whether a seed is being dialed for the first time.
+  /// Returns whether a seed is being dialed and has not been postponed before. A seed can be postponed only once.
   func mayPostpone(_ seed: Seed) -> Bool {
     records[seed.endpoint].map { $0.state == .dialing && $0.mayPostpone } ?? false
   }
 
-  /// Ends the dial of a seed without a result. Returns false if it must not be postponed.
+  /// Ends the dial of a seed without a result, so that the seed is dialed again later. Returns false, and changes
+  /// nothing, if the seed may not be postponed.
   mutating func postpone(_ seed: Seed, _ verdict: JoinVerdict) -> Bool {
     guard mayPostpone(seed) else { return false }
     records[seed.endpoint]?.state = .postponed
@@ -203,7 +209,8 @@ struct SeedQueue: Sendable {
     return true
   }
 
-  /// Queues a seed again that the driver did not need, if one of its entries lacks a peer. Returns whether it did.
+  /// Queues a seed again if the driver skipped it as not needed, but one of its entries has not led to a member yet.
+  /// Returns true if the seed was queued.
   mutating func requeueIfNeeded(_ outcome: SeedOutcome) -> Bool {
     let lacksPeer = origins(ofDialed: outcome.seed).contains { isWanted($0, by: .ofEntriesWithoutPeer) }
     guard outcome.result == .notNeeded, lacksPeer else { return false }
@@ -213,7 +220,7 @@ struct SeedQueue: Sendable {
     return true
   }
 
-  /// Records the outcome of a seed, and returns its origins; none if the seed was not being dialed.
+  /// Records the outcome of a seed, and returns its origins. Returns an empty array if the seed was not being dialed.
   mutating func finish(_ outcome: SeedOutcome) -> [SeedOrigin] {
     let endpoint = outcome.seed.endpoint
     guard let record = records[endpoint], record.state == .dialing else { return [] }
@@ -226,7 +233,8 @@ struct SeedQueue: Sendable {
     return record.origins
   }
 
-  /// Makes an origin lack a peer again, when it is looked up anew or has a further page.
+  /// Forgets that an origin has led to a member, so that its seeds are dialed again. Called when an entry is looked up
+  /// again or delivers another page.
   mutating func forgetPeer(of origin: SeedOrigin) { results.forgetPeer(of: origin) }
 
   /// Returns `thisNode` if a seed at this node's own port refused the connection, and `result` otherwise.
@@ -251,7 +259,8 @@ struct SeedQueue: Sendable {
 
   // MARK: - Removing
 
-  /// Removes the queued and portless seeds that are not wanted. The queued ones count as not needed.
+  /// Removes the unwanted seeds that are queued or waiting for a port. Each removed queued seed gets the result
+  /// `notNeeded`.
   mutating func removeUndialedSeeds(except wanted: WantedSeeds) {
     let removed = order.removeQueued { endpoint in
       records[endpoint]?.origins.contains { results.isWanted($0, by: wanted) } != true
@@ -264,14 +273,15 @@ struct SeedQueue: Sendable {
     for endpoint in order.removePostponed() { finish(endpoint, .notNeeded) }
   }
 
-  /// Only seeds without a result stay.
+  /// Begins a new search. Keeps only the seeds that have no result yet.
   mutating func beginSearch() {
     removeFinishedSeeds()
     repeated = []
     results.beginSearch(withOpen: records.values.flatMap(\.origins))
   }
 
-  /// Removes the finished seeds, and the count of those that were left out. The results of the entries stay.
+  /// Removes the finished seeds, and resets the count of seeds that exceeded `seedLimit`. Keeps the results of each
+  /// entry.
   mutating func removeFinishedSeeds() {
     peers = []
     leftOut = 0

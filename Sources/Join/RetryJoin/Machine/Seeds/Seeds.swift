@@ -2,18 +2,19 @@ import HashTreeCollections
 import JoinMembership
 import JoinPrimitives
 
-/// Decides which seeds are dialed or probed, and when. No driver keeps a seed for itself.
+/// Decides which seeds are dialed or probed, and when. Drivers do not keep seeds to retry them on their own.
 ///
-/// What is known about an address lasts for different times, so each kind has its own list:
+/// Different facts about a seed stay valid for different times, so each kind of fact has its own collection:
 ///
 /// | a seed is | in | until |
 /// |---|---|---|
 /// | queued, being dialed, postponed or finished | `queue` | the first report after it is finished |
 /// | down | `down` | the next search |
 /// | blocked by a rule | `blocked` | its obstacle has gone, or lookups no longer find it |
-/// | tried lately by a rejoin check | `recentResults` | the rejoin interval is over, or a member is lost |
+/// | dialed recently by a rejoin check | `recentResults` | the rejoin interval is over, or a member is lost |
 ///
-/// A lookup may queue a seed that is blocked. It is then dialed only once.
+/// A lookup may queue a seed that is also in `blocked`. While the queue is dialing that seed, `blocked` does not dial
+/// it.
 struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Duration {
   private var queue: SeedQueue = .init()
   private var down: DownSeeds<Instant>
@@ -23,7 +24,7 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
   private var members: TreeSet<HostPort> = []
   private var gatherEnd: Instant?
   private var nextPortPoll: Instant?
-  /// Since when seeds have been postponed.
+  /// The time since which at least one seed has been postponed; nil if no seed is postponed.
   private var postponedAt: Instant?
   private var patienceEnd: Instant?
 
@@ -52,12 +53,12 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
       let seeds = down.probe(except: goal.isJoined ? members : [], for: goal, at: now, using: &random)
       return seeds.isEmpty ? [] : [.probe(seeds)]
     case .redial: return Self.dial(blocked.takeDue(beside: queue, at: now))
-    // The end of the patience matters to `settle`.
+    // The timer `patience` needs no action here, because `settle` runs after every event and dials the postponed seeds.
     default: return []
     }
   }
 
-  /// Dials postponed seeds once the others have been read, or when their patience is over.
+  /// Dials the postponed seeds once all other seeds have answered, or once the maximum wait for those answers is over.
   mutating func settle(for goal: SearchGoal, expectsSeeds: Bool, at now: Instant) -> [RetryJoinAction] {
     if goal == .nothing || goal == .attempt { down.stopProbes() }
     guard let patience = queue.patience, let end = postponedAt?.advanced(by: patience) else {
@@ -66,14 +67,16 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
       return []
     }
     patienceEnd = now < end ? end : nil
-    // A running probe counts as an unread seed. Otherwise, the nearest cluster would win.
+    // A seed that is being probed counts as not having answered yet. Otherwise, this node would join the cluster that
+    // answers fastest instead of the best cluster.
     let hasReadOthers = !expectsSeeds && !queue.isDialing && down.expected.isEmpty
     return hasReadOthers || now >= end ? Self.dial(queue.releasePostponedSeeds()) : []
   }
 
   // MARK: - Beginning and end of a search
 
-  /// Of the queued seeds, only those of these running lookups stay. The others may be out of date.
+  /// Begins an attempt. Keeps only the queued seeds that come from `entries`, whose lookups are still running. The
+  /// other queued seeds may be out of date.
   mutating func beginAttempt(keepingSeedsOf entries: Set<Int>, at now: Instant) {
     down.reset()
     queue.removeUndialedSeeds(except: .ofEntries(entries))
@@ -110,13 +113,13 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     queue.removePostponedSeeds()
   }
 
-  /// Returns whether there were any.
+  /// Drops all postponed seeds. Returns true if any seed was postponed.
   mutating func dropPostponedSeeds() -> Bool {
     defer { queue.removePostponedSeeds() }
     return queue.patience != nil
   }
 
-  /// Adds the results to the report of these entries, and removes the finished seeds.
+  /// Adds the results of the seeds to `report`, and removes the finished seeds.
   mutating func complete(_ report: inout AttemptReport, of entries: [LoopEntry]) {
     report.peers = queue.peers
     report.seeds = counts
@@ -125,7 +128,8 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     queue.removeFinishedSeeds()
   }
 
-  /// Keeps only the blocked seeds whose origin still exists.
+  /// Forgets the seeds after a reload. Keeps only the blocked seeds that will be dialed again and whose origin still
+  /// exists.
   mutating func reload(for goal: SearchGoal, at now: Instant, newOrigin: (SeedOrigin) -> SeedOrigin?) {
     queue = SeedQueue(local: queue.local)
     down.reset()
@@ -165,33 +169,35 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
   mutating func forgetPeer(of entry: Int) { queue.forgetPeer(of: .entry(entry)) }
   mutating func forgetRecentResults() { recentResults = [:] }
 
-  /// Returns the results that spare a rejoin check a dial: those of live members, and of seeds that were tried lately.
+  /// Returns a function that gives the known result for an address, so that a rejoin check need not dial it. Results
+  /// are known for live members and for recently dialed seeds.
   private func knownResult(for goal: SearchGoal) -> (HostPort) -> SeedOutcome.Result? {
     guard case .rejoinCheck = goal else { return { _ in nil } }
     return { [members, recentResults] in members.contains($0) ? .joined(name: nil) : recentResults[$0]?.result }
   }
 
-  /// Dials queued seeds a moment later, so that those of several entries are dialed in one random order. Otherwise, all
-  /// nodes of a cluster could dial the same seed first.
+  /// Schedules the queued seeds to be dialed 10 ms from now, so that the seeds of several entries are shuffled
+  /// together. Otherwise, all nodes of a cluster could dial the same seed first.
   private mutating func gather(at now: Instant) {
     if queue.hasQueuedSeeds, gatherEnd == nil { gatherEnd = now.advanced(by: .milliseconds(10)) }
   }
 
-  /// Asks for the join port every second while seeds lack it.
+  /// Asks for the join port once per second, for as long as seeds without a port are waiting for it.
   private mutating func pollJoinPort(at now: Instant) {
     if queue.local != nil, queue.hasPortlessSeeds, nextPortPoll == nil { nextPortPoll = now.advanced(by: .seconds(1)) }
   }
 
   // MARK: - Dials and probes
 
-  /// Dials as many queued seeds as the limit allows, unless more are being gathered.
+  /// Dials as many queued seeds as the limit allows. Does nothing while `gather` is still collecting seeds.
   mutating func dial(using random: inout SeededGenerator) -> [RetryJoinAction] {
     gatherEnd == nil ? Self.dial(queue.next(using: &random)) : []
   }
 
   private static func dial(_ seeds: [Seed]) -> [RetryJoinAction] { seeds.isEmpty ? [] : [.dial(seeds)] }
 
-  /// Returns true if the outcome is not final, because the seed is postponed or queued again.
+  /// Postpones a dialed seed or queues it again, if its outcome calls for that. Returns true in both cases, which means
+  /// that the outcome is not final.
   mutating func putBack(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, for goal: SearchGoal, at now: Instant) -> Bool
   {
     if let verdict, verdict.obstacle == .unreadSeeds, queue.postpone(outcome.seed, verdict) {
@@ -203,7 +209,8 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     return true
   }
 
-  /// Lets later rejoin checks reuse a result, unless it may change soon.
+  /// Stores the result of a dial, so that rejoin checks before `end` can reuse it. Does not store a result that may
+  /// change soon.
   mutating func keepResult(_ outcome: SeedOutcome, _ verdict: JoinVerdict?, until end: Instant) {
     if case .failed = outcome.result, verdict?.obstacle != nil { return }
     if outcome.result != .notNeeded { recentResults[outcome.seed.endpoint] = (end, outcome.result) }
@@ -220,14 +227,16 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
     return updateBlock(outcome, verdict, from: origins, for: goal, at: now)
   }
 
-  /// Takes over the outcome of a manual join.
+  /// Records the outcome of a dial that a manual join has made. If the seed is blocked, the loop dials it again later.
   mutating func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict, for goal: SearchGoal, at now: Instant)
     -> [RetryJoinAction]
   {
     updateBlock(outcome, verdict, from: [.command], for: goal, at: now)
   }
 
-  /// Blocks or frees a seed, and returns what the log says about that. A redial has no origins.
+  /// Blocks or unblocks a seed after a dial, and returns the actions that log the change.
+  ///
+  /// `origins` is empty if the seed was dialed again only because it was blocked.
   private mutating func updateBlock(
     _ outcome: SeedOutcome, _ verdict: JoinVerdict?, from origins: [SeedOrigin], for goal: SearchGoal, at now: Instant
   ) -> [RetryJoinAction] {
@@ -240,18 +249,20 @@ struct Seeds<Instant: InstantProtocol>: Sendable where Instant.Duration == Durat
       let peer = AttemptReport.Peer(name: name, endpoint: endpoint)
       if !goal.isJoined { queue.add(peer) }
       return [.reportAwaited(peer)]
-    // The clusters may have merged during the dial, and no check dials a member again.
+    // The seed is now a member, so the two clusters may have merged during the dial. Forget the conflict here, because
+    // rejoin checks do not dial members and so would never clear it.
     case .otherCluster where members.contains(endpoint):
       blocked.forgetOtherClusters { $0 == endpoint }
       return []
     case .otherCluster where wasRedial: return [.warn("awaited seed failed | \(text)")]
-    // The report of a failed attempt is a warning itself, but not that of a rejoin check.
+    // Warn only if this node has joined. The report of a failed attempt is already logged as a warning, but the report
+    // of a rejoin check is not.
     case .otherCluster: return isNew && goal.isJoined ? [.warn("other cluster found | \(text)")] : []
     default: return isNew ? [.warn("waiting for a seed | \(text)")] : []
     }
   }
 
-  /// Returns whether the seed is queued again.
+  /// Records the result of a probe. Returns true if the seed is queued to be dialed again.
   mutating func finishProbe(of seed: Seed, isUp: Bool, for goal: SearchGoal, at now: Instant) -> Bool {
     guard let origins = down.finishProbe(of: seed, isUp: isUp, for: goal, at: now) else { return false }
     if goal.isJoined, members.contains(seed.endpoint) { return false }
@@ -287,7 +298,7 @@ extension Seeds {
     members.contains(HostPort(host: address.host, port: address.port ?? joinPort))
   }
 
-  /// Returns whether a seed is dialed only because it is blocked.
+  /// Returns whether a seed is being dialed as a retry of a blocked seed, and not because a search has queued it.
   func isRedial(of seed: Seed) -> Bool { queue.origins(ofDialed: seed).isEmpty && blocked[seed] != nil }
 
   /// Returns why a seed is being dialed.
@@ -298,12 +309,13 @@ extension Seeds {
     return (queuedFor.isEmpty ? blockedFor : queuedFor) == [.savedPeers] ? .memory : .entry
   }
 
-  /// Adds what the other seeds, and the earlier dials of this one, mean for its dial.
+  /// Fills in the join terms that depend on the state of the other seeds, and on earlier dials of `seed`.
   func complete(_ terms: inout JoinTerms, for seed: Seed, at now: Instant) {
     terms.mayPostpone = queue.mayPostpone(seed)
     terms.openSeeds = queue.openSample + down.expected
     guard let redial = blocked[seed]?.redial else { return }
-    // Only a lookup can say that another node at this address is wanted too.
+    // Accept only the node that was blocked at this address. A different node there may be joined only if a lookup has
+    // found the address.
     if isRedial(of: seed) || terms.source == .command { terms.name = redial.name }
     if isRedial(of: seed) { terms.lastObstacle = redial.verdict?.obstacle }
     terms.wait = redial.verdict?.rule.map { ($0, redial.since.duration(to: now)) }
