@@ -2,5 +2,5 @@
 @_documentation(visibility: internal)
 public enum Version {
   /// The semantic version, without a leading `v`.
-  public static let current = "0.5.0"
+  public static let current = "0.6.0"
 }
