@@ -30,7 +30,7 @@ def figures(report: Report) -> str:
 
 
 def figures_page(group: str) -> str:
-    return CONTRIBUTORS_FIGURES if group in ("counts", "tests") else FIGURES
+    return FIGURES if group in ("dkron", "calls", "throttling") else CONTRIBUTORS_FIGURES
 
 
 def method(report: Report) -> str:
@@ -67,4 +67,4 @@ def write(group: str, report: Report) -> None:
         (REPOSITORY / page).write_text(f"{before}\n\n{text}\n\n{after}")
     say(f"wrote the figures of {group} into {figures_page(group)}")
     for name, image in report.plots.items():
-        (REPOSITORY / FIGURES).with_name(name).write_text(image)
+        (REPOSITORY / figures_page(group)).with_name(name).write_text(image)
