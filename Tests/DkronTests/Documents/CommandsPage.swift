@@ -1,3 +1,4 @@
+import AgentAPI
 import JoinDiscovery
 import JoinTestKit
 
@@ -32,7 +33,7 @@ enum CommandsPage {
     "dkron help keys install",
   ]
 
-  /// Returns the page with an overview, and a section for each command.
+  /// Returns the page with an overview, a section for each command, and the exit codes.
   static func text() throws -> String {
     let root = try CommandHelp.read(Dkron.self)
     let common = try CommandHelp.read(LocalAgentOptions.self).visibleArguments
@@ -44,7 +45,7 @@ enum CommandsPage {
         introduction, (["| command | purpose |", "|---|---|"] + overview).joined(separator: "\n"),
         "## Common options", ManualPage.commonOptionsNote.wrapped(to: 120).joined(separator: "\n"), table(of: common),
       ] + root.descendants().flatMap { section(for: $0.command, at: $0.path, omitting: common) }
-    return blocks.joined(separator: "\n\n") + "\n"
+    return (blocks + ["## Exit codes", exitCodes]).joined(separator: "\n\n") + "\n"
   }
 
   /// Returns text from the help as Markdown. Flags, quoted commands, references and variables become inline code.
@@ -63,9 +64,14 @@ enum CommandsPage {
     # Commands
 
     This page lists every command of `dkron`. In a terminal, `dkron help COMMAND` and `man dkron` describe them too.
-    The settings of the agent are in [Options](options.md), and all exit codes are in
-    [Operation](operation.md#exit-codes).
+    The settings of the agent are in [Options](options.md), and the [exit codes](#exit-codes) are at the end.
+    On a machine that runs the Dkron scheduler, the command is `dkron-sidecar`.
     """
+
+  private static var exitCodes: String {
+    let rows = ExitCode.allCases.flatMap { code in code.meanings.map { "| \(code.rawValue) | \($0) |" } }
+    return (["| code | meaning |", "|---|---|"] + rows).joined(separator: "\n")
+  }
 
   /// Returns the paragraphs, tables and code blocks that describe a command.
   private static func section(

@@ -1,9 +1,8 @@
-import AgentAPI
 import FoundationEssentials
 import JoinDiscovery
 import JoinTestKit
 
-/// The files in `docs` and `config` that are generated from the declarations of settings, commands and providers.
+/// The files in `docs` and `config` that are generated from the settings, commands, JSON types and providers.
 struct GeneratedDocuments {
   private static let providerFolder = "docs/providers"
 
@@ -23,13 +22,13 @@ struct GeneratedDocuments {
     let pages = ProviderPages(for: registry) { name in
       Self.text(at: root.appending(path: "\(Self.providerFolder)/\(name)"))
     }
-    let operation = Self.text(at: root.appending(path: "docs/operation.md")) ?? ""
-    missingTexts = pages.problems
+    let api = try APIPage()
+    missingTexts = pages.problems + api.problems
     var files = [
+      "docs/api.md": api.text,
       "docs/commands.md": try CommandsPage.text(),
       "docs/options.md": try OptionsPage.text(),
       "docs/dkron.1": try ManualPage.text(),
-      "docs/operation.md": Self.endingWithExitCodes(operation),
       "config/dkron.schema.json": ConfigurationSchema(registry: registry).text,
     ]
     for (name, page) in pages.pages { files["\(Self.providerFolder)/\(name)"] = page }
@@ -55,20 +54,6 @@ struct GeneratedDocuments {
       try Data(content.utf8).write(to: file, options: .atomic)
     }
     return problems()
-  }
-
-  /// Returns a page with the section of the exit codes, which replaces an earlier one.
-  private static func endingWithExitCodes(_ page: String) -> String {
-    let rows = ExitCode.allCases.flatMap { code in code.meanings.map { "| \(code.rawValue) | \($0) |\n" } }
-    return page.replacing(/(?ms)^## Exit codes\n.*?(?=^#|\z)/, with: "") + """
-      ## Exit codes
-
-      <!-- Written by `scripts/generate-docs` from Sources/Agent/AgentAPI/ExitCode.swift. -->
-
-      | code | meaning |
-      |---|---|
-      \(rows.joined())
-      """
   }
 
   private var unknownPages: [String] {

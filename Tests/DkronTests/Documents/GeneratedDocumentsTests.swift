@@ -54,9 +54,9 @@ struct GeneratedDocumentsTests {
       #expect(
         documents.problems() == [
           "config/dkron.schema.json is missing; run 'scripts/generate-docs'",
+          "docs/api.md is missing; run 'scripts/generate-docs'",
           "docs/commands.md is missing; run 'scripts/generate-docs'",
           "docs/dkron.1 is missing; run 'scripts/generate-docs'",
-          "docs/operation.md is missing; run 'scripts/generate-docs'",
           "docs/options.md is out of date; run 'scripts/generate-docs'",
           "docs/providers/README.md is missing; run 'scripts/generate-docs'",
           "docs/providers/gull.md is out of date; run 'scripts/generate-docs'",
