@@ -33,8 +33,10 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
     /// The node is in a cluster. The node is *passive* if the loop was already exhausted when the node joined. A
     /// passive node makes no lookups.
     case joined(isPassive: Bool)
-    /// The loop makes no lookups until a reload or a manual join. If `hasGivenUp` is false, no limit was reached, but
-    /// the node is not allowed another attempt, for example because it uses the option `join`.
+    /// The loop has stopped making attempts. A reload restarts it. So does a manual join, unless `isOneShot` is set.
+    ///
+    /// `hasGivenUp` is true if the attempts have failed until the limit on their number or time was reached. It is
+    /// false if the node may not try again for another reason, for example because `isOneShot` allows one attempt.
     case exhausted(hasGivenUp: Bool)
     /// The agent is shutting down. This phase is final.
     case stopped

@@ -23,8 +23,8 @@ extension Search {
 
   /// Whether the last report was made before all seeds had a result, so that a second report is needed.
   ///
-  /// False after the conclusion `alone`. The unfinished seeds are then saved peers, and their failure would not change
-  /// that conclusion.
+  /// Always false if that report said that the entries find only this node. In that case, only saved peers can still
+  /// lack a result, and a failure to reach them would not change the report.
   var hasReportedTooEarly: Bool { lastReport.map { $0.conclusion != .alone && $0.seeds.unfinished > 0 } ?? false }
 
   func isLookingUp(_ index: Int) -> Bool { entries.running.contains(index) }

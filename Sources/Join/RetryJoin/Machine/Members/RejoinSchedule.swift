@@ -41,10 +41,10 @@ struct RejoinSchedule: Sendable {
   /// them.
   private(set) var hasNewEntries: Bool
   private var loss: Loss?
-  /// The position of the next check within its round, from 0 to 1.
+  /// When the next check happens within its round, as a random fraction from 0 (the start) to 1 (the end).
   ///
-  /// The position is kept if another loss moves the round. If each loss drew a new position and the earliest one won,
-  /// all nodes would end up checking at the start of the round.
+  /// The value is kept even if the loss of another member moves the round. This keeps the checks of different nodes
+  /// spread over the whole round.
   private var position: Double?
   /// The state of the rate limit for checks after losses. This is the time at which those checks would have ended if
   /// each had taken `lossPace`, measured from the join.

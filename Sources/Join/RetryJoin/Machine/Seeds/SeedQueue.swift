@@ -64,7 +64,7 @@ struct SeedQueue: Sendable {
   /// Some of the seeds that have no result yet.
   var openSample: [HostPort] { records.prefix(SeedSurvey.limit).filter { !$0.value.state.isFinished }.map(\.key) }
 
-  /// Whether a seed has rejected this node, for example because of another key.
+  /// Whether a dial has shown that a seed belongs to another cluster, for example because its gossip key differs.
   var hasOtherCluster: Bool {
     records.values.contains { if case .finished(.otherCluster) = $0.state { true } else { false } }
   }
