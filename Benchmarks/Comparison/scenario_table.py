@@ -92,7 +92,7 @@ SCENARIOS = [
     ),
     Scenario(
         "permission",
-        "A worker gets its permission for the cloud late.",
+        "A worker is granted its cloud permission late.",
         scenarios.late_permission,
         # The next lookup can be a whole `retry-interval` away, plus its jitter of a tenth.
         [Figure("from then until its first job", "s", Target(must=35))],

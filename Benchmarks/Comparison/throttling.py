@@ -12,4 +12,4 @@ def measure(settings: Settings) -> Report:
     output = (settings.scratch / COUNTS).read_text()
     work = f"{SIZE:,} nodes boot at once: until the last has joined"
     row = Row(work, "s", count(output, "last-join", SIZE), count(output, "least-time", SIZE), target=LAST_JOIN)
-    return Report("the least possible", ["scripts/count-lookups"], [row], runs=["1, in simulated time"])
+    return Report("theoretical minimum", ["scripts/count-lookups"], [row], runs=["1, in simulated time"])
