@@ -113,7 +113,7 @@ extension Doctor {
     }
     report.findings += mistakes.map { Finding(.configuration, $0) }
     if !mistakes.isEmpty {
-      // Link just one of the configuration errors to the settings. That is enough to explain a finding about a failed
+      // Give one of the configuration errors the subject `.settings`, so that it explains the finding about a failed
       // reload.
       report.findings[report.findings.count - 1].about = [.settings]
       report.note(.agent, "the agent still uses its earlier settings, and would not start with the present ones")
