@@ -96,6 +96,8 @@ struct ProviderHelpTests {
         dkron discover 'provider=basic token=@env:BASIC_TOKEN'
         ```
 
+        On a machine that runs Dkron, the command is `dkron-sidecar`.
+
         | option | value | default | environment | meaning |
         |---|---|---|---|---|
         | `token` | SECRET | | | Required. The token. |

@@ -53,6 +53,7 @@ extension ProviderDeclaration {
     var lines = [
       "# \(title.escapedForMarkdown)", "", summary.escapedForMarkdown, "",
       "```sh", "dkron discover '\(shellExample)'", "```", "",
+      "On a machine that runs Dkron, the command is `dkron-sidecar`.", "",
       "| option | value | default | environment | meaning |", "|---|---|---|---|---|",
     ]
     lines += options.compactMap(\.markdownRow)

@@ -101,8 +101,8 @@ package struct Doctor {
       var finding = Finding(
         .configuration, "there are no entries",
         remedy: "set retry-join,\(flags) or run '\(ProgramName.current) doctor ENTRY'", about: [.entries])
-      // Mark this finding as an overview, so that a more specific finding can explain it. For example, the configuration
-      // file may have entries that the agent has not loaded yet.
+      // Mark this finding as an overview, so that a more specific finding can explain it. For example, the
+      // configuration file may have entries that the agent has not loaded yet.
       finding.ownDepth = .overview
       report.findings.append(finding)
     }

@@ -53,7 +53,8 @@ struct APIPage {
     dkron join-status --json | jq -r .phase
     ```
 
-    On a sidecar's machine, the command is `dkron-sidecar` and the port is 8947.
+    On a sidecar's machine, the command is `dkron-sidecar`, the port is 8947, and `data-dir` is
+    `/var/lib/dkron-sidecar`.
     """
 
   private var routeBlocks: [String] {
@@ -83,8 +84,8 @@ struct APIPage {
       ### Routes on the Unix socket
 
       The commands reach the agent through `dkron.sock` in its `data-dir`, which only the agent's user and root can
-      open. The socket serves all the routes above, and also those below. These answer an invalid request with status
-      400, and with 503 if the agent cannot serve it right now.
+      open. The socket serves all the routes above, and also those below, which need a writable `data-dir`. They answer
+      an invalid request with status 400, and with 503 if the agent cannot serve it right now.
 
       ```sh
       sudo curl --unix-socket /var/lib/dkron/dkron.sock -X POST http://localhost/v1/reload
