@@ -13,7 +13,7 @@ Release: 1
 Summary: %{package_summary}
 License: Apache-2.0
 # rpmbuild adds the libraries and their symbol versions.
-Requires(pre): /usr/bin/getent /usr/sbin/groupadd /usr/sbin/useradd
+Requires(pre): /usr/bin/getent /usr/bin/grep /usr/sbin/groupadd /usr/sbin/useradd
 Recommends: ca-certificates
 
 %description
@@ -28,6 +28,32 @@ rm -r usr/share/lintian usr/share/doc/%{name}/changelog.gz usr/share/doc/%{name}
 install -D usr/share/%{name}/%{name}.yml etc/%{name}/%{name}.yml
 
 %pre
+%if "%{name}" == "dkron"
+# The Dkron scheduler has the same names for its package, program, unit and folders, so this package must not be
+# installed over it. config/debian/dkron.preinst has the same checks.
+refuse() {
+  echo "cannot install dkron: $1; install dkron-sidecar beside the Dkron scheduler instead," \
+    "or $2 if you no longer need it" >&2
+  exit 1
+}
+# A Go program contains the names of its functions, even if it is stripped.
+check_program() {
+  if grep -qsF 'dkron.(*Agent' "$1"; then
+    refuse "$1 is the Dkron scheduler, and this agent runs no jobs" "remove that file"
+  fi
+}
+# A script cannot safely query rpm's database, so this one looks for a file that every release of this package has.
+if ! [ -e /usr/share/dkron/dkron.schema.json ]; then
+  # The argument counts the installed versions, including this one.
+  if [ "$1" -gt 1 ]; then refuse "it would replace another project's package of that name" "remove that package"; fi
+  check_program /usr/local/bin/dkron
+  if [ -e /var/lib/dkron/raft ]; then
+    refuse "/var/lib/dkron/raft contains the scheduler's jobs, and this agent would take over /var/lib/dkron" \
+      "move that folder away"
+  fi
+fi
+check_program /usr/bin/dkron
+%endif
 # The configuration needs its group before rpm has unpacked the file for systemd-sysusers.
 getent group %{name} >/dev/null || groupadd --system %{name} || exit
 getent passwd %{name} >/dev/null ||

@@ -31,6 +31,19 @@ struct DebianPackageTests {
     }
   }
 
+  @Test("A purge keeps the jobs of a scheduler, and the package then refuses to be installed beside them")
+  func scheduler() async throws {
+    try await withMachines(1) { machines in
+      let machine = machines[0]
+      try await machine.run("systemctl", "start", "dkron")
+      try await machine.run("install", "-D", "/dev/null", "/var/lib/dkron/raft/raft.db")
+      try await machine.run("dpkg", "--purge", "dkron")
+      #expect(try await machine.run("find", "/var/lib/dkron", "!", "-type", "d") == "/var/lib/dkron/raft/raft.db\n")
+      let output = try await machine.run("sh", "-c", "! dpkg --install /packages/dkron_*.deb 2>&1")
+      #expect(output.contains("install dkron-sidecar beside the Dkron scheduler"))
+    }
+  }
+
   @Test("Three machines with the package become a cluster, and systemd starts an agent again that crashed or hangs")
   func cluster() async throws {
     try await withMachines(3) { machines in
