@@ -8,7 +8,7 @@ import math
 import time
 from pathlib import Path
 
-import permission
+import ec2
 from agents import cpu_seconds, status_field
 from deployment import Deployment, wait_for
 from harness import say
@@ -56,9 +56,9 @@ def late_permission(cluster: Deployment, phase: float) -> list[float]:
     leader = build_without_worker(cluster)
     worker = cluster.create()
     late_name = "late.example"
-    with permission.refusing_ec2() as listed:
+    with ec2.refusing_ec2() as listed:
         # The built-in join retries all failed lookups alike, and a name also works in a Dkron without cloud providers.
-        cluster.boot(worker, [permission.ENTRY if cluster.setup.has_sidecars else late_name])
+        cluster.boot(worker, [ec2.ENTRY if cluster.setup.has_sidecars else late_name])
         time.sleep(RETRY_SECONDS * (2 + phase))
         listed += cluster.found_addresses()
         cluster.lan.point(late_name, cluster.found_addresses())
