@@ -93,9 +93,8 @@ def compared_rows(scenario: Scenario, setup: Setup, results: Results) -> list[Ro
     sides = results[scenario.part, setup], results[scenario.part, replace(setup, has_sidecars=False)]
     for index, figure in enumerate(scenario.figures):
         own, peer = (figure.summary([values[index] for values in runs]) for runs in sides)
-        if figure.target:
-            work = f"{scenario.part} ({setup}): {figure.meaning}"
-            rows.append(Row(work, figure.unit, own, peer if math.isfinite(peer) else None, target=figure.target))
+        work = f"{scenario.part} ({setup}): {figure.meaning}"
+        rows.append(Row(work, figure.unit, own, peer if math.isfinite(peer) else None, target=figure.target))
     return rows
 
 

@@ -9,8 +9,9 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from ec2 import EC2, local_ec2
 from harness import Settings
-from lan import Lan
+from lan import GATEWAY, Lan
 from machine import Machine
 from results import BenchmarkError
 
@@ -44,13 +45,28 @@ def wait_for(condition: Callable[[], object], limit: float = PATIENCE, step: flo
 
 
 class Deployment:
-    """The machines of one cluster, which end with `stack`. Their entry is a name that finds the present ones."""
+    """The machines of one cluster, which end with `stack`. Their entry finds the present ones."""
 
     def __init__(self, settings: Settings, setup: Setup, lan: Lan, stack: ExitStack, name: str = "main") -> None:
-        self.setup, self.lan, self.entry = setup, lan, f"{name}.example"
+        self.setup, self.lan = setup, lan
         self.machines: list[Machine] = []
         self._settings, self._stack, self._name = settings, stack, name
         self._numbers = itertools.count(1)
+        self._dns_name = f"{name}.example"
+        self._cloud: EC2 | None = None
+
+    @property
+    def entry(self) -> str:
+        return self._cloud.entry if self._cloud else self._dns_name
+
+    def use_cloud(self) -> None:
+        """Gives the sidecars of later machines a query of EC2 instead of a DNS name.
+
+        The built-in join keeps the name, since a Dkron may be built without cloud providers.
+        """
+        if self.setup.has_sidecars:
+            self._cloud = self._stack.enter_context(local_ec2(GATEWAY))
+            self._publish_addresses()
 
     def neighbor(self, name: str) -> "Deployment":
         """Returns another cluster in the same network, with the same key."""
@@ -74,7 +90,7 @@ class Deployment:
         machine = Machine(self._settings, folder, self.lan.add_host(), role)
         self._stack.callback(machine.crash)
         self.machines.append(machine)
-        self.lan.point(self.entry, self.found_addresses())
+        self._publish_addresses()
         return machine
 
     def boot(self, machine: Machine, entries: Sequence[str], delay: float = 0) -> float:
@@ -96,9 +112,12 @@ class Deployment:
             self.add(expect=count)
 
     def remove(self, machine: Machine) -> None:
+        """Terminates a machine: its address falls silent, and the entry no longer finds it."""
+        # A refused connection would tell the sidecars that Dkron has stopped.
+        machine.host.silence()
         machine.crash()
         self.machines.remove(machine)
-        self.lan.point(self.entry, self.found_addresses())
+        self._publish_addresses()
 
     def leader(self) -> Machine | None:
         return next((server for server in self.servers if server.is_leader()), None)
@@ -155,6 +174,11 @@ class Deployment:
             self.add()
         self.expect("taken the job", self.add_job)
         self.expect("run the job", lambda: all(len(w.job_times()) >= 3 for w in self.workers) and self.is_whole())
+
+    def _publish_addresses(self) -> None:
+        self.lan.point(self._dns_name, self.found_addresses())
+        if self._cloud:
+            self._cloud.hosts = self.found_addresses()
 
     def _job_times(self, since: float) -> list[float]:
         return sorted(moment for worker in self.workers for moment in worker.job_times() if moment > since)

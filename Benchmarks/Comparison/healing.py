@@ -8,9 +8,11 @@ from random import Random
 from statistics import median
 
 from agents import Agent, Agents, Dkron, Program, Serf, Sidecar
+from cloud import CREDENTIALS
+from ec2 import local_ec2
 from halves import Half, connected_halves, partitioned
 from harness import Settings, say
-from network import addresses, in_own_network
+from network import OWN_ADDRESS, addresses, in_own_network, silenced
 from nodes import SERVERS, dkron_node
 from results import Report, Row, Target, number, span
 
@@ -58,16 +60,13 @@ def confirm(agents: Agents, asked: Sequence[Agent], members: Sequence[Agent]) ->
 
 def replace_servers(settings: Settings, index: int, delay: float) -> float:
     """Returns the seconds from the start of new servers until each of them lists all workers."""
-    host_list = settings.scratch / f"servers-{index}.txt"
-    with Agents(settings, Sidecar(settings)) as agents:
+    with local_ec2(OWN_ADDRESS) as ec2, Agents(settings, Sidecar(settings), CREDENTIALS) as agents:
 
         def start(hosts: list[str], are_servers: bool) -> tuple[list[Agent], list[Agent]]:
             if are_servers:
-                draft = host_list.with_suffix(".new")
-                draft.write_text("\n".join(hosts) + "\n")
-                draft.replace(host_list)
+                ec2.hosts = hosts
             nodes = [agents.start(host, program=dkron_node(host, are_servers)) for host in hosts]
-            return nodes, [agents.start(host, [f"provider=file file={host_list}"]) for host in hosts]
+            return nodes, [agents.start(host, [ec2.entry]) for host in hosts]
 
         old, old_sidecars = start(addresses(f"10.1.{index}.1", SERVERS), are_servers=True)
         workers, _ = start(addresses(f"10.2.{index}.1", WORKERS), are_servers=False)
@@ -75,18 +74,21 @@ def replace_servers(settings: Settings, index: int, delay: float) -> float:
         agents.watch(time.monotonic() + REPLACEMENT_AGE)
         agents.expect_all(old + workers, "kept all members", 0, seeing_exactly(old + workers))
 
-        for agent in old_sidecars + old:
-            agents.kill(agent)
-        has_noticed = seeing_exactly(workers)
-        agents.expect(workers[0], "lost the servers", FAILURE_LIMIT, lambda: any(map(has_noticed, workers)))
-        agents.watch(time.monotonic() + delay)
-        agents.expect_all(workers, "lost only the servers", 0, has_noticed)
+        # A refused connection would tell the sidecars that a server has stopped. Only the cloud may show that.
+        with silenced([server.address for server in old]):
+            for agent in old_sidecars + old:
+                agents.kill(agent)
+            ec2.hosts = []
+            has_noticed = seeing_exactly(workers)
+            agents.expect(workers[0], "lost the servers", FAILURE_LIMIT, lambda: any(map(has_noticed, workers)))
+            agents.watch(time.monotonic() + delay)
+            agents.expect_all(workers, "lost only the servers", 0, has_noticed)
 
-        since, names = time.monotonic(), {worker.address for worker in workers}
-        new, _ = start(addresses(f"10.3.{index}.1", SERVERS), are_servers=True)
-        agents.expect_all(new, "seen all workers", HEALING_LIMIT, lambda server: names <= server.members.keys())
-        seconds = time.monotonic() - since
-        confirm(agents, new, workers)
+            since, names = time.monotonic(), {worker.address for worker in workers}
+            new, _ = start(addresses(f"10.3.{index}.1", SERVERS), are_servers=True)
+            agents.expect_all(new, "seen all workers", HEALING_LIMIT, lambda server: names <= server.members.keys())
+            seconds = time.monotonic() - since
+            confirm(agents, new, workers)
     return seconds
 
 

@@ -16,7 +16,7 @@ from wire import exchange, state
 SERVER = "10.1.0.1"
 WORKER = "10.1.0.2"
 # The settings that docs/sidecar.md recommends.
-RECOMMENDED = {"DKRON_SIDECAR_REMOVE_DEAD_SERVERS": "5m", "DKRON_REJOIN_INTERVAL": "1m"}
+RECOMMENDED = {"DKRON_REJOIN_INTERVAL": "1m"}
 SETTLING_SECONDS = 15
 PUSH_PULLS = 4
 

@@ -25,6 +25,11 @@ class Host:
         """Returns the command that runs another one on this machine."""
         return ["nsenter", f"--target={self.pid}", "--net", "--mount", *map(str, words)]
 
+    def silence(self) -> None:
+        """Drops all IP packets to and from this machine for good. ARP still passes, so a sender gets no error."""
+        chains = [f"chain {hook} {{ type filter hook {hook} priority 0; drop; }};" for hook in ("input", "output")]
+        run(*self.command("nft", f"table ip silence {{ {' '.join(chains)} }}"))
+
 
 class Lan:
     """Create it in a network namespace that has no other. Its machines last as long as `stack`."""

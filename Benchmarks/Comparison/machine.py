@@ -24,12 +24,11 @@ JOB = {
     "executor": "shell",
     "executor_config": {"shell": "true", "command": "date +%s.%N >>runs"},
 }
-# The file that docs/sidecar.md recommends, except that it waits 10 s instead of 5 minutes for a dead server.
+# The file that docs/sidecar.md recommends.
 SIDECAR_SETTINGS = {
     "membership": "sidecar",
     "rejoin-interval": "1m",
     "sidecar-dkron-config": "dkron.json",
-    "sidecar-remove-dead-servers": "10s",
     "data-dir": "sidecar-data",
 }
 

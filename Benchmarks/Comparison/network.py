@@ -18,6 +18,8 @@ from harness import run
 from results import BenchmarkError
 
 CLONE_NEWNET = 0x40000000
+# The caller's own address in a private network.
+OWN_ADDRESS = "10.0.0.1"
 
 Result = TypeVar("Result")
 
@@ -29,13 +31,13 @@ def addresses(first: str, count: int) -> list[str]:
 @contextmanager
 def private_network() -> Iterator[None]:
     """Lets programs listen at each address of 10.0.0.0/8. Where none does, connections are refused."""
-    run("ip", "address", "add", "10.0.0.1/32", "dev", "lo")
-    run("ip", "route", "add", "local", "10.0.0.0/8", "dev", "lo", "src", "10.0.0.1")
+    run("ip", "address", "add", f"{OWN_ADDRESS}/32", "dev", "lo")
+    run("ip", "route", "add", "local", "10.0.0.0/8", "dev", "lo", "src", OWN_ADDRESS)
     try:
         yield
     finally:
         run("ip", "route", "delete", "local", "10.0.0.0/8", "dev", "lo")
-        run("ip", "address", "delete", "10.0.0.1/32", "dev", "lo")
+        run("ip", "address", "delete", f"{OWN_ADDRESS}/32", "dev", "lo")
 
 
 def in_own_network(work: Callable[[], Result]) -> Future[Result]:

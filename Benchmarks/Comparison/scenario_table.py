@@ -21,7 +21,7 @@ class Figure:
     # Empty for a count.
     unit: str
     # The limit for the `summary` with sidecars, with either entry. A ratio compares it with the built-in join.
-    target: Target | None
+    target: Target
     # For a count: the number of cases in each run.
     cases: int = 1
 
@@ -80,8 +80,7 @@ SCENARIOS = [
         "failover",
         "DNS fails over to a standby cluster, and back.",
         scenarios.failover,
-        # The sidecars lose this scenario on purpose: it is the price of following new servers.
-        [Figure("runs in which the clusters merge", "", target=None)],
+        [Figure("runs in which the clusters merge", "", Target(must=0))],
     ),
     Scenario(
         "partition",

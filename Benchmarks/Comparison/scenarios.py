@@ -8,11 +8,11 @@ import math
 import time
 from pathlib import Path
 
-import ec2
 from agents import cpu_seconds, status_field
 from deployment import Deployment, wait_for
+from ec2 import local_ec2
 from harness import say
-from lan import DEAD_ADDRESSES, cut
+from lan import DEAD_ADDRESSES, GATEWAY, cut
 from machine import Machine
 from stand_ins import stand_ins
 
@@ -56,11 +56,11 @@ def late_permission(cluster: Deployment, phase: float) -> list[float]:
     leader = build_without_worker(cluster)
     worker = cluster.create()
     late_name = "late.example"
-    with ec2.refusing_ec2() as listed:
+    with local_ec2(GATEWAY) as ec2:
         # The built-in join retries all failed lookups alike, and a name also works in a Dkron without cloud providers.
-        cluster.boot(worker, [ec2.ENTRY if cluster.setup.has_sidecars else late_name])
+        cluster.boot(worker, [ec2.entry if cluster.setup.has_sidecars else late_name])
         time.sleep(RETRY_SECONDS * (2 + phase))
-        listed += cluster.found_addresses()
+        ec2.hosts = cluster.found_addresses()
         cluster.lan.point(late_name, cluster.found_addresses())
         return [first_job(leader, worker, time.time())]
 
@@ -89,6 +89,7 @@ def rolling_restart(cluster: Deployment, phase: float) -> list[float]:
 
 def all_servers_replaced(cluster: Deployment, phase: float, delay: float = 0) -> list[float]:
     """The old job is lost with the servers. A new one shows that the workers have followed."""
+    cluster.use_cloud()
     cluster.build(workers=3)
     time.sleep(phase)
     for server in cluster.servers:
@@ -107,6 +108,7 @@ def servers_crash_in_turn(cluster: Deployment, phase: float) -> list[float]:
         leader = cluster.leader()
         return leader is not None and leader.voters() == {server.name for server in cluster.servers}
 
+    cluster.use_cloud()
     cluster.build()
     time.sleep(phase)
     start = time.time()

@@ -32,7 +32,15 @@ class LimitTests(unittest.TestCase):
                     sidecars = [0.0] * len(scenario.figures)
                     self.assertFalse(fails(results(scenario, sidecars, built_in)))
                     sidecars[index] = 100
-                    self.assertEqual(fails(results(scenario, sidecars, built_in)), scenario.part != "failover")
+                    self.assertTrue(fails(results(scenario, sidecars, built_in)))
+
+    def test_one_merge_fails_the_failover(self) -> None:
+        scenario = scenario_named("failover")
+        for setup in scenario.setups:
+            with self.subTest(setup=str(setup)):
+                figures = results(scenario, sidecars=[0], built_in=[0])
+                figures[scenario.part, setup] += [[1], [0]]
+                self.assertEqual(fails(figures), setup.has_sidecars)
 
     def test_only_the_sidecars_have_to_recover(self) -> None:
         scenario = scenario_named("replaced")
