@@ -202,7 +202,7 @@ let package = Package(
       "PeerGossip",
       [
         "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress",
-        "SeedDialing", "SidecarMembership", logging,
+        "SeedDialing", "SerfMembership", "SidecarMembership", logging,
       ]
     ),
     Folder.gossip.library(

@@ -105,11 +105,12 @@ struct AgentFlagsTests {
     #expect(
       titlesAndFlags == [
         "JOINING:", "--retry-join", "--join", "--retry-interval", "--retry-max", "--retry-deadline",
-        "--retry-exhausted", "--rejoin-interval", "--join-port",
+        "--retry-exhausted", "--rejoin-interval", "--join-port", "--follow-without-evidence",
         "THIS NODE:", "--node-name", "--tag", "--bind-addr", "--advertise-addr", "--http-addr", "--http-allow",
         "--profile", "--leave-timeout", "--notify-ready",
         "MEMBERSHIP:", "--membership", "--sidecar-addr", "--sidecar-keyring-file", "--sidecar-dkron-config",
-        "--sidecar-remove-dead-servers", "--serf-rpc-addr", "--serf-rpc-auth", "--encrypt", "--cluster-label",
+        "--sidecar-remove-dead-servers", "--sidecar-replay-events", "--serf-rpc-addr", "--serf-rpc-auth", "--encrypt",
+        "--cluster-label",
         "--serf-reconnect-timeout",
         "LOGS, FILES AND METRICS:", "--log-level", "--log-format", "--data-dir", "--enable-prometheus",
         "OPTIONS:", "--config",

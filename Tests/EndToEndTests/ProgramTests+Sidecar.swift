@@ -126,25 +126,6 @@ extension ProgramTests {
       }
     }
 
-    @Test("The program receives the old events of the cluster, as with Serf's option -replay")
-    func oldEvents() async throws {
-      let a = try SerfAgent("a", options: ["-log-level=debug", "-event-handler=user=echo got $SERF_USER_EVENT"])
-      let (b, c) = (try SerfAgent("b"), try SerfAgent("c"))
-      try await SerfAgent.run([a, b, c]) { processes in
-        _ = try await c.command("join", "\(b.seed.endpoint)")
-        _ = try await b.command("event", "-coalesce=false", "earlier")
-        // Otherwise, gossip would deliver the event.
-        for agent in [b, c] {
-          try await eventually("the event is sent") {
-            try await agent.command("info").output.contains(/event_queue = 0\n(.*\n)*.*event_time = 2/)
-          }
-        }
-        try await withSidecar(of: a, joining: b) { _, _ in
-          _ = try await processes[0].waitForLine(containing: "got earlier", within: Program.convergence)
-        }
-      }
-    }
-
     @Test(
       "If the key is wrong or missing, the remedy says where the sidecar has looked",
       arguments: [

@@ -30,7 +30,8 @@ extension ProgramTests {
     }
 
     @Test(
-      "Two clusters stay apart until an operator joins them, also if a server fails", arguments: ["sidecar", "gossip"],
+      "Two clusters stay apart until an operator merges them, also if a server fails",
+      arguments: ["sidecar", "gossip"],
       [true, false])
     func twoClusters(membership: String, isWhole: Bool) async throws {
       try await NetworkNamespaces.with("b1", "b2", "g1", "g2") { network in
@@ -69,7 +70,10 @@ extension ProgramTests {
                 #expect(doctor.output.contains("other cluster"), "\(doctor)")
                 #expect(try await agents[2].members().count == 2)
               }
-              #expect(try await program.ask("join", "\(agents[2].seed.endpoint)").status == .code(0))
+              let refusal = try await program.ask("join", "\(agents[2].seed.endpoint)")
+              #expect(refusal.status == .code(1) && refusal.output.contains("join --merge"), "\(refusal)")
+              #expect(try await agents[2].members().count == 2)
+              #expect(try await program.ask("join", "--merge", "\(agents[2].seed.endpoint)").status == .code(0))
               try await agent.waitForLine(containing: "clusters merged")
               if isWhole { try await agent.waitForLine(containing: "problem ended kind=other_cluster") }
               try await agents[3].waitFor("b1", "alive")
@@ -125,7 +129,7 @@ extension ProgramTests {
     }
 
     @Test(
-      "A dead server is left for all servers, also for a later one, on request or once no entry finds it",
+      "A dead server is left for all servers, also for a later one, on request or by default once no entry finds it",
       arguments: [true, false])
     func deadServer(onRequest: Bool) async throws {
       try await NetworkNamespaces.with("s1", "s2", "s3", "later") { network in
@@ -134,7 +138,8 @@ extension ProgramTests {
           try await join(agents[..<3])
           try await Program.with { program in
             let list = try program.write(agents[..<3].map { "\($0.address)\n" }.joined(), to: "list")
-            let flags = ["--retry-join", "provider=file file=\(list)", "--sidecar-remove-dead-servers", "1s"]
+            let delay = onRequest ? ["--sidecar-remove-dead-servers", "1s"] : []
+            let flags = ["--retry-join", "provider=file file=\(list)"] + delay
             try await program.withAgent(Self.sidecar + flags, on: network["s1"]) { sidecar in
               try await sidecar.waitForLine(containing: "INFO  joined ")
               processes[2].send(SIGKILL)

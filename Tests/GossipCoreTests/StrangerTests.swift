@@ -11,6 +11,8 @@ struct StrangerTests {
   private var test = TestNode()
   /// The names to which no node answers.
   private var silent: Set<String> = []
+  /// What happens to a ping for such a name, and then to a ping for any name.
+  private var failures: [StreamEvent] = [.failed(.refused)]
 
   private func cluster(_ hosts: ClosedRange<UInt8>, tags: [String: String] = tags) throws -> PushPull {
     let nodes = try hosts.map { host in
@@ -29,7 +31,8 @@ struct StrangerTests {
       switch stream.purpose {
       case .joinRead: test.step(.stream(id, .message(.pushPull(state))))
       case .joinPing(_, let node):
-        test.step(.stream(id, silent.contains(node.name) ? .closed : .message(.ack(Ack(sequence: 0)))))
+        test.step(.stream(id, silent.contains(node.name) ? failures[0] : .message(.ack(Ack(sequence: 0)))))
+      case .joinGreeting: test.step(.stream(id, failures[1]))
       case .joinAnnounce(JoinID(UInt64(host))): return id
       default: return nil
       }
@@ -62,9 +65,14 @@ struct StrangerTests {
   }
 
   @Test(
-    "A second cluster with its own servers is joined only on request",
-    arguments: [(JoinTerms(), false), (JoinTerms(source: .command), true), (JoinTerms(savedNames: ["n12"]), false)])
+    "A second cluster with its own servers is joined only on a confirmed request",
+    arguments: [
+      (JoinTerms(), false), (JoinTerms(source: .command), false), (JoinTerms(source: .command), true),
+      (JoinTerms(savedNames: ["n12"]), false),
+    ])
   mutating func twoClusters(terms: JoinTerms, isJoined: Bool) throws {
+    var terms = terms
+    terms.allowsMerge = isJoined
     _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
     let announcement = try read(cluster(11...13), at: 11, terms)
     #expect((announcement != nil) == isJoined && reason.hasPrefix("two clusters: ") != isJoined)
@@ -78,6 +86,21 @@ struct StrangerTests {
       test.receive(.dead(Accusation(incarnation: 1, node: name, from: "x")))
     }
     #expect((try read(cluster(11...13), at: 11) != nil) == (count == 3))
+  }
+
+  @Test(
+    "New servers are followed, and the old ones marked as left, only if a port refuses or another node answers",
+    arguments: [
+      ([.failed(.refused)], true), ([.closed, .message(.ack(Ack(sequence: 0)))], true), ([.failed(.timedOut)], false),
+      ([.failed(.failed(reason: "no route to the host"))], false), ([.closed, .closed], false),
+    ] as [([StreamEvent], Bool)])
+  mutating func evidence(failures: [StreamEvent], follows: Bool) throws {
+    self.failures = failures
+    silent = ["n2", "n3", "n4"]
+    _ = try test.receiveOnStream(.pushPull(cluster(2...4)))
+    for name in silent { test.receive(.dead(Accusation(incarnation: 1, node: name, from: "x"))) }
+    #expect((try read(cluster(11...13), at: 11) != nil) == follows)
+    #expect(silent.allSatisfy { test.node.member($0)?.status == (follows ? .left : .failed) })
   }
 
   @Test(

@@ -153,12 +153,13 @@ struct JoinRuleTests {
 
   static let serversLost: [Situation] = [
     .init("while they are listed", .serversLost, "silentServer", own: worker + blue, seed: green) { $0.silent = blue },
-    .init("new servers", .serversLost, "join", own: worker + failed(blue), seed: green),
+    .init("new servers", .serversLost, "join", own: worker + failed(blue), seed: green) { $0.stopped = blue },
     .init("no stranger", .serversLost, "twoClusters", own: worker + failed(blue), seed: green) {
       $0.remember(blue, strangers: green)
     },
     .init("with a former stranger among them", .serversLost, "join", own: worker + failed(blue), seed: green) {
       $0.remember(blue, strangers: otherSingle)
+      $0.stopped = blue
     },
     .init("nor after they have left", .serversLost, "twoClusters", own: worker + failed(blue, as: .left), seed: green) {
       $0.remember(blue, strangers: green)
@@ -191,9 +192,68 @@ struct JoinRuleTests {
   ) -> Situation {
     Situation(description, .serversLost, answer, own: worker + failed(blue), seed: seed) {
       $0.remember(blue)
+      $0.stopped = blue
       $0.terms.wait = (.serversLost, .seconds(waited))
       change(&$0)
     }
+  }
+
+  static let evidence: [Situation] = [
+    lost("silence is no evidence", "serversMayRun") { $0.stopped = [] },
+    lost("not even after a long time", "serversMayRun", waited: 900) { $0.stopped = [] },
+    lost("each server needs evidence", "serversMayRun") { $0.stopped = servers(1, 3) },
+    lost("also for a lone server", "serversMayRun", seed: servers(11)) { $0.stopped = [] },
+    lost("or one that lists this node", "serversMayRun", seed: green + failed(worker)) { $0.stopped = [] },
+    lost("or a cluster with one old name", "serversMayRun", seed: servers(11, 12) + moved(servers(1), to: 13)) {
+      $0.stopped = []
+    },
+    lost("a cloud no longer lists the silent one", "join") {
+      $0.stopped = servers(1, 3)
+      $0.terms.stoppedServers = [KnownNode(blue[1])]
+    },
+    lost("a running lookup may still bring evidence", "unreadSeeds") {
+      $0.stopped = []
+      $0.terms.lacksLookup = true
+      $0.terms.mayPostpone = true
+    },
+    lost("old names need none", "join", seed: moved(blue, to: 21)) { $0.stopped = [] },
+    lost("the option needs none", "join") {
+      $0.stopped = []
+      $0.terms.followsWithoutEvidence = true
+    },
+    lost("but keeps the wait", "serversMayReturn") {
+      $0.find(blue)
+      $0.terms.followsWithoutEvidence = true
+    },
+    .init("servers that have left need none", .serversLost, "join", own: worker + failed(blue, as: .left), seed: green)
+    {
+      $0.remember(blue + servers(4))
+    },
+    .init("forgotten servers do", .serversLost, "serversMayRun", own: worker, seed: green) { situation in
+      var earlier = Situation("", .running, "", own: worker + blue, seed: green)
+      earlier.watch(for: 0)
+      situation.terms = earlier.terms
+    },
+  ]
+
+  static let otherVoters: [Situation] = [
+    voting("an old server finds its successors", .otherVoters, "otherVoters", own: blue),
+    voting("through one of their workers", .otherVoters, "otherVoters", own: blue, seed: worker + green),
+    voting("a wiped server", .start, "join", own: []),
+    voting("a server whose vote was removed", .start, "join", own: servers(1, 11, 12)),
+    .init("servers that have no voters yet", .start, "join", own: servers(1), seed: green) { $0.voters.own = blue },
+    .init("two that have elected themselves", .otherVoters, "twoClusters", own: single, seed: otherSingle + worker) {
+      $0.voters = (single, otherSingle)
+    },
+    .init("another region", .start, "join", own: servers(1), seed: servers(11, 12, 13, region: "west")) {
+      $0.voters = (blue, green)
+    },
+  ]
+
+  private static func voting(
+    _ description: String, _ rule: JoinRule, _ answer: String, own: [Member], seed: [Member] = green
+  ) -> Situation {
+    Situation(description, rule, answer, own: servers(1), seed: seed) { $0.voters = (own, green) }
   }
 
   static let others: [Situation] = [
@@ -204,7 +264,8 @@ struct JoinRuleTests {
     .init("Consul", .otherProduct, "otherProduct", own: worker, seed: [member(2, ["role": "node", "vsn": "2"])]),
   ]
 
-  static let all = Array([start, onlyStranger, selfElected, running, savedPeer, serversLost, others].joined())
+  static let all = Array(
+    [start, onlyStranger, selfElected, running, savedPeer, serversLost, evidence, otherVoters, others].joined())
 
   @Test("Each situation has its rule and its answer", arguments: all)
   func verdict(situation: Situation) {
@@ -229,9 +290,65 @@ struct JoinRuleTests {
     arguments: all.filter { $0.verdict.obstacle?.result().explanation.remedy.contains("'dkron join") == true })
   func command(situation: Situation) {
     var situation = situation
+    situation.terms.allowsMerge = situation.verdict.obstacle?.result().explanation.remedy.contains("--merge") == true
     situation.terms.source = .command
     let verdict = situation.verdict
     #expect(verdict.answer == .join || situation.own[0].name == situation.seed[0].name && verdict.rule == .nameConflict)
+  }
+
+  @Test(
+    "A command merges two clusters only if that is confirmed",
+    arguments: [
+      Situation("workers", .running, "twoClusters", own: worker + blue, seed: workers(15) + green),
+      Situation("single servers", .running, "twoClusters", own: worker + single, seed: otherSingle),
+      voting("a restarted server", .otherVoters, "otherVoters", own: blue),
+    ])
+  func merge(situation: Situation) {
+    var situation = situation
+    situation.terms.source = .command
+    #expect(situation.verdict.obstacle.map { "\($0)".hasPrefix(situation.answer) } == true)
+    situation.terms.allowsMerge = true
+    #expect(situation.verdict.answer == .join && situation.verdict.abandonedMembers == [])
+  }
+
+  @Test("A command does not move a node away from servers that it still lists as alive")
+  func earlyCommand() {
+    let situation = Situation("", .serversLost, "", own: worker + blue, seed: green) {
+      $0.silent = blue
+      $0.terms.source = .command
+    }
+    #expect(situation.verdict.answer == .wait(.silentServer(KnownNode(blue[0]))))
+  }
+
+  @Test(
+    "A node that follows gives up the failed members of its region, except those that the new cluster has",
+    arguments: [
+      (green, ["n1", "n2", "n3", "n6"]), (green + workers(6), ["n1", "n2", "n3"]), (moved(blue, to: 21), []),
+    ], [JoinTerms.Source.entry, .command])
+  func abandonedMembers(example: (seed: [Member], names: [String]), source: JoinTerms.Source) {
+    let others = failed(workers(6) + servers(7, region: "west")) + failed(workers(8), as: .left) + workers(9)
+    let situation = Situation("", .serversLost, "", own: worker + failed(blue) + others, seed: example.seed) {
+      $0.stopped = source == .entry ? blue : []
+      $0.terms.source = source
+    }
+    #expect(situation.verdict.answer == .join)
+    #expect(situation.verdict.abandonedMembers == example.names)
+  }
+
+  @Test("Servers that have failed, and that a cloud no longer lists, are not pinged")
+  func noPings() throws {
+    var terms = JoinTerms()
+    terms.stoppedServers = Set(blue.map(KnownNode.init))
+    let verdict = try JoinDecision.verdict(
+      own: ClusterView(worker + failed(blue), of: "n5"), seed: ClusterView(green, of: "n11"), terms: terms, answers: [:]
+    )
+    #expect(verdict.answer == .join)
+  }
+
+  @Test("Without evidence, the new servers do not become strangers, and no member is given up")
+  func noEvidence() {
+    let verdict = Self.evidence[0].verdict
+    #expect(verdict.strangers == [] && verdict.abandonedMembers == [] && verdict.side == nil)
   }
 
   @Test("A worker between two servers that have elected themselves names bootstrap-expect")
@@ -246,7 +363,7 @@ struct JoinRuleTests {
     "Only a server that has elected itself beside another leader must lose its data",
     arguments: [
       (blue, green, "at the risk of their data"), (blue, otherSingle, "empty data-dir"),
-      (single + worker, servers(11, 12, expect: nil), "on purpose with 'dkron join 10.0.0.11:8946'"),
+      (single + worker, servers(11, 12, expect: nil), "on purpose with 'dkron join --merge 10.0.0.11:8946'"),
       (worker + failed(single), otherSingle, "gone for good, run 'dkron join 10.0.0.11:8946'"),
     ])
   func remedy(own: [Member], seed: [Member], words: String) throws {

@@ -38,6 +38,10 @@ struct Situation: Sendable, CustomTestStringConvertible {
   var rivals: [[Member]] = []
   /// The members that are listed as alive, but do not answer.
   var silent: [Member] = []
+  /// The members whose ports refuse connections. All others that do not run are silent.
+  var stopped: [Member] = []
+  /// The Raft voters that the servers of both sides tell.
+  var voters: (own: [Member], seed: [Member]) = ([], [])
 
   /// The program has just started if it lists only itself.
   init(
@@ -90,14 +94,19 @@ struct Situation: Sendable, CustomTestStringConvertible {
 
   private func verdict(about seed: [Member], on terms: JoinTerms) -> JoinVerdict {
     let running = (own + self.seed + rivals.joined()).filter { $0.isLive && !silent.contains($0) }.map(KnownNode.init)
-    var answers: [KnownNode: Bool] = [:]
+    var answers: [KnownNode: PingResult] = [:]
+    var ownView = ClusterView(own, of: own[0].name)
+    var seedView = ClusterView(seed, of: seed[0].name)
+    ownView.raftVoters = Set(voters.own.map(\.name))
+    seedView.raftVoters = Set(voters.seed.map(\.name))
     while true {
       do {
-        return try JoinDecision.verdict(
-          own: ClusterView(own, of: own[0].name), seed: ClusterView(seed, of: seed[0].name), terms: terms,
-          answers: answers)
+        return try JoinDecision.verdict(own: ownView, seed: seedView, terms: terms, answers: answers)
       } catch {
-        for node in error.nodes { answers[node] = running.contains(node) }
+        for node in error.nodes {
+          answers[node] =
+            running.contains(node) ? .answered : stopped.map(KnownNode.init).contains(node) ? .stopped : .silent
+        }
       }
     }
   }

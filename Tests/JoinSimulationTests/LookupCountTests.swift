@@ -16,9 +16,9 @@ struct LookupCountTests {
 
       let askers = Set(count.lookups.filter(\.isForRemoval).map(\.node))
       #expect(askers.count { $0.hasPrefix("worker") } <= 4)
-      let first = count.lookups.filter { $0.isForRemoval && $0.time < .seconds(305) }.map(\.time)
+      let first = count.lookups.filter { $0.isForRemoval && $0.time < .seconds(35) }.map(\.time)
       #expect(Set(first).count == first.count)
-      #expect(count.removalTime == (situation == .replacement ? .seconds(300) : nil))
+      #expect(count.removalTime == (situation == .replacement ? .seconds(30) : nil))
 
       let reporters = situation == .failing ? 1...16 : 0...0
       #expect([5, 60].allSatisfy { reporters.contains(count.problemCounts[$0] ?? -1) })

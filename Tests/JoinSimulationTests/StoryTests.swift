@@ -11,7 +11,6 @@ struct StoryTests {
   private static let operations: [UInt64] = [
     70,  // A worker has first run with the file of Dkron's package.
     241,  // The same for a server, whose sidecar keeps running.
-    612,  // The only server is replaced with an overlap.
     236,  // The server that bootstraps starts last.
     525,  // A merge is undone, and the saved peers are in the other cluster.
     169,  // After that, an entry finds the other cluster.
@@ -32,9 +31,11 @@ struct StoryTests {
     #expect(comparison.result == .right, "\(comparison.lines.joined(separator: "\n"))")
   }
 
-  @Test("The referee notices a story in which only the own join is right")
-  func worse() {
-    #expect(Comparison(seed: 446).result == .exception(.equalClusters))
+  @Test(
+    "The referee notices a story in which only the own join is right",
+    arguments: [(446, .equalClusters), (612, .selfElectedReplacement)] as [(UInt64, Comparison.Exception)])
+  func worse(seed: UInt64, exception: Comparison.Exception) {
+    #expect(Comparison(seed: seed).result == .exception(exception))
   }
 
   @Test("A join of another cluster is excused only if its entry was given up, and only for what it can cause")

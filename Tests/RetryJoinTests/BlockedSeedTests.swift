@@ -51,13 +51,15 @@ struct BlockedSeedTests {
     #expect((loop.remaining(.redial) != nil) == fails)
   }
 
-  @Test("The seed of a manual join keeps its terms, but only for the same node")
-  mutating func manual() {
+  @Test("The seed of a manual join keeps its terms, but only for the same node", arguments: [true, false])
+  mutating func manual(allowsMerge: Bool) {
     let outcome = SeedOutcome(seed: seeds[0], result: .failed(reason: "wait"))
-    loop.send(.manualOutcome(outcome, JoinVerdict(.wait(.startingDkron), name: "seed")))
+    var verdict = JoinVerdict(.wait(.startingDkron), name: "seed")
+    verdict.allowsMerge = allowsMerge
+    loop.send(.manualOutcome(outcome, verdict))
     loop.send(.reloaded([]))
     #expect(loop.fire(.redial) == [.dial([seeds[0]])])
-    #expect(loop.terms(seeds[0]).source == .command)
+    #expect(loop.terms(seeds[0]).source == .command && loop.terms(seeds[0]).allowsMerge == allowsMerge)
     #expect(loop.terms(seeds[0]).name == "seed")
   }
 

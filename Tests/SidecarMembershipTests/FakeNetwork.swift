@@ -76,6 +76,13 @@ struct FakeNode: Sendable {
     return node
   }
 
+  /// Adds user events to the state of Serf.
+  mutating func addEvents(_ names: [String]) {
+    guard case .state(var state)? = try? SerfMessage(decoding: userState) else { return }
+    state.events = [SerfState.Events(time: 1, events: names.map { SerfState.Event(name: $0, payload: []) })]
+    userState = SerfMessage.state(state).encoded
+  }
+
   /// Returns the answer, or throws the failure, that `StreamRequest.send` would.
   mutating func answer(_ request: StreamRequest) throws -> StreamRequest.Answer {
     let hasKey = request.encryption.ring != nil
@@ -171,13 +178,14 @@ struct FakeNetwork: Sendable {
 
   init(
     _ nodes: [UInt8: FakeNode], key: GossipKey? = nil, isPassive: Bool = false,
-    updates: SidecarMembership.UpdateSource? = nil
+    updates: SidecarMembership.UpdateSource? = nil, configure: (inout SidecarConfiguration) -> Void = { _ in }
   ) {
     let hosts = AwaitableValue(nodes)
     self.hosts = hosts
     var configuration = SidecarConfiguration(
       address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
     configuration.isPassive = isPassive
+    configure(&configuration)
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }
     sidecar = SidecarMembership(
       configuration, updates: updates, dialer: dialer, jitterSeed: 1, clock: clock, logger: log.logger,

@@ -96,7 +96,8 @@ struct LeaveTests {
   @Test("A dead server keeps the removal awake, and an unchanged state gives it no new work")
   func wakeUp() async throws {
     let network = network(Self.live + Self.dead)
-    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(3), using: sources(found: [1, 2, 3]))
+    let sources = sources(found: [1, 2, 3])
+    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(3), isDefault: true, using: sources)
     try await tell(network, [:])
     try await network.clock.waitForSleepers(count: 1)
     try await network.readAgain()
@@ -104,6 +105,16 @@ struct LeaveTests {
     #expect(await !network.sidecar.hasNewEvidence)
     for _ in 1...2 { try await network.readAgain() }
     #expect(network[1]?.leaves.map(\.node) == ["n4"])
+  }
+
+  @Test("Beside another program, only a delay that the user has set causes a warning", arguments: [false, true])
+  func otherProduct(isDefault: Bool) async throws {
+    let network = network(members(1...3, Tags.consul()))
+    _ = try await network.sidecar.readProgram()
+    let sources = sources(found: [1, 2, 3])
+    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(30), isDefault: isDefault, using: sources)
+    try await network.clock.waitForSleepers(count: 1)
+    #expect(network.log.texts(.warning).count == (isDefault ? 0 : 1))
   }
 
   @Test("The removal wakes each second only while a server is dead", arguments: [false, true])
@@ -115,7 +126,7 @@ struct LeaveTests {
     let wakesAgain = try await withThrowingTaskGroup { group in
       defer { group.cancelAll() }
       group.addTask {
-        await network.sidecar.removeDeadServers(after: .seconds(10), using: sources(found: [1, 2, 3]))
+        await network.sidecar.removeDeadServers(after: .seconds(10), isDefault: true, using: sources(found: [1, 2, 3]))
         return false
       }
       group.addTask {
@@ -299,12 +310,19 @@ struct LeaveTests {
   @Test(
     "Workers, servers of other regions, and other programs stay",
     arguments: [
-      (live + members(4...4, Tags.worker, .dead), 0), (live + members(4...4, Tags.dkron(region: "west"), .dead), 0),
-      (members(1...3, Tags.nomad()) + members(4...4, Tags.nomad(), .dead), 1),
+      live + members(4...4, Tags.worker, .dead), live + members(4...4, Tags.dkron(region: "west"), .dead),
+      members(1...3, Tags.nomad()) + members(4...4, Tags.nomad(), .dead),
     ])
-  func others(nodes: [NodeState], warnings: Int) async throws {
+  func others(nodes: [NodeState]) async throws {
     let network = network(nodes)
     try await removing(network) { pass in try await pass(30) }
-    #expect(network[1]?.leaves == [] && lookups.current == 0 && network.log.texts(.warning).count == warnings)
+    #expect(network[1]?.leaves == [] && lookups.current == 0 && network.log.texts(.warning).isEmpty)
+  }
+
+  @Test("A worker that has lost all its servers does not blame their settings")
+  func noLiveServer() async throws {
+    let network = network(members(1...1, Tags.worker) + Self.dead)
+    try await removing(network) { pass in try await pass(30) }
+    #expect(await network.sidecar.removalObjection?.cause == "this node sees no live server")
   }
 }

@@ -38,14 +38,14 @@ func members(_ hosts: ClosedRange<UInt8>, _ tags: [String: String], _ state: Pee
 
 extension FakeNetwork {
   /// Creates clusters of programs on Serf. Each live member runs, and lists all of its cluster.
-  init(clusters: [NodeState]...) {
+  init(clusters: [NodeState]..., configure: (inout SidecarConfiguration) -> Void = { _ in }) {
     var nodes: [UInt8: FakeNode] = [:]
     for cluster in clusters {
       for node in cluster where node.state == .alive {
         nodes[node.address.bytes[3]] = FakeNode(node, cluster.filter { $0 != node }).withSerf()
       }
     }
-    self.init(nodes)
+    self.init(nodes, configure: configure)
   }
 
   /// The hosts that have received a state.
@@ -87,14 +87,17 @@ struct StrangerTests {
     Sides("a suspect server", members(1...2, Tags.dkron()) + members(3...3, Tags.dkron(), .suspect), green),
   ]
 
-  @Test("Clusters that each have their servers get nothing, until an operator asks", arguments: twoClusters)
+  @Test("Clusters that each have their servers get nothing, until an operator confirms a merge", arguments: twoClusters)
   func apart(sides: Sides) async throws {
     let network = FakeNetwork(clusters: sides.own, sides.other)
     let reason = await network.join(11).reasons
     #expect(reason.hasPrefix("two clusters: "))
     #expect(network.receivers == [] && network.log.texts(.warning) == [])
     network.hosts.change { $0[3] = FakeNode(.init("n3", at: 3)) }
-    let merge = try await network.introduce(11, on: JoinTerms(source: .command))
+    var terms = JoinTerms(source: .command)
+    #expect(await network.join(11, on: terms).reasons.contains("'dkron join --merge ") && network.receivers == [])
+    terms.allowsMerge = true
+    let merge = try await network.introduce(11, on: terms)
     #expect(merge.result == .joined(name: "n11") && merge.verdict?.strangers.isEmpty == false)
   }
 
@@ -104,7 +107,7 @@ struct StrangerTests {
     let reason =
       "two clusters: this one has the Dkron servers n1@10.0.0.1:8946, n2@10.0.0.2:8946, n3@10.0.0.3:8946, and the other "
       + "one n11@10.0.0.11:8946, n12@10.0.0.12:8946, n13@10.0.0.13:8946 and 2 more; correct the entries, or merge them "
-      + "on purpose with 'dkron join 10.0.0.11:8946', at the risk of their data; to move only a node, let it "
+      + "on purpose with 'dkron join --merge 10.0.0.11:8946', at the risk of their data; to move only a node, let it "
       + "leave, and restart it with entries that find only the other cluster"
     #expect(await network.join(12, 15) == [.otherCluster(reason: reason), .otherCluster(reason: reason)])
   }

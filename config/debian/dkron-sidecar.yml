@@ -12,10 +12,6 @@ rejoin-interval: 1m
 # For Dkron: takes the gossip key and the address from its file, which the user dkron-sidecar must be able to read.
 # sidecar-dkron-config: /etc/dkron/dkron.yml
 
-# Beside a Dkron server: removes the vote of a server that has been dead for this time, and that the entries no longer
-# find. Without it, jobs stop when a second server is replaced under a new name.
-# sidecar-remove-dead-servers: 5m
-
 # For Consul, Nomad, Serf or Alertmanager: its gossip port and its key.
 # sidecar-addr: ":8301"
 # encrypt: KEY

@@ -235,8 +235,8 @@ groups:
             If they do not find each other within a minute, run `dkron join ADDRESS` with a node of the other part,
             unless `dkron join-status` says that it is another cluster.
 
-      # The agent waits a minute, so this fires after nine: later than `sidecar-remove-dead-servers: 5m` removes a vote,
-      # and earlier than DkronMemberFailed.
+      # The agent waits a minute, so this fires after nine. That leaves time for a reboot or a replacement, and is
+      # earlier than DkronMemberFailed.
       - alert: DkronDeadVoter
         expr: >-
           count by (job) (dkron_problems{kind="dead_voter"} == 1)

@@ -20,14 +20,7 @@ extension NodeService {
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout)
     switch configuration[Settings.membership] {
     case .gossip: return try await GossipDriver(.init(configuration), seeds: seeds, logger: logger)
-    case .serf:
-      let seed = UInt64.random(in: .min ... .max)
-      let serf = SerfMembershipConfiguration(agent: configuration[Settings.serfRPCAddress], jitterSeed: seed) {
-        [environment] in
-        try configuration[Settings.serfRPCAuth]?.resolved(
-          environment: environment.variables, files: InterruptibleFileSystem(DetachedFileSystem.local))
-      }
-      return SerfMembership(serf, dialer: dialer, logger: logger)
+    case .serf: return SerfMembership(.init(configuration, environment), dialer: dialer, logger: logger)
     case .sidecar: return try makeSidecar()
     case .stub:
       let settings = AddressSettings(configuration)
@@ -45,10 +38,11 @@ extension NodeService {
     let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
     guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
     let client = VoteClient(connectTimeout: connectTimeout)
-    let sources = SidecarMembership.RemovalSources(ask: client.ask, takeFound: node.takeLookupResult) {
+    let sources = SidecarMembership.RemovalSources(ask: client.ask(_:), takeFound: node.takeLookupResult) {
       try await node.findAll(self.configuration.entries.map(\.entry), with: self.deadServerLookup)
     }
-    await driver.sidecar.removeDeadServers(after: delay, using: sources)
+    let isDefault = configuration.origin(of: Settings.sidecarRemoveDeadServers.key) == .default
+    await driver.sidecar.removeDeadServers(after: delay, isDefault: isDefault, using: sources)
   }
 }
 
@@ -64,13 +58,26 @@ extension GossipDriver.Configuration {
   }
 }
 
+extension SerfMembershipConfiguration {
+  init(_ agent: AgentConfiguration, _ environment: CommandEnvironment) {
+    self.init(agent: agent[Settings.serfRPCAddress], jitterSeed: .random(in: .min ... .max)) {
+      try agent[Settings.serfRPCAuth]?.resolved(
+        environment: environment.variables, files: InterruptibleFileSystem(DetachedFileSystem.local))
+    }
+  }
+}
+
 extension SidecarDriver.Configuration {
-  init(_ agent: AgentConfiguration) {
+  init(_ agent: AgentConfiguration, _ environment: CommandEnvironment) {
     self.init(
       address: agent[Settings.sidecarAddress], encryptionKey: agent[Settings.encrypt],
       keyRingFile: agent[Settings.sidecarKeyRingFile], clusterLabel: agent[Settings.clusterLabel],
       profile: agent[Settings.profile].gossip)
     isPassive = agent.entries.isEmpty
+    replaysEvents = agent[Settings.sidecarReplayEvents]
+    interfaces.askServers = VoteClient(connectTimeout: profile.connectTimeout).ask(servers:)
+    interfaces.serf = SerfAPI(SerfMembershipConfiguration(agent, environment))
+    interfaces.consul = ConsulAPI(environment: environment)
     if let file = agent.dkronFile, file.keys.contains(Settings.encrypt.key) {
       keyOrigin = .dkronFile(file.path)
     } else {
@@ -86,6 +93,7 @@ extension ClusterNode.Configuration {
       retryInterval: agent[Settings.retryInterval], rejoinInterval: agent[Settings.rejoinInterval],
       joinPort: agent[Settings.joinPort], leaveTimeout: agent[Settings.leaveTimeout])
     joinsAtBoundPort = true
+    followsWithoutEvidence = agent[Settings.followWithoutEvidence]
     if agent.isSidecar { joinPort = NodeAddresses.joinPort(in: agent) ?? NodeAddresses.defaultPort }
     if agent[Settings.retryMax] > 0 { retryMax = agent[Settings.retryMax] }
     if agent[Settings.retryDeadline] > .zero { retryDeadline = agent[Settings.retryDeadline] }

@@ -13,7 +13,7 @@ extension NodeService {
 
   /// Creates the driver of a sidecar.
   func makeSidecar() throws -> SidecarDriver {
-    var settings = SidecarDriver.Configuration(configuration)
+    var settings = SidecarDriver.Configuration(configuration, environment)
     settings.updates = { () async throws(MembershipError) in try await self.readUpdate() }
     return try SidecarDriver(configuration: settings, logger: logger)
   }
@@ -47,7 +47,8 @@ extension NodeService {
       case nil: .removed
       default: .replaced
       }
-    return ProgramUpdate(try SidecarDriver.Configuration(new).program(), addressChange: addressChange) {
+    let program = try SidecarDriver.Configuration(new, environment).program()
+    return ProgramUpdate(program, addressChange: addressChange) {
       self.state.withLock { $0.configuration = $0.configuration.withDkronValues(of: new) }
       let changed = changes.map(\.description).joined(separator: ", ")
       self.logger.info("program settings changed", metadata: ["file": "\(file.path)", "changed": "\(changed)"])

@@ -78,7 +78,7 @@ extension NodeService: StatusSource {
       throw RequestRejection.busy("\(Self.manualJoinLimit) manual joins are running; try again later")
     }
     let outcomes: [EntryOutcome] = await node.join(
-      entries, dialLimit: SeedDialer.defaultLimit / Self.manualJoinLimit,
+      entries, allowsMerge: request.merge == true, dialLimit: SeedDialer.defaultLimit / Self.manualJoinLimit,
       within: request.milliseconds.map { .milliseconds($0) } ?? .seconds(60))
     for outcome in outcomes {
       logger.info("manual join", metadata: ["entry": "\(outcome.entry)", "result": "\(outcome.summary)"])

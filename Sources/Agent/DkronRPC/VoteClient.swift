@@ -26,9 +26,12 @@ package struct VoteClient: Sendable {
   }
 
   /// Asks the live servers of a group at the same time. Servers of Consul and Nomad are not asked.
-  @Sendable package func ask(_ group: ServerGroup) async -> VoteAnswers {
+  @Sendable package func ask(_ group: ServerGroup) async -> VoteAnswers { await ask(servers: group.live) }
+
+  /// Asks those of the members that are Dkron servers, at the same time.
+  @Sendable package func ask(servers: [Member]) async -> VoteAnswers {
     var answers: VoteAnswers = [:]
-    await group.live.filter(\.isDkronServer).prefix(Self.serverLimit).concurrently(answer) { answers[$0.name] = $1 }
+    await servers.filter(\.isDkronServer).prefix(Self.serverLimit).concurrently(answer) { answers[$0.name] = $1 }
     return answers
   }
 

@@ -44,8 +44,7 @@ enum Consul: DiscoveryProvider {
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
-    var agent: AgentAddress = try options.require(url)
-    if try options.require(usesTLS) { agent.useTLS() }
+    let agent = try agentAddress(options)
     let tags = options[tags] ?? []
     let requiresPassing = try options.require(passing)
     let token = try token(options, in: context)
@@ -84,9 +83,15 @@ enum Consul: DiscoveryProvider {
     }
   }
 
+  static func agentAddress(_ options: ResolvedOptions) throws(DiscoveryError) -> AgentAddress {
+    var agent: AgentAddress = try options.require(url)
+    if try options.require(usesTLS) { agent.useTLS() }
+    return agent
+  }
+
   /// Returns the token in the order of Consul's own tools: that of the entry, the one in the file that
   /// `CONSUL_HTTP_TOKEN_FILE` names, or `CONSUL_HTTP_TOKEN`.
-  private static func token(
+  static func token(
     _ options: ResolvedOptions, in context: DiscoveryContext
   ) throws(DiscoveryError) -> Secret? {
     let variable = "CONSUL_HTTP_TOKEN_FILE"

@@ -4,6 +4,7 @@ public import JoinPrimitives
 public import Logging
 import NodeAddress
 import SeedDialing
+import SerfMembership
 package import SidecarMembership
 
 /// A membership driver that joins another running program to its cluster, without being a member itself.
@@ -36,6 +37,13 @@ public final class SidecarDriver: MembershipDriver {
     public var clusterLabel: String?
     /// The kind of network, which decides how long the driver waits for a seed.
     public var profile: GossipDriver.Profile
+    /// Whether Serf's handlers and Consul's watches may run for events that are older than the program's join.
+    ///
+    /// Only a program's built-in join ignores such events. So if the cluster has any, the driver asks a Serf agent to
+    /// join, through its RPC port `127.0.0.1:7373`. If that fails, and beside Consul, the driver does not join a program
+    /// that has never had another member. Logs call this property `sidecar-replay-events`.
+    public var replaysEvents: Bool = false
+    package var interfaces: ProgramInterfaces = .init()
     /// Where ``encryptionKey`` is set, for errors.
     package var keyOrigin: KeyOrigin = .setting("encrypt")
     /// Whether the driver only shows the members until it is asked to join.
@@ -53,6 +61,7 @@ public final class SidecarDriver: MembershipDriver {
       self.keyRingFile = keyRingFile
       self.clusterLabel = clusterLabel
       self.profile = profile
+      interfaces.serf = SerfAPI(SerfMembershipConfiguration(jitterSeed: 0))
     }
   }
 
@@ -154,6 +163,8 @@ extension SidecarDriver.Configuration {
       address: ProgramAddress(address), key: try GossipKey(configured: encryptionKey), keyOrigin: keyOrigin,
       keyRingFile: keyRingFile, label: try ClusterLabel(configured: clusterLabel))
     program.isPassive = isPassive
+    program.replaysEvents = replaysEvents
+    program.interfaces = interfaces
     return program
   }
 }

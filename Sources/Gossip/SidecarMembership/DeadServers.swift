@@ -96,6 +96,7 @@ package struct DeadServers: Sendable {
   func checkLeader() throws(Objection) {
     guard let evidence else { return }
     let (leadership, live): (Leadership, [Member]) = (evidence.leadership, evidence.leadership.servers.live)
+    if live.isEmpty { throw Objection("this node sees no live server", remedy: "see join-status") }
     // A node that has not asked this time does so before a removal.
     if lacksLeader, !leadership.answers.isEmpty {
       throw Objection("the servers say that they have no leader", remedy: "see join-status")

@@ -1,6 +1,6 @@
 package import GossipCore
 package import JoinMembership
-internal import JoinPrimitives
+package import JoinPrimitives
 internal import LocalSystem
 
 /// The join that the program would make through one seed, as a value: `step` takes a reply, and returns a request.
@@ -18,17 +18,23 @@ package struct Introduction: Sendable {
     case readProgram
     case readSeed
     case ping([KnownNode])
+    /// Ask the program, which is this Dkron server, and the seed's servers for their voters.
+    case askVoters(of: Member, and: [Member])
+    /// Let the program join the seed by itself, so that it ignores earlier events.
+    case joinThroughAPI
     /// Send this state as a join. The reply is the state that the seed had before.
     case joinSeed(RemoteState)
     case joinProgram(RemoteState)
-    case tellProgram(StreamMessage)
+    case tellProgram([StreamMessage])
     case finish(ExchangeResult)
   }
 
   package enum Reply: Sendable {
     case program(ProgramState)
     case seed(RemoteState)
-    case answers([KnownNode: Bool])
+    case answers([KnownNode: PingResult])
+    case voters(own: Set<String>, seed: Set<String>)
+    case apiFailure(Explanation)
     /// `joinedSeed` is the name of the seed through which this run of the program has joined before.
     case turn(ProgramState, hasWaited: Bool, joinedSeed: String?)
     /// The first input, and the reply to all other requests.
@@ -40,6 +46,9 @@ package struct Introduction: Sendable {
     /// A first decision, so that a seed with silent servers does not keep the others waiting for their turn.
     case survey
     case decision
+    case leaves
+    case readAfterLeaves
+    case apiJoin
     case seedJoin
     case seedCheck(answer: RemoteState)
     case programJoin
@@ -54,17 +63,26 @@ package struct Introduction: Sendable {
   private let terms: JoinTerms
   /// The name of the seed; nil if it is unknown.
   private let name: String?
+  private let replaysEvents: Bool
   private(set) var program: ProgramState
   private var remote: RemoteState
   /// The record that the seed has under the name of the program after a join.
   private var recordAtSeed: NodeState?
   private var stage: Stage = .survey
-  private var answers: [KnownNode: Bool] = [:]
+  private var answers: [KnownNode: PingResult] = [:]
+  /// Nil until the servers have been asked.
+  private var voters: (own: Set<String>, seed: Set<String>)?
   private var verdict: JoinVerdict = .init(.join)
   private var rounds: Int = 0
 
   /// Creates the introduction to a seed that has been read.
-  package init(of program: ProgramState, to remote: RemoteState, named name: String?, on terms: JoinTerms) {
+  ///
+  /// - Parameter replaysEvents: whether a node may run its handlers for events that are older than its join.
+  package init(
+    of program: ProgramState, to remote: RemoteState, named name: String?, on terms: JoinTerms,
+    replaysEvents: Bool = false
+  ) {
+    self.replaysEvents = replaysEvents
     self.program = program
     self.remote = remote
     self.name = name
@@ -76,13 +94,21 @@ package struct Introduction: Sendable {
     case .program(let state): program = state
     case .seed(let state): remote = state
     case .answers(let new): answers.merge(new) { $1 }
+    case .voters(let own, let seed): voters = (own, seed)
+    // A program with other members may have been in this cluster before, and must not be kept from returning.
+    case .apiFailure(let failure): if program.view.isFresh { return refuse(.earlierEvents(failure)) }
     case .turn(let state, let hasWaited, let joinedSeed):
       return beginTurn(with: state, hasWaited: hasWaited, after: joinedSeed)
     case .done: break
     }
     switch stage {
     case .survey: return decide() ?? .takeTurn
-    case .decision: return decide() ?? joinSeed()
+    case .decision: return decide() ?? abandonFailedMembers() ?? beginJoin()
+    case .leaves: return request(.readProgram, ending: .readAfterLeaves)
+    case .readAfterLeaves: return beginJoin()
+    // The program now ignores the earlier events. It has not checked that the seed has accepted it, so the usual
+    // exchange follows.
+    case .apiJoin: return joinSeed()
     case .seedJoin:
       recordAtSeed = mayRefuse ? nil : mergedRecord
       return recordAtSeed == nil ? request(.readSeed, ending: .seedCheck(answer: remote)) : joinProgram(with: remote)
@@ -116,7 +142,7 @@ package struct Introduction: Sendable {
       return .finish(ExchangeResult(.joined(name: name), JoinVerdict(.join, by: verdict.rule)))
     }
     // A server may have died during the wait.
-    answers = answers.filter { !$0.value }
+    answers = answers.filter { $0.value != .answered }
     stage = .decision
     // A ping without an answer takes time too.
     return hasWaited || !answers.isEmpty ? .readSeed : step(.done)
@@ -135,15 +161,38 @@ package struct Introduction: Sendable {
   private mutating func decide() -> Request? {
     if name == program.record.name, remote.lists(program.record) { return .finish(ExchangeResult(.thisNode)) }
     if name.map(remote.showsLeave) == true { return .finish(ExchangeResult(.failed(reason: "\(Self.seedHasLeft)"))) }
+    var own = program.view
+    var seed = remote.message.view(of: name)
+    if let voters {
+      own.raftVoters = voters.own
+      seed.raftVoters = voters.seed
+    } else if let server = own.node, case let servers = own.serversToAsk(in: seed), !servers.isEmpty {
+      return .askVoters(of: server, and: servers)
+    }
     do {
-      verdict = try JoinDecision.verdict(
-        own: program.view, seed: remote.message.view(of: name), terms: terms, answers: answers)
+      verdict = try JoinDecision.verdict(own: own, seed: seed, terms: terms, answers: answers)
     } catch {
       return answers.count < RollCall.answerLimit ? .ping(error.nodes) : .finish(ExchangeResult(RollCall.tooMany))
     }
     if let obstacle = verdict.obstacle { return finish(with: obstacle) }
+    // The program's built-in join would dial a new seed only during its first attempt.
+    if !replaysEvents, terms.source != .command, !terms.run.isFirstAttempt, let node = seed.node,
+      program.wouldCauseReplay(at: remote)
+    {
+      return refuse(.seedWouldReplay(node.endpoint))
+    }
     // It is tried once after each lookup, since some programs free a name early. Others log an error each time.
     return program.formerOwner(at: remote, named: name).flatMap { $0 == terms.lastObstacle ? wait(for: $0) : nil }
+  }
+
+  /// Returns nil unless the program follows new servers, and still lists old members as failed.
+  private mutating func abandonFailedMembers() -> Request? {
+    if verdict.abandonedMembers.isEmpty { return nil }
+    return request(.tellProgram(program.state.message.leaveIntents(of: verdict.abandonedMembers)), ending: .leaves)
+  }
+
+  private mutating func beginJoin() -> Request {
+    !replaysEvents && program.wouldReplayEvents(of: remote) ? request(.joinThroughAPI, ending: .apiJoin) : joinSeed()
   }
 
   private mutating func joinSeed() -> Request {
@@ -180,7 +229,7 @@ package struct Introduction: Sendable {
     guard let intent = program.state.message.joinIntent(of: program.record.name) else {
       return .finish(ExchangeResult(.joined(name: name), verdict))
     }
-    return request(.tellProgram(intent), ending: .intent)
+    return request(.tellProgram([intent]), ending: .intent)
   }
 
   /// All live members stand for a seed whose name is unknown.
@@ -211,6 +260,12 @@ package struct Introduction: Sendable {
 
   private mutating func wait(for obstacle: JoinObstacle) -> Request {
     verdict.wait(for: obstacle)
+    return finish(with: obstacle)
+  }
+
+  private mutating func refuse(_ obstacle: JoinObstacle) -> Request {
+    verdict.answer = .refuse(obstacle)
+    verdict.side = nil
     return finish(with: obstacle)
   }
 

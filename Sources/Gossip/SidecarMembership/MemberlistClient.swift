@@ -62,15 +62,26 @@ struct MemberlistClient: Sendable {
     try await identify(seed, among: state.possibleSenders(at: seed, guess: guess).prefix(Self.nameLimit))
   }
 
-  /// Returns whether each node answers to its name.
-  func call(_ nodes: [KnownNode]) async -> [KnownNode: Bool] {
-    var answers: [KnownNode: Bool] = [:]
+  /// Pings each node by its name.
+  func call(_ nodes: [KnownNode]) async -> [KnownNode: PingResult] {
+    var answers: [KnownNode: PingResult] = [:]
     await nodes.concurrently(limit: 16) {
-      try? await identify(PeerAddress($0), among: [$0.name])
+      await call($0)
     } receive: {
-      answers[$0] = $1 != nil
+      answers[$0] = $1
     }
     return answers
+  }
+
+  private func call(_ node: KnownNode) async -> PingResult {
+    do {
+      if try await identify(PeerAddress(node), among: [node.name]) != nil { return .answered }
+      // A node with another name closes the connection. But so does a proxy that cannot reach the node.
+      _ = try await greet(PeerAddress(node))
+      return .stopped
+    } catch {
+      return error as? StreamRequest.Failure == .refused ? .stopped : .silent
+    }
   }
 
   /// Returns this client if any node answers its ping over TCP.

@@ -10,6 +10,9 @@ package struct SidecarConfiguration: Sendable {
   let label: ClusterLabel
   /// Whether the sidecar only shows the members until it is asked to join.
   package var isPassive: Bool = false
+  /// Whether the program may run its handlers for events that are older than its join.
+  package var replaysEvents: Bool = false
+  package var interfaces: ProgramInterfaces = .init()
   private let key: GossipKey?
   private let keyOrigin: KeyOrigin
   private let keyRingFile: String?

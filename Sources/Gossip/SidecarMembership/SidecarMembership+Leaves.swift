@@ -15,7 +15,7 @@ extension SidecarMembership {
   /// Throws `MembershipError` or `CancellationError`.
   package func forceLeave(_ name: String, prune: Bool) async throws {
     let program: ProgramState = try await readProgram()
-    guard let intent = program.state.message.leaveIntent(of: name, prune: prune) else {
+    guard let intent = program.state.message.leaveIntents(of: [name], prune: prune).first else {
       throw MembershipError(
         .rejected, "the program is not built on Serf", remedy: "wait, since it removes a failed member by itself")
     }

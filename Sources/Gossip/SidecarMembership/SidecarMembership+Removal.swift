@@ -28,14 +28,18 @@ extension SidecarMembership {
     var removal: DeadServerRemoval
     /// It is kept until something changes, since listing the members of a large cluster takes time.
     var evidence: DeadServers.Evidence?
-    var hasWarnedOfProduct: Bool = false
+    /// Whether to warn, once, if the program is not a Dkron.
+    var warnsOfProduct: Bool = false
   }
 
   /// Marks Dkron servers as left once they have been dead for `delay`, one at a time, until the task is cancelled.
   ///
   /// While none is dead, it only waits for a change.
-  package func removeDeadServers(after delay: Duration, using sources: RemovalSources) async {
-    var state = RemovalState(removal: DeadServerRemoval(delay: delay))
+  ///
+  /// - Parameter isDefault: whether the user has left `delay` at its default, and so needs no warning beside another
+  ///   program.
+  package func removeDeadServers(after delay: Duration, isDefault: Bool, using sources: RemovalSources) async {
+    var state = RemovalState(removal: DeadServerRemoval(delay: delay), warnsOfProduct: !isDefault)
     for await _ in evidenceNews.stream {
       repeat {
         await advance(&state, using: sources)
@@ -46,10 +50,11 @@ extension SidecarMembership {
 
   /// Does the work of one second.
   func advance(_ state: inout RemovalState, using sources: RemovalSources) async {
-    let found: Set<HostPort>? = await sources.takeFound()
+    // The first request makes the retry loop keep all that it finds, which is of no use beside other programs.
+    let found: Set<HostPort>? = machine.program?.product == .dkron ? await sources.takeFound() : nil
     if exchange(&hasNewEvidence, with: false), let product = machine.program?.product {
       state.evidence = product == .dkron ? evidence() : nil
-      if product != .dkron, !exchange(&state.hasWarnedOfProduct, with: true) {
+      if product != .dkron, exchange(&state.warnsOfProduct, with: false) {
         logger.warning("sidecar-remove-dead-servers has no effect | it is only for Dkron; remove the setting")
       }
     }

@@ -162,7 +162,8 @@ package actor SidecarMembership {
   {
     let (remote, client) = try await program.read(seed: seed)
     let name: String? = try await client.identify(seed, in: remote, guess: program.record.name)
-    var introduction = Introduction(of: program, to: remote, named: name, on: machine.current(terms))
+    var introduction = Introduction(
+      of: program, to: remote, named: name, on: machine.current(terms), replaysEvents: configuration.replaysEvents)
     var (reply, turn): (Introduction.Reply, Turns.Turn?) = (.done, nil)
     defer { withExtendedLifetime(turn) {} }
     while true {
@@ -175,9 +176,16 @@ package actor SidecarMembership {
       case .readProgram: reply = .program(try await readProgram())
       case .readSeed: reply = .seed(try await client.read(seed))
       case .ping(let nodes): reply = .answers(await client.call(nodes))
+      case .askVoters(let server, let others):
+        let voters = await configuration.interfaces.voters(of: server, and: others)
+        reply = .voters(own: voters.own, seed: voters.others)
+      case .joinThroughAPI:
+        let failure = await configuration.interfaces.failureOfBuiltInJoin(
+          of: introduction.program, through: seed.endpoint)
+        if let failure { reply = .apiFailure(failure) }
       case .joinSeed(let state): reply = .seed(try await client.join(seed, with: state))
       case .joinProgram(let state): try await introduction.program.tell(.pushPull(state.message.asJoin))
-      case .tellProgram(let message): try await introduction.program.tell(message)
+      case .tellProgram(let messages): for message in messages { try await introduction.program.tell(message) }
       case .finish(let result): return result
       }
       try Task.checkCancellation()

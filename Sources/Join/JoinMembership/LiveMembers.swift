@@ -72,6 +72,9 @@ package struct Census: Sendable {
     }
   }
 
+  /// The live servers that can vote, in no order.
+  package var servers: [KnownNode] { voters.values.joined().map(KnownNode.init) }
+
   func lists(_ node: KnownNode) -> Bool { others.names[node.endpoint]?.contains(node.name) == true }
 
   /// Whether enough servers are alive in the Raft group that this node depends on. If this node depends on no group,

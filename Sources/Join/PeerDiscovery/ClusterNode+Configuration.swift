@@ -22,6 +22,9 @@ extension ClusterNode {
     public var joinPort: UInt16?
     /// How long the node may take to tell the other members that it leaves.
     public var leaveTimeout: Duration
+    /// Whether a node that has lost all its Dkron, Consul or Nomad servers joins servers with other names, even if
+    /// nothing shows that the old ones have stopped. If they were only cut off, the two clusters merge.
+    public var followsWithoutEvidence: Bool = false
     /// The action when ``retryMax`` or ``retryDeadline`` is reached.
     package var onExhausted: RetryJoinConfiguration.ExhaustedPolicy = .exit
     /// Whether there is only one attempt, of at most ``retryInterval``, and its failure is only a warning.
@@ -45,10 +48,12 @@ extension ClusterNode {
     /// The part for the retry loop, in which zero means no limit.
     var loop: RetryJoinConfiguration {
       if isOneShot { return .oneShot(timeout: retryInterval) }
-      return RetryJoinConfiguration(
+      var loop = RetryJoinConfiguration(
         interval: retryInterval, maxAttempts: retryMax.map { max($0, 1) } ?? 0,
         deadline: retryDeadline.map { max($0, .nanoseconds(1)) } ?? .zero, onExhausted: onExhausted,
         rejoinInterval: rejoinInterval ?? .zero)
+      loop.followsWithoutEvidence = followsWithoutEvidence
+      return loop
     }
   }
 }

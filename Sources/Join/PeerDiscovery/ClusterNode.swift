@@ -226,12 +226,14 @@ extension ClusterNode {
   }
 
   /// Joins through other entries once, and starts the loop again if it has given up.
-  package func join(_ entries: [JoinEntry], dialLimit: Int, within limit: Duration) async -> [EntryOutcome] {
+  package func join(_ entries: [JoinEntry], allowsMerge: Bool, dialLimit: Int, within limit: Duration) async
+    -> [EntryOutcome]
+  {
     loop.resume()
     let orderSeed: UInt64 = .random(in: .min ... .max)
     return await ManualJoin(
       discovery.renewed().sources(of: entries, capabilities, localNode), driver: driver, seed: orderSeed,
       dialLimit: dialLimit, localNode: localNode
-    ).run(within: limit, beside: loop)
+    ).run(within: limit, beside: loop, allowsMerge: allowsMerge)
   }
 }

@@ -34,10 +34,12 @@ package struct ManualJoin: Sendable {
   ///
   /// If `loop` is given, the join uses what that service remembers about clusters. The service also takes over any
   /// blocked seeds, and dials them again later.
-  package func run(within limit: Duration, beside loop: RetryJoinService? = nil) async -> [EntryOutcome] {
+  package func run(within limit: Duration, beside loop: RetryJoinService? = nil, allowsMerge: Bool = false) async
+    -> [EntryOutcome]
+  {
     let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
     let join = RunningJoin(sources, queue, seed: seed, clock: clock)
-    _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver, beside: loop) }
+    _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver, beside: loop, allowsMerge) }
     return await join.outcomes
   }
 }
@@ -72,7 +74,7 @@ private actor RunningJoin {
     }
   }
 
-  func run(_ driver: any MembershipDriver, beside loop: RetryJoinService?) async {
+  func run(_ driver: any MembershipDriver, beside loop: RetryJoinService?, _ allowsMerge: Bool) async {
     await withDiscardingTaskGroup { group in
       for (index, source) in sources.enumerated() {
         group.addTask {
@@ -83,6 +85,7 @@ private actor RunningJoin {
       let context = JoinContext(terms: { _ in
         var terms: JoinTerms = loop?.terms ?? JoinTerms()
         terms.source = .command
+        terms.allowsMerge = allowsMerge
         return terms
       })
       for await outcome in driver.join(seeds, in: context) {

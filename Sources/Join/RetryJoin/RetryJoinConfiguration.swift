@@ -28,6 +28,8 @@ public struct RetryJoinConfiguration: Sendable, Equatable {
   /// Whether the node makes only one attempt, as it does for the option `join`. A failure of that attempt is only
   /// logged as a warning.
   public var isOneShot = false
+  /// Whether the node may follow new servers although its lost servers may still run.
+  package var followsWithoutEvidence: Bool = false
 
   private static let shortestInterval = Duration.milliseconds(100)
 

@@ -71,7 +71,7 @@ struct DkronNode: Sendable {
   private var sidecarFlags: [String] {
     [
       "--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "--data-dir", "data", "--retry-join",
-      "provider=file file=\(serverList)", "--rejoin-interval", "1m", "--sidecar-remove-dead-servers", "5s",
+      "provider=file file=\(serverList)", "--rejoin-interval", "1m",
     ]
   }
 

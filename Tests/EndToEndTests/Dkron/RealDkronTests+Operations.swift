@@ -23,7 +23,7 @@ extension RealDkronTests {
     }
   }
 
-  @Test("The worker follows if the only server is replaced by one that has run beside it")
+  @Test("A new server that has elected itself stays apart from the only old one, and the worker moves on request")
   func replaceSingle() async throws {
     try await withNodes { all, workers in
       let old = try all[0].with(expect: 1)
@@ -35,14 +35,40 @@ extension RealDkronTests {
           try await workers[0].waitForRuns(3)
           try DkronNode.publish([old, new])
           try await DkronNode.run([new]) {
-            try await eventually("the worker at the new server") { try await new.members().contains("w1 alive") }
-            // A new leader asks all servers before it starts its scheduler, and hangs if one has just ended.
-            try await DkronNode.addJob(to: [new])
-            try await workers[0].waitForRuns(6)
+            let problems = try await new.problems(onceStatusSays: "two clusters: ")
+            #expect(problems.contains { $0.message.contains("bootstrap-expect") })
+            #expect(try await new.members() == ["s2 alive"])
             programs[0].send(SIGTERM)
             try await programs[0].waitForExit()
             try DkronNode.publish([new])
-            try await workers[0].waitForRuns(3)
+            _ = try await workers[0].files.ask("join", "\(new.host.address)")
+            try await DkronNode.addJob(to: [new])
+            try await workers[0].waitForRuns(6)
+          }
+        }
+      }
+    }
+  }
+
+  @Test("Old servers that boot after a migration stay apart from the new ones, until one of them is wiped")
+  func oldServersBoot() async throws {
+    try await withNodes { all, _ in
+      let (old, new) = (Array(all[..<3]), Array(all[3...]))
+      try await DkronNode.run(old) { try await DkronNode.addJob(to: old) }
+      try DkronNode.publish(new)
+      try await DkronNode.run(new) {
+        try await DkronNode.addJob(to: new)
+        try await DkronNode.run(old) {
+          for server in old {
+            let problems = try await server.problems(onceStatusSays: "two clusters: ")
+            #expect(problems.contains { $0.kind == "other_cluster" })
+          }
+          #expect(try await new[0].members() == ["s4", "s5", "s6"].map { "\($0) alive" })
+        }
+        try old[0].deleteDkronData()
+        try await DkronNode.run([old[0]]) {
+          try await eventually("the wiped server", within: Program.convergence) {
+            try await new[0].members().contains("s1 alive")
           }
         }
       }

@@ -11,8 +11,8 @@ extension RealDkronTests {
       }
       try await DkronNode.run(servers(expect: value)) {
         let problems = try await all[0].problems(onceStatusSays: value == 0 ? "2 other live" : "\nproblem: ")
-        // Servers that have elected themselves join each other, unless each finds the two others at once.
-        #expect(problems.contains { ["bootstrap_expect", "several_clusters"].contains($0.kind) })
+        // Servers that have elected themselves stay apart.
+        #expect(problems.contains { ["bootstrap_expect", "other_cluster"].contains($0.kind) })
         #expect(problems.allSatisfy { $0.message.contains("bootstrap-expect") && !$0.message.contains("dkron join") })
       }
       for server in all[1...2] where value == 1 { try server.deleteDkronData() }

@@ -59,6 +59,49 @@ struct RealSidecarTests {
     }
   }
 
+  @Test("A new Consul is held back until the sidecar has a token, and then gets only the later events")
+  func earlierEvents() async throws {
+    let consul = MemberlistProgram.consul
+    let token = "0f3a9c41-b7e2-4d88-86c1-f47a9be3d520"
+    let acl = #"-hcl=acl { enabled = true, default_policy = "deny", tokens { agent_master = "\#(token)" } }"#
+    try await NetworkNamespaces.with("me", "s1", "s2") { network in
+      let (me, seed) = (network["me"], network["s1"])
+      func fire(_ event: String) async throws {
+        try await eventually("the event \(event)", within: Program.convergence) {
+          try await seed.lines(of: "\(MemberlistProgram.consulPath) event -name=\(event) && echo done").last == "done"
+        }
+      }
+      try await consul.run("s1", on: seed) { _ in
+        try await consul.run("s2", on: network["s2"]) { _ in
+          try await consul.join(seed, from: network["s2"])
+          try await fire("earlier")
+          try await Program.with { folder in
+            let arguments = [
+              "agent", "-node=me", "-bind=\(me.address)", "-encrypt=\(MemberlistProgram.key)", "-log-level=debug",
+              "-data-dir=\(folder.folder)/consul", "-hcl=disable_update_check = true", acl,
+            ]
+            try await withProcess(MemberlistProgram.consulPath, arguments, on: me) { agent in
+              let flags = consul.sidecarFlags + ["--retry-join", "\(seed.address)"]
+              try await folder.withAgent(flags, on: me) { sidecar in
+                try await sidecar.waitForLine(containing: "403", within: Program.convergence)
+                #expect(sidecar.errors.contains("CONSUL_HTTP_TOKEN"))
+                try await sidecar.stop()
+              }
+              #expect(try await consul.liveMembers(on: seed).count == 2)
+              try await folder.withAgent(flags, on: me, variables: ["CONSUL_HTTP_TOKEN": token]) { sidecar in
+                try await sidecar.waitForLine(containing: " | seeds: 1 joined", within: Program.convergence)
+                try await fire("later")
+                try await agent.waitForLine(containing: "event_name=later", within: Program.convergence)
+                #expect(!agent.output.contains("event_name=earlier"))
+                #expect(!sidecar.errors.contains(token) && !sidecar.errors.contains("has no effect"))
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+
   @Test("Consul's refusal of another datacenter is reported, and changes nothing")
   func otherDatacenter() async throws {
     let consul = MemberlistProgram.consul

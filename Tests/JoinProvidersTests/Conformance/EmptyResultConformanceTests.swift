@@ -30,11 +30,20 @@ import Testing
     #expect(report.listsMachines == !Self.listingNodes.contains(testCase.name))
   }
 
+  @Test("Only clouds, ECS and Kubernetes show that a machine has stopped", arguments: ConformanceCase.all)
+  func coverage(_ testCase: ConformanceCase) async throws {
+    let isRegistry = ["consul", "example", "http", "nomad"].contains(testCase.name)
+    #expect(try await report(of: testCase).coverage == (isRegistry ? nil : .complete))
+    var limited = testCase
+    limited.entry += " max=1"
+    #expect(try await report(of: limited, isListEmpty: false).coverage == (isRegistry ? nil : .partial))
+  }
+
   @Test("No source without HTTP lists machines", arguments: LocalSourceCase.all)
   func localSource(_ testCase: LocalSourceCase) async throws {
     let lookup = ProviderLookup(files: InMemoryFiles(testCase.files), commands: testCase.commands, dns: testCase.dns)
     let report = try await lookup.report(testCase.entry)
-    #expect(report.found > 0 && !report.listsMachines)
+    #expect(report.found > 0 && !report.listsMachines && report.coverage == nil)
   }
 
   @Test("Neither an address nor an invalid query lists machines", arguments: ["10.0.0.1", "provider=aws"])

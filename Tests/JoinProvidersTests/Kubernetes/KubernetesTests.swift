@@ -54,6 +54,18 @@ import Testing
       page.origin == "namespace jobs of https://10.96.0.1:443, credentials from the service account of this pod")
   }
 
+  @Test(
+    "A lookup that skips a pod which may still run does not show that any has stopped",
+    arguments: [
+      ("", "Failed", "", .complete), ("", "Pending", "", .complete), ("ready=true", "Pending", "", .partial),
+      ("", "Running", #""deletionTimestamp":"2026-01-01T00:00:00Z""#, .partial),
+    ] as [(String, String, String, EntryReport.Coverage)])
+  func coverage(option: String, phase: String, metadata: String, expected: EntryReport.Coverage) async throws {
+    let list = #"{"items":[{"metadata":{\#(metadata)},"status":{"phase":"\#(phase)","podIP":"10.0.0.1"}}]}"#
+    let transport = ScriptedTransport(answers: [.success(.text(200, list))])
+    #expect(try await FakeKubernetes.lookupInPod.report("\(entry) \(option)", transport).coverage == expected)
+  }
+
   struct PortExample: Sendable, CustomTestStringConvertible {
     /// The value of dkron's port annotation.
     var dkron: String?

@@ -5,8 +5,10 @@
 package struct Comparison: Sendable {
   /// A known way in which we are worse than the own join. The referee knows it from the facts of the story.
   package enum Exception: Sendable {
-    /// A worker has lost its servers and followed others. Then the old ones have returned.
-    case oldServersReturn
+    /// A cloud has stopped listing a server while it was cut off, and so a worker has followed others.
+    case movedTag
+    /// The only Dkron server was replaced by one that had elected itself beside it, and so had other voters.
+    case selfElectedReplacement
     /// A new node finds two clusters with the same number of servers, and joins neither.
     case equalClusters
     /// A node without a cluster has joined what its entry found, and the story has since given up that entry, or

@@ -137,10 +137,10 @@ package struct LookupCount {
       .init(Leadership($0), view: view, memory: ClusterMemory())
     }
     let found = Set(listed.map(\.endpoint))
-    var removal = DeadServerRemoval(delay: .seconds(300))
+    var removal = DeadServerRemoval(delay: .seconds(30))
     var resultTimes: ArraySlice<Duration> = resultTimes
     // A tick in each second would take most of the time, and matters only when the server has become overdue.
-    let ticks: [Int] = [0] + Array(299..<330) + Array(stride(from: 330, to: 3600, by: 10))
+    let ticks: [Int] = [0] + Array(29..<60) + Array(stride(from: 60, to: 3600, by: 10))
     for now in ticks.map(Duration.seconds) where now < (removalTime ?? Self.hour) + Self.newsTime {
       let hasResult: Bool = resultTimes.first.map { $0 <= now } ?? false
       resultTimes = resultTimes.drop { $0 <= now }

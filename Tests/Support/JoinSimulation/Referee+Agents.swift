@@ -19,7 +19,26 @@ extension Referee {
       checkDoctor(on: host, dial.seed, dialedAt: dial.start, joins: true)
     }
     if dial.terms.source == .entry { noteException(host, joining: seed) }
+    if dial.terms.source != .command, lastChange < dial.start { checkFollowing(host, seed) }
     host.past.lastChange = world.now
+  }
+
+  /// Checks that a worker does not leave a server that still runs for servers of which it knows none.
+  private func checkFollowing(_ host: Host, _ seed: Host) {
+    let servers = listed(by: seed).filter(\.isServer)
+    let known = world.node(of: host).members
+    guard !host.isServer, !servers.isEmpty, !servers.contains(where: { known.map(\.name).contains($0.name) }),
+      let old = host.past.servers.compactMap({ world.host(at: $0.endpoint) }).first(where: { server in
+        world.isRunning(server) && server.isServer && keptMembers(of: server).contains(host.address.endpoint)
+          && known.contains { $0.name == server.name && $0.endpoint == server.address.endpoint && $0.status == .failed }
+      })
+    else { return }
+    let entry = world.entries[host.home]
+    if entry.listsRunningMachines, !entry.covers(old) {
+      wrongJoins.append(.movedTag)
+    } else {
+      fail("\(host.label) follows \(servers.labels), although \(old.label) still runs")
+    }
   }
 
   private func checkHandedOn(_ host: Host, _ seed: Host, _ dial: Dial) {
@@ -56,12 +75,16 @@ extension Referee {
     func view(of side: Host) -> ClusterView {
       world.node(of: side).localState(isJoin: false, origin: 0).view(of: side.name)
     }
-    let own: ClusterView = host.role == .member ? world.node(of: host).view : view(of: host)
+    var own: ClusterView = host.role == .member ? world.node(of: host).view : view(of: host)
+    own.raftVoters = world.voters(of: [own.node].compactMap(\.self), askedBy: host)
     var forecast = JoinForecast(own: own, terms: agent.loop.terms)
     for found in host.past.found where found != host.address.endpoint {
-      forecast.add(world.connect(from: host, to: found).host.map(view), at: found)
+      var other: ClusterView? = world.connect(from: host, to: found).host.map(view)
+      let servers: [Member] = other.map(own.serversToAsk) ?? []
+      other?.raftVoters = world.voters(of: servers, askedBy: host)
+      forecast.add(other, at: found)
     }
-    var answers: [KnownNode: Bool] = [:]
+    var answers: [KnownNode: PingResult] = [:]
     while true {
       do {
         let obstacle: JoinObstacle? = try forecast.obstacles(answers: answers)[seed.endpoint]
@@ -72,7 +95,7 @@ extension Referee {
           "\(host.label) joins \(seed.endpoint): \(joins), but doctor says \(obstacle?.result().explanation.cause ?? "ok")"
         )
       } catch {
-        for node in error.nodes { answers[node] = world.connect(from: host, to: node.endpoint).host?.name == node.name }
+        for node in error.nodes { answers[node] = world.ping(node, from: host).result }
       }
     }
   }

@@ -8,9 +8,11 @@ extension Referee {
   enum WrongJoin {
     /// A node without a cluster has joined a seed of another one, when it had this address and entry.
     case otherCluster(Host, at: HostPort, seed: Host, entry: World.Entry?)
+    /// A worker has followed the servers of another cluster, with evidence that its own had stopped.
+    case followed(Host, seed: Host, entry: World.Entry?)
     /// A new server has met servers that run with the file of the package.
     case packageCluster(Host, servers: [Host])
-    case oldServersReturn
+    case movedTag
     case takenWorker
   }
 
@@ -18,6 +20,7 @@ extension Referee {
   var exception: Comparison.Exception? {
     if let exception = wrongJoins.compactMap(exception(for:)).first { return exception }
     if let splitAtStart, lastingFault == twoLeaders(in: splitAtStart) { return .cutOffAtStart }
+    if hasSelfElectedReplacement, lastingFault == nil, !areClustersMixed { return .selfElectedReplacement }
     return judged.contains(where: findsEqualClusters) ? .equalClusters : nil
   }
 
@@ -32,7 +35,10 @@ extension Referee {
     case .packageCluster(let host, let servers):
       let isAbandoned = !servers.contains(where: \.hasPackageFile)
       return isAbandoned && (lastingFault == twoLeaders(in: host.home) || isMissed(host)) ? .abandonedChoice : nil
-    case .oldServersReturn: return .oldServersReturn
+    case .followed(let host, let seed, let entry):
+      let isAbandoned = entry?.covers(seed) == true && !world.entries[host.home].covers(seed)
+      return isAbandoned && !areServersMixed ? .abandonedChoice : nil
+    case .movedTag: return .movedTag
     case .takenWorker: return .takenWorker
     }
   }
@@ -47,8 +53,16 @@ extension Referee {
     }
   }
 
+  /// Whether two clusters have merged, or will.
+  private var areServersMixed: Bool {
+    let servers = judged.filter(\.isServer)
+    return servers.contains { server in
+      servers.contains { $0.home != server.home && keptMembers(of: server).contains($0.address.endpoint) }
+    }
+  }
+
   /// Returns the members that a host lists as alive, or will reconnect to.
-  private func keptMembers(of host: Host) -> [HostPort] {
+  func keptMembers(of host: Host) -> [HostPort] {
     world.node(of: host).members.filter { $0.isLive || $0.status == .failed }.map(\.endpoint)
   }
 
@@ -90,7 +104,7 @@ extension Referee {
     {
       let mayReturn = !isStarting && host.past.servers.contains { world.host(at: $0.endpoint)?.name == $0.name }
       let choice = WrongJoin.otherCluster(host, at: host.address.endpoint, seed: seed, entry: host.past.entry)
-      wrongJoins.append(mayReturn ? .oldServersReturn : choice)
+      wrongJoins.append(mayReturn ? .followed(host, seed: seed, entry: host.past.entry) : choice)
     } else if !listed(by: seed).contains(where: { $0.isServer && $0.zone == seed.zone }) {
       wrongJoins.append(.takenWorker)
     }

@@ -38,6 +38,8 @@ final class Referee {
   var startingAtPartition: [Host] = []
   /// The cluster in which those have elected a second leader.
   var splitAtStart: Int?
+  /// Whether the only Dkron server of a cluster has run beside its replacement.
+  var hasSelfElectedReplacement: Bool = false
 
   init(of world: World) {
     self.world = world

@@ -49,10 +49,11 @@ final class SimulatedAgent {
 
   init(on host: Host, in world: World) {
     (self.host, self.world, entry) = (host, world, world.entries[host.home].identity)
+    var configuration = RetryJoinConfiguration(interval: .seconds(10), rejoinInterval: .seconds(15))
+    configuration.followsWithoutEvidence = world.entries[host.home].followsWithoutEvidence
     // All loops count from the same moment, so the times in a saved memory need no conversion.
     loop = RetryJoinStateMachine(
-      entries: [LoopEntry(identity: entry, kind: .other, label: entry)],
-      configuration: RetryJoinConfiguration(interval: .seconds(10), rejoinInterval: .seconds(15)), canProbe: true,
+      entries: [LoopEntry(identity: entry, kind: .other, label: entry)], configuration: configuration, canProbe: true,
       checksSeeds: true, seed: world.jitter.next(), now: GossipInstant())
     after(world.seconds(upTo: 0.5)) { agent in
       agent.handle(.remembered(agent.savedMemory))
@@ -85,11 +86,12 @@ final class SimulatedAgent {
     handle(.reloaded([LoopEntry(identity: entry, kind: .other, label: entry)]))
   }
 
-  /// Does what `dkron join` does.
+  /// Does what `dkron join --merge` does.
   func join(_ seed: Seed) {
     handle(.manualJoin)
     var terms: JoinTerms = loop.terms
     terms.source = .command
+    terms.allowsMerge = true
     driver.begin(
       Dial(seed, on: terms, at: world.now) { [unowned self] exchange in
         exchange.verdict.map { handle(.manualOutcome(SeedOutcome(seed: seed, result: exchange.result), $0)) }
@@ -161,7 +163,9 @@ final class SimulatedAgent {
     }
     host.past.wanted.formUnion(host.past.found)
     send(.page(0, seeds), after: wait)
-    send(.lookupFinished(0, EntryReport(entry: entry, found: seeds.count)), after: wait)
+    var report = EntryReport(entry: entry, found: seeds.count)
+    report.coverage = world.entries[host.home].listsRunningMachines ? .complete : nil
+    send(.lookupFinished(0, report), after: wait)
   }
 
   private func endJoin() {

@@ -98,7 +98,7 @@ final class SimulatedSidecar: SimulatedDriver {
     if world.removesDeadServers { removeDeadServers() }
   }
 
-  /// The simulated servers do not tell their voters, so gossip decides.
+  /// The simulated servers tell their voters only for a join, so gossip decides.
   private func removeDeadServers() {
     let evidence: DeadServers.Evidence? = machine.view.flatMap { view in
       ServerGroup.all(in: view, memory: saved).first.map { .init(Leadership($0), view: view, memory: saved) }
@@ -195,14 +195,18 @@ final class SimulatedSidecar: SimulatedDriver {
     case .readProgram: reply = readProgram().map { .program($0) }
     case .readSeed: reply = send(.pushPull(.empty), to: seed).map { .seed($0) }
     case .ping(let nodes):
-      let results = nodes.map { world.connect(from: agent.host, to: $0.endpoint) }
-      reply = .answers(Dictionary(zip(nodes, results).map { ($0, $1.host?.name == $0.name) }) { $1 })
+      let results = nodes.map { world.ping($0, from: agent.host) }
+      reply = .answers(Dictionary(zip(nodes, results.map(\.result))) { $1 })
       time = results.map(\.time).max() ?? time
+    case .askVoters(let server, let others):
+      reply = .voters(
+        own: world.voters(of: [server], askedBy: agent.host), seed: world.voters(of: others, askedBy: agent.host))
+    case .joinThroughAPI: world.referee.fail("\(agent.host.label) needs its API, although there are no events")
     case .joinSeed(let state):
       if !exchange(&run.hasSent, with: true) { world.referee.checkJoin(run.dial, by: agent.host) }
       reply = send(.pushPull(state.message.asJoin), to: seed).map { .seed($0) }
     case .joinProgram(let state): send(.pushPull(state.message.asJoin), to: program)
-    case .tellProgram(let message): send(message, to: program)
+    case .tellProgram(let messages): for message in messages { send(message, to: program) }
     case .finish(let result): return end(run, result)
     }
     agent.after(time) { [unowned self] _ in advance(run, with: reply) }

@@ -118,5 +118,6 @@ extension Story {
       world.stop(host, withAgent: true)
       host.isDestroyed = true
     }
+    world.applyZones()
   }
 }

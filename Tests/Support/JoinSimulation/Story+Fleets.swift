@@ -3,7 +3,8 @@ extension Story {
   enum Fleet: CaseIterable {
     /// The entry has begun to find staging too, and then production's servers are away for up to 35 s.
     case serversAreCutOff, onlyServerReboots
-    /// All servers are replaced, and the entry still finds the addresses of the old ones.
+    /// All servers are replaced, and the entry still finds the addresses of the old ones. If those are silent, the
+    /// agents need `follow-without-evidence`.
     case listKeepsDeadServers, replacementReusesAddress
 
     init?(seed: UInt64) {

@@ -90,6 +90,7 @@ extension Story {
   }
 
   func replaceWithOverlap(_ servers: [Host], in home: Int) {
+    if kind == .dkron, size == 1 { world.referee.hasSelfElectedReplacement = true }
     for _ in 0..<size { add(.server, to: home) }
     wait(20)
     destroy(servers)

@@ -34,7 +34,9 @@ final class Story {
     let findsWorkers: Bool = isRandom && (!kind.hasServers || world.chance(0.4))
     let findsStopped: Bool = world.chance(0.6)
     world.entries = homes.map {
-      World.Entry(identity: "first", homes: [$0], findsWorkers: findsWorkers, findsStopped: findsStopped)
+      World.Entry(
+        identity: "first", homes: [$0], findsWorkers: findsWorkers, findsStopped: findsStopped,
+        isCloud: !seed.isMultiple(of: 3), followsWithoutEvidence: Fleet(seed: seed) == .listKeepsDeadServers)
     }
     world.removesDeadServers = kind == .dkron && world.chance(0.3)
     world.tell("\(homes.count) of \(kind); entries find workers: \(findsWorkers), stopped nodes: \(findsStopped)")

@@ -15,8 +15,14 @@ final class World {
     var findsStopped: Bool
     /// Whether it also finds those that are gone for good.
     var findsDestroyed: Bool = false
+    /// Whether it queries a cloud, rather than DNS or a file.
+    var isCloud: Bool = false
+    var followsWithoutEvidence: Bool = false
     var findsForeign: Bool = false
     var fails: Bool = false
+
+    /// Whether a machine that it no longer finds is gone, unless its tag was moved.
+    var listsRunningMachines: Bool { isCloud && findsStopped && !findsDestroyed }
 
     /// Returns whether it finds the cluster or the product of a host.
     func covers(_ host: Host) -> Bool { host.role == .foreign ? findsForeign : homes.contains(host.home) }
@@ -90,6 +96,18 @@ final class World {
     return (isRunning(other) ? other : nil, .refused, other.lag + seconds(upTo: 0.002))
   }
 
+  func ping(_ node: KnownNode, from host: Host) -> (result: PingResult, time: Duration) {
+    let (other, failure, time) = connect(from: host, to: node.endpoint)
+    if other?.name == node.name { return (.answered, time) }
+    return (failure == .refused ? .stopped : .silent, time)
+  }
+
+  /// Returns the names of all servers that have had the data of the same election as one of these.
+  func voters(of servers: [Member], askedBy host: Host) -> Set<String> {
+    let elections = servers.compactMap { connect(from: host, to: $0.endpoint).host?.past.election }
+    return Set(hosts.filter { $0.past.election.map(elections.contains) == true }.map(\.name))
+  }
+
   /// Returns what the entry of a host finds now.
   func seeds(for host: Host) -> [Seed] {
     let entry: Entry = entries[host.home]
@@ -141,7 +159,9 @@ final class World {
   }
 
   func applyZones() {
-    gossip.partition { [owners] in owners[$0].zone }
+    // Nothing answers at the address of a host that is destroyed or has moved.
+    let zones: [Int] = zip(owners, gossip.machines).map { $0.isDestroyed || $0.address != $1.address ? -1 : $0.zone }
+    gossip.partition { zones[$0] }
     referee.noteChange()
   }
 }

@@ -11,15 +11,18 @@ package struct JoinRequest: Codable, Sendable {
   package let entries: [String]
   /// The time after which the agent responds with the results so far; nil for one minute.
   package let milliseconds: Int?
+  /// Whether the join may merge two clusters that both have live servers; nil for false.
+  package let merge: Bool?
 
   private enum CodingKeys: String, CodingKey {
-    case entries
+    case entries, merge
     case milliseconds = "timeout_ms"
   }
 
   /// Creates a request.
-  package init(entries: [String], milliseconds: Int) {
+  package init(entries: [String], milliseconds: Int, merge: Bool) {
     self.entries = entries
     self.milliseconds = milliseconds
+    self.merge = merge
   }
 }

@@ -9,7 +9,9 @@ package enum Settings {
   private static let sections: [(section: any HelpSection.Type, settings: [AnySetting])] = [
     (
       JoinSection.self,
-      untyped(retryJoin, joinOnce, retryInterval, retryMax, retryDeadline, retryExhausted, rejoinInterval, joinPort)
+      untyped(
+        retryJoin, joinOnce, retryInterval, retryMax, retryDeadline, retryExhausted, rejoinInterval, joinPort,
+        followWithoutEvidence)
     ),
     (
       NodeSection.self,
@@ -19,8 +21,8 @@ package enum Settings {
     (
       MembershipSection.self,
       untyped(
-        membership, sidecarAddress, sidecarKeyRingFile, sidecarDkronConfig, sidecarRemoveDeadServers, serfRPCAddress,
-        serfRPCAuth, encrypt, clusterLabel, serfReconnectTimeout)
+        membership, sidecarAddress, sidecarKeyRingFile, sidecarDkronConfig, sidecarRemoveDeadServers,
+        sidecarReplayEvents, serfRPCAddress, serfRPCAuth, encrypt, clusterLabel, serfReconnectTimeout)
     ),
     (OutputSection.self, untyped(logLevel, logFormat, dataDirectory, enablePrometheus)),
   ]
@@ -91,6 +93,13 @@ package enum Settings {
   /// The port for entries without one; nil for the port of this node.
   package static let joinPort = Setting.port(
     "join-port", "The port for entries without one. Default: the port of --bind-addr, or of --sidecar-addr.")
+
+  /// Whether this node follows new servers although its lost servers may still run.
+  package static let followWithoutEvidence: Setting<Bool> = Setting.boolean(
+    "follow-without-evidence",
+    "After losing all servers, join servers with other names even if nothing shows that the old ones have stopped. "
+      + "If they were only cut off, the two clusters merge."
+  ).usedOnly(by: .gossip, .sidecar).reloadable
 
   // MARK: - This node
 
@@ -181,20 +190,27 @@ package enum Settings {
     "sidecar-remove-dead-servers",
     "How long a Dkron server must be dead before the sidecar removes its vote; 0s means never. The vote is removed "
       + "only if enough other servers are alive, and the entries no longer find the dead one.",
-    default: .zero, atLeast: .seconds(1), allowsZero: true
+    default: .seconds(30), atLeast: .seconds(1), allowsZero: true
+  ).usedOnly(by: .sidecar)
+
+  /// Whether a sidecar's program may handle events that are older than its join.
+  package static let sidecarReplayEvents: Setting<Bool> = Setting.boolean(
+    "sidecar-replay-events",
+    "Let Serf's handlers and Consul's watches run for events from before the join. Otherwise, if the cluster has such "
+      + "events, the sidecar needs Serf's RPC port or Consul's HTTP API."
   ).usedOnly(by: .sidecar)
 
   /// The RPC address of the Serf agent. It always has a port.
   package static let serfRPCAddress = Setting.endpoint(
-    "serf-rpc-addr", "The RPC address of the Serf agent for --membership serf.",
+    "serf-rpc-addr", "The RPC address of the Serf agent, for --membership serf or for a sidecar beside it.",
     default: HostPort(.loopbackV4, port: 7373)
-  ).usedOnly(by: .serf)
+  ).usedOnly(by: .serf, .sidecar)
 
   /// The RPC key of the Serf agent, or a reference to it. `resolved(environment:files:)` returns the key itself.
   package static let serfRPCAuth = Setting.secret(
     "serf-rpc-auth", "The RPC key of the Serf agent, or a reference to it: @env:NAME or @file:/path.",
     keepsReference: true
-  ).usedOnly(by: .serf)
+  ).usedOnly(by: .serf, .sidecar)
 
   /// The key that encrypts gossip, in base64.
   package static let encrypt = Setting.secret(

@@ -61,7 +61,7 @@ package struct Doctor {
       ? configuration.entries.map(\.entry)
       : try await environment.parseEntries(arguments) { report.note(.configuration, $0.cause, remedy: $0.remedy) }
     if configuration.isSidecar { progress("reading the members") }
-    var examiner = try await SeedExaminer(configuration, dataDirectory: dataDirectory)
+    var examiner = try await SeedExaminer(configuration, dataDirectory: dataDirectory, environment: environment)
     if let error = examiner.error {
       report.findings.append(
         configuration.isSidecar
@@ -82,6 +82,7 @@ package struct Doctor {
       examiner.ownView?.isOfAgent = true
       examiner.ownPort = addresses?.advertisedPort ?? joinPort
       examiner.terms = await terms(configuration, run: examiner.runOfNewAgent)
+      examiner.terms.followsWithoutEvidence = configuration[Settings.followWithoutEvidence]
       examiner.terms.lacksLookup = lookups.contains { $0.report.error != nil }
       examination = try await examiner.examine(seeds, limit: dialLimit, clock: ContinuousClock()) {
         [progress] in progress("\($0) of \(seeds.count) seeds checked")

@@ -7,11 +7,11 @@ internal import SidecarMembership
 extension SeedExaminer {
   /// Creates an examiner that uses the gossip keys of an agent's configuration. For a sidecar, this also reads the
   /// state of the program that the sidecar runs beside.
-  init(_ configuration: AgentConfiguration, dataDirectory: String) async throws {
+  init(_ configuration: AgentConfiguration, dataDirectory: String, environment: CommandEnvironment) async throws {
     let transport = SocketTransport(
       connectTimeout: configuration[Settings.profile].gossip.connectTimeout, outlastsLoss: true,
       clock: ContinuousClock())
-    let secrets = try SidecarDriver.Configuration(configuration).program()
+    let secrets = try SidecarDriver.Configuration(configuration, environment).program()
     if configuration.isSidecar {
       self = try await SeedExaminer(beside: secrets, transport: transport)
     } else {

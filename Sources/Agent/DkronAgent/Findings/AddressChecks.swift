@@ -56,7 +56,8 @@ struct AddressChecks: Sendable {
     -> Finding?
   {
     let seed = Seed(local.address, port: local.port)
-    guard let examiner = try? await SeedExaminer(configuration, dataDirectory: configuration[Settings.dataDirectory]),
+    let folder = configuration[Settings.dataDirectory]
+    guard let examiner = try? await SeedExaminer(configuration, dataDirectory: folder, environment: .init()),
       let examination = try? await examiner.examine([seed], limit: 1, clock: ContinuousClock(), progress: { _ in }),
       let other = examination.seeds.first?.node
     else { return nil }

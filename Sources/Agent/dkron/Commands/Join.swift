@@ -10,13 +10,16 @@ struct Join: AsyncParsableCommand {
     commandName: "join", abstract: "Look up entries and join the members that they return, once.",
     discussion: """
       The agent on this machine does this, with its own files and variables for @file: and @env: references. If it has \
-      given up joining, it also tries its configured entries again. Unlike these, the command also merges two \
-      clusters that each have their own servers. Exit code 0: joined at least one member; 1: joined none; \
+      given up joining, it also tries its configured entries again. If this node has lost all its servers, the command \
+      moves it to the new ones, and marks the failed members as left. Do that only if the old servers are gone for \
+      good. Exit code 0: joined at least one member; 1: joined none; \
       69: a lookup failed and nothing was found, or no agent answers; 78: invalid entry.
       """)
 
   @OptionGroup var local: LocalAgentOptions
   @Flag(help: "Print one JSON object.") var json = false
+  @Flag(help: "Join even if that merges two clusters that both have live servers. The jobs of one of them then stop.")
+  var merge: Bool = false
   @Option(help: "The time limit, at most 10m.") var timeout = "60s"
   @Argument(help: "Addresses, DNS names or cloud queries, as for --retry-join.", completion: .entry)
   var entries: [String]
@@ -24,7 +27,7 @@ struct Join: AsyncParsableCommand {
   func run() async throws {
     let limit = try parseTimeout()
     try CommandEnvironment().checkSpelling(entries)
-    let request = JoinRequest(entries: entries, milliseconds: Int(limit / .milliseconds(1)))
+    let request = JoinRequest(entries: entries, milliseconds: Int(limit / .milliseconds(1)), merge: merge)
     let body = try JSONEncoder().encode(request)
     let response = try await local.agentToChange().post("/v1/join", body: Array(body), within: limit)
     let result = try response.decode(JoinResponse.self)

@@ -12,7 +12,8 @@ enum GoFlagSyntax {
   private static let commandOptions: Set<String> = ["config", "timeout", "bytes", "format", "status", "name"]
   /// Options of the subcommands that have no value.
   private static let commandSwitches: Set<String> = [
-    "json", "probe", "debug", "print-config", "strict", "skip-references", "prune", "check", "force", "watch", "help",
+    "json", "probe", "debug", "print-config", "strict", "skip-references", "prune", "check", "force", "watch", "merge",
+    "help",
     "help-hidden",
     "version",
   ]

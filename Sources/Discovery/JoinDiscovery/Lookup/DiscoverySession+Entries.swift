@@ -74,6 +74,21 @@ extension DiscoverySession {
     }
   }
 
+  /// Calls `body` with what a provider would get for a query, so that it can make another request than a lookup.
+  package func withOptions<Value: Sendable>(
+    ofProvider name: String, _ pairs: [EntryPair],
+    _ body: (ResolvedOptions, DiscoveryContext) async throws(DiscoveryError) -> Value
+  ) async throws(DiscoveryError) -> Value {
+    let entry = JoinEntry(.query(provider: name, pairs: [EntryPair(key: "provider", value: name)] + pairs))
+    return try await withTaskExecutorPreference(BlockingExecutor.shared) { () async throws(DiscoveryError) in
+      var context = context
+      context.files = InterruptibleFileSystem(files)
+      let options = try validator(context.files).resolve(entry).options
+      context.secrets = UsedSecrets(options.secrets, passwords: options.passwords)
+      return try await body(options, context)
+    }
+  }
+
   /// Runs a provider, resolves the host names that it reports, and applies the options that every provider has.
   private func discover(
     _ query: ResolvedQuery, in context: DiscoveryContext, report: @escaping Lookup.PageHandler

@@ -82,7 +82,7 @@ public struct DiscoverySession: Sendable {
     error = await explained(results.error, unanswered: results.unansweredName, of: lookup) ?? error
     error = error.map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
     let meaning: EmptyResult? = lookup.emptyResult()
-    let entryReport = EntryReport(
+    var entryReport = EntryReport(
       entry: redactedEntry, found: results.found, rowCount: lookup.rowNoun == nil ? nil : results.rowCount,
       // Without a `rowCount`, the noun is never shown.
       rowNoun: lookup.rowNoun ?? "address",
@@ -90,6 +90,10 @@ public struct DiscoverySession: Sendable {
       elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
       explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped),
       listsMachines: meaning?.listsMachines == true, withOtherAddresses: results.withOtherAddresses)
+    if let meaning, meaning.listsRunningMachines {
+      let mayMissMachines = results.isPartial || meaning.maySkipRunningMachine(results.skipped)
+      entryReport.coverage = mayMissMachines || error != nil || entryReport.hasSkippedPages ? .partial : .complete
+    }
     context.logger.debug("lookup ended", metadata: ["entry": "\(redactedEntry)", "result": "\(entryReport.summary)"])
     return entryReport
   }

@@ -3,6 +3,13 @@ package import JoinPrimitives
 /// The result of looking up one entry. If the lookup failed, `found` still counts the seeds of earlier pages.
 @_documentation(visibility: internal)
 public struct EntryReport: Sendable, Equatable {
+  /// How much of a list of running machines, tasks or pods a lookup has found.
+  package enum Coverage: Sendable {
+    /// A machine that matches the entry, and was not found, has stopped.
+    case complete
+    case partial
+  }
+
   /// The entry without secrets.
   public let entry: String
   /// The number of seeds that were found, without duplicates.
@@ -28,6 +35,8 @@ public struct EntryReport: Sendable, Equatable {
   /// Whether the entry is a query for a cloud's machines. Such a source lists a machine whether or not a node runs or
   /// is ready on it, so an empty result is a mistake.
   package let listsMachines: Bool
+  /// Nil if the entry is no list of running machines, or has failed before that was known.
+  package var coverage: Coverage?
   /// The number of seeds whose machine has other addresses too. The node may listen at one of those.
   private let withOtherAddresses: Int
 
@@ -64,6 +73,7 @@ public struct EntryReport: Sendable, Equatable {
       && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
       && left.hasSkippedPages == right.hasSkippedPages && left.explanation == right.explanation
       && left.listsMachines == right.listsMachines && left.withOtherAddresses == right.withOtherAddresses
+      && left.coverage == right.coverage
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.

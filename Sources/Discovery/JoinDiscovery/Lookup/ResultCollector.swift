@@ -18,6 +18,8 @@ final class ResultCollector: Sendable {
     var warnings: [String] = []
     /// The first cause of an empty result that the provider has named.
     var emptyCause: String?
+    /// Whether a page has said that machines may be missing.
+    var isPartial: Bool = false
     /// Why the lookup was stopped. It replaces the error that the provider then reports.
     var error: DiscoveryError?
     /// The name for which the lookup was waiting at its deadline.
@@ -65,6 +67,7 @@ final class ResultCollector: Sendable {
       results.found += newPage.seeds.count
       results.withOtherAddresses += newPage.seeds.count(where: \.hasOtherAddresses)
       if results.found == maximum { newPage.isPartial = true }
+      if newPage.isPartial { results.isPartial = true }
       results.rowCount += page.rowCount
       for (reason, count) in newPage.skipped {
         let isCountedSeparately = results.skipped[reason] != nil || results.skipped.count < Self.reasonLimit

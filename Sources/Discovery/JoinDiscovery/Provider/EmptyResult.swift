@@ -13,12 +13,14 @@ package struct EmptyResult: Sendable {
   private let patternRemedy: String?
   /// The explanation of a tag that is probably not compared as its author expects.
   private var misreadTag: String?
+  /// The reasons for which the source skips machines that may still run; nil if it is no list of running machines.
+  private var runningReasons: Set<String>?
   /// What to do about rows that match the entry, but are skipped, by the reason.
   private var skipRemedies: [String: String] = SkipReason.remedies
 
   /// The query lists a cloud's machines, so even the first node of a cluster finds itself.
   package static func machines(_ advice: String, insteadOfPatterns remedy: String = commonTagRemedy) -> EmptyResult {
-    EmptyResult(listsMachines: true, advice: advice, patternRemedy: remedy)
+    EmptyResult(listsMachines: true, advice: advice, patternRemedy: remedy).listingAllThatRun()
   }
 
   /// The query lists the instances of a service by their tags or labels, perhaps only once they run or are ready.
@@ -38,6 +40,22 @@ package struct EmptyResult: Sendable {
     var result = self
     result.skipRemedies[reason] = remedy
     return result
+  }
+
+  /// Returns this meaning for a source that lists every machine, task or pod until it has stopped. Unlike DNS or a
+  /// registry, such a source shows whether a server still runs.
+  package func listingAllThatRun(unlessSkipped reasons: String...) -> EmptyResult {
+    var result = self
+    result.runningReasons = Set(reasons)
+    return result
+  }
+
+  /// Whether the source is a list of running machines, tasks or pods.
+  var listsRunningMachines: Bool { runningReasons != nil }
+
+  /// Returns whether a lookup with these skipped rows may have left out a machine that runs.
+  func maySkipRunningMachine(_ skipped: [String: Int]) -> Bool {
+    runningReasons?.contains { skipped[$0] != nil } ?? false
   }
 
   /// Returns why a lookup has found nothing; nil if the reasons for the skipped rows say it all.

@@ -90,7 +90,7 @@ enum AWS: DiscoveryProvider {
       return .instances(
         "check the spelling and case of the tag, the cluster and the region; tasks get the tags of their service only "
           + "with propagateTags"
-      ).ifSkipped(
+      ).listingAllThatRun().ifSkipped(
         ECSSearch.withoutInterface,
         "use the network mode awsvpc; or, for the modes bridge and host, give the tasks a fixed host port, tag their "
           + "instances, and write service=ec2 without ecs_cluster and ecs_family")

@@ -43,7 +43,7 @@ struct EndpointSlice: KubernetesObject {
   func results(for selection: PodSelection) -> [RowResult] {
     let port = gossipPorts.first { $0 == selection.joinPort } ?? gossipPorts.min()
     return (endpoints ?? []).map { endpoint in
-      if endpoint.conditions?.terminating == true { return .skipped("terminating") }
+      if endpoint.conditions?.terminating == true { return .skipped(PodSelection.terminating) }
       return selection.result(
         name: metadata?.qualifiedName(ofPod: endpoint.targetRef?.name),
         hostName: metadata?.dnsName(hostname: endpoint.hostname, subdomain: metadata?.labels?[Self.serviceLabel]),

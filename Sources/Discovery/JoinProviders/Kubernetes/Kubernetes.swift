@@ -50,6 +50,8 @@ enum Kubernetes: DiscoveryProvider {
         ? "check the spelling and case of the pods' labels (not their annotations), and the namespace"
         : "check the name of the service, its selector and the namespace"
     )
+    // The pods of a node that is cut off are first not ready, and then terminating, although they still run.
+    .listingAllThatRun(unlessSkipped: PodSelection.notReady, PodSelection.terminating)
     .ifSkipped(PodSelection.notReady, "remove ready=true if the pods become ready only after they have joined")
     .ifSkipped(PodSelection.withoutAddress, "if that persists, kubectl describe pod shows why they do not start")
     .ifSkipped(Pod.withoutPort, annotation)

@@ -63,6 +63,7 @@ struct ObjectList<Object: KubernetesObject>: Decodable, Sendable {
 struct PodSelection: Sendable {
   // The reasons to skip a pod that have a remedy.
   static let notReady: String = "not ready"
+  static let terminating: String = "terminating"
   static let withoutAddress: String = "without an address yet"
   static let withoutHostName: String = "without a host name"
 

@@ -60,7 +60,7 @@ struct Pod: KubernetesObject {
     case "Succeeded", "Failed": return .skipped("finished")
     default: return .skipped("in an unknown state")
     }
-    if metadata?.deletionTimestamp != nil { return .skipped("terminating") }
+    if metadata?.deletionTimestamp != nil { return .skipped(PodSelection.terminating) }
     let usesHost = selection.usesHostAddress
     let port = portAnnotation.flatMap { self.port($0, onHost: usesHost) }
     if port == nil, portAnnotation != nil {

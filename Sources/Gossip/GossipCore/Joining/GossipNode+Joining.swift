@@ -17,8 +17,8 @@ struct JoinProgress: Sendable {
   let id: JoinID
   let seed: PeerAddress
   let terms: JoinTerms
-  /// Whether the nodes that the decision has asked about answer.
-  var answers: [KnownNode: Bool] = [:]
+  /// The results of the pings that the decision has asked for.
+  var answers: [KnownNode: PingResult] = [:]
   var openPings: Int = 0
   /// The seed's cluster, from the decision to join it until its state is merged.
   var seedView: ClusterView?
@@ -91,7 +91,9 @@ extension GossipNode {
     timers.cancel(.joinTimeout(id))
     for (streamID, stream) in streams.outgoing.sorted(by: { $0.key.number < $1.key.number }) {
       switch stream.purpose {
-      case .joinRead(id), .joinNameCheck(id), .joinPing(id, _), .joinAnnounce(id), .joinRecheck(id): close(streamID)
+      case .joinRead(id), .joinNameCheck(id), .joinPing(id, _), .joinGreeting(id, _), .joinAnnounce(id),
+        .joinRecheck(id):
+        close(streamID)
       default: break
       }
     }

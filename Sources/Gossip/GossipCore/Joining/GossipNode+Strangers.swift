@@ -46,6 +46,7 @@ extension GossipNode {
   /// Returns whether the join goes on.
   private mutating func apply(_ verdict: JoinVerdict, to id: JoinID) -> Bool {
     emit(.joinDecided(id, verdict))
+    for name in verdict.abandonedMembers where roster[name]?.member.status == .failed { forceLeave(name, prune: false) }
     guard let obstacle = verdict.obstacle else { return true }
     if case .duplicateName(_, let moved, _) = obstacle, let peer = peers[moved.name], !peer.state.isDeadOrLeft {
       logConflict(over: peer, claimed: PeerAddress(moved))
@@ -58,13 +59,20 @@ extension GossipNode {
     guard joins[id]?.answers.count ?? 0 < RollCall.answerLimit else { return finishJoin(id, RollCall.tooMany) }
     joins[id]?.openPings = call.nodes.count
     for node in call.nodes where joins[id] != nil {
-      // A lost connect is repeated after a second.
-      open(.joinPing(id, node), to: PeerAddress(node), timeout: configuration.timing.probeInterval * 1.5, for: id)
+      open(.joinPing(id, node), to: PeerAddress(node), timeout: pingTimeout, for: id)
     }
   }
 
-  mutating func endPing(of node: KnownNode, for id: JoinID, isAnswered: Bool) {
-    joins[id]?.answers[node] = isAnswered
+  /// Long enough for a lost connect, which is repeated after a second.
+  private var pingTimeout: Duration { configuration.timing.probeInterval * 1.5 }
+
+  /// Finds out whether a node with another name has closed a ping. A proxy does the same if it cannot reach the node.
+  mutating func greet(_ node: KnownNode, for id: JoinID) {
+    open(.joinGreeting(id, node), to: PeerAddress(node), timeout: pingTimeout, for: id)
+  }
+
+  mutating func endPing(of node: KnownNode, for id: JoinID, with result: PingResult) {
+    joins[id]?.answers[node] = result
     joins[id]?.openPings -= 1
     if let join = joins[id], join.openPings == 0 { open(.joinRead(id), to: join.seed, for: id) }
   }

@@ -44,6 +44,7 @@ extension GossipNode {
       fail(stream, result)
     case .closed:
       close(id, isOpen: false)
+      if case .joinPing(let join, let node) = stream.purpose { return greet(node, for: join) }
       fail(stream, .closed(at: port(of: stream)))
     }
   }
@@ -58,6 +59,7 @@ extension GossipNode {
     case .probe(let sequence, let target): .ping(ping(target, sequence))
     case .reconnect(let name): .ping(ping(name, 0))
     case .joinPing(_, let node): .ping(Ping(to: node.name, sequence: 0))
+    case .joinGreeting: .ping(Ping(to: "", sequence: 0))
     case .joinNameCheck: .ping(ping(configuration.name, stream.nameCheckSequence))
     case .pushPull(let isJoin): .pushPull(localState(isJoin: isJoin, origin: stream.origin))
     case .nameRelease(let address): .pushPull(nameReleaseState(at: address, origin: stream.origin))
@@ -73,7 +75,8 @@ extension GossipNode {
       if ack.sequence == sequence { prober.noteStreamAck(sequence) }
     case (.reconnect, .ack): if departure.isRunning { open(.pushPull(isJoin: true), to: stream.address) }
     case (.joinNameCheck(let id), .ack): endNameCheck(of: id, isAnswered: true)
-    case (.joinPing(let id, let node), .ack): endPing(of: node, for: id, isAnswered: true)
+    case (.joinPing(let id, let node), .ack): endPing(of: node, for: id, with: .answered)
+    case (.joinGreeting(let id, let node), .ack): endPing(of: node, for: id, with: .stopped)
     case (.pushPull, .pushPull(let state)): merge(state, from: stream.address)
     case (.nameRelease, .pushPull): break
     case (.joinRead(let id), .pushPull(let state)): handleSeedState(state, of: id)
@@ -92,7 +95,8 @@ extension GossipNode {
     switch stream.purpose {
     case .joinRead(let id), .joinAnnounce(let id): finishJoin(id, result)
     case .joinNameCheck(let id): endNameCheck(of: id, isAnswered: false)
-    case .joinPing(let id, let node): endPing(of: node, for: id, isAnswered: false)
+    case .joinPing(let id, let node), .joinGreeting(let id, let node):
+      endPing(of: node, for: id, with: result == .refused ? .stopped : .silent)
     case .joinRecheck(let id):
       if joins[id] != nil { timers.schedule(.joinRecheck(id), at: now + configuration.timing.gossipInterval) }
     case .probe, .reconnect, .pushPull, .nameRelease: break

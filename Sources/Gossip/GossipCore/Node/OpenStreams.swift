@@ -18,6 +18,8 @@ struct OutgoingStream: Sendable {
     case joinNameCheck(JoinID)
     /// Ping a node for the decision about the seed.
     case joinPing(JoinID, KnownNode)
+    /// Ping whichever node has that node's address, after the first ping was closed without an answer.
+    case joinGreeting(JoinID, KnownNode)
     /// Exchange the full state with the seed.
     case joinAnnounce(JoinID)
     /// Read the seed's state again, to see whether it has accepted this node.

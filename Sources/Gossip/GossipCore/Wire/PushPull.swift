@@ -58,14 +58,18 @@ extension PushPull {
     serfState.map { .user(SerfMessage.join(JoinIntent(time: $0.time, node: name)).encoded) }
   }
 
-  /// Returns an intent that marks a failed member as left; nil if the sender does not use Serf.
-  package func leaveIntent(of name: String, prune: Bool) -> StreamMessage? {
-    serfState.map { state in
+  /// Returns intents that mark failed members as left; none if the sender does not use Serf.
+  package func leaveIntents(of names: [String], prune: Bool = false) -> [StreamMessage] {
+    guard let state = serfState else { return [] }
+    return names.map { name in
       // The time of a leave that Serf has learned from another state can be as high as its clock.
       let time: UInt64 = max(state.time, min(state.statusTimes[name] ?? 0, .max - 1) + 1)
       return .user(SerfMessage.leave(LeaveIntent(time: time, node: name, prune: prune)).encoded)
     }
   }
+
+  /// The names of the user events that the sender still passes on.
+  package var eventNames: [String] { serfState?.events.flatMap(\.events).map(\.name) ?? [] }
 
   private var serfState: SerfState? {
     if case .state(let state)? = try? SerfMessage(decoding: userState) { state } else { nil }

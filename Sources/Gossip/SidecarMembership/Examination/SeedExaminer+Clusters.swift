@@ -86,23 +86,29 @@ extension SeedExaminer {
 
   /// Adds the reasons why the agent would not join some of the seeds.
   private func predictJoins(of samples: [Sample], in result: inout Examination, _ client: MemberlistClient) async {
-    guard let own = program?.view ?? ownView else { return }
-    var forecast = JoinForecast(own: own, terms: terms)
-    for seed in result.seeds where [.refused, .timedOut, .unreachable].contains(seed.faults.first?.kind) {
-      forecast.add(nil, at: seed.address)
-    }
+    guard var own = program?.view ?? ownView else { return }
+    var views: [ClusterView] = []
     for sample in samples {
       // The agent would read the servers too, and only they count in its choice.
       var view: ClusterView = sample.reading.view
       let nodes: [Member] = ([sample.index] + sample.others).compactMap { result.seeds[$0].node }
       view.node = nodes.first(where: \.isServer) ?? view.node
-      forecast.add(view, at: result.seeds[sample.index].address)
+      views.append(view)
     }
+    await addVoters(to: &own, and: &views)
+    var forecast = JoinForecast(own: own, terms: terms)
+    for seed in result.seeds where [.refused, .timedOut, .unreachable].contains(seed.faults.first?.kind) {
+      forecast.add(nil, at: seed.address)
+    }
+    for (sample, view) in zip(samples, views) { forecast.add(view, at: result.seeds[sample.index].address) }
+    let replay: JoinObstacle? = await replayObstacle(among: samples)
     let obstacles: [HostPort: JoinObstacle] = await Self.obstacles(in: forecast, client)
     for sample in samples {
       let formerOwner: JoinObstacle? = program?.formerOwner(
         at: sample.reading.state, named: sample.reading.record?.name)
-      guard let fault = (obstacles[result.seeds[sample.index].address] ?? formerOwner).map(fault) else { continue }
+      let events: JoinObstacle? = program?.wouldReplayEvents(of: sample.reading.state) == true ? replay : nil
+      let obstacle: JoinObstacle? = obstacles[result.seeds[sample.index].address] ?? formerOwner ?? events
+      guard let fault = obstacle.map(fault) else { continue }
       // All other faults hold for the whole cluster.
       for index in [sample.index] + (fault.kind == .starting ? [] : sample.others) {
         if [.starting, .otherCluster].contains(fault.kind) {
@@ -113,9 +119,29 @@ extension SeedExaminer {
     }
   }
 
+  /// Asks for the Raft voters that the agent would ask for.
+  private func addVoters(to own: inout ClusterView, and views: inout [ClusterView]) async {
+    guard let server = own.node else { return }
+    let questions = views.map(own.serversToAsk).enumerated().filter { !$0.element.isEmpty }
+    await questions.concurrently(limit: Self.readLimit) { [configuration] in
+      await configuration.interfaces.voters(of: server, and: $0.element)
+    } receive: { question, voters in
+      own.raftVoters.formUnion(voters.own)
+      views[question.offset].raftVoters = voters.others
+    }
+  }
+
+  /// Returns the obstacle if the sidecar would hold its program back from the seeds that have earlier events.
+  private func replayObstacle(among samples: [Sample]) async -> JoinObstacle? {
+    guard let program, !configuration.replaysEvents, program.view.isFresh,
+      samples.contains(where: { program.wouldReplayEvents(of: $0.reading.state) })
+    else { return nil }
+    return await configuration.interfaces.failureOfBuiltInJoin(of: program, through: nil).map { .earlierEvents($0) }
+  }
+
   private static func obstacles(in forecast: JoinForecast, _ client: MemberlistClient) async -> [HostPort: JoinObstacle]
   {
-    var answers: [KnownNode: Bool] = [:]
+    var answers: [KnownNode: PingResult] = [:]
     while answers.count < RollCall.answerLimit, !Task.isCancelled {
       do {
         return try forecast.obstacles(answers: answers)

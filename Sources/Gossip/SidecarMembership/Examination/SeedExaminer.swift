@@ -11,6 +11,8 @@ package struct SeedExaminer: Sendable {
   let clients: [MemberlistClient]
   /// The program of a sidecar; nil for another node, and if it cannot be read.
   let program: ProgramState?
+  /// The settings of the sidecar or of the node.
+  let configuration: SidecarConfiguration
   /// Why the keys or the program cannot be read or used.
   package let error: MembershipError?
   /// What a node that is a member itself knows; nil if no join of it is predicted.
@@ -22,6 +24,7 @@ package struct SeedExaminer: Sendable {
 
   /// Reads the keys and the state of a sidecar's program. Throws only `CancellationError`.
   package init(beside configuration: SidecarConfiguration, transport: any RequestTransport) async throws {
+    self.configuration = configuration
     var clients: [MemberlistClient] = []
     do {
       let keys: ProgramKeys = try await configuration.readKeys()
@@ -38,6 +41,7 @@ package struct SeedExaminer: Sendable {
   /// Creates the examiner for a node that is a member itself. Like that node, it prefers the keys in its `file` to the
   /// configured one, unless that is new.
   package init(for configuration: SidecarConfiguration, file: KeyRingFile?, transport: any RequestTransport) async {
+    self.configuration = configuration
     let configured: ProgramKeys = configuration.configuredKeys
     let (keys, error) = await BlockingExecutor.run { () -> ([ProgramKeys], MembershipError?) in
       do throws(KeyRingFileError) {

@@ -34,6 +34,9 @@ package struct ClusterView: Sendable {
   package var leavers: Set<String> = []
   /// Whether the node has loaded Alertmanager's silences; nil if the node cannot be an Alertmanager.
   package var silences: Silences?
+  /// The names of the Raft voters in the data of this side's Dkron servers. Empty if the servers have no voters, or have
+  /// not told them.
+  package var raftVoters: Set<String> = []
   /// The minimum time between two reads of this node's gossip state. It depends on the size of the state.
   package var readInterval: Duration = .seconds(1)
 
@@ -68,6 +71,14 @@ package struct ClusterView: Sendable {
 
   /// Returns the live servers of a group that can vote.
   func voters(in group: RaftGroup) -> [Member] { servers[group]?.filter(\.canVote) ?? [] }
+
+  /// Returns the servers of `other` whose `raftVoters` matter for a join. There are none unless `node` is a Dkron
+  /// server, and the two sides have no live server of its region in common.
+  package func serversToAsk(in other: ClusterView) -> [Member] {
+    guard !isOfAgent, let node, node.isDkronServer, let group = RaftGroup(of: node) else { return [] }
+    let servers = other.voters(in: group)
+    return servers.contains(where: lists) ? [] : servers.sorted { $0.name < $1.name }
+  }
 
   /// The group of servers that `node` depends on; nil if it needs no servers.
   var group: RaftGroup? { node.flatMap(RaftGroup.init(serving:)) }

@@ -3,7 +3,7 @@ import JoinPrimitives
 // The rules that decide whether this node and a seed belong in the same cluster. `JoinRule` defines the terms.
 extension JoinDecision {
   /// The maximum time for which a seed is postponed while the other seeds are read.
-  private static let longWait: Duration = .seconds(10)
+  static let longWait: Duration = .seconds(10)
   /// How long a node waits for the other seeds if it has found a cluster and has no reason to expect a better one. The
   /// time is short, because a single dead seed makes every new node wait this long.
   private static let shortWait: Duration = .milliseconds(300)
@@ -33,7 +33,7 @@ extension JoinDecision {
     return mayReturn ? .wait(.ownClusterMayReturn(nil, strangers: facts.seed.servers)) : .join
   }
 
-  private func hasWaitedForRestart(by rule: JoinRule) -> Bool {
+  func hasWaitedForRestart(by rule: JoinRule) -> Bool {
     // These two rules are checked last. If a seed is waiting because of either, the wait for a restart is already over.
     [.silentServer, .nameConflict].contains(terms.wait?.rule) || terms.hasWaited(Self.restartTime, for: rule)
   }
@@ -59,30 +59,19 @@ extension JoinDecision {
     return isWelcome ? JoinVerdict(.join, by: .running) : refusal(facts, by: .running)
   }
 
-  func serversLost(_ facts: JoinFacts) -> JoinVerdict {
-    if facts.seed.isStranger { return refusal(facts, by: .serversLost) }
-    // This node's servers do not answer, but are still listed as alive. Wait, since they may be cut off only briefly.
-    if facts.answeringServers.isEmpty, !facts.seed.servers.isEmpty, let listed = facts.servers.first(where: own.lists) {
-      return JoinVerdict(.wait(.silentServer(listed)), by: .serversLost)
-    }
-    var verdict = start(facts, as: .serversLost)
-    // In a large cluster, only a few nodes have met a neighboring cluster and remember it as a stranger. So an unknown
-    // cluster may be such a neighbor, even if its servers have familiar names.
-    let isUnknownCluster = facts.seed.isCluster && !facts.seed.listsThisNode && !facts.isConnected
-    if verdict.answer == .join, isUnknownCluster, mayServersReturn(facts), !hasWaitedForRestart(by: .serversLost) {
-      verdict.answer = .wait(.serversMayReturn(facts.rememberedServers.sorted(), seed: seed.node.map(KnownNode.init)))
-      verdict.rule = .serversLost
-    }
-    return verdict
+  /// Returns the verdict for a join that an operator has asked for.
+  func command(_ facts: JoinFacts) -> JoinVerdict {
+    if facts.areTwoClusters, !facts.isConnected, !terms.allowsMerge { return refusal(facts, by: nil) }
+    return facts.wouldFollow ? waitForFailure(facts) ?? JoinVerdict(.join) : JoinVerdict(.join)
   }
 
-  /// Returns whether a lost server may come back. That requires that the entries still find the server or a lookup is
-  /// incomplete, and that no member on the seed's side has the server's address.
-  private func mayServersReturn(_ facts: JoinFacts) -> Bool {
-    facts.rememberedServers.contains { server in
-      let isFound = terms.survey.foundServers.contains(server) || terms.lacksLookup
-      return isFound && !seed.live.values.contains { $0.endpoint == server.endpoint }
-    }
+  /// Returns the obstacle if this node is a Dkron server whose data belongs to another cluster than the seed's.
+  func otherVoters(_ facts: JoinFacts) -> JoinObstacle? {
+    guard isServer(facts), !facts.isConnected, !terms.allowsMerge, !own.raftVoters.isEmpty, !seed.raftVoters.isEmpty,
+      own.raftVoters.isDisjoint(with: seed.raftVoters)
+    else { return nil }
+    if own.hasLoneLeader(facts.group) { return twoClusters(facts) }
+    return .otherVoters(own: own.raftVoters.sorted(), seed: seed.raftVoters.sorted())
   }
 
   var noServers: JoinVerdict {
@@ -188,7 +177,7 @@ extension JoinDecision {
 
   /// Returns the verdict that refuses the seed. If the seed is in another cluster, the verdict reports that cluster and
   /// lists its nodes to be remembered. Any other seed is a newcomer, which must join through its own entries.
-  private func refusal(_ facts: JoinFacts, by rule: JoinRule) -> JoinVerdict {
+  func refusal(_ facts: JoinFacts, by rule: JoinRule?) -> JoinVerdict {
     guard facts.areTwoClusters || facts.seed.isStranger else {
       return JoinVerdict(.refuse(.newcomer(facts.seed.servers.first ?? seed.node.map(KnownNode.init))), by: rule)
     }
@@ -203,6 +192,8 @@ extension JoinDecision {
     let remedy: JoinObstacle.Remedy =
       if facts.answeringServers.isEmpty {
         .follow
+      } else if terms.source == .command {
+        .confirm
       } else {
         facts.areBothComplete && (own.hasLoneLeader(group) || seed.hasLoneLeader(group)) ? .correctExpect : .merge
       }

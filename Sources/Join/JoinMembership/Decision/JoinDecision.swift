@@ -14,12 +14,13 @@ package struct JoinDecision {
   /// Returns the verdict about a seed.
   ///
   /// - Throws: `RollCall` if nodes must be pinged first. Ping them, add the results to `answers`, and call again.
-  package static func verdict(own: ClusterView, seed: ClusterView, terms: JoinTerms, answers: [KnownNode: Bool])
+  package static func verdict(own: ClusterView, seed: ClusterView, terms: JoinTerms, answers: [KnownNode: PingResult])
     throws(RollCall) -> JoinVerdict
   {
     var verdict = try JoinDecision(meeting: Meeting(own: own, seed: seed, terms: terms, answers: answers)).verdict()
     verdict.name = seed.node?.name
     verdict.run = terms.run.number
+    verdict.allowsMerge = terms.allowsMerge
     if verdict.obstacle != .unreadSeeds { verdict.pause = seed.readInterval }
     return verdict
   }
@@ -44,24 +45,27 @@ package struct JoinDecision {
     }
     if terms.source == .memory, !savedPeer(facts) { return JoinVerdict(.refuse(.unknownNode), by: .savedPeer) }
 
-    let verdicts: [JoinVerdict] = facts.map(verdict)
+    let verdicts: [JoinVerdict] = try facts.map(verdict)
     var verdict: JoinVerdict = verdicts.first { $0.answer != .join } ?? verdicts.first ?? noServers
     if let unfinishedStart { verdict.wait(for: unfinishedStart) }
     if verdict.answer == .join, let conflict = try nameConflict() { verdict.wait(for: conflict) }
     if verdict.answer == .join, let server = try silentServer() { verdict.wait(for: .silentServer(server)) }
+    if verdict.answer == .join { verdict.abandonedMembers = facts.filter(\.wouldFollow).flatMap(failedMembers) }
     return verdict
   }
 
   /// Returns the verdict for one group of servers, such as one Dkron region.
-  private func verdict(on facts: JoinFacts) -> JoinVerdict {
+  private func verdict(on facts: JoinFacts) throws(RollCall) -> JoinVerdict {
     var verdict: JoinVerdict =
       switch facts.stage {
-      case _ where terms.source == .command: JoinVerdict(.join)
+      case _ where terms.source == .command: command(facts)
       case .starts: start(facts)
       case .hasElectedItself: selfElected(facts)
       case .runs: running(facts)
-      case .hasLostServers: serversLost(facts)
+      case .hasLostServers: try serversLost(facts)
       }
+    if case .refuse = verdict.answer { return verdict }
+    if let obstacle = otherVoters(facts) { return JoinVerdict(.refuse(obstacle), by: .otherVoters) }
     guard verdict.answer == .join, !facts.isConnected else { return verdict }
     verdict.side = facts.seed
     // Servers without an `expect` tag may just have been waiting for a server that elects itself. So the join counts as

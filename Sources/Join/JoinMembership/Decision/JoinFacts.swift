@@ -50,6 +50,9 @@ struct JoinFacts {
     isInLiveCluster && seed.isCluster && !missesSeed && !seedListsServers && !isSeedUnattached
   }
 
+  /// Whether a join would lead this node from its lost servers to servers with other names.
+  var wouldFollow: Bool { stage == .hasLostServers && !isConnected && !seed.servers.isEmpty && !seed.isFamiliar }
+
   init(of group: RaftGroup, in meeting: Meeting) throws(RollCall) {
     let own: ClusterView = meeting.own
     let other: ClusterView = meeting.seed
@@ -65,7 +68,8 @@ struct JoinFacts {
     rememberedServers = remembered
 
     let needsNoPing: [KnownNode] = servers.filter { $0 == local || isConnected }
-    answeringServers = needsNoPing.isEmpty ? try meeting.answering(servers.prefix(Meeting.pingLimit)) : needsNoPing
+    let pinged = meeting.withoutTerminated(servers).prefix(Meeting.pingLimit)
+    answeringServers = needsNoPing.isEmpty ? try meeting.answering(pinged) : needsNoPing
     isInLiveCluster = !answeringServers.isEmpty && meeting.terms.run.hasFormedCluster(group, in: own)
     let hasMetServers: Bool = !servers.isEmpty || remembered.contains { own.leavers.contains($0.name) }
     stage = meeting.stage(

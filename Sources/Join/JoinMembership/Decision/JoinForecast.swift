@@ -21,7 +21,7 @@ package struct JoinForecast: Sendable {
   /// Returns the obstacle for each seed that would not be joined.
   ///
   /// - Throws: `RollCall` if nodes must be pinged first. Ping them, add the results to `answers`, and call again.
-  package func obstacles(answers: [KnownNode: Bool]) throws(RollCall) -> [HostPort: JoinObstacle] {
+  package func obstacles(answers: [KnownNode: PingResult]) throws(RollCall) -> [HostPort: JoinObstacle] {
     var terms: JoinTerms = terms
     for (seed, var verdict) in try verdicts(on: terms, answers) {
       verdict.answer = .wait(.unreadSeeds)
@@ -35,7 +35,9 @@ package struct JoinForecast: Sendable {
 
   /// Returns the verdict for each seed. If pings are needed, throws one `RollCall` for all seeds together, so that the
   /// waits for the pings do not add up.
-  private func verdicts(on terms: JoinTerms, _ answers: [KnownNode: Bool]) throws(RollCall) -> [HostPort: JoinVerdict] {
+  private func verdicts(on terms: JoinTerms, _ answers: [KnownNode: PingResult]) throws(RollCall)
+    -> [HostPort: JoinVerdict]
+  {
     var verdicts: [HostPort: JoinVerdict] = [:]
     var unasked: Set<KnownNode> = []
     for (seed, view) in readings {

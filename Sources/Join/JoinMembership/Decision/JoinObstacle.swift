@@ -7,6 +7,8 @@ package enum JoinObstacle: Sendable, Equatable {
     /// Move to the other cluster. No server of this node's cluster answers, so the join puts no data at risk.
     case follow
     case merge
+    /// Repeat the command with `--merge`, unless its address is a mistake.
+    case confirm
     /// Correct `bootstrap-expect`. One of the clusters is a single server that has elected itself because its value is
     /// 1. A merge would leave both leaders in place.
     case correctExpect
@@ -30,6 +32,15 @@ package enum JoinObstacle: Sendable, Equatable {
   /// The seed is in an unknown cluster, and this node's lost servers may only be restarting. The array holds those
   /// servers.
   case serversMayReturn([KnownNode], seed: KnownNode?)
+  /// The seed has other servers than this node, and nothing shows that these lost servers have stopped.
+  case serversMayRun([KnownNode], seed: [KnownNode])
+  /// The data of this Dkron server and that of the seed's servers have no voter in common.
+  case otherVoters(own: [String], seed: [String])
+  /// The program beside a sidecar would run its handlers for the earlier events of the seed's cluster. The value says
+  /// why the program cannot join by itself instead.
+  case earlierEvents(Explanation)
+  /// The seed has just started, and would run its handlers for the earlier events of this node's cluster.
+  case seedWouldReplay(HostPort)
   /// Other seeds have not been read yet, and may be better.
   case unreadSeeds
   /// The seed at this address is a better choice, and is about to be joined.
@@ -52,12 +63,16 @@ package enum JoinObstacle: Sendable, Equatable {
     "a server with bootstrap-expect 1 elects itself; for separate clusters, correct the entries; for one cluster, "
     + "\(BootstrapFault.remedy); \(BootstrapFault.dataRemedy)"
 
+  private static let moveRemedy: String =
+    "to move only a node, let it leave, and restart it with entries that find only the other cluster"
+
   /// The summary for the finding that a seed belongs to another cluster.
   package var summary: String {
     switch self {
     case .twoClusters(_, _, _, .correctExpect), .equalClusters(_, _, isSelfElected: true):
       "the entries find separate clusters, since a server has elected itself"
     case .equalClusters: "the entries find separate clusters"
+    case .serversMayRun: "the entries find new servers, but the old ones may still run"
     case .otherProduct: "an entry finds another product or pool"
     case .otherDatacenter: "an entry finds another datacenter"
     default: "an entry finds another cluster"
@@ -69,7 +84,8 @@ package enum JoinObstacle: Sendable, Equatable {
   package func result(program: String = "dkron", side: String = "this node") -> SeedOutcome.Result {
     let reason: String = explanation(program: program, side: side).description
     return switch self {
-    case .otherProduct, .otherDatacenter, .twoClusters, .equalClusters: .otherCluster(reason: reason)
+    case .otherProduct, .otherDatacenter, .twoClusters, .equalClusters, .serversMayRun, .otherVoters:
+      .otherCluster(reason: reason)
     default: .failed(reason: reason)
     }
   }
@@ -105,6 +121,14 @@ package enum JoinObstacle: Sendable, Equatable {
     case .serversMayReturn(let servers, _):
       "the seed is in an unknown cluster, and is joined after 45 s unless one of the lost servers "
         + "\(ClusterView.describe(servers)) returns"
+    case .serversMayRun(let lost, let servers):
+      "\(side) does not follow the servers \(ClusterView.describe(servers)), since nothing shows that its own have "
+        + "stopped: \(ClusterView.describe(lost)) may only be cut off"
+    case .otherVoters(let own, let seed):
+      "two clusters: this server's data has the voters \(own.abridged), and the other cluster has \(seed.abridged)"
+    case .earlierEvents(let failure):
+      "the cluster has earlier events, which \(side) would handle again unless it joins by itself, but \(failure.cause)"
+    case .seedWouldReplay: "the seed is new, and would handle this cluster's earlier events unless it joins by itself"
     case .unreadSeeds: "other seeds are read first"
     case .betterSeed(let seed): "the cluster of \(seed) already has its servers, and is preferred"
     case .startingDkron: "the seed \(Self.startingDkronCause)"
@@ -120,7 +144,12 @@ package enum JoinObstacle: Sendable, Equatable {
   }
 
   private func remedy(program: String, side: String) -> String {
-    func join(_ node: KnownNode?) -> String { "'\(program) join \(node.map { "\($0.endpoint)" } ?? "ADDRESS")'" }
+    func join(_ node: KnownNode?, flag: String = "") -> String {
+      "'\(program) join \(flag)\(node.map { "\($0.endpoint)" } ?? "ADDRESS")'"
+    }
+    func merge(_ servers: [KnownNode]) -> String {
+      "merge them on purpose with \(join(servers.min(), flag: "--merge ")), at the risk of their data"
+    }
     return switch self {
     case .unknownNode: "if it belongs here, add it to the entries"
     case .otherProduct(.consulLAN, .consulWAN): "use the seed's LAN port, usually 8301"
@@ -130,8 +159,8 @@ package enum JoinObstacle: Sendable, Equatable {
     case .twoClusters(_, _, let seed, .follow):
       "start this cluster's servers and correct the entries, or if they are gone for good, run \(join(seed.min()))"
     case .twoClusters(_, _, let seed, .merge):
-      "correct the entries, or merge them on purpose with \(join(seed.min())), at the risk of their data; to move only "
-        + "a node, let it leave, and restart it with entries that find only the other cluster"
+      "correct the entries, or \(merge(seed)); \(Self.moveRemedy)"
+    case .twoClusters(_, _, let seed, .confirm): "check the address, or \(merge(seed)); \(Self.moveRemedy)"
     case .twoClusters(_, _, _, .correctExpect), .equalClusters(_, _, isSelfElected: true): Self.selfElectionRemedy
     case .equalClusters(let one, let other, isSelfElected: false):
       "correct the entries, or choose one with \(join(one.min())) or \(join(other.min()))"
@@ -139,6 +168,13 @@ package enum JoinObstacle: Sendable, Equatable {
     case .ownClusterMayReturn(let server, let strangers):
       "\(server == nil ? "wait" : "start it"), or to move \(side) there now, run \(join(strangers.min()))"
     case .serversMayReturn(_, let seed): "wait, or to move \(side) there now, run \(join(seed))"
+    case .serversMayRun(_, let servers):
+      "start them or repair the network; if they are gone for good, run \(join(servers.min()))"
+    case .otherVoters:
+      "stop this server or correct its entries; to add it to that cluster, start Dkron with an empty data-dir"
+    case .earlierEvents(let failure): "\(failure.remedy), or accept the replay with sidecar-replay-events"
+    case .seedWouldReplay(let seed):
+      "give it entries that find this cluster, or accept the replay with '\(program) join \(seed)'"
     case .unreadSeeds: "wait"
     case .betterSeed: "wait, or correct the entries if it is not meant"
     case .startingDkron: Self.startingDkronRemedy

@@ -18,6 +18,7 @@
 /// | familiar | a side of whose servers this node knows at least half as its own |
 /// | connected | two sides that share the seed or a server, so that gossip merges them anyway |
 /// | unattached | a worker for which no server answers |
+/// | follow | to join servers with other names, after all of this node's servers are lost |
 /// | fresh | a side that has never listed another member |
 /// | first attempt | the start of a run, until a whole search has led to a member, this node or another cluster |
 /// | survey | what the other seeds have shown (`SeedSurvey`) |
@@ -35,7 +36,8 @@ package enum JoinRule: String, Sendable, CaseIterable {
   /// While one of its servers answers, a node joins only lost members of its own cluster, and workers without servers.
   case running
   /// A node that has lost all its servers chooses again as at a start, but never joins a cluster that it remembers as
-  /// separate from its own. Before it joins an unknown cluster, it gives its own servers time to restart.
+  /// separate from its own. It follows other servers only with evidence that its own have stopped, and first gives
+  /// those time to restart.
   case serversLost = "servers-lost"
   /// In a kind of cluster that has no servers, such as Serf or Alertmanager, every seed is joined.
   case noServers = "no-servers"
@@ -47,6 +49,8 @@ package enum JoinRule: String, Sendable, CaseIterable {
   case silentServer = "silent-server"
   /// A join waits while the two sides list the same node name at different addresses.
   case nameConflict = "name-conflict"
+  /// A Dkron server that has voters does not join a cluster that has only other voters.
+  case otherVoters = "other-voters"
   /// Dkron, Consul and Nomad are never joined to each other.
   case otherProduct = "other-product"
 }

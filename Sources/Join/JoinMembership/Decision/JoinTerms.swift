@@ -8,13 +8,19 @@ package struct JoinTerms: Sendable {
     case entry
     /// The seed is the saved address of a former member. Another node may have that address now.
     case memory
-    /// An operator has asked for this join, and so may merge two clusters.
+    /// An operator has asked for this join.
     case command
   }
 
   package var source: Source
   package var memory: ClusterMemory
   package var run: ProgramRun = .init()
+  /// Whether the operator has confirmed that this join may merge two clusters.
+  package var allowsMerge: Bool = false
+  /// Whether this node may follow new servers although its lost servers may still run.
+  package var followsWithoutEvidence: Bool = false
+  /// The servers that a complete list of running machines has had before, and no longer has.
+  package var stoppedServers: Set<KnownNode> = []
   /// The name of the only node that may be joined at this address; nil for any node.
   package var name: String?
   /// Whether a lookup has failed or has not ended, so that some seeds may be missing.

@@ -21,6 +21,10 @@ package struct JoinVerdict: Sendable, Equatable {
   package var pause: Duration = .seconds(1)
   /// Nodes to remember as belonging to another cluster. If they later appear as members, the two clusters have merged.
   package var strangers: [KnownNode] = []
+  /// The names of the failed members that the driver marks as left before it joins, so that nobody dials them again.
+  package var abandonedMembers: [String] = []
+  /// The value of `JoinTerms.allowsMerge`, which still holds if the seed must wait and is dialed again.
+  package var allowsMerge: Bool = false
   /// The `ProgramRun.number` for which this verdict was made; nil if the verdict holds for any run. The number can
   /// differ from the retry loop's: a sidecar may notice a restart of its program first, or decide just before a
   /// restart.

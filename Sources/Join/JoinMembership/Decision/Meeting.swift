@@ -13,6 +13,15 @@ package struct RollCall: Error, Sendable {
   package let nodes: [KnownNode]
 }
 
+/// The result of pinging a node by name.
+package enum PingResult: Sendable {
+  case answered
+  /// The node's gossip port refuses connections, or a node with another name answers there.
+  case stopped
+  /// Any other failure. The node may still run, for example behind a broken network.
+  case silent
+}
+
 /// The inputs of a join decision: the views of this node and of a seed, at the point when the seed's state has been
 /// read but this node's state has not been sent.
 struct Meeting {
@@ -22,8 +31,7 @@ struct Meeting {
   let own: ClusterView
   let seed: ClusterView
   let terms: JoinTerms
-  /// For each node that has been pinged, whether it answered.
-  let answers: [KnownNode: Bool]
+  let answers: [KnownNode: PingResult]
   /// Whether to guess missing ping results instead of throwing `RollCall`. The guess is that only the remembered
   /// servers of other clusters answer, which is the most favorable case for joining the seed.
   var assumesSilence: Bool = false
@@ -43,7 +51,23 @@ struct Meeting {
     let present: [KnownNode] = [own.node, seed.node].compactMap { $0.map(KnownNode.init) }
     let unasked: Set<KnownNode> = Set(nodes.filter { answers[$0] == nil }).subtracting(present)
     guard unasked.isEmpty || assumesSilence else { throw RollCall(nodes: unasked.sorted()) }
-    return nodes.filter { unasked.contains($0) ? terms.memory.strangers.contains($0) : answers[$0] != false }
+    return nodes.filter { node in
+      unasked.contains(node) ? terms.memory.strangers.contains(node) : answers[node, default: .answered] == .answered
+    }
+  }
+
+  /// Returns the servers, except those that have both failed and vanished from a list of running machines. These need
+  /// no ping, which would only wait for its timeout.
+  func withoutTerminated(_ servers: [KnownNode]) -> [KnownNode] {
+    servers.filter { own.lists($0) || !terms.stoppedServers.contains($0) }
+  }
+
+  /// Returns the servers for which there is no evidence that they have stopped. Throws `RollCall` if some of them must
+  /// be pinged first.
+  func possiblyRunning(_ servers: [KnownNode]) throws(RollCall) -> [KnownNode] {
+    let candidates = withoutTerminated(servers)
+    _ = try answering(candidates)
+    return candidates.filter { answers[$0] != .stopped }
   }
 
   /// Returns whether the seed lists `node`. A member with the same name at another address counts as `node`, unless

@@ -14,10 +14,18 @@ extension RetryJoinStateMachine {
   /// The timer that fires next.
   package var nextTimer: (timer: RetryJoinTimer, at: Instant)? { timers.next }
   /// The join terms that all dials share: what the node remembers, and the current run of its program.
-  package var terms: JoinTerms { search.terms }
+  package var terms: JoinTerms {
+    var terms = search.terms
+    terms.followsWithoutEvidence = loop.configuration.followsWithoutEvidence
+    return terms
+  }
 
   /// Returns the facts that the driver needs to decide whether to join a seed that is being dialed.
-  package func terms(for seed: Seed, at now: Instant) -> JoinTerms { search.terms(for: seed, at: now) }
+  package func terms(for seed: Seed, at now: Instant) -> JoinTerms {
+    var terms = terms
+    search.complete(&terms, for: seed, at: now)
+    return terms
+  }
 
   var timers: Timers<Instant> {
     if loop.phase == .stopped { return [:] }

@@ -65,11 +65,12 @@ extension Search {
   var terms: JoinTerms {
     var terms = JoinTerms(memory: memory.clusters)
     terms.run = memory.run
+    terms.stoppedServers = machineLists.stoppedServers
     return terms
   }
 
-  func terms(for seed: Seed, at now: Instant) -> JoinTerms {
-    var terms = terms
+  /// Adds the terms that depend on the seed, and on the state of this search.
+  func complete(_ terms: inout JoinTerms, for seed: Seed, at now: Instant) {
     terms.source = seeds.source(of: seed)
     terms.survey = survey
     if terms.source == .memory {
@@ -82,7 +83,6 @@ extension Search {
       terms.lacksLookup = !entries.haveAllAnswered || isOutdated
     }
     seeds.complete(&terms, for: seed, at: now)
-    return terms
   }
 
   // MARK: - The status

@@ -18,6 +18,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   private(set) var seeds: Seeds<Instant>
   private(set) var memory: LoopMemory<Instant>
   private(set) var survey: SeedSurvey = .init()
+  private(set) var machineLists: MachineLists = .init()
   private(set) var startedAt: Instant
   private(set) var savedPeers: SavedPeers = .unused
   /// Whether the results of this search may be out of date. True if the driver has recovered since the search began, or
@@ -132,6 +133,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     using random: inout SeededGenerator
   ) -> Bool {
     let change = entries.reload(new, among: liveMembers, at: now, using: &random)
+    machineLists.reload(change.newIndices)
     seeds.reload(for: goal, at: now) { origin in
       switch origin {
       case .entry(let index): change.newIndices[index].map(SeedOrigin.entry)
@@ -176,6 +178,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     // part of the cluster.
     if entries.receivePage(of: page.count, from: index) { seeds.forgetPeer(of: index) }
     seeds.confirm(page, from: index)
+    if entries.all[index].entry.kind == .other { machineLists.receive(page, from: index) }
     survey.findServers(of: memory.clusters) { [joinPort = seeds.joinPort] server in
       page.contains { $0.address == server.address && ($0.port ?? joinPort ?? server.port) == server.port }
     }
@@ -194,6 +197,7 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     var actions = entries.warn(of: report.warnings, from: index)
     if report.error != nil { actions += readSavedPeers(for: goal) }
     actions += entries.finishLookup(of: index, with: report, at: now, using: &random)
+    machineLists.finishLookup(of: index, with: report, servers: census.servers + memory.clusters.servers.times.keys)
     if report.error == nil, !report.hasSkippedPages { seeds.completeLookup(of: index) }
     if entries.running.isEmpty, !wasRetry {
       survey.keep(afterFailure: !entries.haveAllAnswered, where: seeds.isInSearch)
@@ -264,15 +268,21 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
     if case .rejoinCheck(let lifetime?) = goal {
       seeds.keepResult(outcome, verdict, until: startedAt.advanced(by: lifetime))
     }
-    return seeds.finishDial(outcome, verdict, for: goal, at: now, using: &random)
+    return Self.warnOfFollowing(exchange) + seeds.finishDial(outcome, verdict, for: goal, at: now, using: &random)
   }
 
   /// Records the outcome of a dial that a manual join has made. If the seed is blocked, the loop dials it again later.
   mutating func adopt(_ outcome: SeedOutcome, _ verdict: JoinVerdict, for goal: SearchGoal, at now: Instant)
     -> [RetryJoinAction]
   {
-    memory.refresh(after: ExchangeResult(outcome.result, verdict), at: now)
-    return seeds.adopt(outcome, verdict, for: goal, at: now)
+    let exchange = ExchangeResult(outcome.result, verdict)
+    memory.refresh(after: exchange, at: now)
+    return Self.warnOfFollowing(exchange) + seeds.adopt(outcome, verdict, for: goal, at: now)
+  }
+
+  private static func warnOfFollowing(_ exchange: ExchangeResult) -> [RetryJoinAction] {
+    guard exchange.result.isJoined, let names = exchange.verdict?.abandonedMembers, !names.isEmpty else { return [] }
+    return [.warn("new servers followed | these failed members are now marked as left: \(names.abridged)")]
   }
 
   /// Records the result of a probe. Returns true if the seed is queued to be dialed again.
@@ -304,7 +314,10 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   }
 
   mutating func restore(_ saved: ClusterMemory) { memory.restore(saved) }
-  mutating func observe(_ census: Census, at now: Instant) { memory.observe(census, at: now) }
+  mutating func observe(_ census: Census, at now: Instant) {
+    memory.observe(census, at: now)
+    machineLists.note(census.servers)
+  }
   mutating func loseTrackOfMembers(at now: Instant) { memory.loseTrackOfMembers(at: now) }
   mutating func retrySave(at now: Instant) { memory.retrySave(at: now) }
   mutating func saveChanges(at now: Instant) -> [RetryJoinAction] {

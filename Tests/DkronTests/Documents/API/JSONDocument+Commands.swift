@@ -12,6 +12,7 @@ extension JSONDocument {
       "A join request", "This object asks the agent to join once.", samples: samples(of: JoinRequest.self),
       meanings: [
         "entries": "From 1 to \(JoinRequest.entryLimit) entries, written as for `--retry-join`.",
+        "merge": "Whether the join may merge two clusters that both have live servers. The default is false.",
         "timeout_ms": "The time limit, from 1 to \(JoinRequest.maximumMilliseconds). The default is one minute.",
       ])
   }

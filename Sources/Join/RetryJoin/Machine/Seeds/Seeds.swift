@@ -317,6 +317,7 @@ extension Seeds {
     // Accept only the node that was blocked at this address. A different node there may be joined only if a lookup has
     // found the address.
     if isRedial(of: seed) || terms.source == .command { terms.name = redial.name }
+    if terms.source == .command { terms.allowsMerge = redial.verdict?.allowsMerge == true }
     if isRedial(of: seed) { terms.lastObstacle = redial.verdict?.obstacle }
     terms.wait = redial.verdict?.rule.map { ($0, redial.since.duration(to: now)) }
   }
