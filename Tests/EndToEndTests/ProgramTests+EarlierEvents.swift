@@ -33,6 +33,21 @@ extension ProgramTests {
       }
     }
 
+    @Test("A seed that has ignored the event does not hide it")
+    func ignoredBySeed() async throws {
+      try await withAgents { new, old, _, _ in
+        let seed = try SerfAgent("seed")
+        try await seed.run { _ in
+          _ = try await seed.command("join", "\(old.seed.endpoint)")
+          let flags = [
+            "--membership", "sidecar", "--sidecar-addr", "\(new.seed.endpoint)", "--retry-join",
+            "\(seed.seed.endpoint)", "--serf-rpc-addr", "\(new.rpcAddress)",
+          ]
+          _ = try await Program.withAgent(flags) { try await $1.waitForLine(containing: "has earlier events") }
+        }
+      }
+    }
+
     @Test("Without access to its own RPC, the agent is held back, and doctor says why", arguments: [false, true])
     func heldBack(isOtherAgent: Bool) async throws {
       try await withAgents { new, old, _, flags in

@@ -335,6 +335,17 @@ struct JoinRuleTests {
     #expect(situation.verdict.abandonedMembers == example.names)
   }
 
+  @Test("A member of which only the name is left is given up unless it may be in another region", arguments: [0, 1])
+  func onlyNames(otherRegions: Int) throws {
+    var situation = Situation("", .serversLost, "", own: worker, seed: green)
+    situation.remember(blue + servers(7, region: "west").prefix(otherRegions))
+    situation.terms.source = .command
+    let verdict = try JoinDecision.verdict(
+      own: ClusterView(worker, otherNames: ["n1", "n6"], of: "n5"), seed: ClusterView(green, of: "n11"),
+      terms: situation.terms, answers: [KnownNode(blue[0]): .silent])
+    #expect(verdict.abandonedMembers == (otherRegions == 0 ? ["n1", "n6"] : ["n1"]))
+  }
+
   @Test("Servers that have failed, and that a cloud no longer lists, are not pinged")
   func noPings() throws {
     var terms = JoinTerms()

@@ -25,7 +25,7 @@ struct EarlierEventTests {
 
   /// Returns the program at host 1 with its members, and a seed at host 11 that has some events.
   private func network(
-    _ own: [NodeState] = members(1...1, [:]), seed: [NodeState] = members(11...12, [:]), events: [String] = ["deploy"],
+    _ own: [NodeState] = members(1...1, [:]), seed: [NodeState] = members(11...12, [:]), events: [String?] = ["deploy"],
     api: FakeAPI, replaysEvents: Bool = false
   ) -> FakeNetwork {
     let network = FakeNetwork(clusters: own, seed) {
@@ -42,8 +42,9 @@ struct EarlierEventTests {
     arguments: [
       ([:], ["deploy"], true), ([:], [], false), (client, ["consul:new-leader", "consul:event:deploy"], true),
       (client, ["consul:new-leader", "consul:event:_rexec"], false), (Tags.worker, ["deploy"], false),
-    ] as [([String: String], [String], Bool)])
-  func builtInJoin(tags: [String: String], events: [String], usesAPI: Bool) async {
+      ([:], [nil], true), (client, [nil, "consul:new-leader"], true),
+    ] as [([String: String], [String?], Bool)])
+  func builtInJoin(tags: [String: String], events: [String?], usesAPI: Bool) async {
     let api = FakeAPI(name: "n1")
     let network = network(members(1...1, tags), seed: members(11...12, tags), events: events, api: api)
     #expect(await network.join(11) == [.joined(name: "n11")])
@@ -63,6 +64,13 @@ struct EarlierEventTests {
     #expect(["serf-rpc-addr", "sidecar-replay-events"].allSatisfy(reason.contains) == isHeld)
   }
 
+  @Test("Events that the seed has ignored hold a Serf agent back, but not a Consul", arguments: [[:], client])
+  func ignoredEvents(tags: [String: String]) async {
+    let network = network(members(1...1, tags), seed: members(11...12, tags), events: [nil], api: FakeAPI(name: nil))
+    _ = await network.join(11)
+    #expect(network.receivers == (tags.isEmpty ? [] : [1, 11]))
+  }
+
   @Test("The user can accept the replay")
   func acceptedReplay() async {
     let network = network(api: FakeAPI(name: nil), replaysEvents: true)
@@ -77,8 +85,8 @@ struct EarlierEventTests {
     #expect(await network.join(11).reasons.hasPrefix("two clusters") && api.joins.current == [])
   }
 
-  @Test("After a partition, the program gets the events that it has missed")
-  func partition() async {
+  @Test("A program that the cluster lists gets the events that it has missed, unless it starts", arguments: [0, 1])
+  func partition(starts: Int) async {
     let api = FakeAPI(name: "n1")
     let network = network(api: api)
     network.hosts.change {
@@ -86,7 +94,17 @@ struct EarlierEventTests {
       $0[11] = $0[11]?.withSerf(also: ["n1"])
       $0[11]?.addEvents(["deploy"])
     }
-    #expect(await network.join(11) == [.joined(name: "n11")] && api.joins.current == [])
+    var terms = JoinTerms()
+    terms.run = ProgramRun(number: starts)
+    #expect(await network.join(11, on: terms) == [.joined(name: "n11")] && api.joins.current.count == starts)
+  }
+
+  @Test("A client that has lost its servers joins a new one, whatever its events")
+  func newServer() async {
+    let own = members(1...1, Self.client) + members(2...2, Tags.consul(expect: 1), .dead)
+    let network = network(own, seed: members(11...11, Tags.consul(expect: 1)), events: [], api: FakeAPI(name: "n1"))
+    network.hosts.change { $0[1]?.addEvents(["consul:event:deploy"]) }
+    #expect(await network.join(11) == [.joined(name: "n11")])
   }
 
   @Test(

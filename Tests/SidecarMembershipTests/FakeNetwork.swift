@@ -76,10 +76,13 @@ struct FakeNode: Sendable {
     return node
   }
 
-  /// Adds user events to the state of Serf.
-  mutating func addEvents(_ names: [String]) {
+  /// Adds user events to the state of Serf. Nil is an event that the node has ignored, and so only counts.
+  mutating func addEvents(_ names: [String?]) {
     guard case .state(var state)? = try? SerfMessage(decoding: userState) else { return }
-    state.events = [SerfState.Events(time: 1, events: names.map { SerfState.Event(name: $0, payload: []) })]
+    for name in names {
+      if let name { state.events.append(.init(time: state.eventTime, events: [.init(name: name, payload: [])])) }
+      state.eventTime += 1
+    }
     userState = SerfMessage.state(state).encoded
   }
 

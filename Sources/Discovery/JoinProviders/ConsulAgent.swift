@@ -55,7 +55,7 @@ package struct ConsulAgent: Sendable {
       let token = try Consul.token(options, in: context)
       let request = try CloudRequest(method: method, url: agent.endpoint.url(path))
         .authorized(by: token.map { .token($0, in: "X-Consul-Token") }, provider: name)
-      return try await read(agent.client(context, provider: name), request)
+      return try await read(agent.client(context, provider: name, retries: .none), request)
     }
   }
 }

@@ -95,8 +95,8 @@ package struct Introduction: Sendable {
     case .seed(let state): remote = state
     case .answers(let new): answers.merge(new) { $1 }
     case .voters(let own, let seed): voters = (own, seed)
-    // A program with other members may have been in this cluster before, and must not be kept from returning.
-    case .apiFailure(let failure): if program.view.isFresh { return refuse(.earlierEvents(failure)) }
+    case .apiFailure(let failure):
+      if program.requiresBuiltInJoin(to: remote) { return refuse(.earlierEvents(failure)) }
     case .turn(let state, let hasWaited, let joinedSeed):
       return beginTurn(with: state, hasWaited: hasWaited, after: joinedSeed)
     case .done: break
@@ -137,7 +137,7 @@ package struct Introduction: Sendable {
       return .finish(ExchangeResult(.failed(reason: reason)))
     }
     if terms.source != .command, let joinedSeed, hearsOfJoin(through: joinedSeed),
-      earlier.otherMembers.allSatisfy(remote.lists)
+      earlier.otherMembers.allSatisfy(remote.lists), !prefersBuiltInJoin
     {
       return .finish(ExchangeResult(.joined(name: name), JoinVerdict(.join, by: verdict.rule)))
     }
@@ -175,12 +175,7 @@ package struct Introduction: Sendable {
       return answers.count < RollCall.answerLimit ? .ping(error.nodes) : .finish(ExchangeResult(RollCall.tooMany))
     }
     if let obstacle = verdict.obstacle { return finish(with: obstacle) }
-    // The program's built-in join would dial a new seed only during its first attempt.
-    if !replaysEvents, terms.source != .command, !terms.run.isFirstAttempt, let node = seed.node,
-      program.wouldCauseReplay(at: remote)
-    {
-      return refuse(.seedWouldReplay(node.endpoint))
-    }
+    if let node = seed.node, leavesJoinToSeed { return refuse(.seedWouldReplay(node.endpoint)) }
     // It is tried once after each lookup, since some programs free a name early. Others log an error each time.
     return program.formerOwner(at: remote, named: name).flatMap { $0 == terms.lastObstacle ? wait(for: $0) : nil }
   }
@@ -192,7 +187,25 @@ package struct Introduction: Sendable {
   }
 
   private mutating func beginJoin() -> Request {
-    !replaysEvents && program.wouldReplayEvents(of: remote) ? request(.joinThroughAPI, ending: .apiJoin) : joinSeed()
+    prefersBuiltInJoin ? request(.joinThroughAPI, ending: .apiJoin) : joinSeed()
+  }
+
+  /// Whether the program may otherwise handle events that the seed's cluster had before the program was a member.
+  ///
+  /// After a partition, the program has only missed the events, and Serf's own reconnect would deliver them too. But a
+  /// program that starts may be known only because another new node has just introduced it.
+  private var prefersBuiltInJoin: Bool {
+    let isStarting = terms.source == .entry && terms.run.isFirstAttempt
+    return !replaysEvents && (isStarting || !program.isKnown(to: remote)) && program.events(in: remote) != .absent
+  }
+
+  /// Whether the seed is new, and must join by itself so that it ignores the events of the program's cluster.
+  ///
+  /// In its first attempt, the program's built-in join would dial the seed too. And a new server cannot find the
+  /// clients that have lost theirs.
+  private var leavesJoinToSeed: Bool {
+    !replaysEvents && terms.source != .command && !terms.run.isFirstAttempt && verdict.rule != .serversLost
+      && program.wouldCauseReplay(at: remote)
   }
 
   private mutating func joinSeed() -> Request {

@@ -34,10 +34,10 @@ struct AgentAddress: Sendable, CustomStringConvertible {
   }
 
   /// Returns a client that sends its requests to the agent.
-  func client(_ context: DiscoveryContext, provider: String) -> CloudClient {
+  func client(_ context: DiscoveryContext, provider: String, retries: RetryPolicy = .standard) -> CloudClient {
     var context: DiscoveryContext = context
     context.socketPath = socketPath
-    return CloudClient(context, provider: provider)
+    return CloudClient(context, provider: provider, retries: retries)
   }
 
   var description: String { socketPath.map { "unix://\($0.escapingControls)" } ?? endpoint.base }

@@ -68,8 +68,14 @@ extension PushPull {
     }
   }
 
-  /// The names of the user events that the sender still passes on.
-  package var eventNames: [String] { serfState?.events.flatMap(\.events).map(\.name) ?? [] }
+  /// The names of the user events that the sender passes on, and whether its clock shows that its cluster has had
+  /// others. A node does not store the events that it ignores, but other members may still pass them on.
+  package var userEvents: (names: [String], isIncomplete: Bool) {
+    guard let state = serfState else { return ([], false) }
+    // The clock starts at 1, and is one ahead of the last event.
+    let expected = min(max(state.eventTime, 1) - 1, UInt64(GossipLimits.ring))
+    return (state.events.flatMap(\.events).map(\.name), state.events.count < expected)
+  }
 
   private var serfState: SerfState? {
     if case .state(let state)? = try? SerfMessage(decoding: userState) { state } else { nil }

@@ -106,7 +106,7 @@ extension SeedExaminer {
     for sample in samples {
       let formerOwner: JoinObstacle? = program?.formerOwner(
         at: sample.reading.state, named: sample.reading.record?.name)
-      let events: JoinObstacle? = program?.wouldReplayEvents(of: sample.reading.state) == true ? replay : nil
+      let events: JoinObstacle? = program?.requiresBuiltInJoin(to: sample.reading.state) == true ? replay : nil
       let obstacle: JoinObstacle? = obstacles[result.seeds[sample.index].address] ?? formerOwner ?? events
       guard let fault = obstacle.map(fault) else { continue }
       // All other faults hold for the whole cluster.
@@ -133,8 +133,8 @@ extension SeedExaminer {
 
   /// Returns the obstacle if the sidecar would hold its program back from the seeds that have earlier events.
   private func replayObstacle(among samples: [Sample]) async -> JoinObstacle? {
-    guard let program, !configuration.replaysEvents, program.view.isFresh,
-      samples.contains(where: { program.wouldReplayEvents(of: $0.reading.state) })
+    guard let program, !configuration.replaysEvents,
+      samples.contains(where: { program.requiresBuiltInJoin(to: $0.reading.state) })
     else { return nil }
     return await configuration.interfaces.failureOfBuiltInJoin(of: program, through: nil).map { .earlierEvents($0) }
   }

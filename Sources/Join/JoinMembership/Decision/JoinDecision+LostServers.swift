@@ -29,11 +29,14 @@ extension JoinDecision {
 
   /// Returns the names of the failed members that this node gives up if it follows the seed's servers.
   func failedMembers(_ facts: JoinFacts) -> [String] {
+    let groups = Set(own.servers.keys).union(terms.memory.servers.all.compactMap(\.group))
     // The members of other regions are clusters of their own, which may only be cut off.
-    let elsewhere = own.gone.values.filter { RaftGroup(serving: $0) ?? facts.group != facts.group }.map(\.name)
-    let serversElsewhere = terms.memory.servers.all.filter { $0.group != facts.group }.map(\.name)
-    return own.names.subtracting(own.leavers).subtracting(elsewhere + serversElsewhere)
-      .filter { own.live[$0] == nil && seed.live[$0] == nil }.sorted()
+    func belongsToGroup(_ name: String) -> Bool {
+      if let member = own.gone[name] { return [nil, facts.group].contains(RaftGroup(serving: member)) }
+      return groups.isSubset(of: [facts.group]) || facts.servers.contains { $0.name == name }
+    }
+    return own.names.subtracting(own.leavers).filter { own.live[$0] == nil && seed.live[$0] == nil }
+      .filter(belongsToGroup).sorted()
   }
 
   /// Returns nil if the join is not a move to other servers, or if each of the old servers has stopped.
