@@ -25,6 +25,10 @@ struct ProblemTests {
     (FlagValue("retry-interval", ["-1"]), "--retry-interval: '-1' is not a duration; write it like 30s, 1m30s or 2h"),
     (FlagValue("retry-interval", ["1e3"]), "--retry-interval: '1e3' is not a duration; write it like 30s, 1m30s or 2h"),
     (
+      FlagValue("sidecar-remove-dead-servers", ["off"]),
+      "--sidecar-remove-dead-servers: 'off' is not a duration; write it like 30s, 1m30s or 2h, or 0s for never"
+    ),
+    (
       FlagValue("retry-exhausted", ["wait"]),
       "--retry-exhausted: invalid value 'wait'; use one of exit, continue, standalone"
     ),

@@ -43,7 +43,7 @@ extension ProgramTests {
             "--membership", "sidecar", "--sidecar-addr", "\(new.seed.endpoint)", "--retry-join",
             "\(seed.seed.endpoint)", "--serf-rpc-addr", "\(new.rpcAddress)",
           ]
-          _ = try await Program.withAgent(flags) { try await $1.waitForLine(containing: "has earlier events") }
+          _ = try await Program.withAgent(flags) { try await $1.waitForLine(containing: "earlier events") }
         }
       }
     }

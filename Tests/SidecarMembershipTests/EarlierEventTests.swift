@@ -58,7 +58,7 @@ struct EarlierEventTests {
     let api = FakeAPI(name: name)
     let network = network(members(1...memberCount, [:]), api: api)
     let isHeld = memberCount == 1
-    #expect(try await network.faults(of: 11) == (isHeld ? [.unknownServer] : []))
+    #expect(try await network.faults(of: 11) == (isHeld ? [.earlierEvents] : []))
     let reason = await network.join(11).reasons
     #expect(network.receivers == (isHeld ? [] : [1, 11]) && api.joins.current == [])
     #expect(["serf-rpc-addr", "sidecar-replay-events"].allSatisfy(reason.contains) == isHeld)

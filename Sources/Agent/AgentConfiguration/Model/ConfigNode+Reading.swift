@@ -68,7 +68,8 @@ extension ConfigNode {
       if Double(text) != nil, let seconds = GoDuration.parse("\(text)s"), isAllowed(seconds) {
         throw error("\(text.quotedExcerpt) has no unit", suggestion: "\(text)s", remedy: "write \(text)s")
       }
-      throw error("\(text.quotedExcerpt) is not a duration", remedy: "write it like 30s, 1m30s or 2h")
+      let remedy: String = "write it like 30s, 1m30s or 2h" + (allowsZero ? ", or 0s for never" : "")
+      throw error("\(text.quotedExcerpt) is not a duration", remedy: remedy)
     }
     if !isAllowed(value) {
       throw error(

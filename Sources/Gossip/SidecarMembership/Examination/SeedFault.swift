@@ -51,8 +51,8 @@ package struct SeedFault: Sendable, Hashable {
     case .startingDkron, .startingAlertmanager: self.init(.starting, Self.startingSummary, explanation)
     case .duplicateName, .formerOwner: self.init(.nameConflict, "a name conflict blocks the join", explanation)
     case .silentServer: self.init(.silentServer, "this node would not join a seed yet", explanation)
-    case .newcomer, .earlierEvents, .seedWouldReplay:
-      self.init(.unknownServer, "this node would not join a seed", explanation)
+    case .newcomer: self.init(.unknownServer, "this node would not join a seed", explanation)
+    case .earlierEvents, .seedWouldReplay: self.init(.earlierEvents, "a join would replay earlier events", explanation)
     case .unknownNode, .otherProduct, .otherDatacenter, .twoClusters, .equalClusters, .unreadSeeds, .betterSeed,
       .ownClusterMayReturn, .serversMayReturn, .serversMayRun, .otherVoters:
       self.init(.otherCluster, obstacle.summary, explanation)

@@ -64,7 +64,7 @@ package enum JoinObstacle: Sendable, Equatable {
     + "\(BootstrapFault.remedy); \(BootstrapFault.dataRemedy)"
 
   private static let moveRemedy: String =
-    "to move only a node, let it leave, and restart it with entries that find only the other cluster"
+    "to move only a node, stop it, force-leave it in its cluster, and give it entries that find only the other one"
 
   /// The summary for the finding that a seed belongs to another cluster.
   package var summary: String {
@@ -127,7 +127,7 @@ package enum JoinObstacle: Sendable, Equatable {
     case .otherVoters(let own, let seed):
       "two clusters: this server's data has the voters \(own.abridged), and the other cluster has \(seed.abridged)"
     case .earlierEvents(let failure):
-      "the cluster has earlier events, which \(side) would handle again unless it joins by itself, but \(failure.cause)"
+      "the sidecar needs the API of \(side) to skip the cluster's earlier events, but \(failure.cause)"
     case .seedWouldReplay: "the seed is new, and would handle this cluster's earlier events unless it joins by itself"
     case .unreadSeeds: "other seeds are read first"
     case .betterSeed(let seed): "the cluster of \(seed) already has its servers, and is preferred"

@@ -43,6 +43,7 @@ extension Finding {
     case starting
     case silentServer = "silent_server"
     case unknownServer = "unknown_server"
+    case earlierEvents = "earlier_events"
     case memberUnreachable = "member_unreachable"
     case notChecked = "not_checked"
 
@@ -96,7 +97,8 @@ extension Finding {
       case .nothingFound: Traits(.entries, .path, [.blocksJoin, .hasSeveralCauses])
       case .noGossip: Traits(.seeds, .path, [.blocksJoin, .hasSeveralCauses])
       case .refused, .timedOut, .notChecked: Traits(.seeds, .silence, [.blocksJoin])
-      case .otherKey, .wrongAddress, .wrongMTU, .noState, .left, .starting, .silentServer, .unknownServer:
+      case .otherKey, .wrongAddress, .wrongMTU, .noState, .left, .starting, .silentServer, .unknownServer,
+        .earlierEvents:
         Traits(.seeds, .path, [.blocksJoin])
       case .memberUnreachable: Traits(.members, .silence, [])
       case .notApplied, .programRestarts: Traits(.machine, .state, [])
