@@ -70,6 +70,35 @@ struct JoinRuleTests {
     stranger("not beside an own server", "twoClusters", own: servers(1)) { $0.rivals = [servers(2)] },
   ]
 
+  static let givenUp: [Situation] = [
+    givenUp("a Consul server prefers its own to those that its clients have followed", .onlyStranger, "twoClusters") {
+      $0.rivals = [consul(servers(2))]
+    },
+    givenUp("but joins them if it finds nothing else", .onlyStranger, "join") { _ in },
+    .init("a wiped Dkron server prefers the cluster", .start, "join", own: servers(1), seed: green + left(blue)) {
+      $0.remember(blue)
+      $0.rivals = [servers(2)]
+    },
+  ]
+
+  private static func left(_ members: [Member]) -> [Member] { failed(members, as: .left) }
+
+  private static func consul(_ members: [Member]) -> [Member] {
+    members.map {
+      let tags = ["role": $0.isServer ? "consul" : "node", "vsn": "2", "dc": "dc1", "expect": "3"]
+      return Member(name: $0.name, address: $0.address, port: $0.port, tags: tags)
+    }
+  }
+
+  private static func givenUp(
+    _ description: String, _ rule: JoinRule, _ answer: String, change: (inout Situation) -> Void
+  ) -> Situation {
+    .init(description, rule, answer, own: consul(servers(1)), seed: consul(worker + green) + left(consul(blue))) {
+      $0.remember(consul(blue))
+      change(&$0)
+    }
+  }
+
   private static func stranger(
     _ description: String, _ answer: String, own: [Member], waited: Int = 0, change: (inout Situation) -> Void
   ) -> Situation {
@@ -265,7 +294,8 @@ struct JoinRuleTests {
   ]
 
   static let all = Array(
-    [start, onlyStranger, selfElected, running, savedPeer, serversLost, evidence, otherVoters, others].joined())
+    [start, onlyStranger, givenUp, selfElected, running, savedPeer, serversLost, evidence, otherVoters, others].joined()
+  )
 
   @Test("Each situation has its rule and its answer", arguments: all)
   func verdict(situation: Situation) {

@@ -84,7 +84,10 @@ struct JoinFacts {
     let theirs: [KnownNode] = voters.map(KnownNode.init).sorted()
     let known: Int = isConnected ? theirs.count : try meeting.count(theirs, knownAs: knownServers)
     let isFamiliar: Bool = known > 0 && known * 2 >= theirs.count
-    let isStranger: Bool = !isConnected && !isFamiliar && meeting.terms.memory.hasStranger(on: other, in: group)
+    let hasMovedOn: Bool =
+      known == 0 && !theirs.isEmpty && !remembered.isEmpty && meeting.seedHasGivenUpServer(of: group)
+    let isStranger: Bool =
+      !isConnected && !isFamiliar && (hasMovedOn || meeting.terms.memory.hasStranger(on: other, in: group))
     // If the other cluster has had its own member with this node's name, it still lists that name after the member has
     // stopped answering. So the name does not show that the seed lists this node.
     let hasNamesake: Bool = isStranger && local.map { meeting.terms.memory.hasStranger(named: $0.name) } == true
@@ -92,7 +95,8 @@ struct JoinFacts {
       group: group, servers: theirs,
       size: max(theirs.count, other.showsCluster(group) ? voters.expectedServers ?? 0 : 0),
       isCluster: other.showsCluster(group), isToldByServer: other.node.map(KnownNode.init)?.group == group,
-      listsThisNode: try meeting.seedLists(local) && !hasNamesake, isStranger: isStranger, isFamiliar: isFamiliar,
+      listsThisNode: try meeting.seedLists(local) && !hasNamesake && !hasMovedOn, isStranger: isStranger,
+      isFamiliar: isFamiliar,
       hasLoneLeader: other.hasLoneLeader(group))
     areBothComplete = own.voters(in: group).formCluster && voters.formCluster
     seedHasKnownServer = known > 0
@@ -105,6 +109,13 @@ struct JoinFacts {
 }
 
 extension Meeting {
+  /// Returns whether this node is a server of Consul or Nomad that the seed lists as left, as clients do once they have
+  /// followed other servers. Dkron is exempt, since its voters show whether a server may join.
+  fileprivate func seedHasGivenUpServer(of group: RaftGroup) -> Bool {
+    guard group.product != .dkron, let node = own.node, RaftGroup(of: node) == group else { return false }
+    return seed.leavers.contains(node.name)
+  }
+
   fileprivate func stage(in group: RaftGroup, isInLiveCluster: Bool, hasLostServers: Bool) -> JoinFacts.Stage {
     guard isInLiveCluster else { return hasLostServers || terms.run.hasHadServers(group) ? .hasLostServers : .starts }
     guard terms.run.isFirstAttempt else { return .runs }
