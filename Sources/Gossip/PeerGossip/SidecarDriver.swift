@@ -40,8 +40,8 @@ public final class SidecarDriver: MembershipDriver {
     /// Whether Serf's handlers and Consul's watches may run for events that are older than the program's join.
     ///
     /// Only a program's built-in join ignores such events. So if the cluster has any, the driver asks a Serf agent to
-    /// join, through its RPC port `127.0.0.1:7373`. If that fails, and beside Consul, the driver does not join a program
-    /// that has never had another member. Logs call this property `sidecar-replay-events`.
+    /// join, through its RPC port `127.0.0.1:7373`. If that fails, and beside Consul, the driver does not join a
+    /// program that has never had another member. Logs call this property `sidecar-replay-events`.
     public var replaysEvents: Bool = false
     package var interfaces: ProgramInterfaces = .init()
     /// Where ``encryptionKey`` is set, for errors.

@@ -34,8 +34,8 @@ package struct ClusterView: Sendable {
   package var leavers: Set<String> = []
   /// Whether the node has loaded Alertmanager's silences; nil if the node cannot be an Alertmanager.
   package var silences: Silences?
-  /// The names of the Raft voters in the data of this side's Dkron servers. Empty if the servers have no voters, or have
-  /// not told them.
+  /// The names of the Raft voters in the data of this side's Dkron servers. Empty if the servers have no voters, or
+  /// have not told them.
   package var raftVoters: Set<String> = []
   /// The minimum time between two reads of this node's gossip state. It depends on the size of the state.
   package var readInterval: Duration = .seconds(1)
