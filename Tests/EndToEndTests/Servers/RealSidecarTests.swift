@@ -121,7 +121,7 @@ struct RealSidecarTests {
   }
 
   @Test(
-    "Two clusters stay apart until an operator joins them, and force-leave marks a killed server as left",
+    "Two clusters stay apart until an operator merges them, and force-leave marks a killed server as left",
     arguments: [MemberlistProgram.consul, .nomad])
   func twoClusters(_ kind: MemberlistProgram) async throws {
     try await NetworkNamespaces.with("b1", "b2", "g1") { network in
@@ -136,7 +136,8 @@ struct RealSidecarTests {
               try await kind.run("g1", on: g1, options: ["-bootstrap-expect=1"]) { green in
                 try await sidecar.waitForLine(containing: "two clusters: this one has the ")
                 #expect(try await kind.liveMembers(on: g1) == ["\(g1.address)"])
-                #expect(try await folder.ask("join", "\(g1.address)").status == .code(0))
+                #expect(try await folder.ask("join", "\(g1.address)").status == .code(1))
+                #expect(try await folder.ask("join", "--merge", "\(g1.address)").status == .code(0))
                 green.send(SIGKILL)
               }
               let name = kind == .nomad ? "g1.global" : "g1"
