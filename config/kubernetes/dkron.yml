@@ -1,4 +1,5 @@
-# Three nodes that find each other through the DNS name of their service. See docs/kubernetes.md.
+# Three nodes that find each other through the DNS name of their service. The pods wait for the Secret with the
+# gossip key. See docs/kubernetes.md.
 apiVersion: v1
 kind: Service
 metadata:
@@ -47,7 +48,7 @@ spec:
               value: dkron-join # or: provider=k8s namespace=default tag.app=dkron
             - name: DKRON_ENCRYPT
               valueFrom:
-                secretKeyRef: { name: dkron, key: encrypt, optional: true }
+                secretKeyRef: { name: dkron, key: encrypt }
           ports:
             - { name: gossip, containerPort: 8946 }
             - { name: gossip-udp, containerPort: 8946, protocol: UDP }

@@ -1,5 +1,5 @@
 # A Dkron worker with a sidecar. Its `spec` also fits the template of a Deployment or StatefulSet.
-# See docs/kubernetes.md.
+# The pod waits for the Secret with the gossip key. See docs/kubernetes.md.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -19,7 +19,7 @@ spec:
       env:
         - name: DKRON_ENCRYPT
           valueFrom:
-            secretKeyRef: { name: dkron, key: encrypt, optional: true }
+            secretKeyRef: { name: dkron, key: encrypt }
       ports:
         - { name: gossip, containerPort: 8946 }
         - { name: gossip-udp, containerPort: 8946, protocol: UDP }
@@ -37,7 +37,7 @@ spec:
         - { name: DKRON_REJOIN_INTERVAL, value: 1m }
         - name: DKRON_ENCRYPT
           valueFrom:
-            secretKeyRef: { name: dkron, key: encrypt, optional: true }
+            secretKeyRef: { name: dkron, key: encrypt }
       ports:
         - { name: sidecar-http, containerPort: 8947 }
       # There is no readiness probe, because the state of the sidecar must not take Dkron out of its services.
