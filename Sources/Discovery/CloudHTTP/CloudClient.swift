@@ -64,6 +64,7 @@ public struct CloudClient: Sendable {
       try prepared.checkHeaders(provider: provider)
       if let tls = context.tls, prepared.tls == TLSOptions() { prepared.tls = tls }
       prepared.socketPath = context.socketPath
+      try checkEncryption(of: prepared)
       context.secrets.add(prepared.secrets)
       if prepared.header("Authorization")?.hasPrefix("Basic ") == true, !prepared.hasBasicKey {
         prepared.hasPassword = true
@@ -129,6 +130,16 @@ public struct CloudClient: Sendable {
   }
 
   // MARK: - Attempts
+
+  /// Throws if a request would send credentials without TLS only because an option has no scheme.
+  private func checkEncryption(of request: CloudRequest) throws(DiscoveryError) {
+    guard !request.secrets.isEmpty, let url = URLParts(request.url), url.isReadableOnNetwork else { return }
+    for (option, text) in context.urlsWithoutScheme where URLParts("http://\(text)")?.origin == url.origin {
+      throw DiscoveryError(
+        .configuration, in: provider, "cannot send the credentials to \(url.authority): \(option) has no scheme",
+        remedy: "write https://\(url.authority), or http://\(url.authority) to send them without encryption")
+    }
+  }
 
   private func send<Value: Sendable>(
     _ request: CloudRequest, classify: (ErrorResponse) -> ErrorClassification?,

@@ -13,7 +13,8 @@ public struct ServiceEndpoint: Sendable, Equatable {
   /// Creates an endpoint from an https URL, or an http URL on localhost; nil for any other string. A URL with a
   /// user, query or fragment is invalid.
   ///
-  /// With `allowsHTTP`, the host of an http URL can be any machine, and `http://` can be left out.
+  /// With `allowsHTTP`, the host of an http URL can be any machine, and `http://` can be left out. If an option
+  /// leaves it out, ``CloudClient`` sends no credentials to another machine.
   public init?(_ text: String, allowsHTTP: Bool = false) {
     let url = allowsHTTP && !text.contains("://") ? "http://\(text)" : text
     guard let parts = URLParts(url), parts.query == nil, !url.contains("#"), !url.contains("@") else { return nil }

@@ -37,6 +37,8 @@ public struct DiscoveryContext: Sendable {
   public package(set) var timeLimit = DiscoverySession.hostTimeout
   /// The secrets that the lookup has used so far.
   package var secrets = UsedSecrets()
+  /// The URLs that the entry gives without a scheme, by the names of their options.
+  package var urlsWithoutScheme: [String: String] = [:]
   /// The TLS settings of the entry, for requests without their own; nil if the provider has no such options.
   package var tls: TLSOptions?
   /// The Unix socket that receives the requests; nil for TCP.

@@ -59,6 +59,7 @@ extension DiscoverySession {
         context.timeLimit = timeLimit
         let secrets = UsedSecrets(query.options.secrets, passwords: query.options.passwords)
         context.secrets = secrets
+        context.urlsWithoutScheme = query.options.urlsWithoutScheme
         do throws(DiscoveryError) {
           try await discover(query, in: context, report: report)
         } catch {
@@ -85,6 +86,7 @@ extension DiscoverySession {
       context.files = InterruptibleFileSystem(files)
       let options = try validator(context.files).resolve(entry).options
       context.secrets = UsedSecrets(options.secrets, passwords: options.passwords)
+      context.urlsWithoutScheme = options.urlsWithoutScheme
       return try await body(options, context)
     }
   }

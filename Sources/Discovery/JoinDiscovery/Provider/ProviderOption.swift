@@ -95,6 +95,10 @@ public struct OptionSpec: Sendable {
   public var isList = false
   /// Whether the value is the path of a file.
   package var isPath = false
+  /// Whether the value is a program with its arguments. The arguments are never printed.
+  package var isCommand: Bool = false
+  /// Whether the value is a URL, perhaps without its scheme. Its user and query are never printed.
+  var isURL: Bool { placeholder == "URL" }
   /// Whether the value is a secret, which is never printed.
   @_documentation(visibility: internal)
   public var isSecret = false

@@ -98,6 +98,16 @@ public struct ResolvedOptions: Sendable {
     return (given.map { (key: $0.value.keyInEntry ?? $0.key, value: $0.value.text) } + pair).sorted { $0.key < $1.key }
   }
 
+  /// The values of the options for URLs that are given without a scheme, by their names in messages.
+  var urlsWithoutScheme: [String: String] {
+    var urls: [String: String] = [:]
+    for option in declaration.options where option.isURL {
+      guard let value = values[option.key], !value.text.isEmpty, !value.text.contains("://") else { continue }
+      urls["\(value.keyInEntry ?? option.key) (from \(value.origin))"] = value.text
+    }
+    return urls
+  }
+
   /// The values of all secret options.
   var secrets: [Secret] {
     declaration.options.filter(\.isSecret).compactMap { values[$0.key] }.map { Secret($0.text) }

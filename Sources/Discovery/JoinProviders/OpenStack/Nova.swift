@@ -69,6 +69,13 @@ struct Nova: Sendable {
       throw unknownRegion(region, known: endpoints.compactMap(\.region))
     }
     guard let url = URLParts(endpoint.url), url.query == nil else { throw Self.invalidURL }
+    let identity = URLParts(settings.authURL)
+    if url.isReadableOnNetwork, identity?.scheme != "http" || identity?.host != url.host {
+      let base = UntrustedText.excerpt(url.base)
+      throw OpenStack.error(
+        .configuration, "cannot send the token to \(base): the catalog's compute service has no TLS",
+        remedy: "set interface= to one with https, or add compute_endpoint=\(base) to send it without encryption")
+    }
     endpoint.url = url.base
     return endpoint
   }
