@@ -143,7 +143,8 @@ let package = Package(
         "AgentConfiguration", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
         asyncHTTPClient, logging, nioCore, nioHTTP1,
       ]),
-    Folder.agent.library("AgentConfiguration", ["JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree"]),
+    Folder.agent.library(
+      "AgentConfiguration", ["JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree"]),
     Folder.agent.library(
       "StatusServer",
       [
@@ -201,8 +202,8 @@ let package = Package(
     Folder.gossip.library(
       "PeerGossip",
       [
-        "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress",
-        "SeedDialing", "SerfMembership", "SidecarMembership", logging,
+        "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem",
+        "NodeAddress", "SeedDialing", "SerfMembership", "SidecarMembership", logging,
       ]
     ),
     Folder.gossip.library(

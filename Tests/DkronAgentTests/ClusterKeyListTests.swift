@@ -1,6 +1,7 @@
 import AgentAPI
 import GossipCore
 import GossipMembership
+import JoinMembership
 import JoinPrimitives
 import StatusServer
 import Testing
@@ -52,9 +53,19 @@ struct ClusterKeyListTests {
     #expect(try list.key(key.base64) == key)
     #expect(try list.key(Self.key(3).base64) == Self.key(3))
     #expect(key.id.count == 8 && !key.base64.reveal().contains(key.id))
-    for unknown in ["0123abcd", "", "secret text"] {
+    for unknown in ["0123abcd", "", "secret text", "\(key.base64.reveal()),\(try Self.key(1).base64.reveal())"] {
       #expect(throws: RequestRejection.self) { try list.key(Secret(unknown)) }
     }
+  }
+
+  @Test(
+    "Before a key encrypts, each member that misses it is named",
+    arguments: [(Member.Status.failed, true), (.left, true), (.leaving, true), (.alive, false)])
+  func absentMembers(status: Member.Status, isNamed: Bool) {
+    var member = Member(name: "rebooted", address: .loopbackV4, port: 1)
+    member.status = status
+    #expect(ClusterKeyList.warnings(about: [member], before: .use).contains { $0.contains("rebooted") } == isNamed)
+    #expect(ClusterKeyList.warnings(about: [member], before: .install).isEmpty)
   }
 
   /// The keys before a request, the request with its key, and the next step. `encrypt` has the key 1.
@@ -82,7 +93,7 @@ struct ClusterKeyListTests {
   @Test("After each step of a key change, the answer names the next one", arguments: steps)
   func nextStep(_ keys: [UInt8], _ action: KeyRequest.Action, _ key: UInt8?, expected: String?) throws {
     let list = try Self.list(["a": keys, "b": keys])
-    let step = try list.nextStep(after: action, key.map(Self.key), configured: Self.key(1))
+    let step = try list.nextStep(after: action, key.map(Self.key), configured: KeyRing(primary: Self.key(1)))
     #expect(try Self.numbered(step) == expected)
   }
 }

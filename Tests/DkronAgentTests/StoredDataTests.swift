@@ -26,21 +26,17 @@ struct StoredDataTests {
       label: "", machine: Release.machineID, keys: [Secret(Release.secondKey), Secret(Release.firstKey)])
   }
 
-  @Test("The rotated key stays, and the retired one in encrypt is not tried", arguments: try Release.all())
+  @Test("The rotated key stays, until encrypt changes", arguments: try Release.all())
   func keys(release: Release) throws {
     try withCopy(of: release) { folder in
-      let file = KeyRingFile(folder: folder)
       let (first, second) = (try GossipKey(Secret(Release.firstKey)), try GossipKey(Secret(Release.secondKey)))
-      let seed = PeerAddress(.loopbackV4, port: 8946)
-      for _ in 1...2 {
-        let keys = try ClusterKeys(label: .none, configured: first, file: file, logger: LogCapture().logger)
-        #expect(!keys.beginTrial(with: seed))
-        keys.recordUse(of: first, localKey: second)
-        #expect(keys.packetEnvelope.ring?.keys == [second, first])
-      }
       let third = try GossipKey(bytes: [UInt8](repeating: 3, count: 16))
-      let keys = try ClusterKeys(label: .none, configured: third, file: file, logger: LogCapture().logger)
-      #expect(keys.beginTrial(with: seed), "a later change of encrypt counts")
+      for (encrypt, expected) in [(first, [second, first]), (third, [third]), (first, [second, first])] {
+        let keys = try ClusterKeys(
+          label: .none, configured: KeyRing(primary: encrypt), file: KeyRingFile(folder: folder),
+          logger: LogCapture().logger)
+        #expect(keys.packetEnvelope.ring?.keys == expected)
+      }
     }
   }
 
@@ -102,6 +98,19 @@ struct StoredDataTests {
     ])
   func firstRelease(entry: String, text: String) throws {
     #expect(try JoinEntry.parse(entry).redactedAsInFirstRelease(using: BuiltinProviders.registry) == text)
+  }
+
+  @Test(
+    "An entry that is masked differently today still has the text of the second release",
+    arguments: [
+      ("exec=list --role server", #"provider=exec command="list --role server""#),
+      ("exec=list --token x", "provider=exec command=…"),
+      (#"provider=http url="https://a/?token=x""#, "provider=http url=…"),
+      (#"provider=http url="https://a/?b=c" token=x"#, "provider=http url=https://a/?… token=<secret>"),
+      ("provider=http url=https://a/#b", "provider=http url=https://a/#b"), ("seeds.example.:1", "seeds.example:1"),
+    ])
+  func secondRelease(entry: String, text: String) throws {
+    #expect(try JoinEntry.parse(entry).redactedAsInSecondRelease(using: BuiltinProviders.registry) == text)
   }
 
   @Test(

@@ -65,10 +65,13 @@ extension ProgramTests {
       Machine(
         "only IPv6, with a tentative address", ["eth0 fd00:1::2/64"], via: "fd00:1::1", ["--retry-join", "fd00:1::3"],
         "[fd00:1::2]:8946"),
-      Machine("only a public address", ["eth0 203.0.113.9/24"], via: "203.0.113.1", [], "203.0.113.9:8946"),
+      Machine(
+        "only a public address", ["eth0 203.0.113.9/24"], via: "203.0.113.1", ["--encrypt", Release.firstKey],
+        "203.0.113.9:8946"),
       Machine("no default route", ["docker0= 172.17.0.1/16", "eth0 10.5.0.2/24"], via: nil, [], "10.5.0.2:8946"),
       Machine(
-        "0.0.0.0", ["eth0 198.51.100.7/24 fd00::7/64"], via: "198.51.100.1", ["--bind-addr", "0.0.0.0:8947"],
+        "0.0.0.0", ["eth0 198.51.100.7/24 fd00::7/64"], via: "198.51.100.1",
+        ["--bind-addr", "0.0.0.0:8947", "--encrypt", Release.firstKey],
         "198.51.100.7:8947"),
       Machine("[::]", ["eth0 fd00::7/64"], via: nil, ["--bind-addr", "[::]"], "[fd00::7]:8946"),
       Machine("no network", [], via: nil, ["--retry-join", "127.0.0.1:8947"], "127.0.0.1:8946"),
@@ -81,6 +84,23 @@ extension ProgramTests {
         try await program.withAgent(machine.flags, under: isolated) { agent in
           let line = try await agent.waitForLine(containing: "gossip started")
           #expect(line.contains(" advertised=\(machine.advertised) "))
+        }
+      }
+    }
+
+    @Test("Without a key and a private address, the agent waits, and then exits with 75")
+    func onlyPublic() async throws {
+      let script = Self.script(["docker0= 172.17.0.1/16", "eth0 203.0.113.9/24"], via: "203.0.113.1")
+      let flags = ["--membership", "gossip", "--bind-addr", "", "--retry-join", "203.0.113.9"]
+      try await Program.with { program in
+        try await program.withAgent(flags, under: Program.isolated("--net", script: script)) { agent in
+          let line = try await agent.waitForLine(containing: "waiting up to 1m")
+          #expect(line.contains("encrypt") && line.contains("bind-addr"))
+          try await eventually("the wait ends", within: Program.convergence) {
+            agent.errors.ranges(of: "only the public address").count == 2
+          }
+          try await agent.expectExit(.code(75))
+          #expect(!agent.errors.contains("gossip started"))
         }
       }
     }

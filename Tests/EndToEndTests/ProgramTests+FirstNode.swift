@@ -73,9 +73,10 @@ extension ProgramTests {
     @Test("It leaves the address to another node on its machine, and joins that")
     func takenAddress() async throws {
       try await withServers { _, host, _ in
-        try await GossipAgent.run(on: host) { first in
+        let key = ["--encrypt", Release.firstKey]
+        try await GossipAgent.run(on: host, key) { first in
           let flags = ["--bind-addr", "", "--retry-join", "10.77.0.1", "--node-name", "guest", "--http-addr", ":81"]
-          try await GossipAgent.run(on: host, flags) { _ in try await first.waitFor("guest", "alive") }
+          try await GossipAgent.run(on: host, key + flags) { _ in try await first.waitFor("guest", "alive") }
         }
       }
     }
@@ -115,13 +116,29 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without entries, it warns of its public address, and of a missing key", arguments: [false, true])
+    @Test("Without entries, it takes its public address only with a key, and warns of it", arguments: [false, true])
     func publicAddress(hasKey: Bool) async throws {
       try await withServers { program, host, _ in
         if hasKey { try program.write("\([Release.firstKey])", to: "data/keyring.json") }
         try await GossipAgent.run(of: program, on: host, ["--bind-addr", ""]) { first in
-          let line = try await first.process.waitForLine(containing: "has chosen the public address 203.0.113.11")
-          #expect(line.contains("WARN") && line.contains("bind-addr") && line.contains("encrypt") != hasKey)
+          let line = try await first.process.waitForLine(containing: "gossip started")
+          #expect(line.contains(hasKey ? "address=203.0.113.11:" : "address=10.77.0.1:"))
+          if hasKey { try await first.process.waitForLine(containing: "has chosen the public address 203.0.113.11") }
+        }
+      }
+    }
+
+    @Test("Without a key, it keeps running at its private address if a lookup points to the public one")
+    func publicSeed() async throws {
+      try await withServers { program, host, _ in
+        try program.write("203.0.113.99\n", to: "list")
+        let flags = ["--bind-addr", "", "--retry-join", "provider=file file=list"]
+        let cause = "only the public address 203.0.113.11 fits"
+        #expect(try await doctor(program, on: host, flags).output.contains(cause))
+        try await GossipAgent.run(of: program, on: host, flags) { first in
+          try await first.process.waitForLine(containing: cause)
+          #expect(try await first.ask("join-status").output.contains(cause))
+          #expect(try await first.ask("members").output.contains("10.77.0.1:8946"))
         }
       }
     }

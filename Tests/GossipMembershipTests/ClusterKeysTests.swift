@@ -6,132 +6,92 @@ import Testing
 @testable import GossipCore
 @testable import GossipMembership
 
-@Suite("Keys of a node that was off while the cluster changed its key", .realTime)
-struct ClusterKeysTests {
+/// Each number in these tests is the value of all bytes of a key. The first key of a list encrypts.
+@Suite("The choice between encrypt and the stored keys", .realTime)
+final class ClusterKeysTests {
   struct Example: Sendable, CustomTestStringConvertible {
     let testDescription: String
-    /// The stored keys, the primary one first. Each number is the value of all bytes of a key.
     let stored: [UInt8]
-    /// The key in `encrypt` when the keys were stored, and the current one.
-    let encrypt: (old: UInt8, new: UInt8)
-    /// The keys of the members. The first one encrypts.
-    let members: [UInt8]
-    /// The keys after a join, which are the same after a restart and another join.
-    let expected: [UInt8]
+    /// The value of `encrypt` when the keys were stored; empty for the first format, which does not record it.
+    let old: [UInt8]
+    /// The values of `encrypt` at the next starts, each with the keys that the node then uses.
+    let starts: [(encrypt: [UInt8], expected: [UInt8])]
+
+    init(_ description: String, stored: [UInt8], old: [UInt8], _ starts: ([UInt8], [UInt8])...) {
+      testDescription = description
+      self.stored = stored
+      self.old = old
+      self.starts = starts
+    }
   }
 
-  private static let examples = [
-    Example(
-      testDescription: "A new key that the cluster uses replaces the stored ones", stored: [1], encrypt: (1, 2),
-      members: [2], expected: [2]),
-    Example(
-      testDescription: "A new key that is among the stored ones becomes the primary key, and the others are kept",
-      stored: [1, 2], encrypt: (1, 2), members: [2], expected: [2, 1]),
-    Example(
-      testDescription: "A new key that members have only installed becomes the primary key, and theirs is kept",
-      stored: [1], encrypt: (1, 2), members: [1, 2], expected: [2, 1]),
-    Example(
-      testDescription: "A new key that no member knows is not used", stored: [1], encrypt: (1, 9), members: [1],
-      expected: [1]),
-    Example(
-      testDescription: "An old key in encrypt does not come back", stored: [2], encrypt: (1, 1), members: [2, 1],
-      expected: [2]),
+  static let examples = [
+    Example("A retired key in encrypt does not come back", stored: [2], old: [1], ([1], [2]), ([1], [2])),
+    Example("A changed encrypt wins at each start", stored: [2], old: [1], ([3], [3]), ([3], [3])),
+    Example("A typing mistake can be undone", stored: [2], old: [1], ([9], [9]), ([1], [2])),
+    Example("A stored key in encrypt encrypts", stored: [1, 2], old: [1], ([2], [2, 1]), ([2], [2, 1])),
+    Example("A former value counts as a change", stored: [2], old: [1], ([2], [2]), ([1], [1])),
+    Example("Several keys win if one is not stored", stored: [2, 1], old: [1], ([3, 2], [3, 2]), ([3], [3])),
+    Example("Several keys are unchanged as a whole", stored: [2], old: [2, 1], ([2, 1], [2])),
+    Example("The first format keeps its keys", stored: [2], old: [], ([1], [2]), ([1], [2]), ([3], [3])),
+    Example("Without encrypt, the stored keys count", stored: [2, 1], old: [1], ([], [2, 1]), ([1], [2, 1])),
   ]
 
   private let folder = FileManager.default.temporaryDirectory.appending(path: "keys-\(UUID().uuidString)")
-  private let seed = PeerAddress(.loopbackV4, port: 8946)
+  private var file: KeyRingFile { KeyRingFile(folder: folder.path()) }
 
-  @Test("A join finds out which keys the cluster uses", arguments: examples)
-  func join(example: Example) async throws {
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try store(example.stored, encrypt: example.encrypt.old)
-    let members = try example.members.map(key)
-    for _ in 1...2 {
-      let keys = try start(encrypt: example.encrypt.new)
-      var isAnswered = false
-      if keys.beginTrial(with: seed) {
-        isAnswered = simulateExchange(with: members, using: keys)
-        keys.endTrial(with: seed)
-      }
-      #expect(isAnswered || simulateExchange(with: members, using: keys))
-      #expect(try await list(keys) == example.expected)
+  deinit { try? FileManager.default.removeItem(at: folder) }
+
+  @Test("A node starts with the newer keys, and loses no stored one", arguments: examples)
+  func start(example: Example) async throws {
+    try file.store(try #require(try ring(example.stored)))
+    if let old = try ring(example.old) { file.remember([old]) }
+    for (encrypt, expected) in example.starts {
+      #expect(try start(encrypt).packetEnvelope.ring == ring(expected), "encrypt: \(encrypt)")
+      #expect(try Set(#require(try file.load()).keys) == Set(#require(try ring(example.stored)).keys))
     }
   }
 
-  @Test("Without a join of its own, a node accepts the new key from the first member that uses it")
-  func incoming() async throws {
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try store([1], encrypt: 1)
-    let keys = try start(encrypt: 2)
-    #expect(try keys.incomingStreamEnvelope.ring?.keys == [key(1), key(2)])
-    keys.recordUse(of: try key(2), localKey: try key(1))
-    #expect(try await list(keys) == [2])
-  }
-
-  @Test("After a member has used a stored key, other members cannot activate the new one")
-  func storedKeyInUse() async throws {
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try store([1], encrypt: 1)
-    let keys = try start(encrypt: 2)
-    keys.recordUse(of: try key(1), localKey: try key(1))
-    #expect(try keys.incomingStreamEnvelope.ring?.keys == [key(1)])
-    #expect(try await list(keys) == [1])
-  }
-
-  @Test("A key trial does not activate the new key, since it does not show that the cluster uses that key")
-  func otherTrial() async throws {
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try store([1], encrypt: 1)
-    let new = [UInt8](repeating: 2, count: 16)
-    let request = StreamMessage.pushPull(PushPull(isJoin: false, isKeyTrial: true)).encoded()
-    let ping = StreamMessage.ping(Ping(sequence: 1, node: "node")).encoded()
-    let node = try TestNode(key: new, keyRingFile: KeyRingFile(folder: folder.path()))
-    try await node.run { port in
-      for (message, key) in [(request, try key(2)), (ping, try key(1))] {
-        let envelope = StreamEnvelope(label: .none, ring: KeyRing(primary: key))
-        #expect(try await !exchange(try envelope.wrap(message, from: .initiator), withPort: port).isEmpty)
-      }
+  @Test("A key that encrypt got while the node ran does not come back after it was removed")
+  func twoChangesWithoutRestart() async throws {
+    let requests: [KeyRingRequest] = [(1, 2), (2, 3)].flatMap { old, new in
+      [.install(bytes(new)), .use(bytes(new)), .remove(bytes(old))]
     }
-    #expect(node.driver.statistics?.rejected == 0, "the stored key is still in use")
+    try await apply(requests, to: try start([1]))
+    #expect(try start([2]).packetEnvelope.ring == ring([3]))
   }
 
-  @Test("A key in `encrypt` counts as new again if there was another one in between")
-  func backAndForth() throws {
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try store([2], encrypt: 1)
-    for (encrypt, isNew) in [(UInt8(1), false), (2, false), (1, true)] {
-      #expect(try start(encrypt: encrypt).beginTrial(with: seed) == isNew)
-    }
+  @Test("After encrypt has won, a reload does not revive the stored keys, and a key change replaces them")
+  func afterWinning() async throws {
+    try await apply([.install(bytes(2))], to: try start([1]))
+    let reloaded = try start([3])
+    #expect(reloaded.adopt(try #require(try ring([3]))))
+    try await apply([.list], to: reloaded)
+    let restarted = try start([3])
+    #expect(try restarted.packetEnvelope.ring == ring([3]))
+    try await apply([.install(bytes(4)), .use(bytes(4)), .remove(bytes(3))], to: restarted)
+    #expect(try start([3]).packetEnvelope.ring == ring([4]))
   }
 
-  private func key(_ byte: UInt8) throws -> GossipKey { try GossipKey(bytes: [UInt8](repeating: byte, count: 16)) }
-
-  private func store(_ keys: [UInt8], encrypt: UInt8) throws {
-    let file = KeyRingFile(folder: folder.path())
-    try file.store(try #require(KeyRing(try keys.map(key))))
-    file.remember(try key(encrypt))
+  @Test("A reload that drops a key from encrypt needs a restart, because the node still accepts that key")
+  func fewerKeys() throws {
+    #expect(try !start([2, 1]).adopt(#require(try ring([2]))))
   }
 
-  private func start(encrypt: UInt8) throws -> ClusterKeys {
-    try ClusterKeys(
-      label: .none, configured: try key(encrypt), file: KeyRingFile(folder: folder.path()),
-      logger: LogCapture().logger)
+  private func bytes(_ byte: UInt8) -> [UInt8] { [UInt8](repeating: byte, count: 16) }
+
+  private func ring(_ keys: [UInt8]) throws -> KeyRing? { KeyRing(try keys.map { try GossipKey(bytes: bytes($0)) }) }
+
+  private func start(_ encrypt: [UInt8]) throws -> ClusterKeys {
+    try ClusterKeys(label: .none, configured: try ring(encrypt), file: file, logger: LogCapture().logger)
   }
 
-  /// Simulates an exchange with a seed that has the keys `members`. Returns whether the seed can answer.
-  private func simulateExchange(with members: [GossipKey], using keys: ClusterKeys) -> Bool {
-    guard let primary = keys.streamEnvelope(to: seed).ring?.primary, members.contains(primary) else { return false }
-    keys.recordUse(of: members[0], localKey: primary)
-    return true
-  }
-
-  /// Applies all queued changes, and returns the keys.
-  private func list(_ keys: ClusterKeys) async throws -> [UInt8] {
+  /// Carries out all queued changes, and then these requests.
+  private func apply(_ requests: [KeyRingRequest], to keys: ClusterKeys) async throws {
     let (answers, continuation) = AsyncStream.makeStream(of: KeyRingResponse.self)
-    keys.answer(.list) { continuation.yield($0) }
+    for request in requests { keys.answer(request) { continuation.yield($0) } }
     let changes = Task { await keys.applyChanges() }
     defer { changes.cancel() }
-    let answer = try #require(await answers.first { _ in true })
-    return try answer.keys.map { try #require(Data(base64Encoded: $0)?.first) }
+    for await answer in answers.prefix(requests.count) { #expect(answer.succeeded, "\(answer.message)") }
   }
 }

@@ -72,7 +72,7 @@ struct EncryptionTests {
     let nonce = [UInt8](repeating: 3, count: 12)
     let plaintext = [UInt8](repeating: 0x11, count: 31) + [last]
     let payload = [0] + nonce + key.cipher.seal(plaintext, nonce: nonce, authenticating: [])
-    let opened = SealedPayload.open(payload[...], with: KeyRing(primary: key), authenticating: [])?.plaintext
+    let opened = SealedPayload.open(payload[...], with: KeyRing(primary: key), authenticating: [])
     #expect(opened == (isValid ? Array(plaintext.dropLast(Int(last))) : nil))
   }
 

@@ -118,7 +118,7 @@ struct StreamEndTests {
     let connector = StreamConnector(context: context, clock: ContinuousClock())
     let peer = PeerAddress(.loopbackV4, port: 1)
     await connector.connect(
-      StreamID(.outgoing, number: 1), to: peer, reusing: nil, in: context.keys.streamEnvelope(to: peer),
+      StreamID(.outgoing, number: 1), to: peer, reusing: nil, in: context.keys.streamEnvelope,
       within: .seconds(20))
     #expect(try await inputs() == ["failed", "ended"])
   }

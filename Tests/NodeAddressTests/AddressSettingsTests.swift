@@ -77,7 +77,7 @@ struct AddressSettingsTests {
       _ = try await AddressSettings(advertise: "me.example").resolved(by: FailingResolver(error: failure), on: [])
     }
     #expect(error?.description == "advertise-addr: \(failure); \(failure.remedy)")
-    #expect(error?.lookupRemedy == failure.remedy)
+    #expect(error?.remedy == failure.remedy)
     #expect(error?.isTemporary == true)
   }
 }

@@ -126,11 +126,12 @@ struct NodeAddressesTests {
     }
   }
 
-  private func addresses(_ layout: Layout) throws -> NodeAddresses {
+  private func addresses(_ layout: Layout, hasKey: Bool = true) throws -> NodeAddresses {
     let sources = Dictionary(
       uniqueKeysWithValues: layout.seeds.compactMap { seed, source in IPAddress(seed).map { ($0, IPAddress(source)) } })
     return try NodeAddresses(
-      layout.settings, interfaces: machine(layout.interfaces),
+      AddressSettings(bind: layout.settings.bind, advertise: layout.settings.advertise, allowsPublic: hasKey),
+      interfaces: machine(layout.interfaces),
       seeds: KnownSeeds(try layout.seeds.keys.sorted().map { try JoinEntry.parse($0) }),
       source: { sources[$0] ?? nil }, isTaken: { address, _ in "\(address)" == Self.taken })
   }
@@ -142,6 +143,54 @@ struct NodeAddressesTests {
     let bound = try #require(IPAddress(layout.bound ?? layout.advertised))
     #expect(addresses.advertised == HostPort(advertised, port: 8946))
     #expect(addresses.bound == HostPort(bound, port: 8946))
+  }
+
+  private static let publicOnly = ["eth0 203.0.113.11 2001:db8::11 default", "docker0 172.17.0.1"]
+
+  @Test(
+    "Without a key, a node has a public address only if a setting names it",
+    arguments: [
+      Layout("A private card", server, "10.0.0.11"),
+      Layout("A VPN", publicOnly + ["wg0 10.8.0.2"], "10.8.0.2"),
+      Layout("Private IPv6", ["eth0 203.0.113.11 fd00::11 default"], "fd00::11"),
+      Layout("All addresses", server, bind: "0.0.0.0", bound: "0.0.0.0", "10.0.0.11"),
+      Layout("Seeds on loopback", publicOnly, seeds: ["127.0.0.2": "127.0.0.1"], "127.0.0.1"),
+      Layout("Seeds on the bridge", publicOnly, seeds: ["172.17.0.2": "172.17.0.1"], "172.17.0.1"),
+      Layout("bind-addr", publicOnly, bind: "203.0.113.11", "203.0.113.11"),
+      Layout("advertise-addr", publicOnly, advertise: "203.0.113.11", "203.0.113.11"),
+    ]
+      + ["100.64.0.2", "198.18.0.2", "198.19.255.2", "240.0.0.2"].map {
+        Layout("A pod at \($0)", ["eth0 \($0) default"], $0)
+      })
+  func withoutKey(_ layout: Layout) throws {
+    let addresses = try addresses(layout, hasKey: false)
+    #expect("\(addresses.advertisedAddress)" == layout.advertised)
+    #expect("\(addresses.boundAddress)" == layout.bound ?? layout.advertised)
+    #expect(addresses.publicAddressProblem == nil && addresses.publicAddressWarning == nil)
+  }
+
+  @Test(
+    "Without a key, neither a container bridge nor loopback replaces the only public address",
+    arguments: [
+      Layout("No entries", publicOnly, "203.0.113.11"),
+      Layout("A public seed", publicOnly, seeds: ["198.51.100.7": "203.0.113.11"], "203.0.113.11"),
+      Layout("Its own address as the seed", publicOnly, seeds: ["203.0.113.11": "203.0.113.11"], "203.0.113.11"),
+      Layout("A DNS name", publicOnly, seeds: ["jobs.example": ""], "203.0.113.11"),
+      Layout("Only a port", publicOnly, bind: ":8946", "203.0.113.11"),
+      Layout("Dkron's template", ["eth0 203.0.113.11 default"], bind: "{{ GetPrivateIP }}:8946", "203.0.113.11"),
+      Layout("Global IPv6", ["eth0 2001:db8::11 default"], "2001:db8::11"),
+    ])
+  func onlyPublic(_ layout: Layout) throws {
+    let error = NodeAddressError.onlyPublic(try #require(IPAddress(layout.advertised)))
+    #expect(throws: error) { try addresses(layout, hasKey: false) }
+    #expect("\(try addresses(layout).advertisedAddress)" == layout.advertised)
+  }
+
+  @Test("Without a key, a node stays private and has a problem if only its public address reaches the seeds")
+  func publicSeeds() throws {
+    let addresses = try addresses(Layout("", Self.server, seeds: ["198.51.100.7": "203.0.113.11"], ""), hasKey: false)
+    #expect("\(addresses.boundAddress)" == "10.0.0.11")
+    #expect(addresses.publicAddressProblem?.cause.contains("203.0.113.11") == true)
   }
 
   @Test("The address of this machine counts at the end of a long list")

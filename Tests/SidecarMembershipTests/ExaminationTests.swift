@@ -12,7 +12,8 @@ import Testing
 struct ExaminationTests {
   private static func configuration(key: GossipKey? = nil) -> SidecarConfiguration {
     SidecarConfiguration(
-      address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
+      address: ProgramAddress("10.0.0.1"), keys: key.map(KeyRing.init(primary:)), keyOrigin: .setting("--encrypt"),
+      keyRingFile: nil, label: .none)
   }
 
   private func examine(

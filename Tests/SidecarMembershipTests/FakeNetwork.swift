@@ -186,7 +186,8 @@ struct FakeNetwork: Sendable {
     let hosts = AwaitableValue(nodes)
     self.hosts = hosts
     var configuration = SidecarConfiguration(
-      address: ProgramAddress("10.0.0.1"), key: key, keyOrigin: .setting("--encrypt"), keyRingFile: nil, label: .none)
+      address: ProgramAddress("10.0.0.1"), keys: key.map(KeyRing.init(primary:)), keyOrigin: .setting("--encrypt"),
+      keyRingFile: nil, label: .none)
     configuration.isPassive = isPassive
     configure(&configuration)
     let dialer = SeedDialer(clock: ManualClock()) { _ in nil }

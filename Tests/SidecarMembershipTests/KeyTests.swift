@@ -97,7 +97,7 @@ struct KeyTests {
     try await withTemporaryFolder { folder in
       if let content { try PrivateFile.write(Array(content.utf8), to: "\(folder)/keyring") }
       let configuration = SidecarConfiguration(
-        address: ProgramAddress(nil), key: hasKey ? try GossipKey(Secret(Self.keys[0])) : nil,
+        address: ProgramAddress(nil), keys: hasKey ? try KeyRing(parsing: Secret(Self.keys[0])) : nil,
         keyOrigin: .setting(""), keyRingFile: "\(folder)/keyring", label: .none)
       do {
         let keys = try await configuration.readKeys().ring?.keys ?? []

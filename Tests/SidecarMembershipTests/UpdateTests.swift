@@ -25,7 +25,8 @@ struct UpdateTests {
     host: UInt8 = 1, hasKey: Bool = false, _ change: ProgramUpdate.AddressChange = .unchanged
   ) async throws -> FakeNetwork {
     let configuration = SidecarConfiguration(
-      address: ProgramAddress("10.0.0.\(host)"), key: hasKey ? try GossipKey(Secret("MDEyMzQ1Njc4OWFiY2RlZg==")) : nil,
+      address: ProgramAddress("10.0.0.\(host)"),
+      keys: hasKey ? try KeyRing(parsing: Secret("MDEyMzQ1Njc4OWFiY2RlZg==")) : nil,
       keyOrigin: .dkronFile("dkron.yml"), keyRingFile: nil, label: .none)
     let update = ProgramUpdate(configuration, addressChange: change) { [adoptions] in adoptions.change { $0 += 1 } }
     let network = FakeNetwork([1: Self.program()]) { [reads] in

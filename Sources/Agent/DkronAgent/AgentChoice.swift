@@ -15,11 +15,7 @@ package struct AgentLocation: Sendable, Equatable {
   }
 
   /// The flag that selects this agent, as it is typed in a shell.
-  package var flag: String {
-    let path = UntrustedText.excerpt(dataDirectory, limit: 500)
-    let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
-    return isPlain ? "--data-dir \(path)" : "--data-dir '\(path.replacing("'", with: #"'\''"#))'"
-  }
+  package var flag: String { "--data-dir \(dataDirectory.prefix(500).shellWord)" }
 }
 
 /// The facts that decide which agent a command means, and the rule that chooses it.

@@ -1,6 +1,8 @@
 internal import AgentAPI
 internal import GossipCore
 internal import GossipMembership
+internal import JoinCryptography
+internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import StatusServer
@@ -22,13 +24,18 @@ struct ClusterKeyList {
   /// Returns the key with this ID, or in base64. Throws `RequestRejection` if it is invalid or unknown.
   func key(_ text: Secret) throws -> GossipKey {
     if let key = known.first(where: { $0.id == text.reveal() }) { return key }
+    if text.reveal().wholeMatch(of: /[0-9a-f]{6,10}/) != nil {
+      throw RequestRejection.invalid("no member has a key with this ID; \(Self.command("list")) shows the IDs")
+    }
+    let ring: KeyRing
     do {
-      return try GossipKey(text)
+      ring = try KeyRing(parsing: text)
     } catch {
       throw RequestRejection.invalid(
-        "this is neither the ID of a key, as \(Self.command("list")) shows it, nor a valid key: \(error); "
-          + "'\(ProgramName.current) keygen' creates one")
+        "this is neither the ID of a key nor a valid key: \(error.cause.withRemedy(error.remedy))")
     }
+    if ring.keys.count > 1 { throw RequestRejection.invalid("these are \(ring.keys.count) keys; give one of them") }
+    return ring.primary
   }
 
   /// Returns the step that follows a successful request, with the command for it; nil if nothing is left to do.
@@ -36,7 +43,7 @@ struct ClusterKeyList {
   /// - Parameters:
   ///   - key: the key of the request; nil for `list`.
   ///   - configured: the value of `encrypt` on this node.
-  func nextStep(after action: KeyRequest.Action, _ key: GossipKey?, configured: GossipKey?) -> String? {
+  func nextStep(after action: KeyRequest.Action, _ key: GossipKey?, configured: KeyRing?) -> String? {
     let others = known.filter { action == .install || $0 != key }
     if let key, action == .install, users(of: key).count < answers.count {
       return "to encrypt with the new key, run \(Self.command("use \(key.id)"))"
@@ -49,7 +56,7 @@ struct ClusterKeyList {
       return "if \(spare.id) is the new key, run \(Self.command("use \(spare.id)")); if it is an old one, run "
         + Self.command("remove \(spare.id)")
     }
-    guard action == .remove, let last = others.first, last != configured else { return nil }
+    guard action == .remove, let last = others.first, [last] != configured?.keys else { return nil }
     return "to finish, set encrypt to the new key on all nodes; running agents need no restart"
   }
 
@@ -75,6 +82,26 @@ struct ClusterKeyList {
     return silent.isEmpty ? nil : "no answer from \(Self.list(silent)); try again, or use --force to ignore this"
   }
 
+  /// Returns warnings about the members that miss a change, or that forget it.
+  static func warnings(about members: [Member], before action: KeyRequest.Action) -> [String] {
+    let absent = action == .use ? members : []
+    let beforeReturn = "set their encrypt to it before they return"
+    let groups: [(members: [Member], cause: String, remedy: String)] = [
+      (absent.filter { $0.status == .failed }, "failed members do not use the key yet", beforeReturn),
+      (
+        absent.filter { $0.status == .left || $0.status == .leaving },
+        "members that have left do not use the key yet", beforeReturn
+      ),
+      (
+        members.filter(\.isDkron), "Dkron members forget the new key when they restart",
+        "set their encrypt to it as soon as it is in use"
+      ),
+    ]
+    return groups.filter { !$0.members.isEmpty }.map {
+      "\($0.cause): \(list($0.members.map(\.name), limit: 50)); \($0.remedy)"
+    }
+  }
+
   /// Returns the members on which a key encrypts.
   private func users(of key: GossipKey) -> [String] {
     members.filter { answers[$0]?.keys.first == key.base64.reveal() }
@@ -84,7 +111,7 @@ struct ClusterKeyList {
   private static func command(_ arguments: String) -> String { "'\(ProgramName.current) keys \(arguments)'" }
 
   /// Returns the first names, and the number of the others.
-  static func list(_ names: [String], limit: Int = 5) -> String {
+  private static func list(_ names: [String], limit: Int = 5) -> String {
     let shown = names.prefix(limit).joined(separator: ", ")
     return names.count > limit ? "\(shown) and \(names.count - limit) more" : shown
   }

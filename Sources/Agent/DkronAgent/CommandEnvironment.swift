@@ -13,6 +13,7 @@ package struct CommandEnvironment: Sendable {
   /// The providers for cloud queries.
   package let registry = BuiltinProviders.registry
   let files: DetachedFileSystem
+  private static let ownFiles: DetachedFileSystem = .init(LocalFileSystem.own)
 
   /// Reads the environment of this process.
   package init() {
@@ -51,7 +52,8 @@ package struct CommandEnvironment: Sendable {
     // A file of an entry that hangs must not shorten the time for the file with the gossip key.
     ConfigurationLoader(
       environment: variables, files: InterruptibleFileSystem(files), entryFiles: InterruptibleFileSystem(files),
-      registry: registry, skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
+      ownFiles: InterruptibleFileSystem(Self.ownFiles), registry: registry, skipsReferences: skipsReferences,
+      checkTemplate: LocalTemplates.mistake)
   }
 
   /// Runs `body` with a loader, on a thread that may block.
@@ -118,7 +120,7 @@ package struct CommandEnvironment: Sendable {
     let reasons = entries.flatMap(\.problems).map {
       CommandFailure.Reason(Explanation($0.message, remedy: $0.remedy), details: $0.details)
     }
-    if reasons.isEmpty { return entries.compactMap(\.entry) }
+    if reasons.isEmpty { return entries.compactMap(\.entry).numberingLookalikes(using: BuiltinProviders.registry) }
     throw CommandFailure(.configuration, reasons: slip(in: arguments).map { [.init($0)] } ?? reasons)
   }
 

@@ -7,8 +7,10 @@ internal import NodeAddress
 internal import PeerDiscovery
 
 extension AddressSettings {
-  init(_ configuration: AgentConfiguration) {
-    self.init(bind: configuration[Settings.bindAddress], advertise: configuration[Settings.advertiseAddress])
+  init(_ configuration: AgentConfiguration, allowsPublic: Bool = true) {
+    self.init(
+      bind: configuration[Settings.bindAddress], advertise: configuration[Settings.advertiseAddress],
+      allowsPublic: allowsPublic)
   }
 }
 

@@ -28,15 +28,15 @@ extension NodeService {
 
   /// Returns whether the node already encrypts with the key of a new configuration, and if so, tells it the setting.
   func adoptKey(of new: AgentConfiguration) async -> Bool {
-    guard let key = new[Settings.encrypt].flatMap({ try? GossipKey($0) }) else { return false }
-    return await runningNode?.agentDriver?.adopt(configured: key) ?? false
+    guard let keys = new.keyRing else { return false }
+    return await runningNode?.agentDriver?.adopt(configured: keys) ?? false
   }
 
   private func carryOut(_ request: KeyRequest, on node: GossipMembership) async throws -> KeyResponse {
     let live = node.members().filter { $0.status == .alive }.map(\.name)
     let answers = try await node.requestKeys(.list)
     let list = ClusterKeyList(members: live, answers: answers)
-    let configured = configuration[Settings.encrypt].flatMap { try? GossipKey($0) }
+    let configured = configuration.keyRing
     let change: ([UInt8]) -> KeyRingRequest
     switch request.action {
     case .list: return KeyResponse(live, answers, nextStep: list.nextStep(after: .list, nil, configured: configured))
@@ -48,20 +48,7 @@ extension NodeService {
     if request.force != true, let risk = list.risk(of: request.action, key) {
       throw MembershipError(.rejected, "nothing was changed", remedy: risk)
     }
-    var warnings: [String] = []
-    let members: [Member] = node.members()
-    let failed = members.filter { $0.status == .failed }.map(\.name)
-    if request.action == .use, !failed.isEmpty {
-      warnings.append(
-        "failed members do not use the key yet: \(ClusterKeyList.list(failed)); set their encrypt to it before they return"
-      )
-    }
-    let forgetful = members.filter(\.isDkron).map(\.name)
-    if !forgetful.isEmpty {
-      warnings.append(
-        "Dkron members forget the new key when they restart: \(ClusterKeyList.list(forgetful, limit: 50)); set their "
-          + "encrypt to it as soon as it is in use")
-    }
+    let warnings = ClusterKeyList.warnings(about: node.members(), before: request.action)
     let results = try await node.requestKeys(change(Base64.decode(key.base64.reveal()) ?? []))
     let nextStep = list.nextStep(after: request.action, key, configured: configured)
     return KeyResponse(live, results, nextStep: nextStep, warnings: warnings)

@@ -8,7 +8,7 @@ extension PeersFile {
   /// Creates the file of the agent with this data folder. A reload changes its fingerprint.
   init(in folder: String, _ environment: CommandEnvironment, current: @escaping @Sendable () -> AgentConfiguration) {
     // An earlier release may have included this key, and Dkron may get another one before the file is written again.
-    let firstKey = current()[Settings.encrypt]
+    let firstRing = current().keyRing
     self.init(
       dataDirectory: folder, nodeName: current()[Settings.nodeName], ownsFolder: current().isSidecar,
       files: DetachedFileSystem.local
@@ -19,7 +19,7 @@ extension PeersFile {
       return Fingerprint(
         entries: configuration.entries.map(\.entry), registry: environment.registry, environment: environment.variables,
         label: configuration[Settings.clusterLabel] ?? "", machine: String(decoding: machine, as: UTF8.self),
-        keys: [firstKey, configuration[Settings.encrypt]].compactMap(\.self) + (ring?.keys.map(\.base64) ?? []))
+        keys: [firstRing, configuration.keyRing, ring].flatMap { $0?.keys.map(\.base64) ?? [] })
     }
   }
 }

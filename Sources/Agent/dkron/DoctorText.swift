@@ -113,7 +113,8 @@ struct DoctorText {
     let tester = report.node?.product == Product.dkron.name ? "a server" : "one of them"
     let next: String? = report.node.flatMap {
       diagnosis.severity == nil
-        ? "; while this node runs, test that on \(tester) with '\(ProgramName.current) doctor \($0.address)'" : nil
+        ? "; while this node runs, test that on \(tester) with '\(ProgramName.current) doctor \($0.address.shellWord)'"
+        : nil
     }
     let result = Self.paragraphs(["\(count)\(aside). Not checked: \(report.notChecked)\(next ?? "")."])
     let isAdvised = diagnosis.findings.contains { $0.remedy?.contains(ProcessUser.commandRemedy) == true }

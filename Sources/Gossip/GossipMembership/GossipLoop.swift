@@ -177,7 +177,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     switch effect {
     case .sendPacket(let packet, to: let peer): send(packet, to: peer)
     case .openStream(let id, to: let peer, deadline: let deadline):
-      let envelope = context.keys.streamEnvelope(to: peer)
+      let envelope = context.keys.streamEnvelope
       streams.add(id, envelope: envelope)
       let limit = now.duration(to: deadline)
       let connector = StreamConnector(context: context, clock: clock)
@@ -221,7 +221,7 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
 
   private mutating func send(_ message: [UInt8], on id: StreamID) {
     do {
-      let envelope = streams.envelope(of: id) ?? context.keys.incomingStreamEnvelope
+      let envelope = streams.envelope(of: id) ?? context.keys.streamEnvelope
       streams.write(try envelope.wrap(message, from: StreamSide(localSideOf: id)), on: id)
     } catch {
       close(id)

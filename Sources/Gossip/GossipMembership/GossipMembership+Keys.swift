@@ -2,19 +2,14 @@ package import GossipCore
 internal import JoinMembership
 
 extension GossipMembership {
-  /// Whether this node has a key, in its settings or its key ring. Waits until it runs; nil if it does not.
-  package var isEncrypted: Bool? {
-    get async { await waitUntilRunning() ? keys?.primary != nil : nil }
-  }
-
   /// Whether the node has a gossip key; nil before its start, for which this does not wait.
   package var hasKey: Bool? { keys.map { $0.primary != nil } }
 
-  /// The key that encrypts; nil without one.
-  package var primaryKey: GossipKey? { keys?.primary }
+  /// Returns whether a start with this value of `encrypt` would lead to the keys in use.
+  package func uses(configured ring: KeyRing) -> Bool { keys?.isInEffect(ring) ?? false }
 
-  /// Takes a key as the value of `encrypt` if this node already encrypts with it. Returns whether it does.
-  package func adopt(configured key: GossipKey) -> Bool { keys?.adopt(configured: key) ?? false }
+  /// Takes keys as the value of `encrypt` if this node already uses them. Returns whether it does.
+  package func adopt(configured ring: KeyRing) -> Bool { keys?.adopt(ring) ?? false }
 
   /// Sends a request about encryption keys to all members, this node included. Returns the responses by name. Members
   /// that do not respond are missing, and are asked three times, which takes about ten seconds in a small cluster.

@@ -1,4 +1,5 @@
 internal import GossipCore
+internal import JoinCryptography
 internal import JoinMembership
 package import JoinPrimitives
 internal import LocalSystem
@@ -120,13 +121,12 @@ extension GossipMembership {
   private func loadKeys() throws -> ClusterKeys {
     do {
       return try ClusterKeys(
-        label: configuration.label, configured: try configuration.key.map { try GossipKey($0) },
+        label: configuration.label, configured: try configuration.key.map(KeyRing.init(parsing:)),
         file: configuration.keyRingFile, logger: logger)
     } catch let error as KeyRingFileError {
       throw MembershipError(.denied, error.problem, remedy: error.remedy)
-    } catch {
-      let remedy = "create a key with '\(ProgramName.current) keygen', and use it for all members"
-      throw MembershipError(.denied, "\(error)", remedy: remedy)
+    } catch let mistake as GossipKeyText.Mistake {
+      throw MembershipError(.denied, mistake.cause, remedy: mistake.remedy)
     }
   }
 }

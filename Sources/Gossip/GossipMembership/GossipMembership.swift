@@ -161,22 +161,9 @@ package final class GossipMembership: MembershipDriver {
   /// Joins through one seed.
   private func exchange(with seed: Seed, over connection: SeedConnection?, terms: JoinTerms) async -> ExchangeResult {
     let peer = PeerAddress(seed.address, port: seed.port ?? configuration.port)
-    if let keys, keys.beginTrial(with: peer) {
-      let result = await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: true)
-      keys.endTrial(with: peer)
-      // The cluster may still use a stored key. If so, the next exchange succeeds. Only an entry can say that this is
-      // still the right cluster, because the new key may be that of another one.
-      guard case .otherCluster = result.result, result.verdict == nil, terms.source != .memory else { return result }
-    }
-    return await exchangeOnce(with: peer, over: connection, terms: terms, isKeyTrial: false)
-  }
-
-  private func exchangeOnce(
-    with peer: PeerAddress, over connection: SeedConnection?, terms: JoinTerms, isKeyTrial: Bool
-  ) async -> ExchangeResult {
     let id = state.withLock { state in
       state.lastJoin += 1
-      return JoinID(state.lastJoin, isKeyTrial: isKeyTrial)
+      return JoinID(state.lastJoin)
     }
     let (results, answer) = AsyncStream.makeStream(of: ExchangeResult.self)
     answer.onTermination = { [inputs] end in

@@ -17,9 +17,9 @@ package struct GossipMembershipConfiguration: Sendable {
   package var timing = GossipTiming.lan
   /// The time until a failed member is removed.
   package var reconnectTimeout = Duration.seconds(24 * 3600)
-  /// The cluster's key in base64.
+  /// The cluster's keys in base64, as `GossipKeyText` reads them.
   package var key: Secret?
-  /// The file that stores changed keys. They are used instead of `key`, but joins first try a new `key`.
+  /// The file that stores changed keys. They are used instead of `key`, until that changes.
   package var keyRingFile: KeyRingFile?
   /// The cluster's label.
   package var label = ClusterLabel.none

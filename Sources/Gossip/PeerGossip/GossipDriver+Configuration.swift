@@ -29,7 +29,10 @@ extension GossipDriver {
     public var tags: [String: String]
     /// The key that encrypts all messages: 16, 24 or 32 random bytes in base64, the same on all members.
     ///
-    /// Without a key, every machine that reaches the port can join the cluster and read its members.
+    /// While you change the key, write several with commas between them. The first one encrypts, and all decrypt.
+    ///
+    /// Without a key, every machine that reaches the port can join the cluster and read its members. The driver then
+    /// uses a public address only if ``bindAddress`` or ``advertiseAddress`` names it.
     public var encryptionKey: Secret?
     /// A name that separates clusters in one network, at most 255 bytes long and the same on all members.
     public var clusterLabel: String?
@@ -93,13 +96,20 @@ extension GossipDriver.Configuration {
     } catch {
       throw .invalid("tags", "they have \(error.bytes) bytes when encoded", remedy: "shorten them to 512 bytes")
     }
-    _ = try GossipKey(configured: encryptionKey)
+    _ = try KeyRing(configured: encryptionKey)
     if let advertiseAddress, !Self.isReachable(advertiseAddress) {
       throw .invalid(
         "advertiseAddress", "other members cannot dial '\(advertiseAddress)'",
         remedy: "write the address at which they reach this node")
     }
   }
+
+  /// Whether the node will have a key, from ``encryptionKey`` or from its data folder.
+  var hasKey: Bool {
+    get async { encryptionKey != nil ? true : await keyRingFile?.mayExist ?? false }
+  }
+
+  private var keyRingFile: KeyRingFile? { dataDirectory.map { KeyRingFile(folder: $0) } }
 
   /// Returns the configuration of the node at its addresses.
   func node(at addresses: NodeAddresses) -> GossipMembershipConfiguration {
@@ -111,7 +121,7 @@ extension GossipDriver.Configuration {
     node.timing = profile.timing
     node.reconnectTimeout = reconnectTimeout ?? node.reconnectTimeout
     node.key = encryptionKey
-    node.keyRingFile = dataDirectory.map { KeyRingFile(folder: $0) }
+    node.keyRingFile = keyRingFile
     node.label = ClusterLabel(clusterLabel ?? "") ?? .none
     return node
   }

@@ -19,6 +19,7 @@ import Synchronization
 /// Without a ``Configuration/bindAddress``, the driver chooses the address from which this machine reaches the seeds.
 /// The first node uses the address at which the entries find its machine. Until the driver knows a seed, it prefers the
 /// interface of the default route to Docker bridges and VPNs. If the machine loses the address, it moves to another.
+/// Without a ``Configuration/encryptionKey``, it never chooses a public address.
 public final class GossipDriver: MembershipDriver {
   /// The node, for the requests that only the agent makes.
   package let node: GossipMembership
@@ -30,7 +31,8 @@ public final class GossipDriver: MembershipDriver {
   /// Creates a driver, and chooses its address. The port is bound when the driver runs.
   ///
   /// If this machine has no network yet, this waits for up to 5 s. The driver then starts on the loopback interface,
-  /// and moves when an address appears. For a host name in the configuration, it waits for up to a minute.
+  /// and moves when an address appears. It waits for up to a minute for a host name in the configuration, and for a
+  /// private address if it has no key and this machine has only public ones.
   ///
   /// - Parameters:
   ///   - configuration: The name, addresses and secrets of this node.
@@ -43,13 +45,15 @@ public final class GossipDriver: MembershipDriver {
     } catch let error as NodeAddressError {
       throw MembershipError(
         error.isTemporary ? .unavailable : .configuration, "cannot choose an address: \(error.cause)",
-        remedy: error.lookupRemedy ?? "check bindAddress, advertiseAddress and the network of this machine")
+        remedy: error.remedy ?? "check bindAddress, advertiseAddress and the network of this machine")
     }
   }
 
   /// Creates a driver from a valid configuration, at an address that reaches the seeds. Throws `NodeAddressError`.
   package init(_ configuration: Configuration, seeds: KnownSeeds, logger: Logger) async throws {
-    let settings = AddressSettings(bind: configuration.bindAddress, advertise: configuration.advertiseAddress)
+    let settings = AddressSettings(
+      bind: configuration.bindAddress, advertise: configuration.advertiseAddress,
+      allowsPublic: await configuration.hasKey)
     let addresses: NodeAddresses = try await NodeAddresses.wait(for: settings, seeds: seeds, logger: logger)
     let dialer = SeedDialer(connectTimeout: configuration.profile.connectTimeout)
     node = GossipMembership(configuration.node(at: addresses), dialer: dialer, logger: logger)

@@ -160,7 +160,7 @@ extension SidecarDriver.Configuration {
       throw MembershipError.invalid("address", "it is no host or port", remedy: "write it like 10.0.0.5:8946 or :8946")
     }
     var program = SidecarConfiguration(
-      address: ProgramAddress(address), key: try GossipKey(configured: encryptionKey), keyOrigin: keyOrigin,
+      address: ProgramAddress(address), keys: try KeyRing(configured: encryptionKey), keyOrigin: keyOrigin,
       keyRingFile: keyRingFile, label: try ClusterLabel(configured: clusterLabel))
     program.isPassive = isPassive
     program.replaysEvents = replaysEvents

@@ -1,4 +1,5 @@
 import GossipMembership
+import JoinCryptography
 import JoinMembership
 import JoinPrimitives
 
@@ -19,15 +20,14 @@ extension ClusterLabel {
   }
 }
 
-extension GossipKey {
+extension KeyRing {
   /// Reads the property `encryptionKey`; nil if it is not set.
   init?(configured secret: Secret?) throws(MembershipError) {
     guard let secret else { return nil }
-    guard let key = try? GossipKey(secret) else {
-      throw .invalid(
-        "encryptionKey", "it is not 16, 24 or 32 bytes in base64",
-        remedy: "create a key with 'openssl rand -base64 32', and use it for all members")
+    do {
+      try self.init(parsing: secret)
+    } catch {
+      throw .invalid("encryptionKey", error.cause, remedy: error.remedy)
     }
-    self = key
   }
 }

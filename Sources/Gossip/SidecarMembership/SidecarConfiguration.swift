@@ -13,16 +13,16 @@ package struct SidecarConfiguration: Sendable {
   /// Whether the program may run its handlers for events that are older than its join.
   package var replaysEvents: Bool = false
   package var interfaces: ProgramInterfaces = .init()
-  private let key: GossipKey?
+  private let keys: KeyRing?
   private let keyOrigin: KeyOrigin
   private let keyRingFile: String?
 
-  /// Creates a configuration. The keys in `keyRingFile` replace `key` while that file exists.
+  /// Creates a configuration. The keys in `keyRingFile` replace `keys` while that file exists.
   package init(
-    address: ProgramAddress, key: GossipKey?, keyOrigin: KeyOrigin, keyRingFile: String?, label: ClusterLabel
+    address: ProgramAddress, keys: KeyRing?, keyOrigin: KeyOrigin, keyRingFile: String?, label: ClusterLabel
   ) {
     self.address = address
-    self.key = key
+    self.keys = keys
     self.keyOrigin = keyOrigin
     self.keyRingFile = keyRingFile
     self.label = label
@@ -36,12 +36,12 @@ package struct SidecarConfiguration: Sendable {
     } catch {
       throw MembershipError(
         .configuration, "cannot tell which node the sidecar is for: \(error.cause)",
-        remedy: error.lookupRemedy ?? "set sidecar-addr to the gossip address of Dkron, Consul or Nomad")
+        remedy: error.remedy ?? "set sidecar-addr to the gossip address of Dkron, Consul or Nomad")
     }
   }
 
-  /// The key from the settings.
-  var configuredKeys: ProgramKeys { ProgramKeys(ring: key.map { KeyRing(primary: $0) }, origin: keyOrigin) }
+  /// The keys from the settings.
+  var configuredKeys: ProgramKeys { ProgramKeys(ring: keys, origin: keyOrigin) }
 
   /// Returns the current keys of the program.
   func readKeys() async throws(MembershipError) -> ProgramKeys {

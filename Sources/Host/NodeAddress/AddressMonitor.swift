@@ -10,8 +10,6 @@ package protocol MovableNode: Sendable {
   var isAccepted: Bool { get }
   /// The addresses of all other known members.
   var peerAddresses: [IPAddress] { get }
-  /// Whether the node has a gossip key; nil if it does not run.
-  var isEncrypted: Bool? { get async }
   /// Changes the address, or throws and changes nothing. Without `bind`, the sockets stay.
   func changeAddress(bind: IPAddress?, advertise: IPAddress, port: UInt16) async throws
 }
@@ -128,7 +126,7 @@ package final class AddressMonitor: Sendable {
         let (current, mayMove) = state.withLock { ($0.addresses, $0.seeds.hasUnresolvedEntries) }
         if reviewed?.hasSameEndpoints(as: current) == true || mayMove && now - start < Self.interval { continue }
         reviewed = current
-        if let warning = await node.isEncrypted.flatMap(current.publicAddressWarning) { logger.warning("\(warning)") }
+        if let warning = current.publicAddressWarning { logger.warning("\(warning)") }
       }
       wakeups.continuation.finish()
       finish(takeWaitingLookups())
@@ -175,18 +173,22 @@ package final class AddressMonitor: Sendable {
         isTaken: { [current] in $0 != current.boundAddress && SourceAddress.isInUse($0, port: $1) })
       warnAboutNAT(new, seeds: seeds)
       let isNeeded = isForced || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
+      let problem = node.isAccepted ? nil : new.publicAddressProblem
       guard isNeeded, !new.hasSameEndpoints(as: current) else {
-        return report(lost.map { Explanation($0, remedy: "waiting until it has the address again") })
+        return report(lost.map { Explanation($0, remedy: "waiting until it has the address again") } ?? problem)
       }
       // While a DHCP lease is missing, the only other address may be that of a Docker bridge.
       let selection = AddressSelection(interfaces: interfaces, seeds: seeds)
       if let lost, let address = new.localAddress, !selection.reachesMembers(from: address) {
+        if let problem = new.publicAddressProblem {
+          return report(Explanation("\(lost): \(problem.cause)", remedy: problem.remedy))
+        }
         return report(Explanation(lost, remedy: "waiting for an address that reaches other members"))
       }
       try await changeAddress(of: node, from: current, to: new)
-      report(nil)
+      report(problem)
     } catch {
-      let (cause, remedy) = (error as? NodeAddressError).map { ($0.cause, $0.lookupRemedy) } ?? ("\(error)", nil)
+      let (cause, remedy) = (error as? NodeAddressError).map { ($0.cause, $0.remedy) } ?? ("\(error)", nil)
       report(Explanation("\(lost ?? "cannot change the address"): \(cause)", remedy: remedy ?? ""))
     }
   }

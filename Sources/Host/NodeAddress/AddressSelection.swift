@@ -11,9 +11,39 @@ struct AddressSelection {
   var source: (IPAddress) -> IPAddress? = SourceAddress.find
   /// Returns whether an address of this machine that the entries find may be meant for this node.
   var isAvailable: (IPAddress) -> Bool = { _ in true }
+  /// Whether a public address may be chosen.
+  var allowsPublic: Bool = true
 
   /// Returns the best address of these families, or nil if this machine has no usable one.
   func address(in families: Set<IPAddress.Family>) -> IPAddress? {
+    if let address = seedAddress(in: families) { return address }
+    guard withheldAddress(in: families) != nil else { return interfaceAddress(in: families) ?? loopback(in: families) }
+    // Neither a container bridge nor loopback can stand in for a public address that other machines would dial.
+    let isLocalCluster = !seeds.addresses.isEmpty && seeds.addresses.allSatisfy(\.isLoopback)
+    return interfaceAddress(in: families) { !Self.isOnEveryMachine($0) }
+      ?? (isLocalCluster ? loopback(in: families) : nil)
+  }
+
+  /// Returns the public address that would be chosen if that were allowed; nil if there is none.
+  func withheldAddress(in families: Set<IPAddress.Family>) -> IPAddress? {
+    if allowsPublic { return nil }
+    return unrestricted.address(in: families).flatMap { $0.isOnInternet ? $0 : nil }
+  }
+
+  /// Returns the withheld address if it is the only one that the seeds point to.
+  func neededAddress(in families: Set<IPAddress.Family>) -> IPAddress? {
+    guard let address = withheldAddress(in: families), seedAddress(in: families) == nil else { return nil }
+    return unrestricted.seedAddress(in: families) == nil ? nil : address
+  }
+
+  private var unrestricted: AddressSelection {
+    var selection = self
+    selection.allowsPublic = true
+    return selection
+  }
+
+  /// Returns the address that the seeds point to: the one that reaches them, or one of them.
+  private func seedAddress(in families: Set<IPAddress.Family>) -> IPAddress? {
     let named: [IPAddress] = namedAddresses.filter { families.contains($0.family) && isAvailable($0) }
     let sources: Set<IPAddress> = sources(in: families)
     // The routes choose the network, and the entries choose among the addresses of this machine in it.
@@ -22,7 +52,7 @@ struct AddressSelection {
       ?? named.first { address in sources.contains { isInSubnet(address, of: $0) } }
     if let routed { return routed }
     if sources.count == 1 { return sources.first }
-    return named.first ?? interfaceAddress(in: families) ?? loopback(in: families)
+    return named.first
   }
 
   /// The addresses of this machine that the entries find, and that other nodes will therefore dial. IPv4 comes first,
@@ -33,7 +63,7 @@ struct AddressSelection {
     let cards: [NetworkInterface] = interfaces.filter { !$0.flags.contains(.loopback) }
     let own: [IPAddress] = cards.filter { $0.flags.contains(.up) && !Self.isOnEveryMachine($0) }
       .sorted { rank($0) < rank($1) }.flatMap(\.assignedAddresses).map(\.ip)
-    return own.filter { Self.isUsable($0) && found.contains($0) }.sorted {
+    return own.filter { isUsable($0) && found.contains($0) }.sorted {
       ($0.bitWidth, Self.rank($0)) < ($1.bitWidth, Self.rank($1))
     }
   }
@@ -52,7 +82,7 @@ struct AddressSelection {
   /// Returns the addresses from which the kernel reaches the IPv4 seeds or, if it reaches none, the IPv6 seeds.
   private func sources(in families: Set<IPAddress.Family>) -> Set<IPAddress> {
     for family in [IPAddress.Family.v4, .v6] where families.contains(family) {
-      let sources = Set(remoteSeeds.filter { $0.family == family }.compactMap(source).filter(Self.isUsable))
+      let sources = Set(remoteSeeds.filter { $0.family == family }.compactMap(source).filter(isUsable))
       if !sources.isEmpty { return sources }
     }
     return []
@@ -77,11 +107,13 @@ struct AddressSelection {
 
   /// Returns the address with the lowest rank, which depends first on the interface, then on the type of the address,
   /// and then on whether the kernel prefers the address.
-  private func interfaceAddress(in families: Set<IPAddress.Family>) -> IPAddress? {
+  private func interfaceAddress(
+    in families: Set<IPAddress.Family>, where isEligible: (NetworkInterface) -> Bool = { _ in true }
+  ) -> IPAddress? {
     // The addresses that the kernel uses for the Internet, here for a root name server. This sends nothing.
     let preferred = ["198.41.0.4", "2001:503:ba3e::2:30"].compactMap { IPAddress($0) }.compactMap(source)
-    let candidates = interfaces.filter { $0.flags.contains(.up) }.flatMap { interface in
-      interface.assignedAddresses.filter { families.contains($0.ip.family) && Self.isUsable($0.ip) }.map { address in
+    let candidates = interfaces.filter { $0.flags.contains(.up) && isEligible($0) }.flatMap { interface in
+      interface.assignedAddresses.filter { families.contains($0.ip.family) && isUsable($0.ip) }.map { address in
         let isSecondChoice = address.isTemporary || !preferred.contains(address.ip)
         return (address: address.ip, rank: (rank(interface), Self.rank(address.ip), isSecondChoice ? 1 : 0))
       }
@@ -103,8 +135,8 @@ struct AddressSelection {
     address.isOnMachine(with: interfaces.flatMap(\.assignedAddresses).map(\.ip))
   }
 
-  private static func isUsable(_ address: IPAddress) -> Bool {
-    !address.isLoopback && !address.isLinkLocal && !address.isUnassignable
+  private func isUsable(_ address: IPAddress) -> Bool {
+    !address.isLoopback && !address.isLinkLocal && !address.isUnassignable && (allowsPublic || !address.isOnInternet)
   }
 
   private static func rank(_ address: IPAddress) -> Int {
@@ -125,4 +157,13 @@ struct AddressSelection {
       || VirtualInterface(name: interface.name) != nil
     return isVirtual ? 2 : 1
   }
+}
+
+extension IPAddress {
+  /// Reserved ranges that the Internet does not route, and that pod networks and gateways use like private ones.
+  private static let internalRanges: [Subnet] = ["192.0.0.0/24", "198.18.0.0/15", "240.0.0.0/4", "fec0::/10"]
+    .compactMap { Subnet($0) }
+
+  /// Whether machines outside of the operator's networks may reach this address.
+  var isOnInternet: Bool { isPublic && !Self.internalRanges.contains { $0.contains(self) } }
 }

@@ -8,10 +8,13 @@ package struct AddressSettings: Sendable, Equatable {
 
   var bind: String?
   var advertise: String?
+  /// Whether this program may choose a public address. A member without a gossip key must not.
+  let allowsPublic: Bool
 
-  package init(bind: String? = nil, advertise: String? = nil) {
+  package init(bind: String? = nil, advertise: String? = nil, allowsPublic: Bool = true) {
     self.bind = bind
     self.advertise = advertise
+    self.allowsPublic = allowsPublic
   }
 
   /// Returns the settings with an address instead of each host name. Throws `lookupFailed` if a name has no address

@@ -43,16 +43,10 @@ extension NodeAddresses {
           return addresses
         }
       } catch {
-        switch error {
-        case .invalid: throw error
-        case .noV4Address where waited >= shortTimeout: throw error
-        case .noAddress where waited >= timeout, .unresolved where waited >= timeout,
-          .lookupFailed where waited >= timeout:
-          throw error
-        case .noAddress where waited == .zero, .unresolved where waited == .zero, .lookupFailed where waited == .zero:
-          logger.warning("\(error); waiting up to \(GoDuration.format(timeout))")
-        case .noV4Address where waited == .zero: logger.warning("\(error)")
-        case .noAddress, .noV4Address, .unresolved, .lookupFailed: break
+        let limit = error.isTemporary ? timeout : error == .noV4Address ? shortTimeout : .zero
+        if waited >= limit { throw error }
+        if waited == .zero {
+          logger.warning("\(error)\(error.isTemporary ? "; waiting up to \(GoDuration.format(timeout))" : "")")
         }
       }
       // Resolving a host name may take several seconds.

@@ -17,6 +17,8 @@ package struct NodeAddresses: Sendable {
   let isAutomatic: Bool
   /// The bound or advertised address that this program has chosen; nil if the settings name both.
   private var chosenAddress: IPAddress?
+  /// The public address that the seeds point to, if the node may not use it.
+  private var neededAddress: IPAddress?
   /// The addresses of this machine.
   package let interfaceAddresses: [IPAddress]
   /// The settings, with addresses instead of host names.
@@ -45,7 +47,7 @@ package struct NodeAddresses: Sendable {
       interfaces: interfaces, seeds: seeds, source: source,
       isAvailable: {
         listensOnAll || advertise.address == nil && !isTaken($0, port)
-      })
+      }, allowsPublic: settings.allowsPublic)
     if bind.isAllAddresses {
       boundAddress = interfaceAddresses.contains { $0.family == .v6 } ? .anyV6 : .anyV4
     } else if let address = bind.address {
@@ -55,6 +57,7 @@ package struct NodeAddresses: Sendable {
     } else {
       boundAddress = try selection.required(in: [.v4, .v6])
       chosenAddress = boundAddress
+      neededAddress = selection.neededAddress(in: [.v4, .v6])
     }
     boundPort = port
     isAutomatic = advertise.address == nil && bind.address?.isUnspecified ?? true
@@ -62,8 +65,10 @@ package struct NodeAddresses: Sendable {
       advertisedAddress = address
     } else if boundAddress.isUnspecified {
       // A socket on `0.0.0.0` receives only IPv4, and one on `[::]` also IPv6.
-      advertisedAddress = try selection.required(in: boundAddress == .anyV4 ? [.v4] : [.v4, .v6])
+      let families: Set<IPAddress.Family> = boundAddress == .anyV4 ? [.v4] : [.v4, .v6]
+      advertisedAddress = try selection.required(in: families)
       chosenAddress = advertisedAddress
+      neededAddress = selection.neededAddress(in: families)
     } else {
       advertisedAddress = boundAddress
     }
@@ -84,13 +89,17 @@ package struct NodeAddresses: Sendable {
     [boundAddress, advertisedAddress].first(where: interfaceAddresses.contains)
   }
 
-  /// Returns a warning if this program has chosen a public address by itself.
-  package func publicAddressWarning(isEncrypted: Bool) -> Explanation? {
-    guard let address = chosenAddress, !address.isPrivate, !address.isLoopback else { return nil }
-    let key = isEncrypted ? "" : ", and set encrypt, since without a key anyone who reaches the port can join"
+  /// A warning if this program has chosen a public address by itself.
+  package var publicAddressWarning: Explanation? {
+    guard let address = chosenAddress, address.isOnInternet else { return nil }
     return Explanation(
       "this node has chosen the public address \(address)",
-      remedy: "set bind-addr to the address that members should use\(key)")
+      remedy: "set bind-addr to the address that members should use")
+  }
+
+  /// The problem if this node stays at another address, because the seeds point to a public one and it has no key.
+  package var publicAddressProblem: Explanation? {
+    neededAddress.map(NodeAddressError.onlyPublic).map { Explanation($0.cause, remedy: $0.remedy ?? "") }
   }
 
   /// Returns an error if a setting makes this node advertise a loopback address, and the seed is on another machine.
@@ -109,6 +118,7 @@ extension AddressSelection {
   /// Returns the best address of these families, or throws if there is none.
   fileprivate func required(in families: Set<IPAddress.Family>) throws(NodeAddressError) -> IPAddress {
     if let address = address(in: families) { return address }
+    if let address = withheldAddress(in: families) { throw .onlyPublic(address) }
     throw address(in: [.v6]) == nil ? .noAddress : .noV4Address
   }
 }
@@ -154,6 +164,8 @@ package enum NodeAddressError: Error, Equatable, CustomStringConvertible {
   case noAddress
   /// `bind-addr` is `0.0.0.0`, but this machine has only IPv6 addresses.
   case noV4Address
+  /// Only a public address fits, and the node has no gossip key.
+  case onlyPublic(IPAddress)
   /// A host name has no usable address yet.
   case unresolved(String)
   /// The lookup of a host name has failed. The remedy may be empty.
@@ -161,17 +173,26 @@ package enum NodeAddressError: Error, Equatable, CustomStringConvertible {
   /// A setting is invalid.
   case invalid(String)
 
-  package var description: String { cause.withRemedy(lookupRemedy ?? "") }
+  package var description: String { cause.withRemedy(remedy ?? "") }
 
-  /// What a failed lookup points to, which no general advice may replace; nil for other errors.
-  package var lookupRemedy: String? { if case .lookupFailed(_, let remedy) = self { remedy } else { nil } }
+  /// What the error points to, which no general advice may replace; nil if such advice fits.
+  package var remedy: String? {
+    switch self {
+    case .lookupFailed(_, let remedy): remedy
+    case .onlyPublic(let address):
+      "set encrypt to the same key on all members, or set bind-addr to \(address) if a firewall protects the port"
+    case .noAddress, .noV4Address, .unresolved, .invalid: nil
+    }
+  }
 
-  /// The description without `lookupRemedy`.
+  /// The description without `remedy`.
   package var cause: String {
     switch self {
     case .noAddress: "this machine has no usable network address"
     case .noV4Address:
       "bind-addr 0.0.0.0 listens only on IPv4, but this machine has no IPv4 address; write '[::]' to listen on IPv6"
+    case .onlyPublic(let address):
+      "only the public address \(address) fits this node, and without a gossip key anyone could join there"
     case .unresolved(let reason), .lookupFailed(let reason, _), .invalid(let reason): reason
     }
   }
@@ -179,7 +200,7 @@ package enum NodeAddressError: Error, Equatable, CustomStringConvertible {
   /// Whether a later start may succeed with the same settings.
   package var isTemporary: Bool {
     switch self {
-    case .noAddress, .unresolved, .lookupFailed: true
+    case .noAddress, .onlyPublic, .unresolved, .lookupFailed: true
     case .noV4Address, .invalid: false
     }
   }

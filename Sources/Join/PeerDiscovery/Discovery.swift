@@ -125,8 +125,9 @@ public struct Discovery: Sendable {
   public func lookUp(_ entries: [String], timeout: Duration? = nil) async -> [LookupResult] {
     await withTaskGroup(of: (index: Int, result: LookupResult).self) { group in
       let all: [CheckedEntry] = entries.flatMap { makeValidator().read($0, checking: .syntax) }
+      var entries = all.compactMap(\.entry).numberingLookalikes(using: session.registry)[...]
       for (index, checked) in all.filter({ !$0.isEmpty }).enumerated() {
-        if let entry = checked.entry {
+        if checked.entry != nil, let entry = entries.popFirst() {
           group.addTask { (index, await lookUp(entry, timeout: timeout, warnings: checked.warnings)) }
         } else if let mistake = checked.mistake {
           group.addTask { (index, LookupResult(mistake, number: index + 1)) }
@@ -160,7 +161,7 @@ public struct Discovery: Sendable {
           logger.warning("\(warning.summary)", metadata: ["entry": "\(entry.redacted(using: session.registry))"])
         }
       }
-      return entries
+      return entries.numberingLookalikes(using: session.registry)
     }
   }
 

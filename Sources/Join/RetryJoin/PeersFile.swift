@@ -40,8 +40,8 @@ public struct PeersFile: Sendable {
         Set(entries.map { LoopEntry($0, registry: registry, environment: environment).identity }).sorted())
       (current, scope) = (accepted[0], digests([])[0])
       earlier =
-        digests(entries.map { $0.withoutFinalDot.redacted(using: registry) })
-        + digests(entries.map { $0.withoutFinalDot.redactedAsInFirstRelease(using: registry) })
+        digests(entries.map { $0.redactedAsInSecondRelease(using: registry) })
+        + digests(entries.map { $0.redactedAsInFirstRelease(using: registry) })
     }
   }
 

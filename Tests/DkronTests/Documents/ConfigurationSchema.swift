@@ -53,6 +53,7 @@ struct ConfigurationSchema {
     // YAML reads `false`, and in version 1.1 also `off`, as a Boolean. With `type`, editors would also offer `true`.
     case .address: allow(["type": "string"], ["not": ["type": ["array", "null", "number", "object"]]])
     case .directory, .file, .secret: allow(["type": "string"])
+    case .keys: allow(["type": ["string", "array"], "items": ["type": "string"]])
     case .boolean: allow(["$ref": "#/definitions/boolean"])
     case .duration: allow(["$ref": "#/definitions/duration"])
     case .number(let range): allow(number(in: range))

@@ -15,8 +15,17 @@ struct ConfigFile {
   /// The supported formats, in the order in which Dkron searches for them.
   fileprivate static let extensions = ["json", "yaml", "yml"]
 
+  /// The folder below the working directory that is searched last.
+  private static let localFolder: String = "config"
+
   /// Formats that only Dkron supports.
   private static let unsupportedExtensions = ["toml", "hcl", "properties", "ini"]
+
+  /// Reads a file.
+  init(reading path: String, files: any FileSystem) throws(FileError) {
+    self.path = path
+    bytes = try files.read(path, limit: Self.sizeLimit)
+  }
 
   /// Reads the file that a setting at `origin` names. Returns nil if it does not exist.
   static func open(
@@ -26,7 +35,7 @@ struct ConfigFile {
       throw unsupported(path, at: origin)
     }
     do {
-      return ConfigFile(path: path, bytes: try files.read(path, limit: Self.sizeLimit))
+      return try ConfigFile(reading: path, files: files)
     } catch {
       if error.reason == .notFound { return nil }
       throw unreadable(error, at: origin)
@@ -35,7 +44,14 @@ struct ConfigFile {
 
   fileprivate static func defaultFolders(home: String?) -> [String] {
     let name: String = ProgramName.current
-    return ["/etc/\(name)"] + (home.map { ["\($0)/.\(name)"] } ?? []) + ["config"]
+    return ["/etc/\(name)"] + (home.map { ["\($0)/.\(name)"] } ?? []) + [localFolder]
+  }
+
+  /// Returns the paths at which a user may expect the agent to find a file, even if `search` does not read them.
+  static func likelyPaths(home: String?) -> [String] {
+    (defaultFolders(home: home) + ["."]).flatMap { folder in
+      (extensions + unsupportedExtensions).map { "\(folder)/\(ProgramName.current).\($0)" }
+    }
   }
 
   /// Reads the first file that exists in `/etc/dkron`, `$HOME/.dkron` and `./config`. Returns nil if there is none.
@@ -44,16 +60,18 @@ struct ConfigFile {
   static func search(_ context: inout ConfigurationContext) throws(ConfigurationProblem) -> ConfigFile? {
     let name: String = ProgramName.current
     for directory in defaultFolders(home: context.environment["HOME"]) {
+      // The working directory may be shared, and a file can run commands.
+      let files = directory == localFolder ? context.ownFiles : context.files
       var found: ConfigFile?
       var denied: [FileError] = []
       for path in extensions.map({ "\(directory)/\(name).\($0)" }) {
         do {
-          let bytes = try context.files.read(path, limit: Self.sizeLimit)
+          let file = try ConfigFile(reading: path, files: files)
           if let found {
             context.warn(
               "ignored \(path), because \(found.path) was found first", remedy: "remove one of the two")
           } else {
-            found = ConfigFile(path: path, bytes: bytes)
+            found = file
           }
         } catch {
           guard found == nil, error.reason != .notFound else { continue }
@@ -92,6 +110,10 @@ struct ConfigFile {
   }
 
   private static func unreadable(_ error: FileError, at origin: SettingOrigin?) -> ConfigurationProblem {
+    if error.reason == .foreignOwner {
+      return ConfigurationProblem(
+        at: origin, "\(error)", remedy: "if you trust it, name it with --config \(error.path.shellWord)")
+    }
     let isOwnFile: Bool = origin == nil || origin == .flag("config")
     let alternative: String = isOwnFile ? "name another file with --config" : "set encrypt and sidecar-addr instead"
     let remedy = !isOwnFile && error.reason == .denied ? FileError.foreignFileRemedy : error.remedy(or: alternative)

@@ -11,15 +11,18 @@ package struct ConfigurationLoader: Sendable {
   ///
   /// - Parameters:
   ///   - entryFiles: Reads the files that entries refer to, if not `files`.
+  ///   - ownFiles: Reads a configuration file that is only found below the working directory, if not `files`.
   ///   - skipsReferences: Whether to accept `@file:` and `@env:` references without reading them.
   ///   - checkTemplate: Returns the mistake in an address template, as `mistake` or `mistake; remedy`, or nil if the
   ///     template is valid.
   package init(
-    environment: Environment, files: any FileSystem, entryFiles: (any FileSystem)? = nil, registry: ProviderRegistry,
-    skipsReferences: Bool = false, checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
+    environment: Environment, files: any FileSystem, entryFiles: (any FileSystem)? = nil,
+    ownFiles: (any FileSystem)? = nil, registry: ProviderRegistry, skipsReferences: Bool = false,
+    checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
   ) {
     context = ConfigurationContext(
-      environment: environment, files: files, registry: registry, skipsReferences: skipsReferences,
+      environment: environment, files: files, ownFiles: ownFiles ?? files, registry: registry,
+      skipsReferences: skipsReferences,
       validator: EntryValidator(
         registry: registry, environment: environment, files: entryFiles ?? files, checkTemplate: checkTemplate))
   }
@@ -52,6 +55,10 @@ package struct ConfigurationLoader: Sendable {
     }
     configuration.arguments = (flags, configFile)
     configuration.dkronFile = dkronFile
+    if configuration[Settings.membership] == .gossip, given[Settings.encrypt.key]?.isNull ?? true {
+      configuration.signsOfKey =
+        KeySigns(file: file, flags: flags, configFile: configFile, given: given, context: context).problems
+    }
     configuration.isForDkronServer =
       !configuration.isSidecar && (try? given[SchedulerSettings.server]?.boolean()) ?? false
     let unread = configFile == nil ? warningAboutUnreadFile(for: configuration, loadedFrom: file) : nil
@@ -122,7 +129,7 @@ package struct ConfigurationLoader: Sendable {
   }
 
   /// Opens the configuration file. If `isOptional` is true, a missing file causes only a warning: Dkron's Helm chart
-  /// passes the entries as flags, and the path of a file that does not exist.
+  /// passes the entries as flags, and the path of a file that does not exist. `KeySigns` objects to any other path.
   private static func open(_ path: String?, isOptional: Bool, _ context: inout ConfigurationContext) -> ConfigFile? {
     do throws(ConfigurationProblem) {
       guard let path else { return try ConfigFile.search(&context) }
@@ -147,7 +154,8 @@ package struct ConfigurationLoader: Sendable {
       file?.isSame(as: $0) != true && $0.path != configuration[Settings.sidecarDkronConfig]
     }
     return unread.map {
-      Explanation("there are no entries, and \($0.path) in this folder was not read", remedy: "use --config \($0.path)")
+      Explanation(
+        "there are no entries, and \($0.path) in this folder was not read", remedy: "use --config \($0.path.shellWord)")
     }
   }
 
@@ -164,13 +172,6 @@ package struct ConfigurationLoader: Sendable {
       warnings.append(Explanation("\(join.origin): join has no effect, because retry-join is set"))
     }
     let membership = configuration[Settings.membership]
-    let encrypt: AnySetting = Settings.encrypt.untyped
-    if given[encrypt.key] == nil, context.environment.variables[encrypt.variable] != nil, membership == .gossip {
-      warnings.append(
-        Explanation(
-          "\(encrypt.variable) is empty, so gossip is not encrypted unless data-dir has stored keys",
-          remedy: "set a key, or remove the variable"))
-    }
     // These are not errors, because nodes with different memberships may share a file.
     let unused = Settings.all.filter { !$0.memberships.contains(membership) }.compactMap { setting in
       given[setting.key].flatMap { $0.isNull ? nil : "\(setting.key) (\($0.origin))" }
@@ -194,6 +195,8 @@ package struct ConfigurationLoader: Sendable {
 struct ConfigurationContext: Sendable {
   let environment: Environment
   let files: any FileSystem
+  /// Reads only the files of this user and of root.
+  let ownFiles: any FileSystem
   let registry: ProviderRegistry
   /// Whether to accept `@file:` and `@env:` references without reading them.
   let skipsReferences: Bool
@@ -205,6 +208,8 @@ struct ConfigurationContext: Sendable {
   var exposedFlags: [String] = []
   /// Options with a secret in the cloud queries of flags, for example `--retry-join (secret_access_key)`.
   var exposedOptions: [String] = []
+  /// The place of a tag that was removed because it has the gossip key.
+  var keyInTags: SettingOrigin?
 
   mutating func warn(_ cause: String, remedy: String = "") { warnings.append(Explanation(cause, remedy: remedy)) }
 

@@ -26,7 +26,8 @@ struct EntryReader {
       return []
     }
     context = reader.context
-    return reader.entries
+    let numbered = reader.entries.map(\.entry).numberingLookalikes(using: context.registry)
+    return zip(numbered, reader.entries).map { ConfiguredEntry($0, at: $1.origin) }
   }
 
   private mutating func read(_ node: ConfigNode) {

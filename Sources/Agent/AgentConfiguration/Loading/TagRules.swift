@@ -24,7 +24,7 @@ enum TagRules {
     from tags: inout [String: String], in node: ConfigNode, _ context: inout ConfigurationContext
   ) -> [String] {
     let providerOptions = context.registry.providers.flatMap { $0.declaration.options }.filter(\.isSecret)
-    let settings = Settings.all.filter { $0.kind == .secret }
+    let settings = Settings.all.filter { [.secret, .keys].contains($0.kind) }
     let secrets = Set(
       (settings.flatMap(\.names) + SchedulerSettings.secrets + providerOptions.flatMap { [$0.key] + $0.aliases })
         .map(Settings.canonical))
@@ -35,19 +35,20 @@ enum TagRules {
     var options: [String] = []
     for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
       // A name that only resembles `encrypt` counts if its value is a key, so that `encryption=on` is sent.
-      let isKey = (try? ValueValidator.checkEncryptionKey(value)) != nil
+      let isKey = Secret.looksLikeGossipKey(value)
       // Entries can also have a secret in a URL.
       let isQuery = value.contains("=") || value.contains("@")
       // In a value, `token:a` is one word, but `token: a` is an option.
       let words = value.replacing(#/:(?![\s"'])/#, with: ".")
       let option = keys(in: "\(name)=\(words)").first { key in
         let key = String(Settings.canonical(key).trimmingPrefix("dkron"))
-        return secrets.contains(key) || isKey && Settings.suggestion(for: key) == Settings.encrypt.key
+        return secrets.contains(key) || isKey && namesKey(key)
           || isQuery && Settings.named(key)?.kind == .entries
       }
       guard let option else { continue }
       tags[name] = nil
       options.append(option)
+      if namesKey(option) { context.keyInTags = origin(of: name, in: node) }
       context.warn(
         "\(origin(of: name, in: node)): ignored the secret option \(option.quotedExcerpt) in tags, because all members "
           + "can read tags", remedy: remedy)
@@ -66,10 +67,16 @@ enum TagRules {
       let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
       guard Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey) else { continue }
       tags[name] = nil
+      context.keyInTags = origin(of: name, in: node)
       context.warn(
         "\(origin(of: name, in: node)): ignored a tag that seems to contain a gossip key, because all members can read "
           + "tags", remedy: "make that key the value of encrypt, or remove it")
     }
+  }
+
+  /// Returns whether the name of a tag may stand for the gossip key. memberlist calls that `SecretKey`.
+  private static func namesKey(_ name: String) -> Bool {
+    KeySigns.suggestsKey(name) || Settings.canonical(name) == "secretkey"
   }
 
   /// Returns each word that stands before a `=` or `:`.

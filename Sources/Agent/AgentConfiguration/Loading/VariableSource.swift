@@ -36,7 +36,7 @@ enum VariableSource {
 /// The variables that Kubernetes sets in each container for the services of its namespace
 /// (https://kubernetes.io/docs/concepts/services-networking/service/#environment-variables). Those of services such as
 /// `dkron` and `dkron-server` begin with `DKRON_`.
-private enum ServiceLink {
+enum ServiceLink {
   static func isServiceLink(_ name: String, value: String) -> Bool {
     // NAME_PORT=tcp://10.0.0.1:8080
     if name.hasSuffix("_PORT") && ["tcp://", "udp://", "sctp://"].contains(where: value.hasPrefix) { return true }

@@ -37,7 +37,8 @@ package struct ConfigurationProblem: Error, Sendable, Hashable {
     else { return nil }
     self.init(
       at: origin, "'\(text)' looks like a file, not an entry",
-      remedy: "use --config \(text) for a configuration, or 'provider=file file=\(text)' for a list of hosts")
+      remedy: "use --config \(text.shellWord) for a configuration, or "
+        + "'provider=file file=\(text.shellWord == text ? text : "FILE")' for a list of hosts")
   }
 
   /// Creates a problem for an invalid value. `origin` is used if the error has no more precise one.

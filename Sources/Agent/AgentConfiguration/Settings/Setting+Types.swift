@@ -1,5 +1,5 @@
-package import JoinDiscovery
-package import JoinPrimitives
+import JoinDiscovery
+import JoinPrimitives
 
 extension Setting where Value == String {
   /// Declares the directory for the agent's files. The default in a systemd service is its `StateDirectory`.
@@ -86,59 +86,12 @@ extension Setting where Value == HostPort {
   }
 }
 
-extension Setting where Value == Secret? {
-  /// Declares a secret or a reference to one.
-  ///
-  /// With `keepsReference`, the value is the reference itself, so that each use reads the secret again.
-  /// `effectIfMissing` says what happens without the secret. If it is given, an empty string in a file or flag is an
-  /// error, and a key without a value is a warning.
-  static func secret(
-    _ key: String, _ summary: String, keepsReference: Bool = false, effectIfMissing: String? = nil,
-    check: @escaping @Sendable (String) throws(ValueError) -> Void = { _ in }
-  ) -> Self {
-    Self(key, summary, kind: .secret, default: nil) { node, context throws(ValueError) in
-      guard let node else { return (nil, .string(nil)) }
-      if node.isNull {
-        if let effectIfMissing {
-          context.warn("\(node.origin): \(key) has no value, so \(effectIfMissing)")
-        }
-        return (nil, .string(nil))
-      }
-      let text = try node.string()
-      if text.isEmpty, let effectIfMissing {
-        throw ValueError("the value is empty", remedy: "set a value, or remove the setting; then \(effectIfMissing)")
-      }
-      let secret: String
-      do throws(ReferenceError) {
-        let reference = try ValueReference(parsing: text)
-        if reference.isLiteral {
-          if node.origin.isFlag { context.exposedFlags.append("\(node.origin)") }
-        } else if context.skipsReferences {
-          return (nil, .string(ValueReference.redacted(text)))
-        }
-        secret = try reference.resolve(environment: context.environment, files: context.files)
-      } catch {
-        throw ValueError(error.message, remedy: error.remedy)
-      }
-      try check(secret)
-      return (Secret(keepsReference ? text : secret), .string(ValueReference.redacted(text)))
-    }.with { $0.emptyValue = effectIfMissing == nil ? .unset : .invalid }
-  }
-}
-
 extension ConfigNode {
   /// Returns the value as a path. A shell replaces `~/` only at the start of an argument.
   fileprivate func path(in environment: Environment) throws(ValueError) -> String {
     let path: String = try string()
     guard path.hasPrefix("~/"), let home = environment["HOME"] else { return path }
     return home + path.dropFirst()
-  }
-}
-
-extension Secret {
-  /// Returns the secret, or the one that it refers to with `@file:/path` or `@env:NAME`.
-  package func resolved(environment: Environment, files: any FileSystem) throws(ReferenceError) -> Secret {
-    Secret(try ValueReference(parsing: reveal()).resolve(environment: environment, files: files))
   }
 }
 
@@ -230,7 +183,7 @@ extension Setting where Value == [ConfiguredEntry] {
   static func entries(_ key: String, _ summary: String) -> Self {
     Self(key, summary, kind: .entries, default: []) { node, context throws(ValueError) in
       let entries = node.map { EntryReader.entries(in: $0, key: key, &context) } ?? []
-      return (entries, .list(entries.map { $0.entry.redacted(using: context.registry) }))
+      return (entries, .list(entries.map { $0.entry.redactedText(using: context.registry) }))
     }
   }
 }

@@ -208,16 +208,15 @@ package enum Settings {
 
   /// The RPC key of the Serf agent, or a reference to it. `resolved(environment:files:)` returns the key itself.
   package static let serfRPCAuth = Setting.secret(
-    "serf-rpc-auth", "The RPC key of the Serf agent, or a reference to it: @env:NAME or @file:/path.",
-    keepsReference: true
+    "serf-rpc-auth", "The RPC key of the Serf agent, or a reference to it: @env:NAME or @file:/path."
   ).usedOnly(by: .serf, .sidecar)
 
-  /// The key that encrypts gossip, in base64.
-  package static let encrypt = Setting.secret(
+  /// The gossip keys in base64, with commas between them. The first one encrypts.
+  package static let encrypt = Setting.gossipKeys(
     "encrypt",
     "The gossip key, which all members share, or a reference to it: @env:NAME or @file:/path. "
-      + "'\(ProgramName.current) keygen' creates a key.",
-    effectIfMissing: "gossip is not encrypted", check: ValueValidator.checkEncryptionKey
+      + "'\(ProgramName.current) keygen' creates a key. During a key change, write several with commas between them; "
+      + "the first one encrypts."
   ).formerNames("encrypt-key", "encryption", "encryption-key", "encrypt-file", "gossip-key").usedOnly(
     by: .gossip, .sidecar)
 

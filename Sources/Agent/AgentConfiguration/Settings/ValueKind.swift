@@ -10,6 +10,8 @@ package enum ValueKind: Sendable, Hashable {
   case file
   /// A secret, or a reference to one.
   case secret
+  /// One or more gossip keys, or references to them.
+  case keys
   /// `true` or `false`.
   case boolean
   /// A whole number in this range.
@@ -34,7 +36,7 @@ package enum ValueKind: Sendable, Hashable {
     case .address: "address"
     case .directory: "directory"
     case .file: "file"
-    case .secret: "secret"
+    case .secret, .keys: "secret"
     case .boolean: "true|false"
     case .number: "number"
     case .port: "port"

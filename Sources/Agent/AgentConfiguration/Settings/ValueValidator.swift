@@ -1,6 +1,4 @@
-import FoundationEssentials
 import JoinPrimitives
-import LocalSystem
 
 /// Validates names, keys and addresses. Each function throws if the value is invalid.
 enum ValueValidator {
@@ -25,26 +23,6 @@ enum ValueValidator {
   static func checkClusterLabel(_ text: String) throws(ValueError) {
     if text.utf8.count > 255 {
       throw ValueError("the label is longer than 255 bytes", remedy: "use a shorter one, like blue")
-    }
-  }
-
-  /// Checks a gossip key: an AES key in base64, as in Serf.
-  static func checkEncryptionKey(_ text: String) throws(ValueError) {
-    if hasPlaceholder(text) || text.contains("{{") {
-      throw ValueError("a placeholder was not replaced", remedy: "write the key, or @env:NAME to read a variable")
-    }
-    let remedy: String =
-      ProgramName.isSidecar
-      ? "write the key that the program uses"
-      : "copy the key of the other members, or create one for all with 'dkron keygen'"
-    guard let key = Data(base64Encoded: text) else {
-      if text.contains(where: \.isNewline) {
-        throw ValueError("the key contains a line break", remedy: "write it on one line")
-      }
-      throw ValueError("the key is not base64", remedy: remedy)
-    }
-    if ![16, 24, 32].contains(key.count) {
-      throw ValueError("the key has \(key.count) bytes instead of 16, 24 or 32", remedy: remedy)
     }
   }
 

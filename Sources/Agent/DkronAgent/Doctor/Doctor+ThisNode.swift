@@ -93,14 +93,19 @@ extension Doctor {
       if agentFacts == nil, let finding = await examiner.wrongPort() { report.findings.append(finding) }
     }
     guard [.gossip, .stub].contains(configuration[Settings.membership]) else { return local }
+    let allowsPublic = examiner.isEncrypted || configuration[Settings.membership] == .stub
     do {
       let addresses: NodeAddresses =
         if let addresses = self.addresses { addresses } else {
           try await Self.chooseAddresses(
-            configuration, on: interfaces, entries: entries, seeds: seeds, results: results)
+            configuration, allowsPublic: allowsPublic, on: interfaces, entries: entries, seeds: seeds, results: results)
         }
-      if let warning = addresses.publicAddressWarning(isEncrypted: examiner.isEncrypted) {
+      if let warning = addresses.publicAddressWarning {
         report.findings.append(Finding(.address, warning, severity: .note))
+      }
+      // A running agent reports this itself.
+      if self.addresses == nil, let problem = addresses.publicAddressProblem {
+        report.findings.append(Finding(.address, problem, about: [.ownAddress]))
       }
       local.own = (configuration[Settings.nodeName], addresses)
       report.node = DoctorReport.Node(
@@ -117,7 +122,7 @@ extension Doctor {
           .address, "bind-addr: this machine does not have the address \(addresses.boundAddress)", remedy: "correct it")
       }
     } catch {
-      let remedy = error == .noAddress ? "connect it to a network, or set bind-addr" : error.lookupRemedy ?? ""
+      let remedy = error == .noAddress ? "connect it to a network, or set bind-addr" : error.remedy ?? ""
       report.fail(.address, error.cause, remedy: remedy, about: [.ownAddress])
     }
     return local
@@ -125,14 +130,15 @@ extension Doctor {
 
   /// Returns the bind address and the advertised address that the agent would choose if it started now.
   private static func chooseAddresses(
-    _ configuration: AgentConfiguration, on interfaces: [NetworkInterface], entries: [JoinEntry], seeds: [Seed],
-    results: [Examination.SeedResult]
+    _ configuration: AgentConfiguration, allowsPublic: Bool, on interfaces: [NetworkInterface], entries: [JoinEntry],
+    seeds: [Seed], results: [Examination.SeedResult]
   ) async throws(NodeAddressError) -> NodeAddresses {
     let known = seeds.isEmpty ? KnownSeeds(entries) : KnownSeeds(literals: seeds.map(\.address))
     // An open port may belong to this agent. So an address counts as taken only if the seed there has not answered with
     // this node's name.
     let others: [HostPort] = results.filter { $0.node?.name != configuration[Settings.nodeName] }.map(\.address)
-    return try await NodeAddresses(resolving: AddressSettings(configuration), on: interfaces, seeds: known) {
+    let settings = AddressSettings(configuration, allowsPublic: allowsPublic)
+    return try await NodeAddresses(resolving: settings, on: interfaces, seeds: known) {
       others.contains(HostPort($0, port: $1)) && SourceAddress.isInUse($0, port: $1)
     }
   }

@@ -55,6 +55,11 @@ package struct Doctor {
   mutating func run(_ arguments: [String], with configuration: AgentConfiguration) async throws {
     report.config = configuration.file
     report.findings += configuration.explainedWarnings.map { Finding(.configuration, $0, severity: .note) }
+    do {
+      try await configuration.requireMeantKey()
+    } catch {
+      report.findings += error.reasons.map { Finding(.configuration, $0) }
+    }
     report.membership = configuration[Settings.membership].rawValue
     let entries: [JoinEntry] =
       arguments.isEmpty

@@ -29,10 +29,9 @@ extension NodeService: ExaminedAgent {
   /// Returns whether the running node already encrypts with the gossip key in `configuration`. This happens, for
   /// example, after the key was changed with `dkron keys`.
   private func usesKey(of configuration: AgentConfiguration) async -> Bool {
-    guard let key = configuration[Settings.encrypt].flatMap({ try? GossipKey($0) }) else { return false }
-    guard let driver = runningNode?.agentDriver else { return false }
-    if let node = driver.keyRingOwner { return node.primaryKey == key }
-    return await driver.voteReceiver?.primaryKey == key
+    guard let keys = configuration.keyRing, let driver = runningNode?.agentDriver else { return false }
+    if let node = driver.keyRingOwner { return node.uses(configured: keys) }
+    return await driver.voteReceiver?.primaryKey == keys.primary
   }
 
   func diagnose(_ request: DoctorRequest) async throws -> any Encodable & Sendable {
@@ -101,6 +100,7 @@ extension Doctor {
     var mistakes: [CommandFailure.Reason] = []
     do {
       let stored = try await own.load(flags: flags, configFile: configFile)
+      try await stored.requireMeantKey()
       warnOfChanges(from: running, to: stored, inEffect: await usesKey(stored) ? Settings.encrypt.key : nil)
     } catch {
       mistakes = error.reasons

@@ -38,7 +38,7 @@ struct AgentCommand: AsyncParsableCommand {
     if printConfig {
       for warning in loaded.warnings { StandardError.write("warning: \(warning)\n") }
       StandardOutput.write(ConfigurationPrinter.render(loaded))
-      return
+      return try await loaded.requireMeantKey()
     }
     let style = LogStyle(loaded[Settings.logFormat], isForJournal: StandardError.isJournal)
     let threshold = LogThreshold(loaded[Settings.logLevel])
@@ -67,9 +67,9 @@ struct AgentCommand: AsyncParsableCommand {
     if let dash = argument.first, "\u{2010}\u{2011}\u{2012}\u{2013}\u{2014}\u{2212}".contains(dash) {
       return "'\(shown)' begins with a typographic dash; use --"
     }
-    if IPAddress(argument) != nil { return "unexpected argument '\(shown)'; use --retry-join \(shown)" }
+    if IPAddress(argument) != nil { return "unexpected argument '\(shown)'; use --retry-join \(shown.shellWord)" }
     if ConfigurationProblem(fileName: argument) != nil {
-      return "unexpected argument '\(shown)'; use --config \(argument.escapingControls)"
+      return "unexpected argument '\(shown)'; use --config \(argument.shellWord)"
     }
     // Any other argument may be a part of a secret.
     guard argument.contains("="), shown.utf8.allSatisfy({ $0 == UInt8(ascii: "_") || (0x61...0x7A).contains($0) })

@@ -5,7 +5,7 @@ import JoinPrimitives
 /// Converts flags in Go syntax, such as `-retry-join x`, `--server=true` and `--retry-max -1`, for ArgumentParser.
 enum GoFlagSyntax {
   /// A hidden option of `dkron agent` that replaces each flag of Dkron's scheduler. Its value is the name of the flag,
-  /// or `server=VALUE` for `--server` with another value than true.
+  /// or `server=VALUE` for `--server` with another value than true. It is `config=PATH` for a `--config` without effect.
   static let unusedFlag = "unused-flag"
 
   /// Options of the subcommands that need a value, except those with the name of a setting.
@@ -32,8 +32,9 @@ enum GoFlagSyntax {
     var result: [String] = []
     var rest = arguments[...]
     let isAgent = acceptsSettings(arguments)
+    var configFiles: [String] = []
     while let argument = rest.popFirst() {
-      if argument == "--" { return result + [argument] + rest }
+      if argument == "--" { return result + unusedFlags(forConfigFiles: configFiles) + [argument] + rest }
       let parts = splitFlags(in: argument)
       if parts.count > 1 {
         rest = (parts + rest)[...]
@@ -56,6 +57,8 @@ enum GoFlagSyntax {
         let keepsValue = flag.name == SchedulerSettings.server && given != flag.with("true")
         result.append("--\(unusedFlag)=\(keepsValue ? String(given[0].dropFirst(2)) : flag.name)")
       } else if nonBooleans.contains(flag.name) {
+        let path = flag.value ?? rest.first
+        if isAgent, flag.name == "config", let path { configFiles.append(path) }
         result += withValue(flag, from: &rest)
       } else if booleans.contains(flag.name) {
         result += withBoolean(flag, from: &rest)
@@ -63,7 +66,12 @@ enum GoFlagSyntax {
         result += commandSwitch(flag)
       }
     }
-    return result
+    return result + unusedFlags(forConfigFiles: configFiles)
+  }
+
+  /// Returns the hidden option for each value of `--config` that names no file, or that the last one overrides.
+  private static func unusedFlags(forConfigFiles paths: [String]) -> [String] {
+    paths.filter { $0 != paths.last || QuotedText.string(in: $0) == nil }.map { "--\(unusedFlag)=config=\($0)" }
   }
 
   /// Splits an argument that contains several flags, as with `ExecStart=dkron agent ${OPTIONS}` in a systemd unit. Also

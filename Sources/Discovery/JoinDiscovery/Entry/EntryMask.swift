@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 
 /// Decides which keys and values of a cloud query may be shown. Hides secrets, and the values of unknown options.
 struct EntryMask {
@@ -37,18 +38,21 @@ struct EntryMask {
     guard let option = likelyOption(for: key) else { return placeholder(for: key) }
     let isReference = (try? ValueReference(parsing: value))?.isLiteral == false
     if option.isSecret || isReference { return ValueReference.redacted(value) }
+    if option.isCommand { return Self.program(of: value) }
     if Secret.hasPrivateKey(value) || Secret.hasStrayGossipKey(value) { return Self.ellipsis }
     if option.isPath, !FileError.looksLikePath(value) { return Self.ellipsis }
     if option.isCredentialID, !option.accepts(value) { return Self.ellipsis }
-    return Self.containsSecretPair(value)
-      ? Self.ellipsis : Self.withoutQuery(Self.withoutUserInfo(value, isOptionValue: true))
+    let shown = Self.withoutUserAndQuery(value, isURL: option.isURL || value.contains("://"))
+    // If a quote is missing, the value contains the next pairs of the entry.
+    return Self.containsSecretKey(shown) ? Self.ellipsis : shown
   }
 
-  /// Returns whether a value contains a pair or a flag whose name suggests a secret: a command with `--token`, or
-  /// another pair of the entry because a quote is missing.
-  private static func containsSecretPair(_ value: String) -> Bool {
-    value.split(separator: " ").contains { $0.hasPrefix("--") && Secret.isSecretName(String($0)) }
-      || containsSecretKey(value)
+  /// Returns the program of a command line, with an ellipsis for all that follows. That includes the value of a
+  /// variable before the program.
+  private static func program(of command: String) -> String {
+    let text = command.drop { $0.isWhitespace || $0 == "\"" || $0 == "'" }
+    let program = Command.shownProgram(text)
+    return program.endIndex == text.endIndex ? String(program) : "\(program) \(ellipsis)"
   }
 
   /// Returns whether a value contains a pair whose key suggests a secret.
@@ -82,22 +86,23 @@ struct EntryMask {
     return likelyProviderKey == "provider" && value.wholeMatch(of: /[A-Za-z0-9_-]{1,32}/) != nil
   }
 
-  /// Returns the text with an ellipsis for the query of a URL, which may contain a signature or token.
-  private static func withoutQuery(_ text: String) -> String {
-    let scheme = text.firstRange(of: "://")
-    guard let questionMark = text[(scheme?.upperBound ?? text.startIndex)...].firstIndex(of: "?") else { return text }
-    // Without a scheme, the question mark may be a wildcard, as in `web-?`. It begins a query only if `=` follows.
-    return scheme != nil || text[questionMark...].contains("=") ? text[...questionMark] + ellipsis : text
+  /// Returns a value without the user, the query and the fragment of a URL, which may be or contain a token.
+  ///
+  /// Another value may be a URL too. But there, `?` may be a wildcard, as in `web-?`, so it counts only before `=`.
+  static func withoutUserAndQuery(_ value: String, isURL: Bool) -> String {
+    let text = withoutUserInfo(value, mayBeTag: !isURL)
+    guard let end = text.firstIndex(where: { $0 == "?" || isURL && $0 == "#" }) else { return text }
+    return isURL || text[end...].contains("=") ? text[...end] + ellipsis : text
   }
 
   /// Returns the text with a placeholder for the user name and password before an `@`.
   ///
-  /// The value of an option stays unchanged if there is no colon before the `@`, because `me@example.com` may be a tag.
-  static func withoutUserInfo(_ text: String, isOptionValue: Bool = false) -> String {
+  /// With `mayBeTag`, the text stays unchanged if there is no colon before the `@`, as in `me@example.com`.
+  static func withoutUserInfo(_ text: String, mayBeTag: Bool = false) -> String {
     guard let at = text.lastIndex(of: "@"), at > text.startIndex, !text.hasPrefix("@env:"), !text.hasPrefix("@file:")
     else { return text }
     let textBeforeAt = text[..<at]
-    guard !isOptionValue || textBeforeAt.contains(":") else { return text }
+    guard !mayBeTag || textBeforeAt.contains(":") else { return text }
     let userInfoStart = textBeforeAt.firstRange(of: "://")?.upperBound ?? text.startIndex
     // Either a password has the question mark, or a query has the `@`. So both sides may be secret.
     if userInfoStart > text.startIndex, text[userInfoStart..<at].contains("?") {

@@ -22,6 +22,8 @@ public struct JoinEntry: Sendable, Hashable {
 
   /// The kind of the entry.
   public let kind: Kind
+  /// The position of the entry in its list, counted from 1, if another one there looks the same without its secrets.
+  fileprivate var number: Int?
 
   init(_ kind: Kind) {
     self.kind = kind
@@ -53,13 +55,31 @@ public struct JoinEntry: Sendable, Hashable {
   }
 
   /// Returns the entry in its canonical form, with an ellipsis or placeholder instead of each value that may be a
-  /// secret.
+  /// secret. Its number follows if it has one.
   public func redacted(using registry: ProviderRegistry) -> String {
+    redactedText(using: registry) + (number.map { " (entry \($0))" } ?? "")
+  }
+
+  /// Returns the redacted entry without its number.
+  package func redactedText(using registry: ProviderRegistry) -> String {
     switch kind {
     case .host(let host): host.description
     case .query(_, let pairs):
       pairs.map(EntryMask(registry, pairs: pairs).redacted).map(\.queryText).joined(separator: " ")
     case .template(let text): RedactedEntry(text, using: registry).text
+    }
+  }
+}
+
+extension [JoinEntry] {
+  /// Returns the entries, with a number for those that differ only in parts that are not shown.
+  package func numberingLookalikes(using registry: ProviderRegistry) -> [JoinEntry] {
+    let texts = map { $0.pairs.isEmpty ? nil : $0.redactedText(using: registry) }
+    let kinds = Dictionary(zip(texts, map { Set([$0.kind]) })) { $0.union($1) }
+    return indices.map { index in
+      var entry = self[index]
+      if let text = texts[index], kinds[text, default: []].count > 1 { entry.number = index + 1 }
+      return entry
     }
   }
 }

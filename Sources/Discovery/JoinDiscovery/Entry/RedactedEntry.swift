@@ -108,6 +108,6 @@ struct RedactedEntry {
   private static func redactedHost(_ text: String) -> String {
     let words = text.split { $0.isWhitespace || $0 == "," }
     let areAllHosts = words.allSatisfy { (try? HostPort(parsing: String($0))) != nil }
-    return words.count > 1 && !areAllHosts ? EntryMask.ellipsis : EntryMask.withoutUserInfo(text)
+    return words.count > 1 && !areAllHosts ? EntryMask.ellipsis : EntryMask.withoutUserAndQuery(text, isURL: true)
   }
 }

@@ -73,12 +73,15 @@ package enum ValueReference: Sendable, Hashable {
     case .environment(let name):
       guard let value = environment[name] else {
         let name = Self.isVariableName(name) ? name : Secret.placeholder
-        throw ReferenceError("the variable \(name) is unset or empty", remedy: "set it, or correct the reference")
+        throw ReferenceError(
+          "the variable \(name) is unset or empty", remedy: "set it, or correct the reference", isMissing: true)
       }
       return Self.trimmed(value, isPassword: isPassword)
     case .file(let path):
       let value = Self.trimmed(try Self.read(path, files: files), isPassword: isPassword)
-      if value.isEmpty { throw ReferenceError("the file \(path) is empty", remedy: "write the value into it") }
+      if value.isEmpty {
+        throw ReferenceError("the file \(path) is empty", remedy: "write the value into it", isMissing: true)
+      }
       return value
     }
   }
@@ -91,7 +94,7 @@ package enum ValueReference: Sendable, Hashable {
       throw ReferenceError(
         "the file \(FileError(path: FileError.shownPath(path), reason: error.reason))",
         remedy: error.remedy(or: "correct the reference"),
-        code: error.reason == .timedOut ? .referenceTimedOut : .badReference)
+        code: error.reason == .timedOut ? .referenceTimedOut : .badReference, isMissing: error.reason == .notFound)
     }
     // `readUTF8` does not check whether the file is valid UTF-8. Since the file exists, its path is not a secret.
     guard let value = String(validating: bytes, as: UTF8.self) else {
@@ -118,11 +121,14 @@ package struct ReferenceError: Error, Sendable, Equatable, CustomStringConvertib
   package let remedy: String
   /// The code of the `EntryError` that reports this error.
   let code: EntryError.Code
+  /// Whether the variable or file does not exist, or is empty.
+  package let isMissing: Bool
 
-  init(_ message: String, remedy: String, code: EntryError.Code = .badReference) {
+  init(_ message: String, remedy: String, code: EntryError.Code = .badReference, isMissing: Bool = false) {
     self.message = message.escapingControls
     self.remedy = remedy
     self.code = code
+    self.isMissing = isMissing
   }
 
   /// The message and the remedy.

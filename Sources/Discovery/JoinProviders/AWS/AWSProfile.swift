@@ -10,8 +10,8 @@ struct AWSProfile: Sendable, CustomStringConvertible {
   /// The credentials file and the config file. Settings in the credentials file take precedence.
   private let files: [AWSSharedFile]
 
-  /// For example `profile ops`.
-  var description: String { "profile \(UntrustedText.excerpt(name, limit: 60))" }
+  /// For example `profile ops`. After `--`, this is also the flag in a suggested command.
+  var description: String { "profile \(UntrustedText.excerpt(name, limit: 60).shellWord)" }
 
   /// Reads the profile that the option or the environment names, or else the profile `default`, which need not exist.
   init(option: String?, in context: DiscoveryContext) throws(DiscoveryError) {

@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
+import JoinPrimitives
 
 /// The error in a response of a Google API or token endpoint.
 struct GoogleError: Decodable {
@@ -68,7 +69,9 @@ extension ErrorTable {
         .throttled(["quotaExceeded"], remedy: throttlingRemedy, isTransient: false),
         .custom(
           disabledAPICodes, .denied, "the Compute Engine API is not enabled for project \(project)",
-          remedy: "run gcloud services enable compute.googleapis.com --project \(project), or correct project_name="),
+          remedy:
+            "run gcloud services enable compute.googleapis.com --project \(project.shellWord), or correct project_name="
+        ),
         .custom(
           ["billingNotEnabled", "BILLING_DISABLED"], .denied, "project \(project) has no billing account",
           remedy: "link a billing account to the project, or correct project_name="),

@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 
 /// Finds the hosts that a program prints.
 enum ExecList: DiscoveryProvider {
@@ -8,24 +9,24 @@ enum ExecList: DiscoveryProvider {
     example: #"provider=exec command="/usr/local/bin/list-nodes --role server""#, rowNoun: "host"
   ).whenEmpty { _ in .members("check that the program prints the hosts of the members") }
 
-  static let command = ProviderOption<[String]>(
-    OptionSpec(
+  static let command: ProviderOption<[String]> = {
+    var spec = OptionSpec(
       key: "command", summary: "The program and its arguments. It runs without a shell.", placeholder: "COMMAND",
       expecting: "a program with arguments, in which each quote is closed")
-  ) { text in
-    let words = ShellWords.split(text) ?? []
-    return words.isEmpty ? nil : words
-  }.required
+    spec.isCommand = true
+    return ProviderOption(spec) { text in ShellWords.split(text).flatMap { $0.isEmpty ? nil : $0 } }.required
+  }()
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let words = try options.require(command)
-    var command = Command(
-      program: words[0], arguments: Array(words.dropFirst()), environment: context.environment.variables,
-      timeout: context.timeLimit)
-    // The entry is shown in logs, so its other arguments are not secret.
-    command.masksArguments = command.hasSecretArgument
+    let arguments = Array(words.dropFirst())
+    // The program may repeat its arguments in an error. Only the names of its options are known to be no secrets.
+    let values = arguments.map { $0.trimmingPrefix(/--[^=]*=?|-./) }
+    let command = Command(
+      program: words[0], arguments: arguments, environment: context.environment.variables,
+      secrets: values.map { Secret(String($0)) }, timeout: context.timeLimit)
     let output: [UInt8]
     do {
       output = try await context.commands.run(command)

@@ -32,13 +32,10 @@ package enum GossipInput: Sendable {
 package struct JoinID: Sendable, Hashable {
   /// The number of the join.
   package let number: UInt64
-  /// Whether the join uses a new encryption key that the cluster may not have.
-  package let isKeyTrial: Bool
 
   /// Creates an identifier.
-  package init(_ number: UInt64, isKeyTrial: Bool = false) {
+  package init(_ number: UInt64) {
     self.number = number
-    self.isKeyTrial = isKeyTrial
   }
 }
 

@@ -63,8 +63,7 @@ extension GossipNode {
     case .joinNameCheck: .ping(ping(configuration.name, stream.nameCheckSequence))
     case .pushPull(let isJoin): .pushPull(localState(isJoin: isJoin, origin: stream.origin))
     case .nameRelease(let address): .pushPull(nameReleaseState(at: address, origin: stream.origin))
-    case .joinRead(let id), .joinRecheck(let id):
-      .pushPull(PushPull(isJoin: false, origin: stream.origin, isKeyTrial: id.isKeyTrial))
+    case .joinRead, .joinRecheck: .pushPull(PushPull(isJoin: false, origin: stream.origin))
     case .joinAnnounce(let id): .pushPull(announcement(for: id, origin: stream.origin))
     }
   }

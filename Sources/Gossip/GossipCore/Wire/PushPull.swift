@@ -12,12 +12,9 @@ package struct PushPull: Sendable, Hashable {
   package var userState: [UInt8] = []
   /// A random number. A node that receives its own has connected to itself. Other implementations ignore it.
   var origin: UInt64 = 0
-  /// Whether the sender tests if the receiver has installed the key of this message. Other implementations ignore it.
-  package var isKeyTrial = false
 
   var encoded: [UInt8] {
-    let header = Header(
-      nodeCount: nodes.count, userStateLength: userState.count, isJoin: isJoin, origin: origin, isKeyTrial: isKeyTrial)
+    let header = Header(nodeCount: nodes.count, userStateLength: userState.count, isJoin: isJoin, origin: origin)
     var bytes = header.encoded(MessageType.pushPull.rawValue)
     for node in nodes { node.body.encode(into: &bytes) }
     return bytes + userState
@@ -29,7 +26,6 @@ package struct PushPull: Sendable, Hashable {
     var userStateLength: Int
     var isJoin: Bool
     var origin: UInt64 = 0
-    var isKeyTrial = false
   }
 }
 
@@ -83,14 +79,13 @@ extension PushPull {
 }
 
 extension PushPull.Header: WireMessage {
-  static let arrayOrder = ["Nodes", "UserStateLen", "Join", "Origin", "KeyTrial"]
+  static let arrayOrder = ["Nodes", "UserStateLen", "Join", "Origin"]
 
   init(_ fields: WireFields) throws(WireError) {
     nodeCount = try fields.number("Nodes")
     userStateLength = try fields.number("UserStateLen")
     isJoin = try fields.bool("Join")
     origin = try fields.number("Origin")
-    isKeyTrial = try fields.bool("KeyTrial")
     guard nodeCount >= 0 else { throw .badField("Nodes") }
     guard userStateLength >= 0 else { throw .badField("UserStateLen") }
     guard nodeCount <= WireLimits.nodes else { throw .tooLong(limit: WireLimits.nodes) }
@@ -99,7 +94,7 @@ extension PushPull.Header: WireMessage {
 
   var body: MessagePackValue {
     .fields([
-      "Join": .bool(isJoin), "KeyTrial": isKeyTrial ? .bool(true) : nil, "Nodes": .integer(nodeCount),
+      "Join": .bool(isJoin), "Nodes": .integer(nodeCount),
       "Origin": origin == 0 ? nil : .unsigned(origin), "UserStateLen": .integer(userStateLength),
     ])
   }

@@ -75,7 +75,7 @@ package struct StreamMessageDecoder: Sendable {
           .pushPull(
             PushPull(
               isJoin: header.isJoin, nodes: nodes, malformedNodes: malformedNodes, userState: userState,
-              origin: header.origin, isKeyTrial: header.isKeyTrial)))
+              origin: header.origin)))
       case .done: return nil
       }
     }

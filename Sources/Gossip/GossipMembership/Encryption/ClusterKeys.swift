@@ -1,30 +1,25 @@
 internal import GossipCore
-internal import JoinCryptography
 internal import JoinPrimitives
 internal import Logging
 internal import Synchronization
 
 /// The cluster label and the encryption keys in use. Operators can change the keys while the node runs.
-///
-/// The cluster may have changed its key while this node was off. If `encrypt` has a new key since the ring was stored,
-/// each join therefore tries that key first. If a member has installed it, it becomes the primary key.
 final class ClusterKeys: Sendable {
   private struct State {
     var ring: KeyRing?
-    /// A new key in `encrypt`, until a member shows that it knows the key.
-    var newKey: GossipKey?
-    /// The seeds that are being joined with the new key.
-    var trials: Set<PeerAddress> = []
-    /// Whether a member has used a stored key. After that, streams that members open can no longer use the new key.
-    var hasUsedStoredKey = false
+    /// Whether the file has the keys of `ring`. Otherwise, they are those of `encrypt`.
+    var isStored: Bool = false
+    /// The value of `encrypt`.
+    var configured: KeyRing?
+    /// The keys that were removed since `encrypt` was read. The setting may have got one of them in the meantime, and
+    /// must not bring it back at the next start.
+    var retired: [GossipKey] = []
   }
 
   /// Work that may write to the disk.
   private enum Change {
     case request(KeyRingRequest, report: @Sendable (KeyRingResponse) -> Void)
-    case storedKeyInUse
-    case configured(GossipKey)
-    case newKeyAccepted(GossipKey)
+    case configured(KeyRing)
   }
 
   /// The number of changes that can wait for a disk that hangs. Further requests get no answer.
@@ -32,122 +27,55 @@ final class ClusterKeys: Sendable {
 
   private let label: ClusterLabel
   private let file: KeyRingFile?
-  private let logger: Logger
   private let state: Mutex<State>
   /// The changes run one by one in `applyChanges`, so that the node never waits for them.
   private let changes = AsyncStream.makeStream(of: Change.self, bufferingPolicy: .bufferingOldest(changeLimit))
 
-  /// Reads the keys from `file`. If it does not exist, `configured` is the only key; without either, encryption is off.
-  init(label: ClusterLabel, configured: GossipKey?, file: KeyRingFile?, logger: Logger) throws(KeyRingFileError) {
+  /// Takes the keys from `file` or from `configured`, whichever is newer. Without either, encryption is off.
+  init(label: ClusterLabel, configured: KeyRing?, file: KeyRingFile?, logger: Logger) throws(KeyRingFileError) {
     self.label = label
     self.file = file
-    self.logger = logger
-    let stored = try file?.load()
-    var state = State(ring: stored ?? configured.map { KeyRing(primary: $0) })
-    if let file, let stored {
-      var explanation = ""
-      if let configured, configured != stored.primary {
-        if file.isNew(configured) { state.newKey = configured }
-        explanation =
-          state.newKey == nil
-          ? " | encrypt has not changed since they were stored, so it is ignored"
-          : " | joins try the new key in encrypt first"
+    var state = State(ring: configured, configured: configured)
+    if let file, let stored = try file.load() {
+      if let ring = file.ring(stored, for: configured) {
+        state.ring = ring
+        state.isStored = ring == stored || (try? file.store(ring)) != nil
+        if let configured, state.isStored { file.remember([configured]) }
+        let isOutdated = configured.map { $0.primary != ring.primary || !ring.includes($0) } ?? false
+        let explanation = isOutdated ? " | encrypt has not changed since they were stored, so it is ignored" : ""
+        logger.info("gossip keys loaded\(explanation)", metadata: ["file": "\(file.path)"])
+      } else {
+        // The file stays as it is, so that a typing mistake in `encrypt` can be undone.
+        logger.info(
+          "stored gossip keys ignored | encrypt has changed since they were stored", metadata: ["file": "\(file.path)"])
       }
-      logger.info("gossip keys loaded\(explanation)", metadata: ["file": "\(file.path)"])
     }
-    if let configured, state.newKey == nil { file?.remember(configured) }
     self.state = Mutex(state)
   }
 
   /// The envelope of packets.
   var packetEnvelope: PacketEnvelope { PacketEnvelope(label: label, ring: state.withLock { $0.ring }) }
 
-  /// The envelope of streams that other members open. They may use the new key until a member uses a stored one.
-  var incomingStreamEnvelope: StreamEnvelope {
-    let state = state.withLock { $0 }
-    var ring = state.ring
-    if let newKey = state.newKey, !state.hasUsedStoredKey { try? ring?.install(newKey) }
-    return StreamEnvelope(label: label, ring: ring)
-  }
-
-  /// The envelope of a stream that this node opens.
-  func streamEnvelope(to peer: PeerAddress) -> StreamEnvelope {
-    let state = state.withLock { $0 }
-    guard let newKey = state.newKey, state.trials.contains(peer) else {
-      return StreamEnvelope(label: label, ring: state.ring)
-    }
-    return StreamEnvelope(label: label, ring: KeyRing([newKey] + (state.ring?.keys.prefix(KeyRing.limit - 1) ?? [])))
-  }
+  /// The envelope of streams.
+  var streamEnvelope: StreamEnvelope { StreamEnvelope(label: label, ring: state.withLock { $0.ring }) }
 
   /// The key that encrypts.
   var primary: GossipKey? { state.withLock { $0.ring?.primary } }
 
-  // MARK: - A new key in encrypt
-
-  /// Records that `encrypt` now has the primary key, so that a start after the next key change does not take it for a
-  /// new one. Returns false for any other key.
-  func adopt(configured key: GossipKey) -> Bool {
-    guard key == primary else { return false }
-    changes.continuation.yield(.configured(key))
-    return true
-  }
-
-  /// Makes streams to a seed use the new key until `endTrial`. Returns false if there is no new key.
-  func beginTrial(with seed: PeerAddress) -> Bool {
+  /// Returns whether a start with this value of `encrypt` would lead to the keys in use.
+  func isInEffect(_ configured: KeyRing) -> Bool {
     state.withLock { state in
-      guard state.newKey != nil else { return false }
-      state.trials.insert(seed)
-      return true
+      guard state.isStored, let ring = state.ring else { return configured == state.ring }
+      return configured.primary == ring.primary && ring.includes(configured)
     }
   }
 
-  /// Makes streams to a seed use the stored keys again.
-  func endTrial(with seed: PeerAddress) {
-    state.withLock { _ = $0.trials.remove(seed) }
-  }
-
-  /// Whether the key is in the ring.
-  ///
-  /// A node that tries a key is rejected if this node has the key only in `encrypt`. Otherwise, two nodes that try the
-  /// same key would confirm it to each other, or this node to itself.
-  func isInstalled(_ key: GossipKey) -> Bool { state.withLock { $0.ring?.keys.contains(key) ?? false } }
-
-  /// Records that a member has sent its state on a stream. It has encrypted with `key`, and this node with `localKey`.
-  /// If either is the new key in `encrypt`, that becomes the primary key.
-  func recordUse(of key: GossipKey, localKey: GossipKey?) {
-    let change = state.withLock { state -> Change? in
-      guard let newKey = state.newKey else { return nil }
-      if key != newKey, localKey != newKey {
-        if state.hasUsedStoredKey { return nil }
-        state.hasUsedStoredKey = true
-        return .storedKeyInUse
-      }
-      // Members may still use `key`. They use other stored keys only if the new one was stored with them.
-      let stored = state.ring?.keys ?? []
-      state.ring = KeyRing([newKey, key] + (stored.contains(newKey) ? stored : [])) ?? state.ring
-      state.newKey = nil
-      return .newKeyAccepted(newKey)
-    }
-    if let change { changes.continuation.yield(change) }
-  }
-
-  private func logStoredKeyInUse() {
-    let remedy = "to use the new one, stop all members and remove this file on each"
-    logger.warning(
-      "new key in encrypt not used | the cluster uses a key in this file; \(remedy)",
-      metadata: ["file": "\(file?.path ?? "")"])
-  }
-
-  private func store(_ newKey: GossipKey) {
-    guard let file, let ring = state.withLock({ $0.ring }) else { return }
-    do throws(KeyRingFileError) {
-      try file.store(ring)
-      file.remember(newKey)
-      logger.info("new key in encrypt accepted", metadata: ["file": "\(file.path)"])
-    } catch {
-      let cause = "cannot store the new key in \(file.path.escapingControls): \(error.cause)"
-      logger.warning("\(cause.withRemedy(error.remedy))")
-    }
+  /// Records a value of `encrypt` that is in effect, so that a start after the next key change does not take it for a
+  /// new one. Returns false for any other value.
+  func adopt(_ configured: KeyRing) -> Bool {
+    guard isInEffect(configured) else { return false }
+    changes.continuation.yield(.configured(configured))
+    return true
   }
 
   // MARK: - Requests
@@ -157,9 +85,11 @@ final class ClusterKeys: Sendable {
     for await change in changes.stream {
       switch change {
       case .request(let request, let report): report(answer(request))
-      case .configured(let key): file?.remember(key)
-      case .storedKeyInUse: logStoredKeyInUse()
-      case .newKeyAccepted(let key): store(key)
+      case .configured(let configured):
+        update {
+          $0.configured = configured
+          $0.retired = []
+        }
       }
     }
   }
@@ -178,18 +108,28 @@ final class ClusterKeys: Sendable {
     }
     do {
       let next = try Self.apply(request, to: current)
+      if next == current { return KeyRingResponse(succeeded: true) }
       // Every packet needs the lock, so write the file before taking it.
-      if next != current { try file?.store(next) }
-      let isChanged = state.withLock { state in
-        // `recordUse` has changed the keys, and has queued a change that writes the file again.
-        guard state.ring == current else { return false }
+      try file?.store(next)
+      update { state in
         state.ring = next
-        return true
+        state.isStored = true
+        state.retired = (state.retired + current.keys.filter { !next.keys.contains($0) }).suffix(KeyRing.limit)
       }
-      return KeyRingResponse(succeeded: isChanged, message: isChanged ? "" : "the keys have just changed; try again")
+      return KeyRingResponse(succeeded: true)
     } catch {
       return KeyRingResponse(succeeded: false, message: "\(error)")
     }
+  }
+
+  /// Changes the state, and records in the file which values of `encrypt` are older than its keys.
+  private func update(_ change: (inout State) -> Void) {
+    let new = state.withLock { state in
+      change(&state)
+      return state
+    }
+    guard new.isStored, let configured = new.configured else { return }
+    file?.remember([configured] + new.retired.map(KeyRing.init(primary:)))
   }
 
   private static func apply(_ request: KeyRingRequest, to ring: KeyRing) throws -> KeyRing {

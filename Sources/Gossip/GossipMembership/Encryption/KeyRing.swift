@@ -1,12 +1,12 @@
-internal import JoinCryptography
+package import JoinCryptography
 package import JoinPrimitives
 
 /// The encryption keys of a node. The primary key encrypts; all keys decrypt.
 ///
 /// To change the key of a running cluster, all nodes first install the new one, then use it, then remove the old one.
 package struct KeyRing: Sendable, Hashable {
-  /// The maximum number of keys. A key change needs two or three, and more keys make decryption slower.
-  package static let limit = 16
+  /// The maximum number of keys.
+  package static let limit: Int = GossipKeyText.limit
 
   /// All keys, the primary one first.
   package private(set) var keys: [GossipKey]
@@ -24,8 +24,17 @@ package struct KeyRing: Sendable, Hashable {
     self.keys = ring
   }
 
+  /// Creates a ring from a value of `encrypt`. Its first key is the primary one.
+  package init(parsing text: Secret) throws(GossipKeyText.Mistake) {
+    let valid = try GossipKeyText.keys(in: text).compactMap { try? GossipKey($0) }
+    keys = valid.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+  }
+
   /// The key that encrypts.
   package var primary: GossipKey { keys[0] }
+
+  /// Returns whether this ring has all keys of another one.
+  package func includes(_ other: KeyRing) -> Bool { other.keys.allSatisfy(keys.contains) }
 
   /// Adds a key that only decrypts.
   package mutating func install(_ key: GossipKey) throws(KeyRingError) {

@@ -49,17 +49,24 @@ package struct KeyRingFile: Sendable {
     return ring
   }
 
-  /// Whether the setting `encrypt` has changed since `remember`. If not, the cluster may already have a newer key.
-  ///
-  /// False without a digest, which the first release did not store: a retired key must not replace the stored ones.
-  package func isNew(_ configured: GossipKey) -> Bool {
-    storedDigest.map { $0 != Self.digest(of: configured) } ?? false
+  /// Whether the file exists. True if this user cannot tell, because `load` then reports the cause.
+  package var mayExist: Bool {
+    get async { await BlockingExecutor.run { access(path, F_OK) == 0 || ![ENOENT, ENOTDIR].contains(errno) } }
   }
 
-  /// Stores a digest of the key in `encrypt` for `isNew`. Ignores errors.
-  func remember(_ configured: GossipKey) {
-    let digest = Self.digest(of: configured)
-    if storedDigest != digest { try? PrivateFile.write(digest, to: digestPath) }
+  /// Returns the stored keys as a node with this value of `encrypt` uses them; nil if it uses `configured` instead.
+  ///
+  /// While `encrypt` is unchanged, the stored keys are newer. A changed `encrypt` wins, so that a leaked key can be
+  /// replaced, unless all its keys are stored. Then its first key encrypts.
+  package func ring(_ stored: KeyRing, for configured: KeyRing?) -> KeyRing? {
+    guard let configured, isNew(configured) else { return stored }
+    return stored.includes(configured) ? KeyRing([configured.primary] + stored.keys) : nil
+  }
+
+  /// Stores digests of the values of `encrypt` that are older than the stored keys. Ignores errors.
+  func remember(_ values: [KeyRing]) {
+    let digests = values.map(Self.digest)
+    if storedDigests != digests { try? PrivateFile.write(Array(digests.joined(separator: "\n").utf8), to: digestPath) }
   }
 
   /// Stores the key ring. If that fails, the old file remains.
@@ -77,12 +84,21 @@ package struct KeyRingFile: Sendable {
 
   private var digestPath: String { "\(path).encrypt-sha256" }
 
-  private var storedDigest: [UInt8]? {
-    (try? PrivateFile.read(digestPath, limit: 256)).flatMap { $0.isEmpty ? nil : $0 }
+  /// Returns whether `encrypt` has a value that `remember` was not given.
+  ///
+  /// False without a digest, which the first format does not have: a retired key must not replace the stored ones.
+  private func isNew(_ configured: KeyRing) -> Bool {
+    let digests = storedDigests
+    return !digests.isEmpty && !digests.contains(Self.digest(of: configured))
   }
 
-  private static func digest(of key: GossipKey) -> [UInt8] {
-    Array(Hex.encode(Digest.sha256(Array(key.base64.reveal().utf8))).utf8)
+  private var storedDigests: [String] {
+    let bytes = (try? PrivateFile.read(digestPath, limit: Self.sizeLimit)) ?? []
+    return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+  }
+
+  private static func digest(of ring: KeyRing) -> String {
+    Hex.encode(Digest.sha256(Array(ring.keys.map { $0.base64.reveal() }.joined(separator: ",").utf8)))
   }
 
   private func readBytes() throws(KeyRingFileError) -> [UInt8]? {

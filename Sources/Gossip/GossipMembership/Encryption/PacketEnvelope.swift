@@ -23,7 +23,7 @@ struct PacketEnvelope: Sendable {
       if Self.looksEncrypted(content) { throw .noKey }
       return Array(content)
     }
-    if let opened = SealedPayload.open(content, with: ring, authenticating: label.bytes) { return opened.plaintext }
+    if let opened = SealedPayload.open(content, with: ring, authenticating: label.bytes) { return opened }
     throw Self.looksEncrypted(content) ? .unknownEncryptionKey : .notEncrypted
   }
 
@@ -65,7 +65,7 @@ enum SealedPayload {
   /// Decrypts a payload with the first key that fits; nil if no key fits or the payload is invalid.
   static func open(
     _ payload: ArraySlice<UInt8>, with ring: KeyRing, authenticating context: [UInt8]
-  ) -> (plaintext: [UInt8], key: GossipKey)? {
+  ) -> [UInt8]? {
     guard payload.count >= overhead, let first = payload.first, let version = Version(rawValue: first) else {
       return nil
     }
@@ -73,8 +73,7 @@ enum SealedPayload {
     let sealed = payload.dropFirst(1 + AESGCM.nonceSize)
     for key in ring.keys {
       guard let plaintext = key.cipher.open(sealed, nonce: nonce, authenticating: context) else { continue }
-      if version == .unpadded { return (plaintext, key) }
-      return withoutPadding(plaintext).map { ($0, key) }
+      return version == .unpadded ? plaintext : withoutPadding(plaintext)
     }
     return nil
   }

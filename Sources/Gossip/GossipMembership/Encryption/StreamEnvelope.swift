@@ -22,15 +22,15 @@ struct StreamEnvelope: Sendable {
     return start + header + (try SealedPayload.seal(message, with: ring.primary, authenticating: context))
   }
 
-  /// Decrypts a complete frame. Also returns the key that decrypts it.
-  func unwrap(_ frame: ArraySlice<UInt8>) throws(EnvelopeError) -> (message: [UInt8], key: GossipKey) {
+  /// Decrypts a complete frame.
+  func unwrap(_ frame: ArraySlice<UInt8>) throws(EnvelopeError) -> [UInt8] {
     guard let ring else { throw .noKey }
     let context = Array(frame.prefix(Self.headerSize)) + label.bytes
     let payload = frame.dropFirst(Self.headerSize)
     guard let opened = SealedPayload.open(payload, with: ring, authenticating: context) else {
       throw .unknownEncryptionKey
     }
-    return (opened.plaintext, opened.key)
+    return opened
   }
 
   /// Reads the length of the payload from a frame's header.

@@ -23,8 +23,8 @@ struct StreamDecoder: Sendable {
   private var buffer: [UInt8] = []
   private var messageDecoder: StreamMessageDecoder
   private let decompressionLimit: @Sendable () -> Int
-  /// The key that the message is encrypted with; nil without encryption, and until the message is complete.
-  private(set) var key: GossipKey?
+  /// Whether the message is encrypted; false until it is complete.
+  private(set) var isEncrypted: Bool = false
 
   /// Creates a decoder for the message of `side`.
   ///
@@ -81,7 +81,8 @@ struct StreamDecoder: Sendable {
     let length = StreamEnvelope.headerSize + payload
     guard buffer.count >= length else { return nil }
     let opened: [UInt8]
-    do throws(EnvelopeError) { (opened, key) = try envelope.unwrap(buffer[..<length]) } catch { throw .envelope(error) }
+    do throws(EnvelopeError) { opened = try envelope.unwrap(buffer[..<length]) } catch { throw .envelope(error) }
+    isEncrypted = true
     buffer = []
     guard let message = try decodePlain(opened) else { throw .message(.truncated) }
     return message

@@ -23,7 +23,7 @@ final class StreamAcceptHandler: ChannelInboundHandler {
       return
     }
     let reader = StreamMessageHandler(
-      id, peer: peer.address, envelope: shared.keys.incomingStreamEnvelope, context: shared)
+      id, peer: peer.address, envelope: shared.keys.streamEnvelope, context: shared)
     guard (try? context.pipeline.syncOperations.addHandler(reader)) != nil,
       shared.inputs.post(.accepted(id, from: peer, context.channel))
     else {
@@ -65,13 +65,6 @@ final class StreamMessageHandler: ChannelInboundHandler {
     do throws(StreamDecoder.Failure) {
       guard let message = try decoder.append(bytes) else { return }
       guard limiter.reserve(decoder.decompressedSize, for: id, of: peer) else { return reject(.tooManyBytes, context) }
-      if case .pushPull(let state) = message, let key = decoder.key {
-        // The new key in `encrypt` also decrypts, but a key trial asks whether the key is installed.
-        if state.isKeyTrial, !shared.keys.isInstalled(key) {
-          return reject(.unknownEncryptionKey, context, isLogged: false)
-        }
-        shared.keys.recordUse(of: key, localKey: envelope.ring?.primary)
-      }
       finish(with: .message(message))
       _ = context.channel.setOption(.autoRead, value: false)
     } catch {
@@ -105,11 +98,9 @@ final class StreamMessageHandler: ChannelInboundHandler {
   }
 
   /// Rejects the message. If the other side has opened the stream with a wrong key or label, it receives the reason.
-  private func reject(_ error: EnvelopeError, _ context: ChannelHandlerContext, isLogged: Bool = true) {
-    if isLogged {
-      shared.rejections.note(
-        error, from: context.remoteAddress.flatMap { PeerAddress($0) }, isIncoming: id.side == .incoming)
-    }
+  private func reject(_ error: EnvelopeError, _ context: ChannelHandlerContext) {
+    shared.rejections.note(
+      error, from: context.remoteAddress.flatMap { PeerAddress($0) }, isIncoming: id.side == .incoming)
     let reason = "\(error.message); \(error.remedy)"
     finish(with: .failed(error.isOverload ? .failed(reason: reason) : .otherCluster(reason: reason)))
     let reply: String? =

@@ -149,7 +149,7 @@ private final class AnswerHandler: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     do throws(StreamDecoder.Failure) {
       guard let message = try decoder?.append(unwrapInboundIn(data).readableBytesView) else { return }
-      finish(.success((message, isEncrypted: decoder?.key != nil)))
+      finish(.success((message, isEncrypted: decoder?.isEncrypted == true)))
     } catch {
       finish(.failure(StreamRequest.Failure(error)))
     }

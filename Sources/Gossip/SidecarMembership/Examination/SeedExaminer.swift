@@ -7,8 +7,8 @@ internal import SeedDialing
 
 /// Tests seeds as this node or a sidecar's program would meet them. It sends no member and no intent.
 package struct SeedExaminer: Sendable {
-  /// The keys to try, in their order. There is none if they cannot be read.
-  let clients: [MemberlistClient]
+  /// The client with the keys; nil if a sidecar cannot read them.
+  let client: MemberlistClient?
   /// The program of a sidecar; nil for another node, and if it cannot be read.
   let program: ProgramState?
   /// The settings of the sidecar or of the node.
@@ -25,39 +25,37 @@ package struct SeedExaminer: Sendable {
   /// Reads the keys and the state of a sidecar's program. Throws only `CancellationError`.
   package init(beside configuration: SidecarConfiguration, transport: any RequestTransport) async throws {
     self.configuration = configuration
-    var clients: [MemberlistClient] = []
+    var client: MemberlistClient?
     do {
       let keys: ProgramKeys = try await configuration.readKeys()
-      clients = [MemberlistClient(label: configuration.label, keys: keys, transport: transport)]
+      client = MemberlistClient(label: configuration.label, keys: keys, transport: transport)
       let program = try await ProgramState(
         at: configuration.find(last: nil), label: configuration.label, keys: keys, last: nil, transport: transport)
       (self.program, error) = (program, program.startError)
     } catch let failure as MembershipError {
       (program, error) = (nil, failure)
     }
-    self.clients = clients
+    self.client = client
   }
 
-  /// Creates the examiner for a node that is a member itself. Like that node, it prefers the keys in its `file` to the
-  /// configured one, unless that is new.
+  /// Creates the examiner for a node that is a member itself. Like that node, it chooses between the keys in its
+  /// `file` and the configured ones.
   package init(for configuration: SidecarConfiguration, file: KeyRingFile?, transport: any RequestTransport) async {
     self.configuration = configuration
     let configured: ProgramKeys = configuration.configuredKeys
-    let (keys, error) = await BlockingExecutor.run { () -> ([ProgramKeys], MembershipError?) in
+    var (keys, error) = await BlockingExecutor.run { () -> (ProgramKeys, MembershipError?) in
       do throws(KeyRingFileError) {
-        guard let file, let ring = try file.load() else { return ([configured], nil) }
-        let isNew: Bool = configured.ring.map { file.isNew($0.primary) } ?? false
-        return ((isNew ? [configured] : []) + [ProgramKeys(ring: ring, origin: .keyRingFile(file.path))], nil)
+        guard let file, let stored = try file.load(), let ring = file.ring(stored, for: configured.ring) else {
+          return (configured, nil)
+        }
+        return (ProgramKeys(ring: ring, origin: .keyRingFile(file.path)), nil)
       } catch {
         let remedy = error.isDenied ? ProcessUser.remedy(granting: error.remedy) : error.remedy
-        return ([configured], MembershipError(.denied, error.problem, remedy: remedy))
+        return (configured, MembershipError(.denied, error.problem, remedy: remedy))
       }
     }
-    clients = keys.map { keys in
-      var keys: ProgramKeys = keys
-      keys.name = "the key"
-      return MemberlistClient(label: configuration.label, keys: keys, transport: transport)
-    }
+    keys.name = "the key"
+    client = MemberlistClient(label: configuration.label, keys: keys, transport: transport)
     (program, self.error) = (nil, error)
   }
 
@@ -65,8 +63,8 @@ package struct SeedExaminer: Sendable {
   package var runOfNewAgent: ProgramRun { ProgramRun(number: (program?.view ?? ownView)?.isFresh == false ? 0 : 1) }
 
   /// Whether seeds can be tested.
-  package var hasKeys: Bool { !clients.isEmpty }
-  package var isEncrypted: Bool { clients.first?.keys.ring != nil }
+  package var hasKeys: Bool { client != nil }
+  package var isEncrypted: Bool { client?.keys.ring != nil }
 
   /// The program of a sidecar, with the address that it advertises.
   package var programNode: (member: Member, product: Product)? {
@@ -86,7 +84,7 @@ package struct SeedExaminer: Sendable {
       guard try await client.ping(seed) else { return (client, .udpBlocked) }
       return (client, try await client.ping(seed, size: PacketRequest.largestSize) ? nil : .wrongMTU)
     } catch var failure as StreamRequest.Failure {
-      guard let client = clients.first else { return (nil, nil) }
+      guard let client else { return (nil, nil) }
       // A web server waits for the end of a line, or closes the connection.
       if [.silent, .closed].contains(failure), !isRepeated {
         switch await client.askForWebPage(seed) {
@@ -109,10 +107,7 @@ package struct SeedExaminer: Sendable {
 
   func answeredClient(at seed: PeerAddress) async throws -> MemberlistClient {
     if let program { return try await program.withSeedClient { try await $0.greet(seed) } }
-    for client in clients.dropLast() {
-      do { return try await client.greet(seed) } catch StreamRequest.Failure.otherKey {}
-    }
-    guard let last = clients.last else { throw StreamRequest.Failure.encrypted }
-    return try await last.greet(seed)
+    guard let client else { throw StreamRequest.Failure.encrypted }
+    return try await client.greet(seed)
   }
 }

@@ -98,6 +98,7 @@ extension FileError.Reason {
   package static let brokenLink: Self = .other("a symbolic link on the path is broken")
   package static let loopOfLinks: Self = .other("the symbolic links on the path form a loop")
   package static let nameTooLong: Self = .other("its name is too long")
+  package static let foreignOwner: Self = .other("it belongs to neither this user nor root")
 }
 
 extension FileError {

@@ -14,6 +14,15 @@ public struct LocalFileSystem: FileSystem {
   /// The time between two checks whether a FIFO is still wanted and still has its path, in milliseconds.
   private static let pipeCheckInterval: Int32 = 200
 
+  /// The file system that refuses the files of other users than this one and root.
+  package static var own: LocalFileSystem {
+    var files = LocalFileSystem()
+    files.checksOwner = true
+    return files
+  }
+
+  private var checksOwner: Bool = false
+
   /// Creates the file system.
   public init() {}
 
@@ -27,23 +36,25 @@ public struct LocalFileSystem: FileSystem {
     if let content = Self.shellPipes.withLock({ $0[path] }), content.count <= limit { return content }
     while true {
       let pipe: FileID? = Self.pipe(at: path)
-      guard let content = try Self.content(of: path, limit: limit, pipe: pipe, waitsForPipe) else { continue }
+      guard let content = try content(of: path, limit: limit, pipe: pipe, waitsForPipe) else { continue }
       if pipe != nil, path.hasPrefix("/dev/fd/") { Self.shellPipes.withLock { $0[path] = content } }
       return content
     }
   }
 
   /// Returns nil if the file is a FIFO that was replaced or removed before its end.
-  private static func content(
+  private func content(
     of path: String, limit: Int, pipe: FileID?, _ waitsForPipe: PipeCheck
   ) throws(FileError) -> [UInt8]? {
     // Otherwise, `open` would wait for the writer of a FIFO, possibly for ever.
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | (pipe == nil ? 0 : O_NONBLOCK))
-    guard descriptor >= 0 else { throw error(errno, path: path) }
+    guard descriptor >= 0 else { throw Self.error(errno, path: path) }
     defer { _ = close(descriptor) }
     var content: [UInt8] = []
     var status = stat()
     if fstat(descriptor, &status) == 0 { content.reserveCapacity(min(Int(clamping: status.st_size), limit)) }
+    // The open file is checked, because its owner could replace the one at the path.
+    if checksOwner, ![0, geteuid()].contains(status.st_uid) { throw FileError(path: path, reason: .foreignOwner) }
     var chunk = [UInt8](repeating: 0, count: 16384)
     var hasWriter: Bool = false
     while true {
@@ -58,11 +69,11 @@ public struct LocalFileSystem: FileSystem {
         // A FIFO reads as empty before its first writer. `poll` tells whether one has come and gone.
         guard waitsForPipe(count < 0) else { throw FileError(path: path, reason: .timedOut) }
         var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-        let isReady: Bool = poll(&request, 1, pipeCheckInterval) > 0
+        let isReady: Bool = poll(&request, 1, Self.pipeCheckInterval) > 0
         if !isReady, Self.pipe(at: path) != pipe { return nil }
         hasWriter = hasWriter || isReady
       } else if errno != EINTR {
-        throw error(errno, path: path)
+        throw Self.error(errno, path: path)
       }
     }
   }

@@ -23,8 +23,6 @@ public struct Command: Sendable {
   package var timeout: Duration
   /// The maximum size of its standard output, in bytes.
   public var outputLimit: Int
-  /// Whether the parts of the arguments that may be secrets are masked in error messages.
-  package var masksArguments = true
 
   /// Creates a command. By default, it may run for 60 s and write 1 MiB.
   package init(
@@ -41,8 +39,11 @@ public struct Command: Sendable {
 }
 
 extension Command {
-  /// Whether an argument suggests that the command contains a secret, for example `--token`.
-  package var hasSecretArgument: Bool { arguments.contains(where: Secret.isSecretName) }
+  /// Returns the start of a command line that may be shown. A space or `=` ends it, even in quotes: such a word may be
+  /// a whole command, or a variable with its value.
+  package static func shownProgram(_ text: Substring) -> Substring {
+    text.prefix { !$0.isWhitespace && !"=\"'".contains($0) }
+  }
 
   /// The parts of the arguments that may be secrets. Names of options, ordinary words and paths are left out.
   package var argumentSecrets: [Secret] {
@@ -124,7 +125,10 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
 
   /// The program, the cause and `stderrTail`.
   public var description: String {
-    let program = program.escapingControls
+    // The name of a program that exists is no secret.
+    let start = Command.shownProgram(program[...])
+    let exists = reason != .notFound && (program.hasPrefix("/") || !program.contains("="))
+    let program = (exists || start == program ? program : "\(start) …").escapingControls
     let message =
       switch reason {
       case .notFound:

@@ -50,7 +50,7 @@ public struct LocalCommandRunner: CommandRunner {
   /// Returns the last lines of standard error, without secrets.
   private static func tail(of errors: [UInt8], for command: Command) -> String {
     let limit: Int = 200
-    let mask = SecretMask(command.secrets + (command.masksArguments ? command.argumentSecrets : []))
+    let mask = SecretMask(command.secrets + command.argumentSecrets)
     let text: Substring = Secret.withoutTokens(mask.apply(to: String(decoding: errors, as: UTF8.self)))
       .trimming(while: \.isWhitespace)
     let tail: Substring = text.suffix(limit)

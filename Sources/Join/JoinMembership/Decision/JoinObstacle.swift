@@ -145,7 +145,7 @@ package enum JoinObstacle: Sendable, Equatable {
 
   private func remedy(program: String, side: String) -> String {
     func join(_ node: KnownNode?, flag: String = "") -> String {
-      "'\(program) join \(flag)\(node.map { "\($0.endpoint)" } ?? "ADDRESS")'"
+      "'\(program) join \(flag)\(node?.endpoint.description.shellWord ?? "ADDRESS")'"
     }
     func merge(_ servers: [KnownNode]) -> String {
       "merge them on purpose with \(join(servers.min(), flag: "--merge ")), at the risk of their data"
@@ -174,7 +174,7 @@ package enum JoinObstacle: Sendable, Equatable {
       "stop this server or correct its entries; to add it to that cluster, start Dkron with an empty data-dir"
     case .earlierEvents(let failure): "\(failure.remedy), or accept the replay with sidecar-replay-events"
     case .seedWouldReplay(let seed):
-      "give it entries that find this cluster, or accept the replay with '\(program) join \(seed)'"
+      "give it entries that find this cluster, or accept the replay with '\(program) join \(seed.description.shellWord)'"
     case .unreadSeeds: "wait"
     case .betterSeed: "wait, or correct the entries if it is not meant"
     case .startingDkron: Self.startingDkronRemedy

@@ -75,10 +75,9 @@ extension String {
     return isRepeated ? String(self[separator.upperBound...]) : self
   }
 
-  /// This member name in a form that is safe to use as an argument in a suggested shell command. Names come from other
-  /// machines, so a name that a shell might interpret is replaced with the placeholder `NAME`.
+  /// This member name as an argument of a suggested command. The placeholder `NAME` replaces a name that cannot be
+  /// typed, or that would be read as a flag.
   package var asArgument: String {
-    let isPlain = allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-@:".contains($0)) }
-    return isPlain && (1...128).contains(count) && first != "-" ? self : "NAME"
+    (1...128).contains(count) && first != "-" && escapingControls == self ? shellWord : "NAME"
   }
 }

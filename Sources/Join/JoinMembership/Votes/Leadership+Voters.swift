@@ -76,7 +76,7 @@ extension Leadership {
   }
 
   private func removePeer(_ name: String) -> String {
-    let leader = servers.live.first { $0.name == leaders.first }?.rpcEndpoint.map { "\($0)" } ?? "LEADER:PORT"
+    let leader = servers.live.first { $0.name == leaders.first }?.rpcEndpoint?.description.shellWord ?? "LEADER:PORT"
     return "Dkron's own 'dkron raft remove-peer --rpc-addr \(leader) --peer-id \(name.asArgument)'"
   }
 

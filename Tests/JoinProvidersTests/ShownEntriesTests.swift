@@ -1,0 +1,43 @@
+import JoinDiscovery
+import JoinProviders
+import JoinTestKit
+import Testing
+
+@Suite("Commands and URLs in shown entries")
+struct ShownEntriesTests {
+  @Test(
+    "A command is shown as its program, and a URL without its user and query",
+    arguments: [
+      ("exec=/usr/bin/list", "provider=exec command=/usr/bin/list"),
+      ("exec=curl -H 'X-Api: canary' https://a.example", #"provider=exec command="curl …""#),
+      ("exec='curl -u canary'", #"provider=exec command="curl …""#),
+      ("exec=VAULT=canary list", #"provider=exec command="VAULT …""#),
+      (#"provider=exec comand="list canary""#, #"provider=exec comand="list …""#),
+      (#"provider=http url="https://a.example/b?token=canary""#, "provider=http url=https://a.example/b?…"),
+      ("provider=http url=a.example/b?canary", "provider=http url=a.example/b?…"),
+      ("provider=http url=https://a.example/b#canary", "provider=http url=https://a.example/b#…"),
+      ("provider=consul url=canary@a.example", "provider=consul url=<secret>@a.example"),
+      ("provider=aws tag_value=me@web-?", "provider=aws tag_value=me@web-?"),
+    ])
+  func shown(entry: String, expected: String) throws {
+    #expect(try JoinEntry.parse(entry).redacted(using: BuiltinProviders.registry) == expected)
+  }
+
+  @Test("Only different entries that look alike get their position")
+  func numbers() throws {
+    let texts = ["exec=list a", "10.0.0.1", "exec=list b", "exec=other a", "exec=other a"]
+    let entries = try texts.map { try JoinEntry.parse($0) }.numberingLookalikes(using: BuiltinProviders.registry)
+    let numbers = entries.map { $0.redacted(using: BuiltinProviders.registry).firstMatch(of: /entry (\d)/)?.1 }
+    #expect(numbers == ["1", nil, "3", nil, nil])
+  }
+
+  @Test(
+    "The error for a missing program shows no more than the entry", arguments: ["VAULT=canary list", "'list canary'"])
+  func missingProgram(command: String) async throws {
+    let commands = ScriptedCommandRunner { command throws(CommandError) in
+      throw CommandError(program: command.program, reason: .notFound)
+    }
+    let error = try #require(await ProviderLookup(commands: commands).failure("exec=\(command)"))
+    #expect(error.message.hasSuffix(" … was not found in PATH") && !error.message.contains("canary"))
+  }
+}
