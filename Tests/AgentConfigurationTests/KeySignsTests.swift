@@ -20,9 +20,19 @@ struct KeySignsTests {
     (.file("tags:\n  secret-key: \(key)"), "dkron.yml:2:3"),
     (.file("gossip:\n  encrypt: \(key)"), "dkron.yml:2:3: 'encrypt' is inside 'gossip'"),
     (.file("serf:\n  - { encrypt_key: '@file:/missing' }"), "dkron.yml:2:7"),
-    (.file("secret-key: \(key)"), "dkron.yml:1:1: the agent does not read 'secret-key'"),
+    (.file("secret-key: \(key)"), "dkron.yml:1:1: the agent does not read a key from 'secret-key'"),
     (.file("keys: [\(key)]"), "dkron.yml:1:1"),
     (.file("x-key: &key \(key)"), "dkron.yml:1:1"),
+    (.file("dog-statsd-tags:\n  encrypt: \(key)"), "dkron.yml:2:3"),
+    (.file("mail-payload: |\n  Hello\n  encrypt: \(key)"), "dkron.yml:1:1"),
+    (.file("cluster-label: \(key)"), "dkron.yml:1:1"),
+    (.file("tags:\n  serf_key: \(key)"), "dkron.yml:2:3"),
+    (variable("DKRON_TAGS", "gossip-key=@file:/key"), "DKRON_TAGS"),
+    (variable("DKRON_KEY_FILE", "/key"), "DKRON_KEY_FILE"),
+    (variable("DKRON_SECRET_FILE", "/key"), "DKRON_SECRET_FILE"),
+    (variable("GOSSIP_KEY_FILE", "/key"), "GOSSIP_KEY_FILE"),
+    (variable("SERF_ENCRYPT", key), "SERF_ENCRYPT"),
+    (variable("export DKRON_ENCRYPT", key), "export DKRON_ENCRYPT"),
     (.file("encrpyt:"), "dkron.yml:1:1"),
     (.file("keyring-file: /var/lib/serf/keyring"), "keyring-file"),
     (.file(#"{"agent": {"encrypt": "\#(key)"}}"#, at: "a.json"), "a.json:1:12"),
@@ -52,6 +62,7 @@ struct KeySignsTests {
     (TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "encrypt: \(key)"]), "config/dkron.yml"),
     (TestMachine(files: ["config/dkron.json": "{}"], denied: ["config/dkron.yml"]), "config/dkron.yml"),
     (TestMachine(files: ["/etc/dkron/dkron.yml": "", "config/dkron.toml": "encrypt = 'x'"]), "config/dkron.toml"),
+    (TestMachine(files: ["/etc/dkron/config.yml": "encrypt: \(key)"]), "/etc/dkron/config.yml"),
     (TestMachine(files: ["./dkron.yml": "encrypt: \(key)"], flags: [entry]), "./dkron.yml"),
   ]
 
@@ -76,7 +87,9 @@ struct KeySignsTests {
       TestMachine(), .file("# encrypt: \(key)"), .file("tags: { encryption: 'on', public-key: \(key) }"),
       .file("mail-password: \(key)"), .file("storage: { encrypt: false }"),
       .file("build: 0123456789abcdef0123456789abcdef"), variable("APP_SECRET_KEY", key),
-      variable("DKRON_ENCRYPT_SERVICE_HOST", "10.0.0.1"), variable("DKRON_KEY_FILE", "/key"),
+      variable("DKRON_ENCRYPT_SERVICE_HOST", "10.0.0.1"), variable("DKRON_KEY_FILE", "/a.yml"),
+      variable("DKRON_CONFIG_HASH", "abc123"), variable("DKRON_DB_ENCRYPTED", "false"),
+      variable("DKRON_TAGS", "encrypt=false"), variable("SERF_RPC_AUTH", key),
       TestMachine(flags: [entry], configFile: chart),
       TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "profile: wan"]),
       TestMachine(files: ["/etc/dkron/dkron.yml": "encrypt: \(key)", "a.yml": "profile: wan"], configFile: "a.yml"),
@@ -84,6 +97,12 @@ struct KeySignsTests {
     ])
   func noSign(machine: TestMachine) throws {
     #expect(try machine.load().signsOfKey.isEmpty)
+  }
+
+  @Test("A key that has slipped into another variable is an error")
+  func twoVariablesInOne() {
+    let error = Self.variable("DKRON_CLUSTER_LABEL", "blue DKRON_ENCRYPT=\(Self.key)").errorText
+    #expect(error.contains("seems to contain a gossip key") && !error.contains(Self.key))
   }
 
   private static let second = "MDEyMzQ1Njc4OWFiY2RlZg=="

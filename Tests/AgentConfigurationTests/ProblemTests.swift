@@ -59,7 +59,7 @@ struct ProblemTests {
     ),
     (
       FlagValue("encrypt", [""]),
-      "--encrypt: the value is empty; set a value, or remove the setting; then gossip is not encrypted"
+      "--encrypt: the value is empty; set the key of the other members, or remove the setting if they have none"
     ),
     (
       FlagValue("bind-addr", ["$(POD_IP):8946"]),
@@ -147,7 +147,7 @@ struct ProblemTests {
     ),
     (
       TestMachine(files: ["/a\nb": ""], environment: ["DKRON_ENCRYPT": "@file:/a\nb"]),
-      #"DKRON_ENCRYPT: the file /a\nb is empty; write the value into it"#
+      #"DKRON_ENCRYPT: the file /a\nb is empty; copy the key that the other members use there, or correct the reference"#
     ),
     (
       TestMachine.file("http-addr: ops:canary@http://10.0.0.5:8080\n"),

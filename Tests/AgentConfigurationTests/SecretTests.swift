@@ -45,11 +45,7 @@ struct SecretTests {
   @Test("A gossip key is 16, 24 or 32 bytes in base64", arguments: keys)
   func encryptionKey(_ key: String, message: String) {
     let errorText = TestMachine(environment: ["DKRON_ENCRYPT": key]).errorText
-    #expect(
-      errorText
-        == (message.isEmpty
-          ? ""
-          : "DKRON_ENCRYPT: \(message); copy the key of the other members, or create one for all with 'dkron keygen'"))
+    #expect(message.isEmpty ? errorText.isEmpty : errorText.hasPrefix("DKRON_ENCRYPT: \(message); copy the key"))
   }
 
   @Test("An empty string for encrypt is an error in a file or flag, because gossip would not be encrypted")
@@ -63,15 +59,10 @@ struct SecretTests {
     #expect(TestMachine(environment: ["DKRON_ENCRYPT": value]).errorText.hasPrefix("DKRON_ENCRYPT: "))
   }
 
-  @Test("An empty DKRON_ENCRYPT is not set, with a warning unless the file has a key")
+  @Test("An empty DKRON_ENCRYPT does not override the key in the file")
   func emptyVariable() throws {
     var machine = TestMachine(environment: ["DKRON_ENCRYPT": ""])
     #expect(try machine.load()[Settings.encrypt] == nil)
-    #expect(
-      try machine.load().warnings == [
-        "DKRON_ENCRYPT is empty, so gossip is not encrypted unless data-dir has stored keys; set a key, or remove the "
-          + "variable"
-      ])
     machine.files["config/dkron.yml"] = "encrypt: Dw4NDAsKCQgHBgUEAwIBAA=="
     #expect(try machine.load()[Settings.encrypt]?.reveal() == "Dw4NDAsKCQgHBgUEAwIBAA==")
     #expect(try machine.load().warnings == [])

@@ -163,7 +163,7 @@ struct SettingsTests {
   @Test("A gossip key that is wrapped over two lines is not to be replaced")
   func wrappedKey() {
     let errorText = TestMachine.file(#"encrypt: "MDEyMzQ1Njc4\nOWFiY2RlZg==""#).errorText
-    #expect(errorText.hasSuffix("encrypt: the key contains a line break; write it on one line"))
+    #expect(errorText.hasSuffix("encrypt: the key contains a line break or a space; write it as one word"))
   }
 
   @Test("In a systemd service, the default of data-dir is the first state directory, but not for commands")

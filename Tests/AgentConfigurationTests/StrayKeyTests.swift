@@ -20,7 +20,8 @@ struct StrayKeyTests {
   func belowSetting(key: String) {
     for setting in Settings.all where setting.kind != .entries && setting.kind != .tags {
       let errors = TestMachine.file("\(setting.key): a=b\n  \(key)\n").errorText
-      #expect(errors.contains("\(setting.key): the value seems to contain a gossip key"), "\(errors)")
+      let cause = setting.kind == .keys ? "the key begins with" : "the value seems to contain a gossip key"
+      #expect(errors.contains("\(setting.key): \(cause)"), "\(errors)")
       #expect(!errors.contains(key.prefix(16)))
     }
   }

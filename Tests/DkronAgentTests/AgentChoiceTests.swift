@@ -128,7 +128,7 @@ struct AgentChoiceTests {
         cannot choose an agent: 3 run with a.yml; if you mean one of these, add its option:
           --data-dir dkron.data    # the current folder
           --data-dir /var/lib/dkron    # the service
-          --data-dir '/it'\''s'    # process 3
+          --data-dir /it\'s    # process 3
           # the folder of --data-dir /gone was removed; stop its agent with 'kill 3'
         """#)
   }

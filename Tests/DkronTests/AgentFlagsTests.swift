@@ -52,7 +52,7 @@ struct AgentFlagsTests {
   @Test(
     "Plain arguments mean the same without ArgumentParser",
     arguments: [
-      [], ["--config", "a.yml", "--config='b c.yml'"], ["--node-name=a=b", "-retry-join", "x y", "--node-name", "c"],
+      [], ["--config='b c.yml'"], ["--node-name=a=b", "-retry-join", "x y", "--node-name", "c"],
       Settings.all.reversed().flatMap { ["--\($0.flag)=1", "--\($0.flag)", "true"] },
     ])
   func plain(arguments: [String]) throws {

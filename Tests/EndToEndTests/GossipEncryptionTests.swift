@@ -105,7 +105,7 @@ struct GossipEncryptionTests {
     }
   }
 
-  @Test("A node that was off while the key changed joins with the new key, and the old key does not return")
+  @Test("A node that was off while the key changed joins as soon as encrypt has the new key")
   func changedWhileOff() async throws {
     let keys = (1...3).map { Self.key($0) }
     let folder = FileManager.default.temporaryDirectory.appending(path: "keys-\(UUID().uuidString)")
@@ -114,15 +114,15 @@ struct GossipEncryptionTests {
     try file.store(KeyRing(primary: GossipKey(bytes: keys[0])))
     let serf = try SerfAgent("serf", options: Self.keyOption(keys[1]))
     try await serf.run { _ in
-      // The configured keys: one that the cluster does not use, the new one, and the old one again.
-      for (name, configured, isAccepted) in [("a", keys[2], false), ("b", keys[1], true), ("c", keys[0], true)] {
+      // The configured keys: the old one, one that the cluster does not use, and the new one.
+      for (name, configured, isAccepted) in [("a", keys[0], false), ("b", keys[2], false), ("c", keys[1], true)] {
         let node = try GossipTestNode(name, key: configured, keyRingFile: file)
         try await node.run {
           let outcome = await node.join(serf.seed)[serf.gossipPort]
           #expect((outcome == .joined(name: "serf")) == isAccepted, "\(name): \(node.logs.text)")
         }
       }
-      #expect(try file.load()?.keys == [GossipKey(bytes: keys[1])])
+      #expect(try file.load()?.keys == [GossipKey(bytes: keys[0])])
     }
   }
 }

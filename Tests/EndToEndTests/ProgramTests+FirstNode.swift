@@ -61,7 +61,7 @@ extension ProgramTests {
       try await withServers { program, host, _ in
         try program.write("203.0.113.99\n", to: "list")
         let flags = ["--bind-addr", "", "--retry-join", "provider=file file=list", "--retry-interval", "1s"]
-        try await GossipAgent.run(of: program, on: host, flags) { first in
+        try await GossipAgent.run(of: program, on: host, flags + ["--encrypt", Release.firstKey]) { first in
           try await first.process.waitForLine(containing: "join failed")
           try program.write("10.77.0.1\n", to: "list")
           let line = try await first.process.waitForLine(containing: "address changed")
@@ -133,7 +133,7 @@ extension ProgramTests {
       try await withServers { program, host, _ in
         try program.write("203.0.113.99\n", to: "list")
         let flags = ["--bind-addr", "", "--retry-join", "provider=file file=list"]
-        let cause = "only the public address 203.0.113.11 fits"
+        let cause = "the seeds point to the public address 203.0.113.11"
         #expect(try await doctor(program, on: host, flags).output.contains(cause))
         try await GossipAgent.run(of: program, on: host, flags) { first in
           try await first.process.waitForLine(containing: cause)

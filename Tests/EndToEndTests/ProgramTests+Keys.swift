@@ -97,7 +97,7 @@ extension ProgramTests {
         #expect(early.status == .code(69) && early.errors.contains("the key is not installed on me, serf; run"))
         #expect(try await keys("remove", oldKey).errors.contains("the key still encrypts on me, serf; if it is"))
         let unknown = try await keys("remove", "0123abcd")
-        #expect(unknown.status == .code(78) && unknown.errors.contains("neither the ID of a key"))
+        #expect(unknown.status == .code(78) && unknown.errors.contains("no member has a key with this ID"))
         let forced = try await keys("use", "--force", newKey)
         #expect(forced.status == .code(69))
         #expect(forced.output.contains("me    failed: the key is unknown; install it first\n"))

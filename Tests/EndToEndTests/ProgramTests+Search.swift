@@ -110,7 +110,7 @@ extension ProgramTests {
             #expect(
               result.errors == """
                 dkron: cannot choose an agent: 2 are running; if you mean one of these, add its option:
-                  --data-dir '\(machine.program.folder)/it'\\''s two/dkron.data'    # process \(two.id)
+                  --data-dir \(machine.program.folder)/it\\'s\\ two/dkron.data    # process \(two.id)
                   --data-dir \(machine.program.folder)/one/dkron.data    # process \(one.id)
 
                 """)

@@ -24,12 +24,13 @@ extension ProgramTests {
       arguments: [
         (["--config", "nested.yml"], [:]), (["--config", "nested.yml", "--config", "plain.yml"], [:]),
         (["--config", ""], [:]), (["--config", "missing.yml", "--retry-join", "127.0.0.1"], [:]),
-        ([], ["DKRON_ENCRYPT": ""]), ([], ["DKRON_ENCRYPT_FILE": "key"]),
+        (["--key-file", "key"], [:]), ([], ["DKRON_ENCRYPT": ""]), ([], ["DKRON_ENCRYPT_FILE": "key"]),
       ] as [([String], [String: String])])
     func meantKey(flags: [String], variables: [String: String]) async throws {
       try await Program.with { program in
         try program.write("gossip:\n  encrypt: \(Self.keys[0])", to: "nested.yml")
         try program.write("profile: local", to: "plain.yml")
+        try program.write(Self.keys[0], to: "key")
         let flags = ["--membership", "gossip"] + flags
         try await program.withAgent(flags, under: Self.withoutNetwork, variables: variables) { agent in
           try await agent.expectExit(.code(78))
@@ -50,7 +51,7 @@ extension ProgramTests {
         for (command, code) in [("validate", 78), ("doctor", 1), ("discover", 0)] as [(String, Int32)] {
           let result = try await program.run([command, "--config", "a.yml"], under: Self.withoutNetwork)
           #expect(result.status == .code(code), "\(result)")
-          #expect((result.output + result.errors).contains("does not read 'secret-key'") == (code != 0))
+          #expect((result.output + result.errors).contains("a key from 'secret-key'") == (code != 0))
         }
       }
     }
@@ -135,6 +136,17 @@ extension ProgramTests {
       }
     }
 
+    @Test("A token for localhost stays on this machine, even if the name resolves to another one")
+    func movedLocalhost() async throws {
+      try await Program.with { program in
+        try program.write("192.0.2.10 localhost\n", to: "hosts")
+        let machine = Program.isolated("--net", "--mount", script: "ip link set lo up; mount --bind hosts /etc/hosts")
+        let result = try await program.run(["discover", "provider=consul service=a url=localhost:1"], under: machine)
+        // Only loopback can refuse the connection, because there is no route to the other address.
+        #expect(result.errors.contains("refuses connections"), "\(result)")
+      }
+    }
+
     @Test("Another user's file below the current folder runs no command, unless --config names it")
     func foreignFile() async throws {
       try await Program.with { program in
@@ -144,7 +156,7 @@ extension ProgramTests {
           "--net", "--mount", script: "[ ! -d /etc/dkron ] || mount -t tmpfs none /etc/dkron")
         for command in ["agent", "doctor", "discover", "validate"] {
           let result = try await program.run([command], under: machine)
-          #expect((result.output + result.errors).contains("belongs to neither this user nor root"), "\(result)")
+          #expect((result.output + result.errors).contains("it belongs to neither this user"), "\(result)")
         }
         #expect(!FileManager.default.fileExists(atPath: "\(program.folder)/ran"))
         _ = try await program.run(["discover", "--config", "config/dkron.yml"], under: machine)

@@ -33,6 +33,9 @@ final class ClusterKeysTests {
     Example("A former value counts as a change", stored: [2], old: [1], ([2], [2]), ([1], [1])),
     Example("Several keys win if one is not stored", stored: [2, 1], old: [1], ([3, 2], [3, 2]), ([3], [3])),
     Example("Several keys are unchanged as a whole", stored: [2], old: [2, 1], ([2, 1], [2])),
+    Example(
+      "A removed key does not return behind its successor", stored: [2], old: [1], ([2, 1], [2]), ([2, 1], [2])),
+    Example("A further key that is new counts", stored: [2], old: [1], ([2, 3], [2, 3])),
     Example("The first format keeps its keys", stored: [2], old: [], ([1], [2]), ([1], [2]), ([3], [3])),
     Example("Without encrypt, the stored keys count", stored: [2, 1], old: [1], ([], [2, 1]), ([1], [2, 1])),
   ]
@@ -45,20 +48,26 @@ final class ClusterKeysTests {
   @Test("A node starts with the newer keys, and loses no stored one", arguments: examples)
   func start(example: Example) async throws {
     try file.store(try #require(try ring(example.stored)))
-    if let old = try ring(example.old) { file.remember([old]) }
+    if let old = try ring(example.old) { file.remember(old) }
     for (encrypt, expected) in example.starts {
       #expect(try start(encrypt).packetEnvelope.ring == ring(expected), "encrypt: \(encrypt)")
       #expect(try Set(#require(try file.load()).keys) == Set(#require(try ring(example.stored)).keys))
     }
   }
 
-  @Test("A key that encrypt got while the node ran does not come back after it was removed")
-  func twoChangesWithoutRestart() async throws {
-    let requests: [KeyRingRequest] = [(1, 2), (2, 3)].flatMap { old, new in
-      [.install(bytes(new)), .use(bytes(new)), .remove(bytes(old))]
-    }
-    try await apply(requests, to: try start([1]))
-    #expect(try start([2]).packetEnvelope.ring == ring([3]))
+  @Test("A new encrypt also wins over keys that a node without that setting has changed")
+  func withoutEncrypt() async throws {
+    try file.store(try #require(try ring([1])))
+    try await apply([.install(bytes(2))], to: try start([]))
+    #expect(try start([3]).packetEnvelope.ring == ring([3]))
+  }
+
+  @Test("A broken link to the stored keys does not turn encryption off")
+  func brokenLink() async throws {
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    try FileManager.default.createSymbolicLink(atPath: file.path, withDestinationPath: "missing")
+    #expect(await file.mayExist)
+    #expect(throws: KeyRingFileError.self) { try self.start([]) }
   }
 
   @Test("After encrypt has won, a reload does not revive the stored keys, and a key change replaces them")

@@ -21,7 +21,7 @@ struct GossipKeyTextTests {
     (key.replacing("+", with: "-"), "for URLs"), (Base64.encode(Array("\(key)\n".utf8)), "twice"),
     (String(repeating: "a1", count: 32), "hexadecimal"), ("encrypt: \(key)", "name of a setting"),
     ("DKRON_ENCRYPT=\(key)", "name of a setting"), (String(key.prefix(40)), "has 30 bytes"),
-    ("hunter2", "not base64"), ("\(other),\(key.dropLast())", "key 2 lacks"),
+    ("hunter2", "not base64"), ("# ours\n\(key)", "comment"), ("\(other),\(key.dropLast())", "key 2 lacks"),
     (Array(repeating: key, count: 17).joined(separator: ","), "the limit is 16"),
   ]
 

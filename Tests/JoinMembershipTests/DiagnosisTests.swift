@@ -79,8 +79,10 @@ struct DiagnosisTests {
   }
 
   @Test(
-    "A suggested command has a member's name only if a shell leaves it unchanged",
-    arguments: [("db-1.eu", "db-1.eu"), ("a b", "NAME"), ("$(id)", "NAME"), ("a';id;'", "NAME"), ("--prune", "NAME")])
+    "A suggested command quotes a member's name, unless it would be a flag",
+    arguments: [
+      ("db-1.eu", "db-1.eu"), ("a b", #""a b""#), ("$(id)", #"\$\(id\)"#), ("a';id", #"a\'\;id"#), ("--prune", "NAME"),
+    ])
   func argument(name: String, shown: String) {
     #expect(LocalFacts(program: "dkron-sidecar").forceLeave(name) == "'dkron-sidecar force-leave \(shown)'")
   }

@@ -11,7 +11,8 @@ struct PlainCredentialsTests {
       ("url=agent.example:8500 token=canary", false), ("url=10.0.0.9 token=canary", false),
       ("url=[fd00::9]:8500/v1 token=canary", false), ("url=@env:ADDRESS token=canary", false), ("token=canary", false),
       ("url=http://agent.example:8500 token=canary", true), ("url=agent.example:8500", true),
-      ("url=127.0.0.1:8500 token=canary", true), ("url=unix:///run/agent.sock token=canary", true),
+      ("url=169.254.7.7 token=canary", false), ("url=127.0.0.1:8500 token=canary", true),
+      ("url=unix:///run/agent.sock token=canary", true),
     ])
   func agent(provider: String, example: (options: String, isSent: Bool)) async throws {
     let address = "agent.example:8500"
@@ -20,6 +21,14 @@ struct PlainCredentialsTests {
     let report = try await lookup.report("provider=\(provider) service=dkron \(example.options)", transport)
     #expect(transport.requests.count == (example.isSent ? 1 : 0))
     #expect(report.error?.remedy.hasPrefix("write https://") == (example.isSent ? nil : true))
+  }
+
+  @Test("NOMAD_UNIX_ADDR is always a socket")
+  func nomadSocket() async throws {
+    let transport = ScriptedTransport(.text(200, "[]"))
+    let lookup = ProviderLookup(environment: ["NOMAD_UNIX_ADDR": "10.0.0.9:4646"])
+    _ = try await lookup.report("provider=nomad service=dkron token=canary", transport)
+    #expect(transport.requests.map(\.socketPath) == ["10.0.0.9:4646"])
   }
 
   @Test(

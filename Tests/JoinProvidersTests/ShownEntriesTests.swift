@@ -23,6 +23,26 @@ struct ShownEntriesTests {
     #expect(try JoinEntry.parse(entry).redacted(using: BuiltinProviders.registry) == expected)
   }
 
+  @Test(
+    "An error shows neither the arguments of a command nor the user and query of a URL",
+    arguments: [
+      "exec=list ‘x’ canary=1", "a.example/list#canary", "http://a.example/{{ GetPrivateIP }}?canary",
+      "provider=vsphere host=canary@vc tag_name=a category_name=b user=u password=p",
+      "provider=file file=https://canary@a.example/list", "exec=list --id canary:x:y",
+    ])
+  func errors(entry: String) async {
+    let commands = ScriptedCommandRunner { command throws(CommandError) in command.arguments.last ?? "" }
+    var text: String
+    do {
+      let report = try await ProviderLookup(commands: commands).report(entry)
+      text = "\(report.entry): \(report.summary)"
+      #expect(report.error != nil)
+    } catch {
+      text = "\(error)"
+    }
+    #expect(!text.contains("canary"), "\(text)")
+  }
+
   @Test("Only different entries that look alike get their position")
   func numbers() throws {
     let texts = ["exec=list a", "10.0.0.1", "exec=list b", "exec=other a", "exec=other a"]

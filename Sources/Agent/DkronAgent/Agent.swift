@@ -92,6 +92,7 @@ package enum Agent {
     let file = configuration.file ?? "none"
     logger.info("agent started", metadata: ["version": "\(Version.current)", "config": "\(file)"])
     for warning in configuration.warnings { logger.warning("\(warning)") }
+    for sign in configuration.signsOfKey { logger.warning("only the stored gossip keys protect this node | \(sign)") }
     if configuration.entries.isEmpty, configuration.isSidecar {
       logger.warning("retry-join is empty | the sidecar only shows the members; to join its program, use --retry-join")
     } else if configuration.entries.isEmpty {

@@ -89,8 +89,8 @@ package struct URLParts: Sendable, Hashable {
   /// The URL without user, query, fragment and final slash, to which a path can be added.
   package var base: String { originAndPath.hasSuffix("/") ? String(originAndPath.dropLast()) : originAndPath }
 
-  /// Whether a request crosses the network without TLS. One to this machine or to a metadata service does not.
-  package var isReadableOnNetwork: Bool { scheme == "http" && !ProxyRules.isNeverProxied(host) }
+  /// Whether a request crosses the network without TLS.
+  package var isReadableOnNetwork: Bool { scheme == "http" && !ServiceEndpoint.isThisMachine(host) }
 
   /// The path and query, as in the first line of an HTTP request.
   package var target: String { query.map { "\(path)?\($0)" } ?? path }

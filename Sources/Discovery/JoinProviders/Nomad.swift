@@ -40,7 +40,7 @@ enum Nomad: DiscoveryProvider {
     var agent: AgentAddress = try options.require(url)
     // The socket of a task always requires a token.
     if options.origin(of: url) == .defaultValue, token != nil, let socket = context.environment["NOMAD_UNIX_ADDR"] {
-      agent = AgentAddress(socket) ?? agent
+      agent = AgentAddress("unix://" + socket.trimmingPrefix("unix://")) ?? agent
     }
     let endpoint: ServiceEndpoint = agent.endpoint
     let path = "v1/service/\(PercentEncoding.encode(try options.require(service)))"

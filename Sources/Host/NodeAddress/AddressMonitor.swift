@@ -26,6 +26,8 @@ package final class AddressMonitor: Sendable {
     var fault: Explanation?
     /// What the last lookup of the name in `advertise-addr` asks for.
     var nameChange: AdvertisedName.Change?
+    /// Whether the last check found that the seeds point to a public address that the node may not use.
+    var needsPublicAddress: Bool = false
     /// Whether a warning that other members may not reach this node was logged.
     var hasWarned = false
     /// The lookups that wait for the next check. A lookup continues when its stream finishes.
@@ -156,7 +158,8 @@ package final class AddressMonitor: Sendable {
     let renamed: AddressSettings? = nameChange?.old == current.settings ? nameChange?.new : nil
     let isForced: Bool = isLost || renamed != nil
     // A template without a match may match later, for example after a VPN has started.
-    guard isForced || !node.isAccepted || !current.emptyTemplates.isEmpty else { return report(nil) }
+    let isUnsettled = !current.emptyTemplates.isEmpty || state.withLock { $0.needsPublicAddress }
+    guard isForced || !node.isAccepted || isUnsettled else { return report(nil) }
     let lost = isLost ? current.localAddress.map { "this machine has lost the address \($0)" } : nil
     if isLost { seeds.add(node.peerAddresses) }
     guard let interfaces = try? await BlockingExecutor.run({ try NetworkInterface.list() }) else { return }
@@ -173,17 +176,15 @@ package final class AddressMonitor: Sendable {
         isTaken: { [current] in $0 != current.boundAddress && SourceAddress.isInUse($0, port: $1) })
       warnAboutNAT(new, seeds: seeds)
       let isNeeded = isForced || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
-      let problem = node.isAccepted ? nil : new.publicAddressProblem
+      let problem = new.publicAddressProblem
+      state.withLock { $0.needsPublicAddress = problem != nil }
       guard isNeeded, !new.hasSameEndpoints(as: current) else {
         return report(lost.map { Explanation($0, remedy: "waiting until it has the address again") } ?? problem)
       }
       // While a DHCP lease is missing, the only other address may be that of a Docker bridge.
       let selection = AddressSelection(interfaces: interfaces, seeds: seeds)
       if let lost, let address = new.localAddress, !selection.reachesMembers(from: address) {
-        if let problem = new.publicAddressProblem {
-          return report(Explanation("\(lost): \(problem.cause)", remedy: problem.remedy))
-        }
-        return report(Explanation(lost, remedy: "waiting for an address that reaches other members"))
+        return report(Explanation(lost, remedy: problem?.remedy ?? "waiting for an address that reaches other members"))
       }
       try await changeAddress(of: node, from: current, to: new)
       report(problem)

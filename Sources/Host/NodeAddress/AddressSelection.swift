@@ -20,7 +20,7 @@ struct AddressSelection {
     guard withheldAddress(in: families) != nil else { return interfaceAddress(in: families) ?? loopback(in: families) }
     // Neither a container bridge nor loopback can stand in for a public address that other machines would dial.
     let isLocalCluster = !seeds.addresses.isEmpty && seeds.addresses.allSatisfy(\.isLoopback)
-    return interfaceAddress(in: families) { !Self.isOnEveryMachine($0) }
+    return interfaceAddress(in: families) { !$0.flags.contains(.loopback) && !Self.isOnEveryMachine($0) }
       ?? (isLocalCluster ? loopback(in: families) : nil)
   }
 

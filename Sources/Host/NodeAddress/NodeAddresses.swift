@@ -41,14 +41,17 @@ package struct NodeAddresses: Sendable {
     emptyTemplates = [bind, advertise].filter(\.isEmptyTemplate).map(\.name)
 
     let port = bind.port ?? Self.defaultPort
-    let listensOnAll: Bool = bind.isAllAddresses || bind.address?.isUnspecified == true
+    // A port alone names no address, so it must not open a public one either.
+    let isExposed = !settings.allowsPublic && interfaceAddresses.contains(where: \.isOnInternet)
+    let bindsAll = bind.isAllAddresses && !isExposed
+    let listensOnAll: Bool = bindsAll || bind.address?.isUnspecified == true
     // With advertise-addr, the entries do not say to which address a NAT forwards.
     let selection = AddressSelection(
       interfaces: interfaces, seeds: seeds, source: source,
       isAvailable: {
         listensOnAll || advertise.address == nil && !isTaken($0, port)
       }, allowsPublic: settings.allowsPublic)
-    if bind.isAllAddresses {
+    if bindsAll {
       boundAddress = interfaceAddresses.contains { $0.family == .v6 } ? .anyV6 : .anyV4
     } else if let address = bind.address {
       boundAddress = address
@@ -99,7 +102,11 @@ package struct NodeAddresses: Sendable {
 
   /// The problem if this node stays at another address, because the seeds point to a public one and it has no key.
   package var publicAddressProblem: Explanation? {
-    neededAddress.map(NodeAddressError.onlyPublic).map { Explanation($0.cause, remedy: $0.remedy ?? "") }
+    neededAddress.map {
+      Explanation(
+        "the seeds point to the public address \($0), but without a gossip key this node stays at \(advertisedAddress)",
+        remedy: "let the entries find private addresses, set encrypt to the same key on all members, or set bind-addr")
+    }
   }
 
   /// Returns an error if a setting makes this node advertise a loopback address, and the seed is on another machine.

@@ -5,11 +5,15 @@ package import NodeAddress
 import RetryJoin
 
 extension KnownSeeds {
-  /// Creates the list from the entries that are addresses.
+  /// Creates the list from the entries that are addresses, or `localhost`.
   package init(_ entries: [JoinEntry]) {
     self.init(
       literals: entries.map { entry in
-        if case .host(let host) = entry.kind, case .address(let address) = host.host { address } else { nil }
+        guard case .host(let host) = entry.kind else { return nil }
+        return switch host.host {
+        case .address(let address): address
+        case .name(let name): name == "localhost" ? .loopbackV4 : nil
+        }
       })
   }
 }

@@ -70,7 +70,11 @@ package enum GossipKeyText {
     if word.contains(/^[A-Za-z_-]+(:|=[^=])/) {
       return Mistake("\(name) begins with the name of a setting", remedy: "write only the key")
     }
-    guard let bytes else { return Mistake("\(name) is not base64, so it may be incomplete or a password") }
+    if word.hasPrefix("#") { return Mistake("there is a comment among the keys", remedy: "remove it") }
+    guard let bytes else {
+      return Mistake(
+        "\(name) is not base64", remedy: "copy the key that the other members use, or write @file:/path to read a file")
+    }
     return Mistake("\(name) has \(bytes.count) bytes instead of 16, 24 or 32")
   }
 }

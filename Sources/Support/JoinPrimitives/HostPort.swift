@@ -131,7 +131,7 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The string after `]` is not a colon with a port.
   case unexpectedSuffix(String)
 
-  /// The reason. A gossip key is masked, and so is text before an `@`, because it may be the password in a URL.
+  /// The reason. A gossip key is masked, and so are the user and the query of a URL.
   public var description: String {
     switch self {
     case .empty: "the host is empty"
@@ -145,7 +145,7 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   private static func masked(_ text: String) -> String {
-    Secret.withoutGossipKeys(text.lastIndex(of: "@").map { Secret.placeholder + text[$0...] } ?? text)
+    Secret.withoutGossipKeys(Secret.withoutUserAndQuery(text))
   }
 }
 

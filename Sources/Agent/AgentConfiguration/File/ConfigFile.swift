@@ -48,9 +48,12 @@ struct ConfigFile {
   }
 
   /// Returns the paths at which a user may expect the agent to find a file, even if `search` does not read them.
-  static func likelyPaths(home: String?) -> [String] {
-    (defaultFolders(home: home) + ["."]).flatMap { folder in
-      (extensions + unsupportedExtensions).map { "\(folder)/\(ProgramName.current).\($0)" }
+  static func likelyPaths(home: String?, alsoIn folders: [String]) -> [String] {
+    let name = ProgramName.current
+    return (defaultFolders(home: home) + folders).flatMap { folder in
+      // Outside of the program's own folders, a file such as config.yml belongs to another program.
+      let stems = folder.hasSuffix(name) ? [name, "config"] : [name]
+      return stems.flatMap { stem in (extensions + unsupportedExtensions + ["conf"]).map { "\(folder)/\(stem).\($0)" } }
     }
   }
 

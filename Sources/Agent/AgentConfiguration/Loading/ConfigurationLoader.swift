@@ -135,9 +135,10 @@ package struct ConfigurationLoader: Sendable {
       guard let path else { return try ConfigFile.search(&context) }
       if let file = try ConfigFile.open(path, files: context.files) { return file }
       if isOptional {
-        context.warn("--config: \(path) does not exist; using only flags and variables")
+        context.warn("--config: \(FileError(path: path, reason: .notFound)); using only flags and variables")
       } else {
-        throw ConfigurationProblem(at: .flag("config"), "\(path) does not exist", remedy: "correct the path")
+        throw ConfigurationProblem(
+          at: .flag("config"), "\(FileError(path: path, reason: .notFound))", remedy: "correct the path")
       }
     } catch {
       context.problems.append(error)
@@ -208,8 +209,6 @@ struct ConfigurationContext: Sendable {
   var exposedFlags: [String] = []
   /// Options with a secret in the cloud queries of flags, for example `--retry-join (secret_access_key)`.
   var exposedOptions: [String] = []
-  /// The place of a tag that was removed because it has the gossip key.
-  var keyInTags: SettingOrigin?
 
   mutating func warn(_ cause: String, remedy: String = "") { warnings.append(Explanation(cause, remedy: remedy)) }
 

@@ -1,3 +1,4 @@
+import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
 
@@ -35,20 +36,19 @@ enum TagRules {
     var options: [String] = []
     for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
       // A name that only resembles `encrypt` counts if its value is a key, so that `encryption=on` is sent.
-      let isKey = Secret.looksLikeGossipKey(value)
+      let isKey = (try? GossipKeyText.keys(in: Secret(value))) != nil
       // Entries can also have a secret in a URL.
       let isQuery = value.contains("=") || value.contains("@")
       // In a value, `token:a` is one word, but `token: a` is an option.
       let words = value.replacing(#/:(?![\s"'])/#, with: ".")
       let option = keys(in: "\(name)=\(words)").first { key in
         let key = String(Settings.canonical(key).trimmingPrefix("dkron"))
-        return secrets.contains(key) || isKey && namesKey(key)
+        return secrets.contains(key) || isKey && Settings.suggestion(for: key) == Settings.encrypt.key
           || isQuery && Settings.named(key)?.kind == .entries
       }
       guard let option else { continue }
       tags[name] = nil
       options.append(option)
-      if namesKey(option) { context.keyInTags = origin(of: name, in: node) }
       context.warn(
         "\(origin(of: name, in: node)): ignored the secret option \(option.quotedExcerpt) in tags, because all members "
           + "can read tags", remedy: remedy)
@@ -62,21 +62,19 @@ enum TagRules {
   static func removeStrayKeys(
     from tags: inout [String: String], in node: ConfigNode, _ context: inout ConfigurationContext
   ) {
-    for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
-      // A key ends with `=`, so on its own it has been split into a name and a value.
-      let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
-      guard Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey) else { continue }
+    for (name, value) in tags.sorted(by: { $0.key < $1.key }) where hasStrayKey(name, value) {
       tags[name] = nil
-      context.keyInTags = origin(of: name, in: node)
       context.warn(
         "\(origin(of: name, in: node)): ignored a tag that seems to contain a gossip key, because all members can read "
           + "tags", remedy: "make that key the value of encrypt, or remove it")
     }
   }
 
-  /// Returns whether the name of a tag may stand for the gossip key. memberlist calls that `SecretKey`.
-  private static func namesKey(_ name: String) -> Bool {
-    KeySigns.suggestsKey(name) || Settings.canonical(name) == "secretkey"
+  /// Returns whether a tag contains a gossip key that is not its whole value.
+  static func hasStrayKey(_ name: String, _ value: String) -> Bool {
+    // A key ends with `=`, so on its own it has been split into a name and a value.
+    let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
+    return Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey)
   }
 
   /// Returns each word that stands before a `=` or `:`.
@@ -117,7 +115,8 @@ enum TagRules {
     return count + (count < 32 ? 1 : 3)
   }
 
-  private static func origin(of name: String, in node: ConfigNode) -> SettingOrigin {
+  /// Returns the place of a tag.
+  static func origin(of name: String, in node: ConfigNode) -> SettingOrigin {
     guard case .mapping(let fields) = node.content else { return node.origin }
     return fields.first { $0.key == name }?.keyOrigin ?? node.origin
   }

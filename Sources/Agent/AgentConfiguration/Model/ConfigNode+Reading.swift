@@ -4,10 +4,10 @@ import JoinPrimitives
 extension ConfigNode {
   /// Returns a single value without the whitespace around it, which the output of a command often has.
   ///
-  /// Throws if a gossip key has slipped into a value of the file, which the agent might log or send unencrypted.
+  /// Throws if a gossip key has slipped into the value, which the agent might log or send unencrypted.
   func string() throws(ValueError) -> String {
     let text = try uncheckedString()
-    if origin.isFile, Secret.hasStrayGossipKey(text) { throw strayKeyError }
+    if Secret.hasStrayGossipKey(text) { throw strayKeyError }
     return text
   }
 

@@ -4,8 +4,8 @@ import JoinPrimitives
 
 /// Converts flags in Go syntax, such as `-retry-join x`, `--server=true` and `--retry-max -1`, for ArgumentParser.
 enum GoFlagSyntax {
-  /// A hidden option of `dkron agent` that replaces each flag of Dkron's scheduler. Its value is the name of the flag,
-  /// or `server=VALUE` for `--server` with another value than true. It is `config=PATH` for a `--config` without effect.
+  /// A hidden option of `dkron agent` that replaces each flag of Dkron's scheduler, and reports a `--config` without
+  /// effect. Its value is the name of the flag, or `NAME=VALUE` if the loader needs the value.
   static let unusedFlag = "unused-flag"
 
   /// Options of the subcommands that need a value, except those with the name of a setting.
@@ -54,8 +54,9 @@ enum GoFlagSyntax {
         let given =
           SchedulerSettings.nonBooleans.contains(flag.name)
           ? withValue(flag, from: &rest) : withBoolean(flag, from: &rest)
-        let keepsValue = flag.name == SchedulerSettings.server && given != flag.with("true")
-        result.append("--\(unusedFlag)=\(keepsValue ? String(given[0].dropFirst(2)) : flag.name)")
+        let keepsValue = flag.name == "key-file" || flag.name == SchedulerSettings.server && given != flag.with("true")
+        let text = keepsValue ? String(given.joined(separator: "=").dropFirst(2)) : flag.name
+        result.append("--\(unusedFlag)=\(text)")
       } else if nonBooleans.contains(flag.name) {
         let path = flag.value ?? rest.first
         if isAgent, flag.name == "config", let path { configFiles.append(path) }

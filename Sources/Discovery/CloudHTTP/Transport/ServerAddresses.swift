@@ -39,6 +39,8 @@ final class ServerAddresses: Sendable {
       // By default, the system asks its second name server after 5 s.
       try await lookup.resolve(server.host, timeLimit: min(request.connectTimeout * 2, request.timeout)) { found += $0 }
     }
+    // Credentials may go to localhost without TLS, so no name server may move it to another machine (RFC 6761).
+    if server.host.withoutFinalDot == "localhost", !found.allSatisfy(\.isLoopback) { found = [.loopbackV4] }
     let address: IPAddress =
       if let last, found.contains(last.address) { last.address } else {
         try await firstReachable(among: found, of: server, timeout: min(request.connectTimeout, request.timeout))

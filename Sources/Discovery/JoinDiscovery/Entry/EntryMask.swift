@@ -42,14 +42,16 @@ struct EntryMask {
     if Secret.hasPrivateKey(value) || Secret.hasStrayGossipKey(value) { return Self.ellipsis }
     if option.isPath, !FileError.looksLikePath(value) { return Self.ellipsis }
     if option.isCredentialID, !option.accepts(value) { return Self.ellipsis }
-    let shown = Self.withoutUserAndQuery(value, isURL: option.isURL || value.contains("://"))
+    // Another value may be a URL without a scheme too. But `me@example.com` may be a tag, and `web-?` a pattern.
+    let isURL = option.isURL || value.contains(/:.*@|:\/\/|\?.*=/)
+    let shown = isURL ? Secret.withoutUserAndQuery(value) : value
     // If a quote is missing, the value contains the next pairs of the entry.
     return Self.containsSecretKey(shown) ? Self.ellipsis : shown
   }
 
   /// Returns the program of a command line, with an ellipsis for all that follows. That includes the value of a
   /// variable before the program.
-  private static func program(of command: String) -> String {
+  static func program(of command: String) -> String {
     let text = command.drop { $0.isWhitespace || $0 == "\"" || $0 == "'" }
     let program = Command.shownProgram(text)
     return program.endIndex == text.endIndex ? String(program) : "\(program) \(ellipsis)"
@@ -84,30 +86,5 @@ struct EntryMask {
   private func looksLikeProviderName(_ value: String) -> Bool {
     if registry.provider(named: value) != nil { return true }
     return likelyProviderKey == "provider" && value.wholeMatch(of: /[A-Za-z0-9_-]{1,32}/) != nil
-  }
-
-  /// Returns a value without the user, the query and the fragment of a URL, which may be or contain a token.
-  ///
-  /// Another value may be a URL too. But there, `?` may be a wildcard, as in `web-?`, so it counts only before `=`.
-  static func withoutUserAndQuery(_ value: String, isURL: Bool) -> String {
-    let text = withoutUserInfo(value, mayBeTag: !isURL)
-    guard let end = text.firstIndex(where: { $0 == "?" || isURL && $0 == "#" }) else { return text }
-    return isURL || text[end...].contains("=") ? text[...end] + ellipsis : text
-  }
-
-  /// Returns the text with a placeholder for the user name and password before an `@`.
-  ///
-  /// With `mayBeTag`, the text stays unchanged if there is no colon before the `@`, as in `me@example.com`.
-  static func withoutUserInfo(_ text: String, mayBeTag: Bool = false) -> String {
-    guard let at = text.lastIndex(of: "@"), at > text.startIndex, !text.hasPrefix("@env:"), !text.hasPrefix("@file:")
-    else { return text }
-    let textBeforeAt = text[..<at]
-    guard !mayBeTag || textBeforeAt.contains(":") else { return text }
-    let userInfoStart = textBeforeAt.firstRange(of: "://")?.upperBound ?? text.startIndex
-    // Either a password has the question mark, or a query has the `@`. So both sides may be secret.
-    if userInfoStart > text.startIndex, text[userInfoStart..<at].contains("?") {
-      return text[..<userInfoStart] + ellipsis
-    }
-    return text[..<userInfoStart] + Secret.placeholder + text[at...]
   }
 }

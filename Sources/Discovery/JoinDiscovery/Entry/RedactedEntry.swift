@@ -19,12 +19,14 @@ struct RedactedEntry {
   init(_ entry: String, caret: Int? = nil, using registry: ProviderRegistry) {
     if entry.utf8.count > JoinEntry.sizeLimit {
       self.init("<an entry of \(entry.utf8.count) bytes>", caret: nil)
+    } else if entry.hasPrefix(EntrySyntax.commandPrefix) {
+      let command = String(entry.dropFirst(EntrySyntax.commandPrefix.count))
+      self.init(EntrySyntax.commandPrefix + EntryMask.program(of: command), caret: nil)
     } else if EntrySyntax.looksLikeQuery(entry) {
       let scanned = ScannedQuery(entry, using: registry)
       self.init(entry, replacements: Self.replacements(for: scanned, using: registry), caret: caret)
     } else {
-      let redacted =
-        EntrySyntax.hasTemplate(entry) ? EntryMask.withoutUserInfo(entry) : Self.redactedHost(entry)
+      let redacted = EntrySyntax.hasTemplate(entry) ? Self.redactedTemplate(entry) : Self.redactedHost(entry)
       var caret = caret
       // If redaction changed the text, the position is no longer valid, so the caret marks the start.
       if caret != nil, redacted != entry { caret = 0 }
@@ -104,10 +106,15 @@ struct RedactedEntry {
     return scalar.isVisible || scalar == "\u{200D}" ? scalar : "·"
   }
 
+  /// Redacts a template if it may be a URL. In other templates, `?` belongs to a regular expression.
+  private static func redactedTemplate(_ text: String) -> String {
+    text.contains("://") || text.contains("@") ? Secret.withoutUserAndQuery(text) : text
+  }
+
   /// Redacts a host or an entry of unknown kind. Several words are only shown if all of them are hosts.
   private static func redactedHost(_ text: String) -> String {
     let words = text.split { $0.isWhitespace || $0 == "," }
     let areAllHosts = words.allSatisfy { (try? HostPort(parsing: String($0))) != nil }
-    return words.count > 1 && !areAllHosts ? EntryMask.ellipsis : EntryMask.withoutUserAndQuery(text, isURL: true)
+    return words.count > 1 && !areAllHosts ? EntryMask.ellipsis : Secret.withoutUserAndQuery(text)
   }
 }

@@ -98,7 +98,7 @@ public struct OptionSpec: Sendable {
   /// Whether the value is a program with its arguments. The arguments are never printed.
   package var isCommand: Bool = false
   /// Whether the value is a URL, perhaps without its scheme. Its user and query are never printed.
-  var isURL: Bool { placeholder == "URL" }
+  var isURL: Bool { ["URL", "HOST"].contains(placeholder) }
   /// Whether the value is a secret, which is never printed.
   @_documentation(visibility: internal)
   public var isSecret = false

@@ -35,6 +35,8 @@ enum ExecList: DiscoveryProvider {
         error.reason == .cancelled ? .cancelled : .badResponse, "\(error)",
         remedy: error.remedy ?? remedy(for: error.reason))
     }
+    // An error may quote the output. Masking short arguments there would hide ordinary words.
+    context.secrets.add(values.filter { $0.count >= 8 }.map { Secret(String($0)) })
     let list = try HostList(
       output, source: "the output of \(words[0])", path: options[HostList.path], provider: declaration.name)
     try await list.report(to: report)

@@ -11,9 +11,6 @@ final class ClusterKeys: Sendable {
     var isStored: Bool = false
     /// The value of `encrypt`.
     var configured: KeyRing?
-    /// The keys that were removed since `encrypt` was read. The setting may have got one of them in the meantime, and
-    /// must not bring it back at the next start.
-    var retired: [GossipKey] = []
   }
 
   /// Work that may write to the disk.
@@ -40,8 +37,8 @@ final class ClusterKeys: Sendable {
       if let ring = file.ring(stored, for: configured) {
         state.ring = ring
         state.isStored = ring == stored || (try? file.store(ring)) != nil
-        if let configured, state.isStored { file.remember([configured]) }
-        let isOutdated = configured.map { $0.primary != ring.primary || !ring.includes($0) } ?? false
+        if configured != nil, state.isStored { file.remember(configured) }
+        let isOutdated = configured.map { $0.primary != ring.primary } ?? false
         let explanation = isOutdated ? " | encrypt has not changed since they were stored, so it is ignored" : ""
         logger.info("gossip keys loaded\(explanation)", metadata: ["file": "\(file.path)"])
       } else {
@@ -85,11 +82,7 @@ final class ClusterKeys: Sendable {
     for await change in changes.stream {
       switch change {
       case .request(let request, let report): report(answer(request))
-      case .configured(let configured):
-        update {
-          $0.configured = configured
-          $0.retired = []
-        }
+      case .configured(let configured): update { $0.configured = configured }
       }
     }
   }
@@ -114,7 +107,6 @@ final class ClusterKeys: Sendable {
       update { state in
         state.ring = next
         state.isStored = true
-        state.retired = (state.retired + current.keys.filter { !next.keys.contains($0) }).suffix(KeyRing.limit)
       }
       return KeyRingResponse(succeeded: true)
     } catch {
@@ -122,14 +114,13 @@ final class ClusterKeys: Sendable {
     }
   }
 
-  /// Changes the state, and records in the file which values of `encrypt` are older than its keys.
+  /// Changes the state, and records in the file which value of `encrypt` its keys belong to.
   private func update(_ change: (inout State) -> Void) {
     let new = state.withLock { state in
       change(&state)
       return state
     }
-    guard new.isStored, let configured = new.configured else { return }
-    file?.remember([configured] + new.retired.map(KeyRing.init(primary:)))
+    if new.isStored { file?.remember(new.configured) }
   }
 
   private static func apply(_ request: KeyRingRequest, to ring: KeyRing) throws -> KeyRing {

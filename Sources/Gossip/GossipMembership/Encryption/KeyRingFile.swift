@@ -26,8 +26,10 @@ package struct KeyRingFile: Sendable {
 
   /// Reads the key ring; nil if the file does not exist.
   package func load() throws(KeyRingFileError) -> KeyRing? {
-    guard let bytes = try readBytes() else { return nil }
-    return try decode(bytes)
+    if let bytes = try readBytes() { return try decode(bytes) }
+    // For example, the volume with the keys is not mounted.
+    if hasDirectoryEntry { throw damage("it is a broken symbolic link") }
+    return nil
   }
 
   /// Returns the key ring in the content of the file.
@@ -51,22 +53,29 @@ package struct KeyRingFile: Sendable {
 
   /// Whether the file exists. True if this user cannot tell, because `load` then reports the cause.
   package var mayExist: Bool {
-    get async { await BlockingExecutor.run { access(path, F_OK) == 0 || ![ENOENT, ENOTDIR].contains(errno) } }
+    get async { await BlockingExecutor.run { hasDirectoryEntry || ![ENOENT, ENOTDIR].contains(errno) } }
   }
 
   /// Returns the stored keys as a node with this value of `encrypt` uses them; nil if it uses `configured` instead.
   ///
   /// While `encrypt` is unchanged, the stored keys are newer. A changed `encrypt` wins, so that a leaked key can be
-  /// replaced, unless all its keys are stored. Then its first key encrypts.
+  /// replaced, unless its keys are stored. Then its first key encrypts.
   package func ring(_ stored: KeyRing, for configured: KeyRing?) -> KeyRing? {
-    guard let configured, isNew(configured) else { return stored }
-    return stored.includes(configured) ? KeyRing([configured.primary] + stored.keys) : nil
+    // The first format has no digest, and a retired key must not replace the stored ones.
+    guard let configured, let former = storedDigest, former != Self.digest(of: configured) else { return stored }
+    // During a key change, the former key stays behind the new one, and the cluster may have removed it since.
+    let further = configured.keys.dropFirst().filter { Self.digest(of: KeyRing(primary: $0)) != former }
+    let isStored = ([configured.primary] + further).allSatisfy(stored.keys.contains)
+    return isStored ? KeyRing([configured.primary] + stored.keys) : nil
   }
 
-  /// Stores digests of the values of `encrypt` that are older than the stored keys. Ignores errors.
-  func remember(_ values: [KeyRing]) {
-    let digests = values.map(Self.digest)
-    if storedDigests != digests { try? PrivateFile.write(Array(digests.joined(separator: "\n").utf8), to: digestPath) }
+  /// Stores a digest of the value of `encrypt` that the stored keys belong to. Ignores errors.
+  ///
+  /// Without a value, an existing digest stays, so that the former value is still recognized.
+  func remember(_ configured: KeyRing?) {
+    let former = storedDigest
+    let digest = configured == nil ? former ?? Self.digest(of: nil) : Self.digest(of: configured)
+    if former != digest { try? PrivateFile.write(digest, to: digestPath) }
   }
 
   /// Stores the key ring. If that fails, the old file remains.
@@ -84,21 +93,19 @@ package struct KeyRingFile: Sendable {
 
   private var digestPath: String { "\(path).encrypt-sha256" }
 
-  /// Returns whether `encrypt` has a value that `remember` was not given.
-  ///
-  /// False without a digest, which the first format does not have: a retired key must not replace the stored ones.
-  private func isNew(_ configured: KeyRing) -> Bool {
-    let digests = storedDigests
-    return !digests.isEmpty && !digests.contains(Self.digest(of: configured))
+  private var storedDigest: [UInt8]? {
+    (try? PrivateFile.read(digestPath, limit: 256)).flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  private var storedDigests: [String] {
-    let bytes = (try? PrivateFile.read(digestPath, limit: Self.sizeLimit)) ?? []
-    return String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
+  private static func digest(of ring: KeyRing?) -> [UInt8] {
+    let text = (ring?.keys ?? []).map { $0.base64.reveal() }.joined(separator: ",")
+    return Array(Hex.encode(Digest.sha256(Array(text.utf8))).utf8)
   }
 
-  private static func digest(of ring: KeyRing) -> String {
-    Hex.encode(Digest.sha256(Array(ring.keys.map { $0.base64.reveal() }.joined(separator: ",").utf8)))
+  /// Whether the path exists, if only as a broken link.
+  private var hasDirectoryEntry: Bool {
+    var status = stat()
+    return lstat(path, &status) == 0
   }
 
   private func readBytes() throws(KeyRingFileError) -> [UInt8]? {

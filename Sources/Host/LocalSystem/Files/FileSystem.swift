@@ -79,9 +79,11 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     }
   }
 
-  /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked.
+  /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked. So are
+  /// the user and the query of a URL.
   public var description: String {
-    let path = Self.looksLikeContent(path) ? Secret.placeholder : path.escapingControls
+    let shown = path.contains("://") ? Secret.withoutUserAndQuery(path) : path
+    let path = Self.looksLikeContent(path) ? Secret.placeholder : shown.escapingControls
     return switch reason {
     case .notFound: "\(path) does not exist"
     case .denied: "\(path) cannot be read by \(ProcessUser.name)"
