@@ -23,6 +23,9 @@ struct TestMachine: CustomTestStringConvertible {
 
   private var loader: ConfigurationLoader {
     let store = InMemoryFiles(files)
+    for path in Array(files.keys) + denied {
+      if let end = path.lastIndex(of: "/") { store.fail(String(path[..<end]), .folder) }
+    }
     for path in denied { store.fail(path, .denied) }
     return ConfigurationLoader(
       environment: Environment(environment, hostName: hostName), files: store,

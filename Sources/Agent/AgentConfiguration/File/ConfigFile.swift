@@ -48,12 +48,24 @@ struct ConfigFile {
   }
 
   /// Returns the paths at which a user may expect the agent to find a file, even if `search` does not read them.
-  static func likelyPaths(home: String?, alsoIn folders: [String]) -> [String] {
+  static func likelyPaths(_ context: ConfigurationContext) -> [String] {
     let name = ProgramName.current
-    return (defaultFolders(home: home) + folders).flatMap { folder in
-      // Outside of the program's own folders, a file such as config.yml belongs to another program.
-      let stems = folder.hasSuffix(name) ? [name, "config"] : [name]
-      return stems.flatMap { stem in (extensions + unsupportedExtensions + ["conf"]).map { "\(folder)/\(stem).\($0)" } }
+    let named = context.environment["DKRON_CONFIG_DIR"].map { [$0] } ?? []
+    let folders = (defaultFolders(home: context.environment["HOME"]) + named).filter { exists($0, in: context.files) }
+    let inFolders = folders.flatMap { folder in
+      // Below the working directory, a file such as config.yml belongs to another program.
+      let stems = folder == localFolder ? [name] : [name, "config"]
+      return stems.flatMap { stem in (extensions + ["toml", "hcl", "conf"]).map { "\(folder)/\(stem).\($0)" } }
+    }
+    return inFolders + extensions.map { "./\(name).\($0)" }
+  }
+
+  private static func exists(_ folder: String, in files: any FileSystem) -> Bool {
+    do {
+      _ = try files.read(folder, limit: 0)
+      return true
+    } catch {
+      return error.reason != .notFound
     }
   }
 

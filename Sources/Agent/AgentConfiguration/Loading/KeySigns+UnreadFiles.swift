@@ -16,8 +16,7 @@ extension KeySigns {
     }
     // Whoever names a file that exists does not mean the default ones.
     if configFile != nil, file != nil { return signs }
-    let others = [context.environment["DKRON_CONFIG_DIR"], "."].compactMap(\.self)
-    let paths = ConfigFile.likelyPaths(home: context.environment["HOME"], alsoIn: others).filter { $0 != file?.path }
+    let paths = ConfigFile.likelyPaths(context).filter { $0 != file?.path }
     return signs
       + paths.filter { hasKey($0) ?? isBesideFile($0) }.map { path in
         Self.sign(

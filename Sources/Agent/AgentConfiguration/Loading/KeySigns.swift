@@ -105,7 +105,10 @@ struct KeySigns {
   }
 
   private func isMeantForKey(variable name: String, _ value: String) -> Bool {
-    if Self.boolean(value) == false || ServiceLink.isServiceLink(name, value: value) { return false }
+    // A pod may have thousands of variables, so this first test compares bytes.
+    let words = name.lowercased().utf8.split(separator: UInt8(ascii: "_"))
+    let isRelated = ["dk", "enc", "gossip"].contains { start in words.contains { $0.starts(with: start.utf8) } }
+    guard isRelated, !ServiceLink.isServiceLink(name, value: value), Self.boolean(value) != false else { return false }
     let letters = name.lowercased().filter(\.isLetter)
     if letters.contains("dkronencrypt") { return true }
     if letters.hasPrefix("dkron") {
@@ -114,10 +117,9 @@ struct KeySigns {
       return !isKnown && (Self.suggestsKey(key) || holdsKey(value, named: key))
     }
     // The variables of other programs may hold keys too.
-    guard ["enc", "gossip", "serf"].contains(where: letters.contains) else { return false }
     if editDistance(letters, "dkronencrypt") <= 2 { return true }
     let isAboutGossip = letters.contains("gossip") || letters.hasPrefix("serfenc")
-    return (isAboutGossip || Settings.suggestion(for: name) == Settings.encrypt.key) && holdsKey(value, named: name)
+    return holdsKey(value, named: name) && (isAboutGossip || Settings.suggestion(for: name) == Settings.encrypt.key)
   }
 
   // MARK: - Names and values
