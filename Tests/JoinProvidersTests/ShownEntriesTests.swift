@@ -12,6 +12,7 @@ struct ShownEntriesTests {
       ("exec=curl -H 'X-Api: canary' https://a.example", #"provider=exec command="curl …""#),
       ("exec='curl -u canary'", #"provider=exec command="curl …""#),
       ("exec=VAULT=canary list", #"provider=exec command="VAULT …""#),
+      ("exec=https://canary@a.example", #"provider=exec command="https …""#),
       (#"provider=exec comand="list canary""#, #"provider=exec comand="list …""#),
       (#"provider=http url="https://a.example/b?token=canary""#, "provider=http url=https://a.example/b?…"),
       ("provider=http url=a.example/b?canary", "provider=http url=a.example/b?…"),

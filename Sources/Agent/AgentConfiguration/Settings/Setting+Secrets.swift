@@ -49,7 +49,7 @@ extension ConfigNode {
     }
     let text = try uncheckedString()
     // A path may contain a comma, so only a further reference ends a reference.
-    let texts = text.contains("@") ? text.split(separator: /,\s*(?=@)/).map(String.init) : [text]
+    let texts = text.dropFirst().contains("@") ? text.split(separator: /,\s*(?=@)/).map(String.init) : [text]
     if texts.contains(where: { $0.hasPrefix("@") && Secret.hasStrayGossipKey($0) }) { throw strayKeyError }
     return texts
   }

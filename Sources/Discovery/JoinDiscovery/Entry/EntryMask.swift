@@ -42,11 +42,16 @@ struct EntryMask {
     if Secret.hasPrivateKey(value) || Secret.hasStrayGossipKey(value) { return Self.ellipsis }
     if option.isPath, !FileError.looksLikePath(value) { return Self.ellipsis }
     if option.isCredentialID, !option.accepts(value) { return Self.ellipsis }
-    // Another value may be a URL without a scheme too. But `me@example.com` may be a tag, and `web-?` a pattern.
-    let isURL = option.isURL || value.contains(/:.*@|:\/\/|\?.*=/)
-    let shown = isURL ? Secret.withoutUserAndQuery(value) : value
+    let shown = option.isURL || Self.mayBeURL(value) ? Secret.withoutUserAndQuery(value) : value
     // If a quote is missing, the value contains the next pairs of the entry.
     return Self.containsSecretKey(shown) ? Self.ellipsis : shown
+  }
+
+  /// Returns whether the value of another option is a URL, perhaps without its scheme. `me@example.com` may be a tag,
+  /// and `web-?` a pattern.
+  private static func mayBeURL(_ value: String) -> Bool {
+    let afterColon = value.drop { $0 != ":" }
+    return afterColon.hasPrefix("://") || afterColon.contains("@") || value.drop { $0 != "?" }.contains("=")
   }
 
   /// Returns the program of a command line, with an ellipsis for all that follows. That includes the value of a

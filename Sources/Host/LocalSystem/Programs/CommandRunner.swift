@@ -39,10 +39,10 @@ public struct Command: Sendable {
 }
 
 extension Command {
-  /// Returns the start of a command line that may be shown. A space or `=` ends it, even in quotes: such a word may be
-  /// a whole command, or a variable with its value.
+  /// Returns the start of a command line that may be shown. A space, `=` or `:` ends it, even in quotes: such a word
+  /// may be a whole command, a variable with its value, or a URL.
   package static func shownProgram(_ text: Substring) -> Substring {
-    text.prefix { !$0.isWhitespace && !"=\"'".contains($0) }
+    text.prefix { !$0.isWhitespace && !"=:\"'".contains($0) }
   }
 
   /// The parts of the arguments that may be secrets. Names of options, ordinary words and paths are left out.
