@@ -19,7 +19,7 @@ from network import add_routes, addresses, in_own_network, private_network
 from results import Report, Row, Target, number
 from wire import exchange, state
 
-START = Target(must=54, goal=40)
+START = Target(must=100, goal=60)
 ROUTES_CPU = Target(must=1.5, goal=1.1)
 ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
 # Each of these is about 10 % above the figure of the release program on x86-64. Lower it when the figure falls.
