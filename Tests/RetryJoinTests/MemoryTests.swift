@@ -57,12 +57,14 @@ struct MemoryTests {
     #expect(loop.machine.terms.memory.strangers.all.count == 1)
   }
 
-  @Test("A stop saves what has changed, and a failed save is repeated", arguments: [true, false])
+  @Test(
+    "A stop saves even without a change, since the clock may have been set, and a failed save is repeated",
+    arguments: [true, false])
   mutating func stop(hasFailed: Bool) {
     loop.list([.worker(2)])
     loop.fire(.save)
     var unchanged = loop
-    #expect(unchanged.send(.stopRequested) == [])
+    #expect(unchanged.send(.stopRequested) == [.save(loop.machine.terms.memory, at: 0)])
     if hasFailed { loop.send(.saveFailed) } else { loop.list([.worker(3)]) }
     #expect(loop.remaining(.save) == .seconds(10))
     #expect(loop.send(.stopRequested) == [.save(loop.machine.terms.memory, at: 0)])

@@ -27,7 +27,8 @@ struct LoopMemory<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     createdAt = now
   }
 
-  var hasUnsavedChanges: Bool { pendingSave != nil }
+  /// Whether this run has saved anything, or is about to.
+  var isInUse: Bool { nextSave != nil }
   var nextSave: Instant? { pendingSave ?? lastSave?.advanced(by: Self.saveInterval) }
 
   mutating func restore(_ saved: ClusterMemory) {

@@ -46,7 +46,7 @@ package struct RetryJoinStateMachine<Instant: InstantProtocol>: Sendable where I
     case .stopRequested:
       loop.stop()
       joined = nil
-      return search.saveChanges(at: now)
+      return search.saveAtStop(at: now)
 
     case .remembered(let memory): search.restore(memory)
     case .saveFailed: search.retrySave(at: now)

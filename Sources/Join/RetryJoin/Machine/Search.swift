@@ -320,7 +320,8 @@ struct Search<Instant: InstantProtocol>: Sendable where Instant.Duration == Dura
   }
   mutating func loseTrackOfMembers(at now: Instant) { memory.loseTrackOfMembers(at: now) }
   mutating func retrySave(at now: Instant) { memory.retrySave(at: now) }
-  mutating func saveChanges(at now: Instant) -> [RetryJoinAction] {
-    memory.hasUnsavedChanges ? [memory.save(at: now)] : []
+  /// Saves even without a change, because the system's clock may have been set since the file got its times.
+  mutating func saveAtStop(at now: Instant) -> [RetryJoinAction] {
+    memory.isInUse ? [memory.save(at: now)] : []
   }
 }
