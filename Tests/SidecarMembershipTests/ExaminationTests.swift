@@ -74,7 +74,7 @@ struct ExaminationTests {
     #expect(result.faults.allSatisfy { $0.explanation.description.contains(fault.testDescription) }, "\(result.faults)")
   }
 
-  @Test("All seeds are pinged, but only some of a large cluster are read")
+  @Test("All seeds are pinged, but only one of each cluster is read")
   func largeCluster() async throws {
     let network = FakeNetwork(clusters: members(2...200, Tags.worker), members(201...203, Tags.nomad()))
     let result = try await examine(2...203, in: network)
@@ -82,7 +82,7 @@ struct ExaminationTests {
     #expect(result.seeds.map { $0.node?.name } == (2...203).map { "n\($0)" })
     #expect(result.seeds.map(\.product) == (2...203).map { $0 <= 200 ? .dkron : .nomad })
     #expect(network.hosts.current.values.allSatisfy { $0.pings == 2 })
-    #expect(network.hosts.current.values.count { $0.requests > 1 } == 32 + 3)
+    #expect(network.hosts.current.values.count { $0.requests > 1 } == 2)
   }
 
   @Test("Seeds are one cluster if they share a live member at one address", arguments: [true, false])

@@ -51,9 +51,12 @@ extension SeedExaminer {
     let answered: [Int: MemberlistClient] = unread
     let indices: [HostPort: Int] = Dictionary(seeds.enumerated().map { ($1.endpoint, $0) }) { first, _ in first }
     var samples: [Sample] = []
+    var width: Int = 1
     while !unread.isEmpty, stopwatch.elapsed < Self.timeLimit {
+      let rest: Int = unread.count - width
+      var hasRead: Bool = false
       try await withThrowingTaskGroup(of: (Int, Result<Reading, StreamRequest.Failure>).self) { group in
-        for index in unread.keys.sorted().prefix(Self.readLimit) {
+        for index in unread.keys.sorted().prefix(width) {
           guard let client = unread.removeValue(forKey: index) else { continue }
           // The seed has answered, so silence may be a loss of several packets, unless the MTU explains it.
           let tries: Int = result.seeds[index].faults == [.wrongMTU] ? 1 : 2
@@ -62,6 +65,7 @@ extension SeedExaminer {
         for try await (index, outcome) in group {
           store(outcome, of: index, in: &result)
           guard case .success(let reading) = outcome else { continue }
+          hasRead = true
           var sample = Sample(index: index, reading: reading)
           // Reading all seeds of a large cluster would repeat the same state.
           for record in reading.state.message.nodes where record.state == .alive {
@@ -74,6 +78,8 @@ extension SeedExaminer {
           if reading.faults.isEmpty { samples.append(sample) }
         }
       }
+      // One state usually lists all other seeds. Only seeds that stand for no others, or are silent, are read together.
+      width = unread.count < rest ? 1 : hasRead ? min(width * 2, Self.readLimit) : Self.readLimit
     }
     if let client = samples.first.flatMap({ answered[$0.index] }) {
       await predictJoins(of: samples, in: &result, client)
