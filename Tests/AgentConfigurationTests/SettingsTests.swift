@@ -131,33 +131,18 @@ struct SettingsTests {
     var machine = TestMachine.file("data-dir: ~/agent\nretry-jion: [10.0.0.5]\n")
     machine.environment = ["HOME": "/h"]
     #expect(try machine.loadDataDirectory() == "/h/agent")
-    #expect(throws: ConfigurationError.self) { try TestMachine.file("data-dri: /srv\n").loadDataDirectory() }
     #expect(try TestMachine().loadDataDirectory() == nil)
   }
 
   @Test(
-    "If an error may hide data-dir, no folder is guessed, and the remedy --data-dir works",
-    arguments: [
-      "retry-join: [10.0.0.5\n", "data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n",
-      "data-dir: /a\ndata-dir: /b\n", "tags:\n  data-dir: /srv\nretry-jion: [a]\n",
-    ])
+    "An error in the file does not stop a command, but may hide data-dir",
+    arguments: ["data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n", "retry-jion: [a]\n"])
   func hiddenDataDirectory(text: String) throws {
     var machine = TestMachine.file(text)
-    let error = try #require(throws: ConfigurationError.self) { try machine.loadDataDirectory() }
-    #expect(error.description.contains("dkron.yml:") && error.description.contains("with --data-dir"))
+    #expect(machine.errorText != "")
+    #expect(try machine.loadDataDirectory() == nil)
     machine.flags = [FlagValue("data-dir", ["/agent"])]
     #expect(try machine.loadDataDirectory() == "/agent")
-  }
-
-  @Test(
-    "An error that cannot hide data-dir leaves the default folder",
-    arguments: [
-      "# data-dir: /srv\nretry-jion: [10.0.0.5]\n", "log-level: info\nlog_level: debug\n",
-      "log-level: a\nlog-level: b\n",
-    ])
-  func unhiddenDataDirectory(text: String) throws {
-    #expect(TestMachine.file(text).errorText != "")
-    #expect(try TestMachine.file(text).loadDataDirectory() == nil)
   }
 
   @Test("A gossip key that is wrapped over two lines is not to be replaced")

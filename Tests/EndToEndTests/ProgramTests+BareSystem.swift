@@ -18,8 +18,8 @@ extension ProgramTests {
     @Test("Without /proc, a command has the same output and exit code as with it", arguments: commands)
     func command(_ arguments: [String]) async throws {
       try await Program.with { program in
-        // In a network of its own, the command finds no agent of another test, not even one of another user.
-        let alone = Program.isolated("--mount", "--net", script: "ip link set lo up")
+        // With processes of its own, the command finds no agent of another test.
+        let alone = Program.isolated("--net", "--pid", "--kill-child", "--mount-proc", script: "ip link set lo up")
         let expected = try await program.run(arguments, under: alone)
         let result = try await program.run(arguments, under: alone + Self.withoutProc)
         #expect(result == expected)

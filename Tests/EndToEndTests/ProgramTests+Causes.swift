@@ -185,7 +185,7 @@ extension ProgramTests {
     @Test(
       "The user of a command is not advised to open a file that can hold the key", .needs("setpriv"),
       arguments: [
-        (["members", "--config", "closed.yml"], true), (["validate", "--config", "closed.yml"], true),
+        (["discover", "--config", "closed.yml"], true), (["validate", "--config", "closed.yml"], true),
         (["validate", "--config", "sidecar.yml"], true), (["keys", "install", "@file:closed.yml"], true),
         (["agent", "--print-config", "--config", "closed.yml"], true), (["agent", "--config", "sidecar.yml"], false),
       ])

@@ -28,7 +28,10 @@ struct DoctorResult: Decodable {
 
   /// Runs the command, and checks its exit code. With the profile `wan`, a busy machine causes no problem.
   static func of(_ arguments: [String], in program: Program, on host: NetworkNamespaces.Host) async throws -> Self {
-    let process = try await program.start(["doctor", "--json", "--profile", "wan"] + arguments, on: host) { process in
+    // Without a folder, the command would find the agents of other tests.
+    let folder = arguments.contains("--data-dir") ? [] : ["--data-dir", "dkron.data"]
+    let process = try await program.start(["doctor", "--json", "--profile", "wan"] + folder + arguments, on: host) {
+      process in
       try await eventually("the end of doctor", within: Program.convergence) { process.status != nil }
       return try await process.result()
     }
@@ -161,7 +164,7 @@ extension ProgramTests {
       try await NetworkNamespaces.with("me") { network in
         try await Program.with { program in
           try program.write("# none\n", to: "empty")
-          let result = try await program.run(["doctor"] + arguments, on: network["me"])
+          let result = try await program.run(["doctor", "--data-dir", "data"] + arguments, on: network["me"])
           #expect(result.status == .code(1) && !(result.output + result.errors).contains("made-up"))
           #expect(
             result.output.replacing(/\n +/, with: " ").split(separator: "\n").contains {

@@ -66,7 +66,8 @@ extension ProgramTests {
       try await Program.withAgent([
         "--retry-join", "\(ownAddress):\(closed)", "--retry-max", "1", "--retry-exhausted", "standalone",
       ]) { program, agent in
-        try await agent.waitForLine(containing: "running standalone until a reload or 'dkron join'")
+        try await agent.waitForLine(
+          containing: "running standalone until a reload or 'dkron join --data-dir \(program.folder)/data'")
         let exhausted = try await program.ask("join-status")
         #expect(exhausted.status == .code(2))
         let result = try await program.ask("join", "\(ownAddress):\(otherClosed)")

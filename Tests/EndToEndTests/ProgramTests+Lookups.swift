@@ -150,7 +150,9 @@ extension ProgramTests {
         "[\n{\"labels\":{},\"targets\":[\"10.0.0.1\"]}\n]\n", "exited with code 1"
       ),
       (["ip", "10.0.0.1:80"], 0, "10.0.0.1\n", nil),
-      (["ip", "10.0.0.1", "provider=exec command=/bin/false"], 0, "10.0.0.1\n", "exited with code 1"),
+      (
+        ["ip", "--allow-partial", "10.0.0.1", "provider=exec command=/bin/false"], 0, "10.0.0.1\n", "exited with code 1"
+      ),
       (["ip", "provider=exec command=\"/bin/echo []\""], 69, "", "nothing found"),
       // go-netaddrs splits the command at its spaces.
       (["ip", "provider=exec", "command=/bin/false"], 69, "", "exited with code 1"),

@@ -68,7 +68,7 @@ extension ProgramTests {
             #expect(watch.output.hasPrefix("NAME  ADDRESS"))
             #expect(watch.output.split(separator: "\n").count { $0.hasPrefix("me ") } == 1)
             try await agent.stop()
-            try await watch.expectExit(.code(0))
+            try await watch.expectExit(.code(69))
           }
         }
       }

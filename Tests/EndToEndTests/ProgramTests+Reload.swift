@@ -63,13 +63,11 @@ extension ProgramTests {
           #expect(refused.errors.hasSuffix("has refused the configuration, and keeps its current settings\n"))
           let json = try await program.ask("reload", "--json")
           #expect(json.status == .code(78) && json.output.hasPrefix(#"{"accepted":false,"changed":[],"errors":[""#))
-          // This mistake may hide data-dir, so the command refuses the file itself.
+          // The command finds the agent even if it cannot read the file.
           try program.write("log-level: [\n", to: "dkron.yml")
-          let unsent = try await program.run("reload", "--config", path)
-          #expect(unsent.status == .code(78) && unsent.errors.hasSuffix("nothing was reloaded\n"))
-          let unsentJSON = try await program.run("reload", "--config", path, "--json")
-          #expect(unsentJSON.status == .code(78))
-          #expect(unsentJSON.output.hasPrefix(#"{"accepted":false,"changed":[],"errors":["\#(path):"#))
+          let broken = try await program.run("reload", "--config", path, "--json")
+          #expect(broken.status == .code(78))
+          #expect(broken.output.hasPrefix(#"{"accepted":false,"changed":[],"errors":["\#(path):"#))
 
           let key = Data(repeating: 7, count: 32).base64EncodedString()
           try program.write("log-level: debug\nencrypt: \(key)\nleave-timeout: 5s\ntags: {a: b}\n", to: "dkron.yml")

@@ -14,8 +14,9 @@ extension ProgramTests {
           #expect(result.output.contains(#""Name":"one""#))
           #expect(result.errors == "Using the agent with --data-dir \(machine.program.folder)/one/dkron.data\n")
           #expect(try await machine.run("members", in: "one").errors == "")
+          #expect(try await machine.run("health").status == .code(0))
           #expect(try await machine.run("leave").status == .code(0))
-          try await agent.expectExit(.code(0))
+          try await agent.process.expectExit(.code(0))
         }
         #expect(try await machine.run("members").errors.contains("no agent answers"))
       }
@@ -25,12 +26,13 @@ extension ProgramTests {
     func endedAgent(signal: Int32) async throws {
       try await IsolatedMachine.with { machine in
         try machine.program.write("log-level: info\n", to: "test/test.yml")
-        try await machine.withAgent("test", flags: ["--config", "test.yml"]) { agent in
-          agent.send(signal)
-          try await agent.waitForExit()
-        }
+        try await machine.withAgent("test", flags: ["--config", "test.yml"]) { try await $0.end(by: signal) }
         try await machine.withAgent("prod") { agent in
-          let option = "\n  --data-dir \(machine.program.folder)/prod/dkron.data    # process \(agent.id)\n"
+          let option = """
+             delete dkron.data
+              --data-dir \(machine.program.folder)/prod/dkron.data    # process \(agent.id)
+
+            """
           let results = [
             try await machine.run("leave", "--config", "test.yml", in: "test"),
             try await machine.run("leave", in: "test"), try await machine.run("reload", in: "test"),
@@ -40,6 +42,8 @@ extension ProgramTests {
             #expect(result.errors.hasSuffix(option))
           }
           #expect(try await machine.run("doctor", in: "test").output.hasPrefix("problem: cannot choose an agent"))
+          let named = try await machine.run("doctor", "--config", "test.yml", in: "test")
+          #expect(named.output.contains("problem: this node is not in the cluster"), "\(named)")
           #expect(try await machine.run("health", in: "prod").status == .code(0))
         }
       }
@@ -66,34 +70,47 @@ extension ProgramTests {
       }
     }
 
-    @Test("They fall back to the service, but not beside the socket of a crashed agent", arguments: [SIGKILL, SIGTERM])
-    func service(signal: Int32) async throws {
-      try await IsolatedMachine.with { machine in
-        let script = "mount -t tmpfs none /var/lib; mkdir /var/lib/dkron; ln -s /var/lib/dkron service/dkron.data"
-        try machine.program.write("log-level: info\n", to: "service/unused.yml")
-        try await runTool("env", machine.entrance + ["sh", "-ec", script])
-        try await machine.withAgent("test") { agent in
-          agent.send(signal)
-          try await agent.waitForExit()
-        }
-        try await machine.withAgent("service") { _ in
-          let result = try await machine.run("members", "--config", "../service/unused.yml", in: "test")
-          #expect(result.output.contains("\nservice ") == (signal == SIGTERM), "\(result)")
-        }
-      }
-    }
-
-    @Test("health never searches, and no command does if a flag, a variable or the file names a folder")
+    @Test("A named folder is never replaced, and an absolute data-dir in the file leads to no other agent")
     func noSearch() async throws {
       try await IsolatedMachine.with { machine in
         let file = try machine.program.write("data-dir: \(machine.program.folder)/gone\n", to: "named.yml")
         try await machine.withAgent("one") { _ in
           let results = [
-            try await machine.run("health"), try await machine.run("members", "--data-dir", "dkron.data"),
+            try await machine.run("members", "--data-dir", "dkron.data"),
             try await machine.run("members", variables: ["DKRON_DATA_DIR": "dkron.data"]),
             try await machine.run("members", "--config", file),
           ]
-          for result in results { #expect(result.status == .code(69) && result.errors.contains("no agent answers")) }
+          for result in results { #expect(result.status == .code(69) && result.errors.contains("no agent ")) }
+        }
+      }
+    }
+
+    @Test(
+      "An agent that has ended counts until the user deletes what the error names, and that is never another's data",
+      arguments: [
+        ("true", "dkron.data"), ("rm dkron.data/*", "dkron.data"),
+        ("touch dkron.data/raft.db", "dkron.data/dkron.lock"),
+      ])
+    func remains(change: String, path: String) async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withAgent("old", in: ".") { try await $0.end() }
+        try await machine.shell(change)
+        try await machine.withAgent("one") { _ in
+          #expect(try await machine.run("leave").errors.contains(", delete \(path)\n"))
+          try await machine.shell("rm -r \(path)")
+          #expect(try await machine.run("members").output.contains("\none "))
+        }
+      }
+    }
+
+    @Test("A command is no agent, even with the argument agent")
+    func command() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withAgent("one", in: ".", flags: ["--data-dir", "agent"]) { _ in
+          try await machine.program.start(["members", "--watch", "--data-dir", "agent"], under: machine.entrance) {
+            try await $0.waitForLine(containing: "alive")
+            #expect(try await machine.run("health").status == .code(0))
+          }
         }
       }
     }
@@ -103,13 +120,12 @@ extension ProgramTests {
       try await IsolatedMachine.with { machine in
         try await machine.withAgent("one") { one in
           try await machine.withAgent("two", in: "it's two") { two in
-            two.send(SIGSTOP)
-            defer { two.send(SIGCONT) }
+            two.freeze()
             let result = try await machine.run("leave")
             #expect(result.status == .code(69))
             #expect(
               result.errors == """
-                dkron: cannot choose an agent: 2 are running; if you mean one of these, add its option:
+                dkron: cannot choose an agent: this machine has 2 agents; if you mean one of these, add its option:
                   --data-dir \(machine.program.folder)/it\\'s\\ two/dkron.data    # process \(two.id)
                   --data-dir \(machine.program.folder)/one/dkron.data    # process \(one.id)
 
@@ -120,13 +136,28 @@ extension ProgramTests {
       }
     }
 
-    @Test("They say that an agent has lost its folder")
-    func removedFolder() async throws {
+    @Test("The agent creates its socket and its lock again", arguments: ["", "/dkron.sock", "/dkron.lock"])
+    func removedFile(name: String) async throws {
       try await IsolatedMachine.with { machine in
         try await machine.withAgent("one") { agent in
-          try FileManager.default.removeItem(atPath: "\(machine.program.folder)/one/dkron.data")
-          let result = try await machine.run("members", in: "one")
-          #expect(result.status == .code(69) && result.errors.contains("removed; stop it with 'kill \(agent.id)'"))
+          try await machine.shell("rm -r one/dkron.data\(name)")
+          try await eventually("the lock", seen: { agent.process.errors }) {
+            FileManager.default.fileExists(atPath: "\(machine.program.folder)/one/dkron.data/dkron.lock")
+          }
+          try await eventually("the agent answers") { try await machine.run("reload").status == .code(0) }
+          #expect(try await machine.run("agent", "--membership", "stub", in: "one").status == .code(75))
+        }
+      }
+    }
+
+    @Test("The agent creates its socket as soon as its folder is writable")
+    func writableFolder() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.shell("mkdir one; mount --bind one one; mount -o remount,bind,ro one")
+        try await machine.withAgent("one") { _ in
+          #expect(try await machine.run("reload").errors.contains("cannot create its socket"))
+          try await machine.shell("mount -o remount,bind,rw one")
+          try await eventually("the agent takes commands") { try await machine.run("reload").status == .code(0) }
         }
       }
     }
@@ -151,51 +182,68 @@ extension ProgramTests {
       }
     }
 
-    static let strangers: [[String]] = [
-      Program.isolated("--net", script: "ip link set lo up"), Program.isolated("--mount", script: ""),
-      ["bash", "-c", #"exec -a dkron-sidecar "$@" --data-dir dkron.data"#, "bash"],
+    static let others: [[String]] = [
+      IsolatedMachine.otherUser, Program.isolated("--net", script: "ip link set lo up"),
+      Program.isolated("--mount", script: "mkdir dkron.data; mount -t tmpfs none dkron.data"),
     ]
 
-    @Test("They do not find an agent in another namespace, or one of dkron-sidecar", arguments: strangers)
-    func stranger(wrapper: [String]) async throws {
+    @Test("An agent of another user or namespace counts, and they reach it", .needs("setpriv"), arguments: others)
+    func otherAgent(wrapper: [String]) async throws {
       try await IsolatedMachine.with { machine in
-        try await machine.withAgent("stranger", under: wrapper) { _ in
+        try await machine.withAgent("other", under: wrapper) { other in
+          #expect(try await machine.run("members").output.contains("\nother "))
           try await machine.withAgent("own") { _ in
-            let result = try await machine.run("members")
-            #expect(result.output.contains("\nown "), "\(result)")
+            let result = try await machine.run("leave")
+            #expect(result.status == .code(69))
+            let line = try #require(result.errors.split(separator: "\n").first { $0.hasSuffix("process \(other.id)") })
+            let folder = String(line.split(separator: " ")[1])
+            #expect(try await machine.run("members", "--data-dir", folder).output.contains("\nother "))
           }
         }
       }
     }
 
-    @Test("They do not find the agent of another user", .needs("setpriv"))
-    func otherUser() async throws {
+    @Test("doctor tests its own entries from its own network")
+    func doctorBesideContainer() async throws {
       try await IsolatedMachine.with { machine in
-        // The capability lets that user reach the program and its folder.
-        let wrapper = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
-        try await machine.withAgent("other", under: wrapper) { _ in
-          let result = try await machine.run("members")
-          #expect(result.errors.contains("no agent answers"), "\(result)")
-          #expect(result.errors.contains("another user runs one"))
-          let named = try await machine.run("members", "--data-dir", "stopped")
-          #expect(named.errors.contains("no agent answers at stopped/dkron.sock; start one"), "\(named)")
+        try await machine.withAgent("other", under: Self.others[1]) { _ in
+          let result = try await machine.run("doctor")
+          #expect(result.output.hasPrefix("settings: those of the running agent 'other'"))
+          #expect(try await machine.run("doctor", "127.0.0.1:1").output.hasPrefix("settings: this command's own"))
         }
       }
     }
 
-    @Test("doctor says in its last line that it may not ask the agent of another user", .needs("setpriv"))
-    func deniedDoctor() async throws {
+    @Test("Neither an agent of dkron-sidecar nor the scheduler counts")
+    func otherPrograms() async throws {
       try await IsolatedMachine.with { machine in
-        let user = ["setpriv", "--reuid=65534", "--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
-        func lastLine() async throws -> Substring? {
-          try await machine.program.run(["doctor", "127.0.0.1:1"], under: machine.entrance + user).output
-            .split(separator: "\n").last
+        let sidecar = ["bash", "-c", #"exec -a dkron-sidecar "$@" --data-dir dkron.data"#, "bash"]
+        let scheduler = machine.entrance + ["bash", "-c", "exec -a dkron sh -c 'echo ready; sleep 600; :' agent"]
+        try await withProcess("env", scheduler) { scheduler in
+          try await scheduler.waitForLine(containing: "ready")
+          try await machine.withAgent("sidecar", under: sidecar) { _ in
+            try await machine.withAgent("own") { _ in
+              let result = try await machine.run("members")
+              #expect(result.output.contains("\nown "), "\(result)")
+            }
+          }
         }
-        try await machine.withAgent("root") { _ in
-          let line = try await lastLine()
+      }
+    }
+
+    @Test("They do not deny an agent that this user may not ask", .needs("setpriv"))
+    func deniedAgent() async throws {
+      try await IsolatedMachine.with { machine in
+        func lastLineOfDoctor() async throws -> Substring? {
+          try await machine.runAsStranger("doctor", "127.0.0.1:1").output.split(separator: "\n").last
+        }
+        try await machine.withAgent("root") { agent in
+          let result = try await machine.runAsStranger("members")
+          #expect(result.status == .code(69) && result.errors.contains("process \(agent.id) belongs to another user"))
+          let line = try await lastLineOfDoctor()
           #expect(line?.hasPrefix("This user may not ask the running agent") == true)
         }
-        let line = try await lastLine()
+        let line = try await lastLineOfDoctor()
         #expect(line?.contains("may not ask") == false)
       }
     }

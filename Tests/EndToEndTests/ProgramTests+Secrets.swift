@@ -155,7 +155,7 @@ extension ProgramTests {
         let machine = Program.isolated(
           "--net", "--mount", script: "[ ! -d /etc/dkron ] || mount -t tmpfs none /etc/dkron")
         for command in ["agent", "doctor", "discover", "validate"] {
-          let result = try await program.run([command], under: machine)
+          let result = try await program.run([command], under: machine, variables: ["DKRON_DATA_DIR": "data"])
           #expect((result.output + result.errors).contains("it belongs to neither this user"), "\(result)")
         }
         #expect(!FileManager.default.fileExists(atPath: "\(program.folder)/ran"))

@@ -13,6 +13,8 @@ extension ProgramTests {
       ["keys", "use", Release.firstKey], ["keys", "remove", Release.firstKey],
     ]
 
+    private static let readings = [["health"], ["members"], ["join-status"], ["monitor"], ["keys", "list"]]
+
     private func expectRefusal(_ result: ProcessResult, sourceLocation: SourceLocation = #_sourceLocation) {
       #expect(result.status == .code(69), "\(result)", sourceLocation: sourceLocation)
       #expect(
@@ -30,23 +32,56 @@ extension ProgramTests {
           let result = try await machine.run("leave")
           #expect(result.errors == Self.serviceLine)
           #expect(result.output == "The agent has left the cluster and stopped.\n")
-          try await service.expectExit(.code(0))
+          try await service.process.expectExit(.code(0))
         }
       }
     }
 
-    @Test("Beside the data of an agent that has ended, only commands that read take the service")
+    @Test("Beside the data of an agent that has ended, no command takes the service unless it names it")
     func endedAgent() async throws {
       try await IsolatedMachine.with { machine in
         try await machine.withService { _ in
-          try await machine.withAgent("trial") { try await $0.stop() }
-          for command in Self.changes + [["leave", "--config", Self.packagedFile]] {
+          try await machine.withAgent("trial") { try await $0.end() }
+          for command in Self.changes + Self.readings {
             expectRefusal(try await machine.program.run(command, under: machine.entrance + ["env", "-C", "trial"]))
           }
-          #expect(try await machine.run("members", in: "trial").output.contains("\nprod "))
-          #expect(try await machine.run("health", in: "trial").status == .code(0))
-          let keys = try await machine.run("keys", "list", in: "trial")
-          #expect(try await keys.errors == machine.run("keys", "list", "--data-dir", "/var/lib/dkron").errors)
+          #expect(
+            try await machine.run("reload", "--config", Self.packagedFile, in: "trial").errors == Self.serviceLine)
+        }
+      }
+    }
+
+    @Test("A service that is down counts", arguments: [SIGKILL, SIGTERM])
+    func serviceDown(signal: Int32) async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withService { try await $0.end(by: signal) }
+        #expect(try await machine.run("health").errors.contains("sudo systemctl start dkron"))
+        try await machine.withAgent("trial") { _ in
+          for flags in [[], ["--config", Self.packagedFile]] {
+            let result = try await machine.program.run(
+              ["keys", "install", Release.firstKey] + flags, under: machine.entrance)
+            #expect(result.status == .code(69) && result.errors.contains(", delete /var/lib/dkron\n"), "\(result)")
+          }
+        }
+      }
+    }
+
+    @Test("A command that doctor or the log suggests reaches the agent that it is about")
+    func suggestion() async throws {
+      try await IsolatedMachine.with { machine in
+        let file = try machine.program.write("log-level: info\n", to: "second.yml")
+        try await machine.withService { _ in
+          try await machine.withAgent("second", flags: ["--config", file, "--data-dir", "data"]) { second in
+            try machine.program.write("tags: {role: new}\n", to: "second.yml")
+            let report = try await machine.run("doctor", "--data-dir", "second/data").output
+            try machine.program.write("{", to: "second.yml")
+            _ = try await machine.run("reload", "--config", file)
+            for text in [report, try await second.process.waitForLine(containing: "cannot reload")] {
+              let words = try #require(text.firstMatch(of: /'dkron (reload[^']*)'/)).1.split(separator: " ")
+              let result = try await machine.program.run(words.map(String.init), under: machine.entrance)
+              #expect(result.errors.hasPrefix("Using the agent 'second' "), "\(result)")
+            }
+          }
         }
       }
     }
@@ -76,17 +111,18 @@ extension ProgramTests {
       }
     }
 
-    @Test(
-      "An empty flag changes nothing, even if a default file names the folder", arguments: ["--data-dir", "--config"])
-    func emptyFlag(flag: String) async throws {
+    @Test("An empty flag or variable is an error", arguments: ["leave", "health", "doctor"], ["", #""""#])
+    func emptyName(command: String, value: String) async throws {
       try await IsolatedMachine.with { machine in
-        try await machine.withService { _ in
-          for value in ["", #""""#] { expectRefusal(try await machine.run("leave", flag, value)) }
-          #expect(try await machine.run("members", flag, "").output.contains("\nprod "))
-          let script = "echo 'data-dir: /var/lib/dkron' >\(Self.packagedFile)"
-          try await runTool("env", machine.entrance + ["sh", "-ec", script])
-          expectRefusal(try await machine.run("leave", flag, ""))
-          #expect(try await machine.run("reload").status == .code(0))
+        try await machine.withAgent("one", in: ".") { _ in
+          let results = [
+            try await machine.run(command, "--data-dir", value), try await machine.run(command, "--config", value),
+            try await machine.run(command, variables: ["DKRON_DATA_DIR": value]),
+          ]
+          for result in results {
+            #expect(result.status == .code(command == "doctor" ? 1 : 78), "\(result)")
+            #expect((result.errors + result.output).contains(" is empty"))
+          }
         }
       }
     }
@@ -113,42 +149,34 @@ extension ProgramTests {
       try await IsolatedMachine.with { machine in
         try await machine.withService { _ in
           let folder = try machine.program.write("", to: "file") + "/data"
-          let arguments = ["agent", "--membership", "stub", "--bind-addr", "127.0.0.1", "--data-dir", folder]
-          try await machine.program.start(arguments, under: machine.entrance) { agent in
-            try await eventually("the agent answers", seen: { agent.errors }) {
-              try await machine.run("health", "--data-dir", folder).status == .code(0)
-            }
+          try await machine.withAgent("trial", flags: ["--data-dir", folder]) { _ in
             expectRefusal(try await machine.run("reload"))
           }
         }
       }
     }
 
-    @Test("A default file with a relative data-dir does not lead to the service, which has another file")
+    @Test("The data-dir of a file in a default place names nobody")
     func defaultFile() async throws {
       try await IsolatedMachine.with { machine in
-        let file = try machine.program.write("log-level: info\n", to: "prod.yml")
-        try await machine.withService(flags: ["--config", file]) { _ in
-          try await runTool("env", machine.entrance + ["rm", Self.packagedFile])
-          try machine.program.write("data-dir: data\n", to: "config/dkron.yml")
-          for command in ["leave", "members"] { expectRefusal(try await machine.run(command)) }
+        let file = try machine.program.write("log-level: info\n", to: "trial.yml")
+        try await machine.withService { _ in
+          try await machine.shell("echo 'data-dir: /var/lib/dkron' >\(Self.packagedFile)")
+          try await machine.withAgent("trial", flags: ["--config", file]) { _ in
+            expectRefusal(try await machine.run("leave"))
+            #expect(try await machine.run("leave", in: "trial").errors.hasPrefix("Using the agent 'trial' "))
+          }
         }
       }
     }
 
-    @Test("The user of the service reaches it beside a dkron.data that this user may not open")
+    @Test("A user who may not ask the service is told so")
     func closedFolder() async throws {
       try await IsolatedMachine.with { machine in
         try await machine.withService { _ in
-          try await machine.withAgent("trial") { _ in
-            // The program may be in a folder that only root can enter.
-            let script = "chmod 755 . trial; install -m 755 \"$1\" /var/lib/program"
-            try await runTool("env", machine.entrance + ["sh", "-ec", script, "sh", Program.binary()])
-            let program = Program(folder: machine.program.folder, otherBinary: "/var/lib/program")
-            let user = machine.entrance + ["env", "-C", "trial", "setpriv", "--reuid=65534"]
-            let result = try await program.run(["members"], under: user)
-            #expect(result.output.contains("\nprod "), "\(result)")
-            expectRefusal(try await program.run(["reload"], under: user))
+          for flag in ["--json", "--config=\(Self.packagedFile)"] {
+            let result = try await machine.runAsStranger("members", flag)
+            #expect(result.errors.contains("permission denied for /var/lib/dkron/dkron.sock; run the"), "\(result)")
           }
         }
       }
@@ -163,9 +191,11 @@ extension ProgramTests {
             #expect(try await machine.run("reload", "--config", Self.packagedFile).errors == Self.serviceLine)
             #expect(try await machine.run("members", "--config", file).output.contains("\ntrial "))
             #expect(try await machine.run("leave", "--config", file).errors.hasPrefix("Using the agent 'trial' "))
-            try await trial.expectExit(.code(0))
+            try await trial.process.expectExit(.code(0))
           }
-          expectRefusal(try await machine.run("leave", "--config", file))
+          for command in ["leave", "health"] { expectRefusal(try await machine.run(command, "--config", file)) }
+          let both = try await machine.run("leave", "--config", file, variables: ["DKRON_DATA_DIR": "/var/lib/dkron"])
+          #expect(both.status == .code(69) && both.errors.contains("no agent runs with"))
         }
       }
     }
@@ -193,7 +223,7 @@ extension ProgramTests {
           try await machine.withAgent("trial", flags: ["--config", "agent.yml"]) { trial in
             let result = try await machine.run("leave", "--config", "../trial/agent.yml", in: "prod")
             #expect(result.errors.hasPrefix("Using the agent 'trial' "), "\(result)")
-            try await trial.expectExit(.code(0))
+            try await trial.process.expectExit(.code(0))
           }
           #expect(try await machine.run("leave", "--config", "../trial/agent.yml", in: "prod").status == .code(69))
           #expect(try await machine.run("health", in: "prod").status == .code(0))

@@ -211,6 +211,9 @@ tests:
       # The first node listens in another network.
       - { series: 'dkron_problems{job="dkron-first", instance="a", kind="not_listening"}', values: "0x5 1x30" }
 
+      # A worker was forgotten in an upgrade.
+      - { series: 'dkron_problems{job="dkron-mixed", instance="a", kind="mixed_versions"}', values: "0x5 1x30" }
+
       # A data-dir is read-only.
       - { series: 'dkron_problems{job="dkron-disk", instance="a", kind="peers_file"}', values: "0x5 1x30" }
 
@@ -242,6 +245,7 @@ tests:
           - { labels: '{alertname="DkronNotJoined", job="dkron-outside"}', value: 1 }
           - { labels: '{alertname="DkronClusterSplit", job="dkron-parts"}', value: 1 }
           - { labels: '{alertname="DkronNodeUnreachable", job="dkron-closed"}', value: 1 }
+          - { labels: '{alertname="DkronMixedVersions", job="dkron-mixed"}', value: 1 }
           - { labels: '{alertname="DkronPeersFileUnusable", job="dkron-disk"}', value: 1 }
           - { labels: '{alertname="DkronProgramFileUnusable", job="dkron-file"}', value: 1 }
           - { labels: '{alertname="DkronNodeNotListening", job="dkron-first"}', value: 1 }

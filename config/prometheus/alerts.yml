@@ -179,6 +179,19 @@ groups:
             {{ . | first | label "instance" }}{{ end }}.
             It names the servers. Two clusters were merged, or the leader cannot reach their RPC port.
 
+      - alert: DkronMixedVersions
+        expr: count by (job) (dkron_problems{kind="mixed_versions"} == 1)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Nodes in the cluster {{ $labels.job }} have versions of Dkron that cannot exchange jobs
+          description: >-
+            Run `dkron join-status` on
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='mixed_versions'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
+            It names the nodes and their versions. Upgrade all of them to 4.0.9 or later.
+
       - alert: DkronServerNotFollowing
         expr: count by (job) (dkron_problems{kind="not_following"} == 1)
         for: 5m

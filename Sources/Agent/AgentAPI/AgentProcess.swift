@@ -15,35 +15,51 @@ struct AgentProcess {
   /// All processes; none without `/proc`.
   static var all: [AgentProcess] { names(in: "/proc").compactMap { Int32($0) }.map(AgentProcess.init) }
 
-  /// The table of the Unix sockets in this network namespace. Every user can read it.
-  static var socketTable: String { text(of: "/proc/net/unix") }
-
-  var owner: uid_t? {
-    var status = stat()
-    return stat("/proc/\(id)", &status) == 0 ? status.st_uid : nil
-  }
-
   /// The command line, beginning with the program.
-  var arguments: [String] { strings(in: "cmdline") }
+  private var arguments: [String] { strings(in: "cmdline") }
 
-  /// Whether the command line is that of an agent. `dkron` and `dkron-sidecar` each count only their own.
-  var isAgent: Bool {
-    let arguments = arguments
-    return arguments.contains("agent") && ProgramName.isSidecar(path: arguments[0]) == ProgramName.isSidecar
+  /// Whether one of the two processes is `dkron`, and the other `dkron-sidecar`. Each counts only its own agents.
+  var isOtherProgram: Bool { arguments.first.map(ProgramName.isSidecar) == !ProgramName.isSidecar }
+
+  /// Whether the command line is that of an agent. Those of Dkron's scheduler and of `sudo` can be the same.
+  var hasAgentArguments: Bool { id != getpid() && arguments.contains("agent") && !isOtherProgram }
+
+  /// Whether it is `dkron agent`, and has the threads of SwiftNIO, which the scheduler lacks. Every user can see that.
+  var looksLikeAgent: Bool {
+    let arguments: [String] = arguments
+    // Only `--config` may come before the subcommand.
+    let isAgent: Bool = arguments.dropFirst().first.map { $0 == "agent" || $0.hasPrefix("-") } == true
+    return isAgent && arguments[0].split(separator: "/").last?.hasPrefix("dkron") == true
+      && Self.names(in: "/proc/\(id)/task").contains { Self.text(of: "/proc/\(id)/task/\($0)/comm").hasPrefix("NIO-") }
   }
 
-  /// Whether it is an agent with the user and the namespaces of this process.
-  var isOwnAgent: Bool {
-    owner == geteuid()
-      && ["net", "mnt"].allSatisfy { Self.target(of: "/proc/\(id)/ns/\($0)") == Self.target(of: "/proc/self/ns/\($0)") }
-      && isAgent
-  }
+  var hasOtherNetwork: Bool { !isSameFile("/proc/\(id)/net/unix", "/proc/self/net/unix") }
 
+  /// Nil if this user may not look into the process.
   var workingFolder: String? { Self.target(of: "/proc/\(id)/cwd") }
 
-  /// Returns the folder whose lock file the process has open. `isDeleted` says whether that file has been removed.
-  func lockedFolder(isDeleted: Bool = false) -> String? {
-    let suffix = "/\(DataFolderLock.fileName)\(isDeleted ? " (deleted)" : "")"
+  /// A path to the folder that the process has locked, or else to the one for which it listens; nil if there is none.
+  var dataFolder: String? {
+    guard let workingFolder else { return nil }
+    let parent = workingFolder == "/" ? "/" : "\(workingFolder)/"
+    let locked: String? = lockedFolder
+    let given = value(ofFlag: "data-dir") ?? variable(Settings.dataDirectory.untyped.variable)
+    let path = locked ?? given ?? Settings.dataDirectory.defaultValue
+    let absolute = path.hasPrefix("/") ? path : parent + path
+    // The agent may have other mounts.
+    let inside = "/proc/\(id)/root\(absolute)"
+    var folder = access(inside, F_OK) != 0 || isSameFile(inside, absolute) ? absolute : inside
+    // The agent's own path is relative, so it may be short enough for a socket where the absolute one is not.
+    if LocalAgent.socketPath(in: folder).utf8.count > AgentSocket.pathLimit, absolute.hasPrefix(parent) {
+      folder = "/proc/\(id)/cwd/\(absolute.dropFirst(parent.count))"
+    }
+    let (file, abstract) = SocketListener.all(for: folder)
+    return locked != nil || file.processID == id || abstract.processID == id ? folder : nil
+  }
+
+  /// The folder whose lock file the process has open.
+  private var lockedFolder: String? {
+    let suffix = "/\(DataFolderLock.fileName)"
     let files = Self.names(in: "/proc/\(id)/fd").lazy.compactMap { Self.target(of: "/proc/\(id)/fd/\($0)") }
     return files.first { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
   }
@@ -59,7 +75,7 @@ struct AgentProcess {
   }
 
   /// Returns the last value of a flag; nil if it is missing or empty.
-  func value(ofFlag name: String) -> String? {
+  private func value(ofFlag name: String) -> String? {
     // The agent also accepts one dash, and a value or further flags in the same argument.
     let words = arguments.flatMap { argument -> [String] in
       guard argument.hasPrefix("-") else { return [argument] }
@@ -71,7 +87,7 @@ struct AgentProcess {
   }
 
   /// Returns the value of an environment variable; nil if it is missing or empty.
-  func variable(_ name: String) -> String? {
+  private func variable(_ name: String) -> String? {
     let pair = strings(in: "environ").first { $0.hasPrefix("\(name)=") }
     return QuotedText.string(in: pair.map { String($0.dropFirst(name.count + 1)) })
   }
@@ -101,12 +117,4 @@ struct AgentProcess {
   private static func text(of path: String) -> String {
     String(decoding: (try? LocalFileSystem().read(path, limit: fileLimit)) ?? [], as: UTF8.self)
   }
-}
-
-/// Returns whether two paths lead to the same file or folder. Blocks the thread.
-func isSameFile(_ path: String, _ otherPath: String) -> Bool {
-  var one = stat()
-  var other = stat()
-  guard stat(path, &one) == 0, stat(otherPath, &other) == 0 else { return false }
-  return one.st_dev == other.st_dev && one.st_ino == other.st_ino
 }

@@ -29,6 +29,9 @@ package struct AgentSocket: Sendable {
     guard access(folder, W_OK | X_OK) == 0 else { throw findError(for: folder) }
   }
 
+  /// Whether the file exists. Blocks the thread.
+  package var exists: Bool { access(path, F_OK) == 0 }
+
   /// Allows only the owner to connect.
   package func restrictAccess() {
     chmod(path, 0o600)

@@ -28,8 +28,7 @@ package final class DataFolderLock: Sendable {
       // The agent logs this error when it creates its socket.
       return nil
     }
-    let path = "\(folder)/\(fileName)"
-    let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+    let descriptor = open(path(in: folder), O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else {
       warn(folder, errno, logger)
       return nil
@@ -56,9 +55,17 @@ package final class DataFolderLock: Sendable {
     return lock
   }
 
+  static func path(in folder: String) -> String { "\(folder)/\(fileName)" }
+
+  /// Returns whether the locked file is still in the folder. Blocks the thread.
+  package func protects(_ folder: String) -> Bool {
+    var locked = stat()
+    return fstat(descriptor, &locked) == 0 && FileID(locked) == FileID(at: Self.path(in: folder))
+  }
+
   /// Returns whether an agent uses a data folder. Blocks the thread while it opens the file.
   static func isHeld(in folder: String) -> Bool {
-    let descriptor = open("\(folder)/\(fileName)", O_RDONLY | O_CLOEXEC)
+    let descriptor = open(path(in: folder), O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return false }
     defer { close(descriptor) }
     return flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK

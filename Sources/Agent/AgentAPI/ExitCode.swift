@@ -15,22 +15,23 @@ package enum ExitCode: Int32, Sendable, CaseIterable {
     case .success: ["success, even if `discover` finds nothing, except with `--format ip`"]
     case .notJoined:
       [
-        "`agent`: the last allowed attempt to join has failed; `join-status`: not joined yet; `join`: joined no member",
+        "`agent`: the last allowed attempt to join has failed; `join-status`: not ready yet; `join`: joined no member",
         "`doctor`: there is a problem, which may be in the configuration",
       ]
     case .gaveUp: ["`join-status`: the agent has given up joining"]
     case .usage: ["unknown flag or subcommand"]
     case .unavailable:
       [
-        "no agent answers, or you run several and name none",
+        "no agent answers, or [there are several](configuration.md#which-agent-a-command-reaches) and you name none",
         "`agent`: the configured `http-addr` cannot be used",
-        "`discover`: a lookup failed and nothing was found; with `--format file_sd`, any lookup failed",
+        "`discover`: a lookup failed or is incomplete; with `--allow-partial`, only if nothing was found",
         "`discover --probe`: no address answers",
         "`force-leave`: the member is unknown or still alive, or a sidecar cannot remove it",
         "`force-leave --prune`: a sidecar does not prune a Dkron server, which would keep its vote",
         "`join`: a lookup failed and nothing was found",
         "`keys`: a member has not carried out the change",
         "`leave`: the leave timed out",
+        "`members --watch`: the agent has stopped",
       ]
     case .software: ["a bug in `dkron`; please report it"]
     case .temporary:

@@ -1,4 +1,3 @@
-internal import AgentConfiguration
 internal import AsyncHTTPClient
 internal import FoundationEssentials
 internal import Glibc
@@ -48,6 +47,8 @@ package struct LocalAgent: Sendable {
   package let folder: String
   private let socket: String
   private let timeout: Duration
+  /// Completes the commands that the agent suggests in its responses.
+  package let suggestions: SuggestedCommands
 
   /// The data folder of the systemd service.
   package static let serviceDirectory: String = "/var/lib/\(ProgramName.current)"
@@ -60,7 +61,8 @@ package struct LocalAgent: Sendable {
   package static let socketName = "dkron.sock"
 
   /// Creates a client for the agent with this data folder. `timeout` limits each request.
-  package init(dataDirectory: String, timeout: Duration = .seconds(10)) {
+  package init(dataDirectory: String, timeout: Duration = .seconds(10), suggestions: SuggestedCommands = .unchanged) {
+    self.suggestions = suggestions
     self.timeout = timeout
     folder = dataDirectory
     socket = Self.socketPath(in: dataDirectory)
@@ -70,6 +72,9 @@ package struct LocalAgent: Sendable {
   package static func socketPath(in dataDirectory: String) -> String {
     dataDirectory.hasSuffix("/") ? dataDirectory + socketName : "\(dataDirectory)/\(socketName)"
   }
+
+  /// Returns the flag that names the agent of a data folder, as it is typed in a shell.
+  package static func flag(for dataDirectory: String) -> String { "--data-dir \(dataDirectory.prefix(500).shellWord)" }
 
   /// Returns whether an agent answers at the socket in the data folder.
   package func isRunning() async -> Bool {
@@ -122,7 +127,7 @@ package struct LocalAgent: Sendable {
         for try await part in head.body {
           rest.writeImmutableBuffer(part)
           guard let end = rest.readableBytesView.lastIndex(of: UInt8(ascii: "\n")) else { continue }
-          receive(rest.readString(length: end - rest.readerIndex + 1) ?? "")
+          receive(suggestions.completing(rest.readString(length: end - rest.readerIndex + 1) ?? ""))
           rest.discardReadBytes()
         }
         return Response(status: 200, body: [])
@@ -141,11 +146,15 @@ package struct LocalAgent: Sendable {
   package func waitForEnd() async -> Bool {
     let clock = ContinuousClock()
     let deadline = clock.now + .seconds(5)
-    while await BlockingExecutor.run({ [folder] in DataFolderLock.isHeld(in: folder) }) {
+    while await isFolderInUse() {
       if clock.now >= deadline { return false }
       try? await clock.sleep(for: .milliseconds(20))
     }
     return true
+  }
+
+  private func isFolderInUse() async -> Bool {
+    await BlockingExecutor.run { [folder] in DataFolderLock.isHeld(in: folder) }
   }
 
   /// Finds the agent's abstract socket. Returns its path, which begins with a NUL, and the user of the program that
@@ -161,8 +170,12 @@ package struct LocalAgent: Sendable {
   private func send(
     _ method: HTTPMethod, _ path: String, body: [UInt8] = [], to socket: String, within limit: Duration = .zero
   ) async throws -> Response {
-    try await send(
+    let response: Response = try await send(
       method, path, body: body, to: socket, deadline: .now() + TimeAmount(timeout + limit), read: Response.init)
+    // The members' tags are not our text.
+    if path == "/v1/members", response.status == 200 { return response }
+    let json: String = suggestions.completing(json: String(decoding: response.body, as: UTF8.self))
+    return Response(status: response.status, body: Array(json.utf8))
   }
 
   private func send(
@@ -208,20 +221,18 @@ package struct LocalAgent: Sendable {
     case _ where isBrokenConnection(error):
       CommandFailure(
         .unavailable, "the agent at \(socket) closed the connection before it had answered", remedy: "see its log")
+    case _ where await isFolderInUse():
+      CommandFailure(
+        .unavailable, "the agent runs, but does not listen at \(socket) at the moment",
+        remedy: "try again in a few seconds, or see its log")
     case _ where folder == Self.serviceDirectory:
       CommandFailure(.unavailable, "no agent answers at \(socket)", remedy: Self.serviceRemedy)
-    default: CommandFailure(.unavailable, "no agent answers at \(socket)", remedy: await remedyWithoutAgent())
+    default:
+      CommandFailure(
+        .unavailable, "no agent answers at \(socket)",
+        remedy:
+          "start one with '\(ProgramName.current) agent' and this data-dir, or name another folder with --data-dir")
     }
-  }
-
-  private func remedyWithoutAgent() async -> String {
-    // Any other folder, and one that an agent has used, shows which agent is meant.
-    if folder == Settings.dataDirectory.defaultValue, await AgentSearch.remains(in: folder) == .nothing,
-      await AgentSearch.onlyOtherUsersRunAgents()
-    {
-      return "another user runs one: name its folder with --data-dir, and \(ProcessUser.commandRemedy)"
-    }
-    return "start one with '\(ProgramName.current) agent' and this data-dir, or name another folder with --data-dir"
   }
 
   private func isBrokenConnection(_ error: any Error) -> Bool {

@@ -14,6 +14,14 @@ enum SocketListener: Equatable {
   /// The process that listens; nil if it is unknown, or in a PID namespace that this process cannot see.
   var processID: pid_t? { if case .process(let id, _) = self, id > 0 { id } else { nil } }
 
+  /// Whether the program is neither of this user nor of root. Any user can listen at an abstract socket.
+  var isForeign: Bool { if case .process(_, let owner) = self { owner != 0 && owner != geteuid() } else { false } }
+
+  /// Returns the programs that listen for the commands of a data folder. Blocks the thread.
+  static func all(for folder: String) -> (file: SocketListener, abstract: SocketListener) {
+    (SocketListener(at: LocalAgent.socketPath(in: folder)), SocketListener(at: AbstractSocket(folder: folder).path))
+  }
+
   /// Connects to a socket, and never waits for its program. The path of an abstract socket begins with a NUL.
   /// Blocks the thread while it follows the path.
   init(at path: String) {

@@ -51,7 +51,7 @@ package enum Agent {
     // which takes milliseconds.
     var services: [ServiceGroupConfiguration.ServiceConfiguration] = [
       .init(service: ForcedExitService(onFirstSignal: expectExit), serviceName: "exit"),
-      .init(service: StatusService(serve: status.serveSocket), serviceName: "socket"),
+      .init(service: StatusService { await status.serveSocket(holding: lock) }, serviceName: "socket"),
       // If the HTTP server cannot start, the node leaves the cluster before the agent ends.
       .init(
         service: StatusService(serve: serveHTTP), failureTerminationBehavior: .gracefullyShutdownGroup,

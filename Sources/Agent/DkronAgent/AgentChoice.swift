@@ -1,149 +1,105 @@
-internal import AgentAPI
-internal import AgentConfiguration
+package import AgentAPI
 internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 
-/// The agent that a command talks to.
-package struct AgentLocation: Sendable, Equatable {
-  package let dataDirectory: String
-  /// Whether the agent was found among the processes of this user, so that the user should be told.
-  package let wasSearched: Bool
-
-  package init(dataDirectory: String, wasSearched: Bool = false) {
-    self.dataDirectory = dataDirectory
-    self.wasSearched = wasSearched
-  }
-
-  /// The flag that selects this agent, as it is typed in a shell.
-  package var flag: String { "--data-dir \(dataDirectory.prefix(500).shellWord)" }
-}
-
-/// The facts that decide which agent a command means, and the rule that chooses it.
+/// The agents that a command may mean, and the rule that chooses one.
+///
+/// A command reaches the agent that the user names. Otherwise, it reaches the agent of the current folder, or else the
+/// only agent on the machine.
 package struct AgentChoice: Sendable {
-  /// What a command does with the agent.
-  package enum Purpose: Sendable {
-    case read
-    case change
-  }
-
   /// The maximum number of agents that an error lists.
   private static let listLimit: Int = 20
 
-  // What the user has named.
-
-  /// The folder that a flag or variable gives, or an absolute `data-dir` in the file.
-  var namedFolder: String?
-  /// Whether that folder comes from a file in a default place, which the user may not have in mind.
-  var isNamedByDefaultFile: Bool = false
-  /// The file of `--config`, or a default file whose relative `data-dir` is not the default one.
+  /// All agents on the machine, or only that of the named folder.
+  var agents: [FoundAgent]
+  /// The folder in which the agent would be if there is none.
+  var expectedFolder: String
+  /// Whether a flag or variable names `expectedFolder`.
+  var isFolderNamed: Bool = false
+  /// The file of `--config`.
   var configFile: String?
-  /// `--data-dir` or `--config` if its value is empty, as in a script whose variable is not set.
-  var emptyFlag: String?
 
-  // What the current folder contains.
+  /// Whether the user has named the agent. A command without that name may reach another one.
+  package var isNamed: Bool { isFolderNamed || configFile != nil }
 
-  /// The relative path of the data folder of an agent that is started here.
-  var localFolder: String = Settings.dataDirectory.defaultValue
-  var remains: AgentRemains = .nothing
-
-  // Which agents run.
-
-  /// Whether the data folder of the service exists.
-  var hasServiceFolder: Bool = false
-  var agents: [RunningAgent] = []
-  /// Whether the search for `agents` has ended in time.
-  var isSearchComplete: Bool = true
-
-  /// Returns the agent that the command means. Throws a list of all agents if that is in doubt. If no agent runs,
-  /// returns the folder in which one is expected, so that the command reports that.
-  func choose(to purpose: Purpose) throws(CommandFailure) -> AgentLocation {
-    if let namedFolder {
-      // An empty flag suggests a script that meant to name another folder or file than the default one.
-      if purpose == .change, isNamedByDefaultFile, emptyFlag != nil { throw refusal(to: purpose) }
-      return AgentLocation(dataDirectory: namedFolder)
-    }
-    if let agent = meantAgent(to: purpose) ?? (purpose == .read ? fallback : nil) {
-      if agent.hasLostFolder { throw Self.failure(ofLost: agent) }
-      return AgentLocation(agent)
-    }
-    guard agents.isEmpty else { throw refusal(to: purpose) }
-    return AgentLocation(dataDirectory: purpose == .change && remains == .data ? localFolder : expectedFolder)
+  /// The agents that the rule leaves.
+  package var candidates: [FoundAgent] {
+    // Without a process, the named folder is all that is known about an agent.
+    if configFile != nil { return agents.filter { $0.runsWithFile || isFolderNamed && $0.processID == nil } }
+    let local: [FoundAgent] = agents.filter { $0.place == .currentFolder }
+    return local.isEmpty ? agents : local
   }
 
-  /// The folder in which a command that only reads expects the agent, if it does not search.
-  var expectedFolder: String {
-    // The service is no substitute for an agent that has crashed here, or whose file sets another folder.
-    let mayBeService = hasServiceFolder && remains != .socket && localFolder == Settings.dataDirectory.defaultValue
-    return namedFolder ?? (mayBeService && localAgent == nil ? LocalAgent.serviceDirectory : localFolder)
+  /// Whether the agent is neither named nor in a usual place, so that the user should be told which one it is.
+  package var wasSearched: Bool { !isNamed && candidates.map(\.place) == [.elsewhere] }
+
+  /// Whether a command that fails now may succeed once its agent has started.
+  package var mayAwaitAgent: Bool {
+    // A process that has not locked its folder yet may be the successor of the agent there.
+    candidates.count { $0.folder != nil } <= 1 && !candidates.contains { $0.state == .denied }
   }
 
-  var localAgent: RunningAgent? { agents.first { $0.place == .currentFolder } }
-
-  /// The agent that a command that only reads takes in case of doubt, whatever file it runs with.
-  private var fallback: RunningAgent? { agents.first { $0.dataDirectory == expectedFolder } }
-
-  /// Returns the agent that all facts point to.
-  private func meantAgent(to purpose: Purpose) -> RunningAgent? {
-    if let localAgent, localAgent.fitsFile == true { return localAgent }
-    var candidates = agents.filter { $0.fitsFile == true }
-    if let localAgent, localAgent.fitsFile == nil, candidates.isEmpty { return localAgent }
-    if purpose == .read, candidates.contains(where: { !$0.hasLostFolder }) {
-      candidates.removeAll(where: \.hasLostFolder)
+  /// Returns the data folder of the agent, or throws a list of all agents. Without any agent, returns
+  /// `expectedFolder`, so that the command reports that none answers there.
+  package func folder() throws(CommandFailure) -> String {
+    if agents.isEmpty { return expectedFolder }
+    guard candidates.count == 1, let agent = candidates.first, !agent.hasEnded || agents.count == 1 else {
+      throw refusal
     }
-    if purpose == .change, emptyFlag != nil || !isSearchComplete { return nil }
-    guard candidates.count == 1, let agent = candidates.first else { return nil }
-    return switch remains {
-    case .nothing: agent
-    // The user may have prepared the folder for an agent. That is enough to distrust a search, but not the service.
-    case .emptyFolder: agent.place == .service ? agent : nil
-    case .data, .socket: nil
-    }
+    if let folder = agent.folder { return folder }
+    throw CommandFailure(.unavailable, "cannot reach the agent: \(Self.obstacle(of: agent))")
   }
 }
 
 // MARK: - Errors
 
 extension AgentChoice {
-  private func refusal(to purpose: Purpose) -> CommandFailure {
-    let lines = agents.prefix(Self.listLimit).map(Self.line)
+  private var refusal: CommandFailure {
+    let lines = agents.prefix(Self.listLimit).map { "  " + Self.line(for: $0) }
     let rest = agents.count > Self.listLimit ? ["  and \(agents.count - Self.listLimit) more"] : []
-    let remedy = agents.isEmpty ? "name its folder with --data-dir" : "if you mean one of these, add its option:"
-    let explanation = Explanation("cannot choose an agent: \(doubt(to: purpose))", remedy: remedy)
+    let remedy: String =
+      if isFolderNamed { "leave out --config to reach this one:" } else if candidates.isEmpty {
+        "if you mean one of these, use its option instead:"
+      } else { "if you mean one of these, add its option:" }
+    let explanation = Explanation("cannot choose an agent: \(doubt)", remedy: remedy)
     return CommandFailure(.unavailable, reasons: [.init(explanation, lines: lines + rest)])
   }
 
-  /// Returns why no agent is chosen.
-  private func doubt(to purpose: Purpose) -> String {
-    let count = agents.count { $0.fitsFile == true }
-    if purpose == .change, let emptyFlag { return "\(emptyFlag) is empty" }
-    if remains != .nothing { return "that of the current folder does not answer" }
-    if !isSearchComplete { return "the search for your agents did not end in time" }
-    guard let file = configFile.map({ UntrustedText.excerpt($0, limit: 500) }) else { return "\(count) are running" }
-    return count == 0 ? "no agent runs with \(file)" : "\(count) run with \(file)"
-  }
-
-  /// Returns the line of an agent in the list.
-  private static func line(for agent: RunningAgent) -> String {
-    let flag = AgentLocation(agent).flag
-    let id = agent.processID ?? 0
-    return switch agent.place {
-    case .currentFolder: "  \(flag)    # the current folder"
-    case .service: "  \(flag)    # the service"
-    case .elsewhere where agent.hasLostFolder: "  # the folder of \(flag) was removed; stop its agent with 'kill \(id)'"
-    case .elsewhere: "  \(flag)    # process \(id)"
+  /// Why no agent is chosen.
+  private var doubt: String {
+    let count: Int = candidates.count
+    guard let file = configFile.map({ UntrustedText.excerpt($0, limit: 500) }) else {
+      return count == 1 ? "the agent of the current folder has ended" : "this machine has \(count) agents"
     }
+    if count > 0 { return count == 1 ? "the agent of \(file) has ended" : "\(count) agents have the file \(file)" }
+    let isHidden: Bool = agents.contains { $0.state == .denied || $0.state == .running && $0.processID == nil }
+    return "no agent \(isHidden ? "is known to run" : "runs") with \(file)"
   }
 
-  private static func failure(ofLost agent: RunningAgent) -> CommandFailure {
-    CommandFailure(
-      .unavailable,
-      "cannot reach the agent: it runs, but its data-dir \(UntrustedText.excerpt(agent.dataDirectory, limit: 500)) was "
-        + "removed", remedy: "stop it with 'kill \(agent.processID ?? 0)', and start it again")
+  /// Returns the flag that reaches an agent, with a comment that describes it.
+  private static func line(for agent: FoundAgent) -> String {
+    guard let folder = agent.folder else { return "# \(obstacle(of: agent))" }
+    let place: String =
+      switch agent.place {
+      case .currentFolder: "the current folder"
+      case .service: "the service"
+      case .elsewhere: agent.processID.map { "process \($0)" } ?? "an agent"
+      }
+    let state: String =
+      switch agent.state {
+      case .running: ""
+      case .ended(let remains): ", ended; if it is gone for good, delete \(remains.prefix(500).shellWord)"
+      case .denied: ", closed to this user; \(ProcessUser.commandRemedy)"
+      }
+    return "\(LocalAgent.flag(for: folder))    # \(place)\(state)"
   }
-}
 
-extension AgentLocation {
-  fileprivate init(_ agent: RunningAgent) {
-    self.init(dataDirectory: agent.dataDirectory, wasSearched: agent.place == .elsewhere)
+  /// Returns why the folder of an agent is unknown, with the remedy.
+  private static func obstacle(of agent: FoundAgent) -> String {
+    let id = agent.processID ?? 0
+    return agent.state == .denied
+      ? "process \(id) belongs to another user; \(ProcessUser.commandRemedy)"
+      : "process \(id) has no socket in its data-dir at the moment; see its log, or stop it with 'kill \(id)'"
   }
 }

@@ -26,7 +26,8 @@ extension NodeService {
     while await pause(for: Self.fileCheckInterval) {
       var failure: Explanation?
       do {
-        _ = try await readDkronFile(of: configuration)
+        let present: AgentConfiguration = try await readDkronFile(of: configuration)
+        state.withLock { $0.configuration.updateRepetition(from: present) }
       } catch {
         failure = Explanation(error.message, remedy: error.remedy)
       }

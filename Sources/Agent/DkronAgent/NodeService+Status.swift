@@ -42,7 +42,7 @@ extension NodeService: StatusSource {
     if runningNode?.hasLeaveTimedOut == true {
       throw MembershipError(
         .unavailable, "the leave timed out, so other members may list this node as failed",
-        remedy: "if they do, run \(observations.localFacts.forceLeave(await name)) on one of them")
+        remedy: "if they do, run the command 'force-leave \(await name.asArgument)' on one of them")
     }
   }
 
@@ -93,6 +93,7 @@ extension NodeService: StatusSource {
       node: name, membership: configuration[Settings.membership].rawValue, phase: phase(of: seen.loop), seen: seen,
       watch: state.withLock { $0.watch }, at: stopwatch.elapsed)
     status.encrypted = isEncrypted
+    status.savedPeers = runningNode?.terms.memory.peers.count
     return status
   }
 

@@ -42,13 +42,17 @@ struct StatusListeners: Sendable {
   let recordHTTPError: @Sendable (Explanation) -> Void
 
   /// Runs a server until it is stopped. Returns the error if it cannot listen.
-  private func serve(
+  func serve(
     at address: StatusServer.Address, onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) async -> (any Error)? {
+    // A command completes the suggestions itself, because it knows how its user has named the agent.
+    let suggestions: SuggestedCommands =
+      if case .tcp = address { .init(ofAgentIn: configuration[Settings.dataDirectory]) } else { .unchanged }
     do {
       try await StatusServer(
         address: resolve(address), source: source, allowedNetworks: configuration[Settings.httpAllow],
-        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], logger: logger,
+        ownNames: ownNames, servesMetrics: configuration[Settings.enablePrometheus], suggestions: suggestions,
+        logger: logger,
         reload: reload, onListening: onListening
       ).run()
       return nil
@@ -77,45 +81,6 @@ struct StatusListeners: Sendable {
     let addresses = try await SystemResolver().addresses(of: host, family: nil, timeout: .seconds(10))
     let preferred = addresses.first { $0.family == .v4 } ?? addresses.first
     return preferred.map { .tcp(host: "\($0)", port: port) } ?? address
-  }
-}
-
-// MARK: - The socket
-
-extension StatusListeners {
-  /// Serves commands at the socket in the data folder. If that fails, logs a warning and uses an abstract socket.
-  @Sendable func serveSocket() async {
-    defer { recordStart(.commandSocket) }
-    let folder = configuration[Settings.dataDirectory]
-    let problem = "cannot create \(LocalAgent.socketName) in data-dir '\(folder.escapingControls)'"
-    if await LocalAgent(dataDirectory: folder).isRunning() {
-      logger.warning("\(problem): another agent uses it; give each agent its own data-dir")
-      return
-    }
-    do {
-      let socket = try await BlockingExecutor.run { try AgentSocket(folder: folder) }
-      defer { socket.remove() }
-      let error = await serve(at: .socket(path: socket.path)) { _ in
-        socket.restrictAccess()
-        recordStart(.commandSocket)
-      }
-      guard let error else { return }
-      throw error
-    } catch {
-      let rest =
-        "only '\(ProgramName.current) health', '\(ProgramName.current) members' and '\(ProgramName.current) join-status' work"
-      logger.warning("\(problem): \(error) | without it, \(rest)")
-    }
-    // Every user of this machine can open an abstract socket. It shows the members only if these users can also read
-    // them over HTTP.
-    let name = await BlockingExecutor.run { AbstractSocket(folder: folder).name }
-    let showsMembers = configuration[Settings.httpAddress] != nil
-    let address = StatusServer.Address.abstractSocket(name: name, showsMembers: showsMembers)
-    if let error = await serve(at: address, onListening: { _ in recordStart(.commandSocket) }) {
-      let failure = error as? ListenFailure
-      let remedy = failure?.isAddressInUse == true ? "give each agent its own data-dir" : ""
-      logger.warning("cannot create a socket for commands: \((failure?.reason ?? "\(error)").withRemedy(remedy))")
-    }
   }
 }
 

@@ -50,6 +50,7 @@ package struct StatusServer: Sendable {
   private let allowedNetworks: [Subnet]
   private let ownNames: @Sendable () async -> Set<String>
   private let servesMetrics: Bool
+  private let suggestions: SuggestedCommands
   private let logger: Logger?
   private let onListening: @Sendable (Int?) async -> Void
 
@@ -58,13 +59,15 @@ package struct StatusServer: Sendable {
   /// - Parameters:
   ///   - allowedNetworks: other machines that may see the members.
   ///   - ownNames: returns the names of this machine in lowercase. Local callers may use them instead of an address.
+  ///   - suggestions: completes the commands that the diagnosis suggests.
   ///   - logger: receives a warning if connections cannot be accepted.
   ///   - reload: reloads the configuration for a command. Throws `RequestRejection`.
   ///   - onListening: receives the port that was bound; nil for a socket.
   package init(
     address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [],
     ownNames: @escaping @Sendable () async -> Set<String> = { [] }, servesMetrics: Bool = false,
-    logger: Logger? = nil, reload: (@Sendable () async throws -> ReloadResponse)? = nil,
+    suggestions: SuggestedCommands = .unchanged, logger: Logger? = nil,
+    reload: (@Sendable () async throws -> ReloadResponse)? = nil,
     onListening: @escaping @Sendable (Int?) async -> Void = { _ in }
   ) {
     self.address = address
@@ -74,6 +77,7 @@ package struct StatusServer: Sendable {
     let share: Share = if case .tcp = address { .httpConnections } else { .commandConnections }
     connections = ConnectionTable(limit: share.limit)
     self.servesMetrics = servesMetrics
+    self.suggestions = suggestions
     self.logger = logger
     self.reload = reload
     self.onListening = onListening
@@ -179,23 +183,24 @@ package struct StatusServer: Sendable {
 
   private func addClusterPages(to router: RouterGroup<StatusContext>) {
     router.get("/") { _, _ in StatusPage.response }
-    router.get("v1/join") { [source] _, _ in try Self.json(FormerNames.added(to: await source.joinStatus())) }
+    router.get("v1/join") { [source, suggestions] _, _ in
+      try Self.json(FormerNames.added(to: await source.joinStatus()), suggestions: suggestions)
+    }
     router.get("v1/members") { [source] _, _ in
       let members = try await Self.members(of: source)
       var response = try Self.json(members)
       if let name = HTTPFields.Element.Name("X-Total-Count") { response.headers[name] = "\(members.count)" }
       return response
     }
-    router.get("v1/sd") { [source] request, context in
+    router.get("v1/sd") { [source, suggestions] request, context in
       let text = request.uri.queryParameters["port"]
       guard let port = text.map({ UInt16($0) }) ?? context.localPort.flatMap(UInt16.init), port > 0 else {
         throw HTTPError(.badRequest, message: "invalid or missing port; add ?port=9100, for example")
       }
       // After an error, Prometheus keeps the last list. So it still monitors all members if this node is cut off.
       guard await source.joinStatus().isReady else {
-        throw HTTPError(
-          .serviceUnavailable, message: "this node has not joined; '\(ProgramName.current) join-status' shows the cause"
-        )
+        let message = "this node has not joined; '\(ProgramName.current) join-status' shows the cause"
+        throw HTTPError(.serviceUnavailable, message: suggestions.completing(message))
       }
       // With failed members, Prometheus notices that their programs do not answer.
       let isComplete = request.uri.queryParameters["failed"] == "true"
@@ -214,13 +219,15 @@ package struct StatusServer: Sendable {
     }
   }
 
-  static func json(_ value: some Encodable, status: HTTPResponse.Status = .ok) throws -> Response {
+  static func json(
+    _ value: some Encodable, status: HTTPResponse.Status = .ok, suggestions: SuggestedCommands = .unchanged
+  ) throws -> Response {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     let body = String(decoding: try encoder.encode(value), as: UTF8.self).escapingControlsInJSON
     return Response(
       status: status, headers: [.contentType: "application/json"],
-      body: ResponseBody(byteBuffer: ByteBuffer(string: body)))
+      body: ResponseBody(byteBuffer: ByteBuffer(string: suggestions.completing(json: body))))
   }
 }
 

@@ -22,6 +22,7 @@ struct FindingText {
       for finding in findings.prefix(Self.limit).map({ printed.withoutRepeats($0) }) {
         lines.append(head(of: finding))
         lines += finding.detailLines.map { wrapped($0, after: "  - ") }
+        lines += (finding.overrides ?? []).map { wrapped($0, after: "  - ") }
         if let remedy = finding.remedy { lines.append(wrapped("remedy: \(remedy)", after: "  ")) }
         // Print the quoted lines of a file unchanged, because wrapping would move the marker that points at the error.
         // They need no escaping, since they contain no text from the network.
@@ -81,14 +82,17 @@ extension String {
   /// Wraps this string to `width` columns, and indents the continuation lines. Returns the string unchanged if `width`
   /// is nil.
   ///
-  /// A command in single quotes stays on one line if it fits, so that the user can copy and paste it.
+  /// A command in single quotes stays on one line, so that the user can copy and paste it.
   func wrapped(to width: Int?, indent: String) -> String {
     guard let room = width.map({ $0 - indent.count }) else { return self }
     var words = split(whereSeparator: \.isWhitespace)[...]
     var units: [String] = []
     while let word = words.first {
       let end = word.hasPrefix("'") ? words.prefix(Self.commandLimit).firstIndex { $0.dropFirst().contains("'") } : nil
-      let command = end.map { words[...$0] }.flatMap { $0.joined(separator: " ").displayWidth <= room ? $0 : nil }
+      let isOurs: Bool = word.hasPrefix("'dkron") || word == "'sudo"
+      let command = end.map { words[...$0] }.flatMap {
+        isOurs || $0.joined(separator: " ").displayWidth <= room ? $0 : nil
+      }
       units.append(command?.joined(separator: " ") ?? String(word))
       words.removeFirst(command?.count ?? 1)
     }

@@ -10,6 +10,7 @@ struct JoinStatusText {
   var palette: Palette = .plain
   /// The number of columns; nil if lines are not wrapped, as for a pipe.
   var width: Int?
+  var suggestions: SuggestedCommands = .unchanged
 
   var text: String {
     let diagnosis = status.shownDiagnosis
@@ -23,7 +24,8 @@ struct JoinStatusText {
     if let seeds = status.seedLine { lines.append("  " + cleaned(seeds)) }
     lines += (status.votes ?? []).map { cleaned($0.summary) }
     let next = status.isOutside && diagnosis.severity != nil ? "'\(ProgramName.current) doctor' tests all seeds.\n" : ""
-    return lines.map { $0 + "\n" }.joined() + FindingText(palette: palette, width: width).text(of: diagnosis) + next
+    return lines.map { $0 + "\n" }.joined() + FindingText(palette: palette, width: width).text(of: diagnosis)
+      + suggestions.completing(next)
   }
 
   /// Names and errors come from the network, and may contain control characters.

@@ -7,9 +7,12 @@ import JoinPrimitives
 extension Situation {
   static let changeMistakes = [
     Situation(
-      "a worker is forgotten in an upgrade", is: (.pending, .mixedVersions),
+      "a worker is forgotten in an upgrade", is: (.problem, .mixedVersions),
       says: ["w2: Dkron 4.0.8", "s1, s2, s3, w1: Dkron 4.1.2", "cannot send each other jobs"]
-    ) { $0.cluster.set("w2") { $0.version = "4.0.8" } },
+    ) { scene in
+      scene.cluster.set("w2") { $0.version = "4.0.8" }
+      scene.pass(seconds: 300)
+    },
     Situation("a worker is upgraded before its servers", is: (.pending, .mixedVersions), says: ["w1: Dkron 4.0.9"]) {
       $0.useDkron3()
       $0.cluster.set("w1") { $0.version = "4.0.9" }

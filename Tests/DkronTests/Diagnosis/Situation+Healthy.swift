@@ -91,7 +91,7 @@ extension Situation {
       scene.seen.membershipError = nil
     },
     Situation("an ignored key", says: ["ignored: mail-host"]) {
-      $0.seen.configurationWarnings = [Explanation("ignored: mail-host")]
+      $0.driverFindings = [Finding(.configuration, "ignored: mail-host", severity: .note)]
     },
     Situation("a NAT", says: ["NAT"]) { $0.driverFindings = [.foreignAddress(.loopbackV4)] },
   ]

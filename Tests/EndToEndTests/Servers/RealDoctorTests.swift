@@ -28,7 +28,8 @@ struct RealDoctorTests {
             try await Program.with { program in
               let arguments = kind.sidecarFlags + ["\(a.address)", "\(b.address)"]
               let one = try await DoctorResult.of(arguments, in: program, on: me)
-              #expect(one.problems.map(\.message) == [] && one.clusters.map { $0["members"]?.count } == [2])
+              // The program here is alone, and has no sidecar.
+              #expect(one.problems.map(\.kind) == ["agent"] && one.clusters.map { $0["members"]?.count } == [2])
               #expect(one.seeds.allSatisfy { $0.result == "ok" && $0.name != nil && $0.product == Self.products[kind] })
               #expect(one.clusters.first?["servers"]?.count == ([.consul, .nomad].contains(kind) ? 2 : 0))
               let two = try await DoctorResult.of(arguments + ["\(me.address)"], in: program, on: me)

@@ -77,11 +77,14 @@ package struct ConfigurationLoader: Sendable {
   /// empty file changes nothing.
   package func readDkronFile(of configuration: AgentConfiguration) throws(ConfigurationProblem) -> AgentConfiguration {
     guard let file = configuration.dkronFile else { return configuration }
-    return configuration.replacing(try SidecarSource.values(in: file, context))
+    let (values, repetition) = try SidecarSource.values(in: file, context)
+    var result: AgentConfiguration = configuration.replacing(values)
+    result.dkronFile?.repetition = repetition
+    return result
   }
 
-  /// Loads only `data-dir`; nil if it is not set. Errors that cannot hide it do not matter, so that commands reach an
-  /// agent that still runs with an older configuration.
+  /// Loads only `data-dir`; nil if it is not set, or if a mistake in the file hides it. Commands must reach an agent
+  /// that still runs with an older configuration, so this throws only for an invalid flag or variable.
   package func loadDataDirectory(
     flags: [FlagValue] = [], configFile: String? = nil
   ) throws(ConfigurationError) -> (path: String, origin: SettingOrigin)? {
@@ -90,32 +93,14 @@ package struct ConfigurationLoader: Sendable {
     let setting = Settings.dataDirectory.untyped
     var given: [String: ConfigNode] = (fromFile ?? [:]).merging(overriding) { $1 }
     SidecarSource(given, file: file, context)?.removeDkronResources(from: &given, &context)
-    let node: ConfigNode? = given[setting.key]
-    if node != nil || !Self.mayHideDataDirectory(file) { context.problems = [] }
-    var values: [String: SettingValue] = [:]
+    // Without a node, the default would be the directory of the systemd service that runs this command.
+    guard let node = given[setting.key] else { return nil }
     do throws(ValueError) {
-      // Without a node, the default would be the directory of the systemd service that runs this command.
-      if let node { values[setting.key] = try setting.evaluate(node, &context) }
+      return (try setting.evaluate(node, &context).value as? String).map { ($0, node.origin) }
     } catch {
-      context.problems.append(ConfigurationProblem(error, at: node?.origin, key: setting.key))
+      if node.origin.isFile { return nil }
+      throw ConfigurationError([ConfigurationProblem(error, at: node.origin, key: setting.key)], logFormat: .text)
     }
-    let configuration = AgentConfiguration(file: nil, hasEmptyFile: false, overriddenKeys: [], values: values)
-    if !context.problems.isEmpty {
-      // The error may hide a `data-dir`, and the default may belong to another agent.
-      let advice = ConfigurationProblem(
-        at: nil, "cannot tell the agent's data-dir without its configuration",
-        remedy: "solve the problem above, or name the folder with --data-dir")
-      throw ConfigurationError(context.problems + [advice], logFormat: configuration[Settings.logFormat])
-    }
-    return node.map { (configuration[Settings.dataDirectory], $0.origin) }
-  }
-
-  /// Returns whether the file cannot be read, or `data-dir` is misspelled or misplaced in it.
-  private static func mayHideDataDirectory(_ file: ConfigFile?) -> Bool {
-    // A key that is merely repeated hides no other one.
-    guard let file, let fields = try? FileSource.fields(of: file, uniqueKeys: []) else { return true }
-    let keys = fields.map { Settings.named($0.key)?.key ?? Settings.suggestion(for: $0.key) }
-    return keys.contains(Settings.dataDirectory.key) || file.mentions(Settings.dataDirectory.key)
   }
 
   /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.

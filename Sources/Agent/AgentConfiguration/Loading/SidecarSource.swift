@@ -35,19 +35,19 @@ struct SidecarSource {
       if hasOneFile { keys.insert(Settings.bindAddress.key) }
       if given[Settings.sidecarAddress.key]?.isNull ?? true { keys.insert(Settings.sidecarAddress.key) }
     }
-    return FollowedFile(path: path, keys: keys)
+    return FollowedFile(path: path, keys: keys, repetition: (try? dkronFile.get()).flatMap(Self.repetition))
   }
 
   /// Reads the present values of the settings that follow Dkron's file. There are none while that is empty.
   static func values(
     in followed: FollowedFile, _ context: ConfigurationContext
-  ) throws(ConfigurationProblem) -> [String: SettingValue] {
+  ) throws(ConfigurationProblem) -> (values: [String: SettingValue], repetition: Explanation?) {
     guard let file = try ConfigFile.open(followed.path, at: .default, files: context.files) else {
       throw ConfigurationProblem(
         at: .default, "\(FileError(path: followed.path, reason: .notFound))", remedy: "restore it")
     }
     let fields = try FileSource.fields(of: file, uniqueKeys: usedKeys) ?? []
-    if fields.isEmpty { return [:] }
+    if fields.isEmpty { return ([:], nil) }
     var nodes = Self.nodes(of: fields)
     nodes[Settings.sidecarAddress.key] = nodes[Settings.bindAddress.key]
     var context = context
@@ -59,7 +59,7 @@ struct SidecarSource {
         throw ConfigurationProblem(error, at: nodes[setting.key]?.origin, key: setting.key)
       }
     }
-    return values
+    return (values, repetition(in: file))
   }
 
   /// Adds the defaults of a sidecar to the given values.
@@ -115,7 +115,7 @@ struct SidecarSource {
     do throws(ConfigurationProblem) {
       guard let file = try dkronFile.get() else { return [:] }
       let fields: [ConfigField] = try FileSource.fields(of: file, uniqueKeys: Self.usedKeys) ?? []
-      Self.warnOfRepeatedKey(in: file, &context)
+      if let repetition = Self.repetition(in: file) { context.warnings.append(repetition) }
       return Self.nodes(of: fields)
     } catch {
       context.problems.append(error)
@@ -127,14 +127,16 @@ struct SidecarSource {
     Dictionary(fields.filter { !$0.value.isEmpty }.map { ($0.key.lowercased(), $0.value) }) { $1 }
   }
 
-  /// Warns if a YAML file that is otherwise valid repeats a key. Dkron then starts without the file's key and address.
-  /// In JSON, it takes the last value.
-  private static func warnOfRepeatedKey(in file: ConfigFile, _ context: inout ConfigurationContext) {
+  /// Returns the warning if a YAML file that is otherwise valid repeats a key. Dkron then starts without the file's key
+  /// and address. In JSON, it takes the last value.
+  private static func repetition(in file: ConfigFile) -> Explanation? {
     do {
       if !file.isJSON { _ = try file.parse() }
+      return nil
     } catch {
       let explanation = error.explanation
-      context.warn(explanation.cause, remedy: "\(explanation.remedy), or Dkron 3.2 and later ignore the whole file")
+      return Explanation(
+        explanation.cause, remedy: "\(explanation.remedy), or Dkron 3.2 and later ignore the whole file")
     }
   }
 }

@@ -9,9 +9,16 @@ package struct FollowedFile: Sendable {
   /// The keys of the settings that the sidecar takes from the file. A key is included even if the file currently has no
   /// value for it.
   package let keys: Set<String>
+  /// The place at which the file sets an option twice, with the remedy. Dkron then ignores the whole file.
+  package var repetition: Explanation?
 }
 
 extension AgentConfiguration {
+  /// Takes the repetition in Dkron's file from a later reading of that file.
+  package mutating func updateRepetition(from later: AgentConfiguration) {
+    if dkronFile?.path == later.dkronFile?.path { dkronFile?.repetition = later.dkronFile?.repetition }
+  }
+
   /// Returns a copy of this configuration in which the settings from Dkron's file have the values of `other`.
   ///
   /// A setting is replaced only if both configurations take it from the same file.

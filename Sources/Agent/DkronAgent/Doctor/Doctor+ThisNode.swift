@@ -87,7 +87,16 @@ extension Doctor {
           "\(product.subject) advertises \(member.endpoint), which only this machine can reach",
           remedy: "give it an address that other members can reach", about: [.ownAddress])
       }
-      checkOwner(of: member.endpoint, named: member.name, examiner, local, results)
+      if let address = examiner.programAddress, !Self.isOnThisMachine(address, interfaces) {
+        var finding = Finding(
+          .program, "the sidecar looks after \(product.label) \(member.name) on another machine, at \(address)",
+          remedy: "the address is from \(configuration.origin(of: Settings.sidecarAddress.key)); give it that of this "
+            + "machine, or only the port, such as :\(member.port)", about: [.program])
+        finding.explains = [.foreignAddress]
+        report.findings.append(finding)
+      } else {
+        checkOwner(of: member.endpoint, named: member.name, examiner, local, results)
+      }
       // Skip this test inside a running agent. The agent runs the same test itself, and also knows whether members
       // reach the advertised port through port forwarding.
       if agentFacts == nil, let finding = await examiner.wrongPort() { report.findings.append(finding) }
@@ -126,6 +135,16 @@ extension Doctor {
       report.fail(.address, error.cause, remedy: remedy, about: [.ownAddress])
     }
     return local
+  }
+
+  /// Returns whether an address belongs to this machine, or to a container on a bridge such as Docker's.
+  private static func isOnThisMachine(_ endpoint: HostPort, _ interfaces: [NetworkInterface]) -> Bool {
+    guard case .address(let address) = endpoint.host else { return false }
+    let bridges: [NetworkInterface] = interfaces.filter { $0.isBridge && $0.defaultRouteFamilies.isEmpty }
+    return address.isOnMachine(with: interfaces.flatMap(\.assignedAddresses).map(\.ip))
+      || bridges.flatMap(\.assignedAddresses).contains {
+        Subnet("\($0.ip)/\($0.prefixLength)")?.contains(address) == true
+      }
   }
 
   /// Returns the bind address and the advertised address that the agent would choose if it started now.

@@ -18,7 +18,7 @@ internal import Synchronization
 ///
 /// If possible, the tests run inside the running agent, because the agent has the secrets. Otherwise they run in the
 /// process of the `doctor` command.
-package struct Doctor {
+struct Doctor {
   /// The maximum number of seeds to test.
   private static let seedLimit: Int = 4096
   /// The default gossip port of the external Serf agent that is used with `membership: serf`.
@@ -53,8 +53,13 @@ package struct Doctor {
   /// `arguments` are the entries given on the command line. If there are none, the entries of the configuration are
   /// used.
   mutating func run(_ arguments: [String], with configuration: AgentConfiguration) async throws {
+    try await runTests(arguments, with: configuration)
+    report.findings = report.findings.map(configuration.explaining)
+  }
+
+  private mutating func runTests(_ arguments: [String], with configuration: AgentConfiguration) async throws {
     report.config = configuration.file
-    report.findings += configuration.explainedWarnings.map { Finding(.configuration, $0, severity: .note) }
+    report.findings += configuration.notes
     do {
       try await configuration.requireMeantKey()
     } catch {

@@ -100,8 +100,7 @@ package struct DoctorReport: Codable, Sendable {
   var findings: [Finding] = []
   /// Whether a cloud query failed in a way that the environment variables or files of this process may have caused.
   var hasFailedQuery: Bool = false
-  /// Whether the command could not tell which agent the user means, and also had no entries to test. In that case only
-  /// the first finding is shown, which explains why no agent was chosen.
+  /// Whether the command could not tell which agent the user means, and so has run no tests.
   package internal(set) var isUndecided: Bool = false
 
   /// The diagnosis to show to the user. An agent of version 0.4.0 sends no `diagnosis`, so in that case it is built
@@ -130,19 +129,29 @@ package struct DoctorReport: Codable, Sendable {
   }
 
   /// Returns a copy of the report in which `diagnosis`, `warnings` and `problems` are computed from `findings`.
-  func concluded() -> DoctorReport {
-    let diagnosis = Diagnosis(findings, calmHeadline: "no problem found")
+  func concluded(with suggestions: SuggestedCommands = .unchanged) -> DoctorReport {
+    let diagnosis = Diagnosis(findings.map(suggestions.completing), calmHeadline: "no problem found")
     func message(_ finding: Finding) -> String {
       (finding.seconds == nil ? "" : "the running agent reports: ") + finding.message
     }
     var report = self
-    report.diagnosis =
-      isUndecided ? Diagnosis(Array(findings.prefix(1)), calmHeadline: "") : diagnosis.mergedBySubject()
+    report.diagnosis = diagnosis.mergedBySubject()
     report.warnings = diagnosis.findings.filter { $0.severity != .problem }.map(message)
     report.problems = diagnosis.problems.map {
       Problem(
         kind: $0.kind.rawValue, message: message($0), affected: $0.details.grouped(by: \.subject).map(\.[0].subject))
     }
     return report
+  }
+}
+
+extension SuggestedCommands {
+  fileprivate func completing(_ finding: Finding) -> Finding {
+    var result: Finding = finding
+    result.remedy = finding.remedy.map { completing($0) }
+    for index in result.details.indices {
+      result.details[index].remedy = finding.details[index].remedy.map { completing($0) }
+    }
+    return result
   }
 }

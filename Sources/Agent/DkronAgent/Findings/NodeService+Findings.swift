@@ -14,14 +14,14 @@ internal import Synchronization
 extension NodeService {
   private static let lookInterval: Duration = .seconds(5)
 
-  /// The agent's observations. The status of the retry loop, the address error and the configuration warnings are read
-  /// now. The results of the periodic checks are from the last round of `watchFindings`.
+  /// The agent's observations. The status of the retry loop, the address error and the configuration are read now.
+  /// The results of the periodic checks are from the last round of `watchFindings`.
   var observations: Observations {
-    let (node, stored, warnings) = state.withLock { ($0.node, $0.seen, $0.configuration.explainedWarnings) }
+    let (node, stored, configuration) = state.withLock { ($0.node, $0.seen, $0.configuration) }
     var seen = stored
     seen.loop = node?.status
     seen.addressError = node?.addressMonitor?.fault
-    seen.configurationWarnings = warnings
+    seen.configuration = configuration
     return seen
   }
 

@@ -22,7 +22,8 @@ struct Observations: Sendable {
   var httpError: Explanation?
   /// Why a sidecar can no longer use Dkron's configuration file.
   var dkronFileError: Explanation?
-  var configurationWarnings: [Explanation] = []
+  /// The settings in use, which have warnings and explain other findings.
+  var configuration: AgentConfiguration?
   /// Whether the last reload failed, so that the earlier configuration is still in use.
   var hasReloadFailed: Bool = false
   /// The keys of the changed settings that take effect only after a restart.
@@ -49,12 +50,13 @@ struct Observations: Sendable {
 
   var findings: [Finding] {
     let others = ownFindings + tested + serverFindings + [failureFinding].compactMap(\.self)
-    guard let loop else { return others + [Finding(.address, "this node has no address yet", severity: .pending)] }
-    return others + loop.findings(beside: others)
+    let ofLoop =
+      loop?.findings(beside: others) ?? [Finding(.address, "this node has no address yet", severity: .pending)]
+    return (others + ofLoop).map { configuration?.explaining($0) ?? $0 }
   }
 
   private var ownFindings: [Finding] {
-    var findings = configurationWarnings.map { Finding(.configuration, $0, severity: .note) }
+    var findings = configuration?.notes ?? []
     if let error = membershipError.map(Explanation.init(splitting:)) {
       var program = Finding(.program, error, delay: Self.programRestartTime, about: [.program])
       program.explainedBy = [.programStarting]

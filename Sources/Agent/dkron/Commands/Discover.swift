@@ -13,9 +13,9 @@ struct Discover: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "discover", abstract: "Look up entries and print the addresses that they return, one per line.",
     discussion: """
-      Without arguments, this looks up the entries in the configuration. Exit code 0: the lookup succeeded, even if it \
-      found nothing; 69: a lookup failed and nothing was found, or no address answers (--probe). The exit code \
-      is also 69 if any lookup failed (--format file_sd), or if nothing was found (--format ip).
+      Without arguments, this looks up the entries in the configuration. Exit code 0: all lookups succeeded, even if \
+      they found nothing; 69: a lookup failed or is incomplete, no address answers (--probe), or nothing was found \
+      (--format ip). The addresses that were found are printed either way.
       """)
 
   @Option(
@@ -29,6 +29,8 @@ struct Discover: AsyncParsableCommand {
       tests the key, UDP and the MTU.
       """)
   var probe = false
+  @Flag(help: "Exit with code 0 if any address was found, even if a lookup failed or is incomplete.")
+  var allowPartial: Bool = false
   @Option(help: "The time limit for each entry, for example 30s. Default: the timeout of the entry, usually 60s.")
   var timeout: String?
   @Option(
@@ -76,7 +78,7 @@ struct Discover: AsyncParsableCommand {
       port: probe ? probePort : targetPort, isProbing: probe,
       profile: flagProfile ?? configuration?[Settings.profile] ?? .lan,
       output: DiscoverOutput(format: outputFormat, showsProgress: showsProgress))
-    let hasSucceeded = await run.run()
+    let hasSucceeded = await run.run(allowsPartial: allowPartial)
     await discovery.closeConnections()
     // The output already contains the errors.
     if !hasSucceeded { throw CommandFailure(.unavailable, "") }

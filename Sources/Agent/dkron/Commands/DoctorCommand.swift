@@ -8,8 +8,8 @@ struct DoctorCommand: AsyncParsableCommand {
     discussion: """
       This checks the configuration, the entries, and each seed: TCP, the key and label, UDP, the MTU and its cluster. \
       Then it checks the members, their RPC ports, and Dkron's leader and votes. It changes no cluster. If an agent \
-      runs, it uses that agent's settings; otherwise, it reads the configuration. --data-dir chooses among several \
-      agents. To try a correction, give it other entries, or any option of the agent, such as --encrypt. Exit code 0: \
+      runs, it uses that agent's settings; otherwise, it reads the configuration. --data-dir or --config chooses among \
+      several agents. To try a correction, give it other entries, or any option of the agent, such as --encrypt. Exit code 0: \
       no problem was found; 1: there are problems.
       """)
 
@@ -20,10 +20,11 @@ struct DoctorCommand: AsyncParsableCommand {
 
   func run() async throws {
     let isTerminal: Bool = StandardError.isTerminal
-    let request = DoctorRequest(entries: entries, flags: flags.values, configFile: config.path)
-    let report = try await Doctor.diagnose(request) {
+    let request = DoctorRequest(entries: entries, flags: flags.values, configFile: config.file)
+    let run = DoctorRun(request) {
       if isTerminal { StandardError.write("\(DiscoverOutput.clearLine)\($0) …") }
     }
+    let report = try await run.report()
     if isTerminal { StandardError.write(DiscoverOutput.clearLine) }
     if json {
       try StandardOutput.write(json: report)

@@ -72,9 +72,8 @@ struct ForceLeave: AsyncParsableCommand {
     let arguments = GoFlagSyntax.normalize(
       arguments.dropFirst().map { $0.hasPrefix("~/") ? home + $0.dropFirst() : $0 })
     guard let command = try? Dkron.parseAsRoot(arguments) as? ForceLeave,
-      let location = try? await command.local.location()
+      let agent = try? await CommandEnvironment().agent(of: command.local.choice(), timeout: .seconds(2))
     else { return [] }
-    let agent = LocalAgent(dataDirectory: location.dataDirectory, timeout: .seconds(2))
     let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []
     let names = members.filter { $0.status == .failed || $0.status == .left }.map(\.name)
     // Names come from the network, and bash would run a command in a name.

@@ -2,7 +2,6 @@ import AgentAPI
 import ArgumentParser
 import DkronAgent
 import FoundationEssentials
-import Glibc
 import JoinDiscovery
 import LocalSystem
 
@@ -89,12 +88,7 @@ extension Keys.Options {
     let agent = request.action == .list ? try await local.agentToRead() : try await local.agentToChange()
     // A large cluster with slow timeouts needs this long if a member does not answer.
     let response = try await agent.post("/v1/keys", body: Array(body), within: .seconds(300))
-    let result: KeyResponse
-    do throws(CommandFailure) {
-      result = try response.decode(KeyResponse.self)
-    } catch {
-      throw CommandFailure(error.code, completing(error.message, for: agent))
-    }
+    let result = try response.decode(KeyResponse.self)
     if json {
       StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
     } else {
@@ -103,15 +97,7 @@ extension Keys.Options {
       StandardOutput.write(TextTable([header] + rows).text)
     }
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 8000))\n") }
-    if let hint = result.hint { StandardError.write("hint: \(completing(hint, for: agent))\n") }
+    if let hint = result.hint { StandardError.write("hint: \(hint)\n") }
     if result.members.contains(where: { $0.error != nil }) { throw CommandFailure(.unavailable, "") }
-  }
-
-  /// Returns a message of the agent whose commands reach that agent in the same way as this one.
-  private func completing(_ message: String, for agent: LocalAgent) -> String {
-    let sudo = geteuid() == 0 && CommandEnvironment().variables["SUDO_USER"] != nil ? "sudo " : ""
-    let isNamed = local.dataDir != nil || local.config.file != nil
-    let flag = isNamed ? " \(AgentLocation(dataDirectory: agent.folder).flag)" : ""
-    return message.replacing(/'dkron[a-z-]* keys ([^']+)'/) { "'\(sudo)\(ProgramName.current) keys \($0.1)\(flag)'" }
   }
 }

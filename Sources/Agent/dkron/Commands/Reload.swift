@@ -7,7 +7,7 @@ struct Reload: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "reload", abstract: "Let the agent read its configuration again, and show what has changed.",
     discussion: """
-      SIGHUP has the same effect. The agent reads its own file; --config only helps to find the agent. Exit code 0: the \
+      SIGHUP has the same effect. The agent reads its own file; --config only names the agent. Exit code 0: the \
       configuration is accepted; 78: it is refused, and nothing has changed; 69: no agent answers.
       """)
 
@@ -16,7 +16,7 @@ struct Reload: AsyncParsableCommand {
 
   func run() async throws {
     // The agent may have to wait for an earlier reload, and for files that hang.
-    let response: LocalAgent.Response = try await agent().post("/v1/reload", within: .seconds(30))
+    let response: LocalAgent.Response = try await local.agentToChange().post("/v1/reload", within: .seconds(30))
     let result: ReloadResponse = try Self.result(in: response)
     if json {
       StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
@@ -29,20 +29,6 @@ struct Reload: AsyncParsableCommand {
     }
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 4000))\n") }
     for line in Self.lines(for: result) { StandardOutput.write("\(UntrustedText.excerpt(line, limit: 4000))\n") }
-  }
-
-  /// Finds the agent. That already fails if a mistake in the file may hide `data-dir`.
-  private func agent() async throws -> LocalAgent {
-    do throws(CommandFailure) {
-      return try await local.agentToChange()
-    } catch {
-      guard error.code == .configuration else { throw error }
-      guard json else { throw CommandFailure(.configuration, problems: error.problems + ["nothing was reloaded"]) }
-      var refusal = ReloadResponse(isAccepted: false, file: local.config.path)
-      refusal.errors = error.problems
-      try StandardOutput.write(json: refusal)
-      throw CommandFailure(.configuration, "")
-    }
   }
 
   private static func result(in response: LocalAgent.Response) throws(CommandFailure) -> ReloadResponse {

@@ -85,7 +85,9 @@ actor DiscoverOutput {
     // The JSON object contains the results. Other lines would make it invalid if both streams go to the same file.
     if format == .json { return }
     // Programs read the other formats, and only need the problems. For example, cron sends a mail for each message.
-    if format == .text || report.error != nil || report.found == 0 { writeError("\(report.entry): \(report.summary)") }
+    if format == .text || report.error != nil || report.isIncomplete || report.found == 0 {
+      writeError("\(report.entry): \(report.summary)\(report.isIncomplete ? "; the list is incomplete" : "")")
+    }
     for warning in report.warnings { writeError("warning: \(report.entry): \(warning)") }
   }
 
@@ -96,6 +98,11 @@ actor DiscoverOutput {
     case .fileSD: write("]\n")
     case .text, .ip: break
     }
+  }
+
+  /// Says why the command fails although it has printed addresses.
+  func explainPartialList() {
+    if format != .json { writeError("some addresses may be missing; if a part is enough, add --allow-partial") }
   }
 
   /// Writes an element of a JSON array on its own line.

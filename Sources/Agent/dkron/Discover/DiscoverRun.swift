@@ -39,11 +39,12 @@ struct DiscoverRun: Sendable {
     self.output = output
   }
 
-  /// Returns false if a lookup failed and nothing was found, or if all probes failed.
+  /// Returns whether all lookups are complete, and a probe has succeeded if any was made.
   ///
-  /// With the format `file_sd`, also returns false if any lookup failed, because Prometheus would no longer monitor the
-  /// missing targets. With `ip`, also returns false if nothing was found, so that go-netaddrs shows the reason.
-  func run() async -> Bool {
+  /// With the format `ip`, also returns false if nothing was found, so that go-netaddrs shows the reason.
+  ///
+  /// - Parameter allowsPartial: whether one address is enough, even if a lookup has failed or is incomplete.
+  func run(allowsPartial: Bool) async -> Bool {
     await output.begin(entryCount: entries.count)
     let reports = await withTaskGroup(of: (Int, EntryReport).self) { group in
       for (index, entry) in entries.enumerated() {
@@ -54,9 +55,12 @@ struct DiscoverRun: Sendable {
       return reports.compactMap { $0 }
     }
     await output.end(reports)
-    let hasFailure = reports.contains { $0.error != nil }
-    if hasFailure, output.format == .fileSD { return false }
-    if reports.allSatisfy({ $0.found == 0 }) { return !hasFailure && output.format != .ip }
+    let isComplete = reports.allSatisfy { $0.error == nil && !$0.isIncomplete }
+    if reports.allSatisfy({ $0.found == 0 }) { return isComplete && output.format != .ip }
+    if !isComplete, !allowsPartial {
+      await output.explainPartialList()
+      return false
+    }
     if !isProbing { return true }
     return await output.hasAnswer
   }

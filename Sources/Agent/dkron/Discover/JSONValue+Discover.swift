@@ -21,6 +21,7 @@ extension JSONValue {
       "skipped": .array(report.skipped.map { ["reason": .string($0.reason), "count": .literal("\($0.count)")] }),
       "warnings": .array(report.warnings.map(Self.string)),
       "error": report.error.map { .string("\($0)") } ?? .null,
+      "complete": .literal("\(report.error == nil && !report.isIncomplete)"),
       "elapsed_ms": .literal("\(Int(report.elapsed / .milliseconds(1)))"),
     ]
   }

@@ -9,13 +9,11 @@ enum GoFlagSyntax {
   static let unusedFlag = "unused-flag"
 
   /// Options of the subcommands that need a value, except those with the name of a setting.
-  private static let commandOptions: Set<String> = ["config", "timeout", "bytes", "format", "status", "name"]
+  private static let commandOptions: Set<String> = ["config", "timeout", "bytes", "format", "status", "name", "wait"]
   /// Options of the subcommands that have no value.
   private static let commandSwitches: Set<String> = [
     "json", "probe", "debug", "print-config", "strict", "skip-references", "prune", "check", "force", "watch", "merge",
-    "help",
-    "help-hidden",
-    "version",
+    "allow-partial", "help", "help-hidden", "version",
   ]
 
   private static let booleans = Set(Settings.all.filter { $0.isBoolean }.map(\.flag))

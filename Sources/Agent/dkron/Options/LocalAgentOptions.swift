@@ -8,24 +8,25 @@ import JoinDiscovery
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
 struct LocalAgentOptions: ParsableArguments {
   @Option(
-    help: "The data-dir of the agent. Default: the one in the configuration, in this folder, or of the only agent.",
+    help: "The data-dir of the agent. Default: the agent of this folder, or else the only one on this machine.",
     completion: .directory)
   var dataDir: String?
   @OptionGroup var config: ConfigFileOption
 
   /// The value of `--data-dir` as a setting.
-  var flags: [FlagValue] { dataDir.map { [FlagValue(Settings.dataDirectory.key, [$0])] } ?? [] }
+  private var flags: [FlagValue] { dataDir.map { [FlagValue(Settings.dataDirectory.key, [$0])] } ?? [] }
 
-  /// Finds the agent for a command that only reads, and prints nothing.
-  func location() async throws(CommandFailure) -> AgentLocation {
-    try await CommandEnvironment().findAgent(to: .read, flags: flags, configFile: config.file)
+  /// Finds the agents that the command may mean.
+  func choice() async throws(CommandFailure) -> AgentChoice {
+    try await CommandEnvironment().findAgents(flags: flags, configFile: config.file)
   }
 
   /// Finds the agent for a command that only reads. If that takes a search, names the agent on standard error.
   func agentToRead() async throws(CommandFailure) -> LocalAgent {
-    let location = try await location()
-    if location.wasSearched { StandardError.write("Using the agent with \(location.flag)\n") }
-    return LocalAgent(dataDirectory: location.dataDirectory)
+    let choice = try await choice()
+    let agent = try CommandEnvironment().agent(of: choice)
+    if choice.wasSearched { agent.announce() }
+    return agent
   }
 
   /// Finds the agent for a command that changes something, and names its node on standard error.
@@ -33,15 +34,19 @@ struct LocalAgentOptions: ParsableArguments {
     struct Health: Decodable {
       let node: String
     }
-    let location = try await CommandEnvironment().findAgent(to: .change, flags: flags, configFile: config.file)
-    let agent = LocalAgent(dataDirectory: location.dataDirectory)
-    let node = try await agent.fetch(Health.self, from: "/health").document.node
-    StandardError.write("Using the agent '\(UntrustedText.excerpt(node))' with \(location.flag)\n")
+    let agent = try CommandEnvironment().agent(of: await choice())
+    agent.announce(node: try await agent.fetch(Health.self, from: "/health").document.node)
     return agent
   }
 }
 
 extension LocalAgent {
+  /// Tells the user on standard error which agent the command has chosen.
+  func announce(node: String? = nil) {
+    let name: String = node.map { " '\(UntrustedText.excerpt($0))'" } ?? ""
+    StandardError.write("Using the agent\(name) with \(Self.flag(for: folder))\n")
+  }
+
   /// Requests a JSON document. Also returns it as text.
   func fetch<Document: Decodable>(
     _ type: Document.Type, from path: String

@@ -90,6 +90,7 @@ public struct DiscoverySession: Sendable {
       elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
       explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped),
       listsMachines: meaning?.listsMachines == true, withOtherAddresses: results.withOtherAddresses)
+    entryReport.isIncomplete = results.hasGap && !collector.isComplete
     if let meaning, meaning.listsRunningMachines {
       let mayMissMachines = results.isPartial || meaning.maySkipRunningMachine(results.skipped)
       entryReport.coverage = mayMissMachines || error != nil || entryReport.hasSkippedPages ? .partial : .complete

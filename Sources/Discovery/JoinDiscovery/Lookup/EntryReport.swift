@@ -37,6 +37,8 @@ public struct EntryReport: Sendable, Equatable {
   package let listsMachines: Bool
   /// Nil if the entry is no list of running machines, or has failed before that was known.
   package var coverage: Coverage?
+  /// Whether the lookup has seen that a part of the list is missing. It is false if `max=` is reached.
+  package var isIncomplete: Bool = false
   /// The number of seeds whose machine has other addresses too. The node may listen at one of those.
   private let withOtherAddresses: Int
 
@@ -73,7 +75,7 @@ public struct EntryReport: Sendable, Equatable {
       && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
       && left.hasSkippedPages == right.hasSkippedPages && left.explanation == right.explanation
       && left.listsMachines == right.listsMachines && left.withOtherAddresses == right.withOtherAddresses
-      && left.coverage == right.coverage
+      && left.coverage == right.coverage && left.isIncomplete == right.isIncomplete
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.

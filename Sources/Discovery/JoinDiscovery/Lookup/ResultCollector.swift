@@ -20,6 +20,8 @@ final class ResultCollector: Sendable {
     var emptyCause: String?
     /// Whether a page has said that machines may be missing.
     var isPartial: Bool = false
+    /// Whether the provider has seen that a part of its list is missing.
+    var hasGap: Bool = false
     /// Why the lookup was stopped. It replaces the error that the provider then reports.
     var error: DiscoveryError?
     /// The name for which the lookup was waiting at its deadline.
@@ -66,6 +68,7 @@ final class ResultCollector: Sendable {
       }
       results.found += newPage.seeds.count
       results.withOtherAddresses += newPage.seeds.count(where: \.hasOtherAddresses)
+      if page.isPartial, !page.isOnlyInDoubt { results.hasGap = true }
       if results.found == maximum { newPage.isPartial = true }
       if newPage.isPartial { results.isPartial = true }
       results.rowCount += page.rowCount

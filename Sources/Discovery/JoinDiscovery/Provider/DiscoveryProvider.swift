@@ -55,6 +55,8 @@ public struct SeedPage: Sendable, Equatable {
   public var warnings: [String]
   /// Whether machines that match the entry may be missing in the results of this lookup.
   package var isPartial: Bool = false
+  /// Whether nothing shows that they are missing, although it cannot be ruled out.
+  package var isOnlyInDoubt: Bool = false
   /// Why they may be missing, with the remedy; nil if only a warning or the skipped rows say so.
   package var partialCause: String?
   /// Why the lookup finds nothing, with the remedy. If no page has a seed, the summary says so, and no warning with the
@@ -72,7 +74,9 @@ public struct SeedPage: Sendable, Equatable {
   /// Returns a page without seeds which says that machines may be missing.
   package static func partial(because cause: String, warns: Bool) -> SeedPage {
     var page = SeedPage(warnings: warns ? [cause] : [])
-    (page.isPartial, page.partialCause) = (true, cause)
+    page.isPartial = true
+    page.isOnlyInDoubt = !warns
+    page.partialCause = cause
     return page
   }
 

@@ -1,7 +1,7 @@
 internal import GossipCore
 package import GossipMembership
 package import JoinMembership
-internal import JoinPrimitives
+package import JoinPrimitives
 internal import LocalSystem
 internal import SeedDialing
 
@@ -70,6 +70,9 @@ package struct SeedExaminer: Sendable {
   package var programNode: (member: Member, product: Product)? {
     program.map { (Member($0.record, in: $0.state), $0.product) }
   }
+
+  /// The address at which the sidecar reaches its program.
+  package var programAddress: HostPort? { program?.address.endpoint }
 
   /// Returns a finding if the program does not answer at the port of this machine that it advertises.
   package func wrongPort() async -> Finding? { await program?.wrongPort() }

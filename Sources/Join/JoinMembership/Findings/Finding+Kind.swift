@@ -17,6 +17,7 @@ extension Finding {
     case nameConflict = "name_conflict"
     case notJoined = "not_joined"
     case rpcBlocked = "rpc_blocked"
+    case mixedVersions = "mixed_versions"
     case notFollowing = "not_following"
     case deadVoter = "dead_voter"
     case udpBlocked = "udp_blocked"
@@ -48,7 +49,6 @@ extension Finding {
     case notChecked = "not_checked"
 
     // The kinds that never have the severity `problem`.
-    case mixedVersions = "mixed_versions"
     case notApplied = "not_applied"
     case failedMembers = "failed_members"
     case programRestarts = "program_restarts"
@@ -83,6 +83,7 @@ extension Finding {
       case .nameConflict: Traits(.seeds, .path, [.isMetric, .blocksJoin, .replacesMissingJoin])
       case .notJoined: Traits(.join, .state, [.isMetric, .blocksJoin, .showsLastTry], twin: .lookupFailed)
       case .rpcBlocked: Traits(.members, .path, [.isMetric])
+      case .mixedVersions: Traits(.members, .overview, [.isMetric])
       case .notFollowing: Traits(.servers, .cluster, [.isMetric, .passesWithNewVote])
       case .deadVoter: Traits(.servers, .cluster, [.isMetric, .passesWithRestart])
       case .udpBlocked: Traits(.seeds, .path, [.isMetric, .blocksJoin])
@@ -102,7 +103,7 @@ extension Finding {
         Traits(.seeds, .path, [.blocksJoin])
       case .memberUnreachable: Traits(.members, .silence, [])
       case .notApplied, .programRestarts: Traits(.machine, .state, [])
-      case .failedMembers, .mixedVersions: Traits(.members, .overview, [])
+      case .failedMembers: Traits(.members, .overview, [])
       case .fewServers, .leaderUnknown, .unknown: Traits(.servers, .overview, [])
       case .unusedEntries, .lookupWarning: Traits(.entries, .overview, [.blocksJoin])
       case .alone: Traits(.join, .overview, [.blocksJoin])

@@ -39,7 +39,7 @@ package struct Finding: Sendable, Equatable, Codable {
     case sharedName(String)
   }
 
-  private enum CodingKeys: CodingKey { case kind, severity, summary, details, remedy, quote, seconds }
+  private enum CodingKeys: CodingKey { case kind, severity, summary, details, remedy, overrides, quote, seconds }
 
   /// The maximum number of characters of a summary, a cause or a remedy.
   static let textLimit: Int = 1000
@@ -51,6 +51,8 @@ package struct Finding: Sendable, Equatable, Codable {
   package var details: [Detail]
   /// What to do about the finding as a whole. Each detail can also have its own remedy.
   package var remedy: String?
+  /// The flags and variables that override the file's value of a setting that the finding is about; nil if none does.
+  package var overrides: [String]?
   /// An excerpt from a file that shows where the mistake is.
   package var quote: String?
   /// How long a running agent has been seeing this finding, in seconds; nil for a note or for the result of a test.
@@ -103,10 +105,9 @@ package struct Finding: Sendable, Equatable, Codable {
 
   /// The whole finding as one string, for a log line or a field that cannot hold a list.
   package var message: String {
-    let text =
-      details.isEmpty
-      ? summary.withRemedy(remedy ?? "")
-      : ([summary] + detailLines + [remedy].compactMap(\.self)).joined(separator: " | ")
+    let parts =
+      details.isEmpty ? [summary.withRemedy(remedy ?? "")] : [summary] + detailLines + [remedy].compactMap(\.self)
+    let text = (parts + (overrides ?? [])).joined(separator: " | ")
     return quote.map { "\(text)\n\($0)" } ?? text
   }
 }

@@ -32,6 +32,9 @@ struct DkronVersion: Comparable, CustomStringConvertible {
 }
 
 extension Finding {
+  /// The time that a rolling upgrade may take before a running agent reports the mixture as a problem.
+  private static let upgradeTime: Duration = .seconds(600)
+
   /// Returns a finding if a server of the node's region cannot send jobs to a member because of their versions.
   package static func mixedVersions(in view: ClusterView) -> Finding? {
     guard let group = view.group, group.product == .dkron else { return nil }
@@ -48,6 +51,6 @@ extension Finding {
     }
     return Finding(
       .mixedVersions, "the nodes of \(group) have versions that cannot send each other jobs", details: details,
-      remedy: "upgrade all nodes to 4.0.9 or later", severity: .pending)
+      remedy: "upgrade all nodes to 4.0.9 or later", delay: upgradeTime)
   }
 }

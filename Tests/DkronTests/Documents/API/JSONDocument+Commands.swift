@@ -109,6 +109,7 @@ extension JSONDocument {
         "entries[].skipped[].count": "",
         "entries[].warnings": "",
         "entries[].error": "Why the lookup failed.",
+        "entries[].complete": "It is false if the lookup has failed, or if a part of the list is missing.",
         "entries[].elapsed_ms": "How long the lookup took.",
       ])
   }

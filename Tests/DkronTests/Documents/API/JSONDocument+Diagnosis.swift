@@ -32,6 +32,7 @@ extension JSONDocument {
         "details[].subject": "The entry, seed or member.",
         "details[].cause": "",
         "details[].remedy": "",
+        "overrides": "The flags and variables that override the file's value of a setting that the finding is about.",
         "quote": "The lines of a file that contain the mistake.",
         "seconds": "How long the running agent has seen the fault.",
       ])
