@@ -38,6 +38,19 @@ import Testing
     #expect(Set(dns.questions.map { $0.server?.description }) == ["10.0.0.53:5353"])
   }
 
+  @Test(
+    "If the query for one family fails, the other's addresses are a part of the list",
+    arguments: [(NameResolutionError.Reason.timedOut, 1), (.failed("SERVFAIL"), 1), (.notFound, 0)])
+  func oneFamily(failure: NameResolutionError.Reason, gaps: Int) async throws {
+    let dns = ScriptedDNSClient(["db.example AAAA": ["db.example AAAA fd00::1"]], failure: failure)
+    try await confirmation(expectedCount: gaps) { gap in
+      let found = try await PartialResults.$current.withValue(PartialResults(warn: { _ in gap() })) {
+        try await run("provider=dns name=db.example resolver=10.0.0.53", dns)
+      }
+      #expect(found.addresses == ["fd00::1"])
+    }
+  }
+
   @Test("The addresses of a service come from the same response, or else from a lookup of its host")
   func services() async throws {
     let dns = ScriptedDNSClient([

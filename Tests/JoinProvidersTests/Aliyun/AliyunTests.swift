@@ -13,6 +13,15 @@ struct AliyunTests {
 
   // MARK: - Instances
 
+  @Test("A list that reaches the service's limit is incomplete", arguments: [999, 1000])
+  func limit(count: Int) async throws {
+    let addresses = (0..<count).map { "10.0.\($0 / 250).\($0 % 250 + 1)" }
+    let transport = ScriptedTransport(.text(200, FakeAliyun.page(addresses)))
+    let pages = try await ProviderLookup().run(Self.entryWithKey, transport)
+    #expect(pages.addresses.count == count)
+    #expect(pages.contains { $0.isPartial && !$0.isOnlyInDoubt } == (count == 1000))
+  }
+
   @Test("A lookup sends a signed request to the endpoint of the region")
   func request() async throws {
     let transport = ScriptedTransport(.text(200, FakeAliyun.page(["10.0.0.1"])))

@@ -29,7 +29,9 @@ struct Discover: AsyncParsableCommand {
       tests the key, UDP and the MTU.
       """)
   var probe = false
-  @Flag(help: "Exit with code 0 if any address was found, even if a lookup failed or is incomplete.")
+  @Flag(
+    help: "Exit with code 0 if any address was found (with --probe: answers), even if a lookup failed or is incomplete."
+  )
   var allowPartial: Bool = false
   @Option(help: "The time limit for each entry, for example 30s. Default: the timeout of the entry, usually 60s.")
   var timeout: String?

@@ -98,7 +98,8 @@ struct NameLookup: Sendable {
     return (page, nil)
   }
 
-  /// Asks for the IPv4 and IPv6 addresses of a name. Throws only if there is no address at all.
+  /// Asks for the IPv4 and IPv6 addresses of a name. Throws only if there is no address at all, and otherwise
+  /// warns if one of the two queries has failed.
   private func addresses(of name: DNSName) async throws(NameResolutionError) -> [IPAddress] {
     async let v4 = answer(to: DNSQuestion(name, .a))
     async let v6 = answer(to: DNSQuestion(name, .aaaa))
@@ -112,6 +113,9 @@ struct NameLookup: Sendable {
       }
     }
     if addresses.isEmpty { throw failure }
+    if failure.reason != .notFound {
+      await PartialResults.current?.warn("IPv4 or IPv6 addresses may be missing: \(failure)".withRemedy(failure.remedy))
+    }
     return addresses
   }
 

@@ -71,7 +71,7 @@ enum Aliyun: DiscoveryProvider {
     }
     if instanceCount == 1000 {
       let warning: String = "the service lists at most 1000 instances with a tag; use a tag that fewer instances have"
-      try await report(SeedPage(warnings: [warning]))
+      try await report(.partial(because: warning, warns: true))
     }
   }
 }
