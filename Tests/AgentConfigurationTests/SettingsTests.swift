@@ -136,11 +136,16 @@ struct SettingsTests {
 
   @Test(
     "An error in the file does not stop a command, but may hide data-dir",
-    arguments: ["data-dir: /srv\nretry-join: [\n", "data-dri: /srv\n", "data-dir: {a: b}\n", "retry-jion: [a]\n"])
-  func hiddenDataDirectory(text: String) throws {
+    arguments: [
+      ("data-dir: /srv\nretry-join: [\n", true), ("data-dri: /srv\n", true), ("data-dir: {a: b}\n", true),
+      ("tags:\n  data-dir: /srv\nretry-jion: [a]\n", true), ("# data-dir: /srv\nretry-jion: [a]\n", false),
+      ("log-level: a\nlog-level: b\n", false),
+    ])
+  func hiddenDataDirectory(text: String, mayHide: Bool) throws {
     var machine = TestMachine.file(text)
     #expect(machine.errorText != "")
     #expect(try machine.loadDataDirectory() == nil)
+    #expect(try machine.dataDirectory().brokenFile == (mayHide ? "dkron.yml" : nil))
     machine.flags = [FlagValue("data-dir", ["/agent"])]
     #expect(try machine.loadDataDirectory() == "/agent")
   }

@@ -37,8 +37,10 @@ struct TestMachine: CustomTestStringConvertible {
     try loader.load(flags: flags, configFile: configFile)
   }
 
-  func loadDataDirectory() throws(ConfigurationError) -> String? {
-    try loader.loadDataDirectory(flags: flags, configFile: configFile)?.path
+  func loadDataDirectory() throws(ConfigurationError) -> String? { try dataDirectory().path }
+
+  func dataDirectory() throws(ConfigurationError) -> ConfigurationLoader.DataDirectory {
+    try loader.loadDataDirectory(flags: flags, configFile: configFile)
   }
 
   func readDkronFile(of configuration: AgentConfiguration) throws(ConfigurationProblem) -> AgentConfiguration {

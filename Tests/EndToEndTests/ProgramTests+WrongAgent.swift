@@ -66,6 +66,20 @@ extension ProgramTests {
       }
     }
 
+    @Test("An agent that is down counts even if a mistake in its file hides its data-dir")
+    func brokenFile() async throws {
+      try await IsolatedMachine.with { machine in
+        try machine.program.write("data-dir: \(machine.program.folder)/state\n", to: "config/dkron.yml")
+        try await machine.withAgent("prod", in: ".") { try await $0.end() }
+        try await machine.withAgent("trial") { _ in
+          try await machine.shell("echo 'tags: [' >>config/dkron.yml")
+          let result = try await machine.run("leave")
+          #expect(result.status == .code(69) && result.errors.contains("dkron.yml hides its data-dir"), "\(result)")
+          #expect(try await machine.run("health", in: "trial").status == .code(0))
+        }
+      }
+    }
+
     @Test("A command that doctor or the log suggests reaches the agent that it is about")
     func suggestion() async throws {
       try await IsolatedMachine.with { machine in
@@ -195,7 +209,7 @@ extension ProgramTests {
           }
           for command in ["leave", "health"] { expectRefusal(try await machine.run(command, "--config", file)) }
           let both = try await machine.run("leave", "--config", file, variables: ["DKRON_DATA_DIR": "/var/lib/dkron"])
-          #expect(both.status == .code(69) && both.errors.contains("no agent runs with"))
+          #expect(both.status == .code(69) && both.errors.contains("named data-dir does not run with"))
         }
       }
     }

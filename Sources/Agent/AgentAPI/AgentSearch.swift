@@ -42,12 +42,15 @@ package struct AgentSearch: Sendable {
     return givenFolder ?? (isService ? LocalAgent.serviceDirectory : Self.localFolder)
   }
 
+  private var localAgents: [FoundAgent] { agents(in: [Self.localFolder, "."], place: .currentFolder) }
+
   private var allAgents: [FoundAgent] {
-    let local: [FoundAgent] = agents(in: [Self.localFolder, "."], place: .currentFolder)
+    let local: [FoundAgent] = localAgents
     if configFile == nil, local.map(\.state) == [.running] { return local }
-    let others: [String] = [givenFolder].compactMap(\.self)
-    let inFolders = local + agents(in: [LocalAgent.serviceDirectory], place: .service) + agents(in: others)
     var ofProcesses = AgentProcess.all.compactMap(agent).sorted { $0.folder ?? "" < $1.folder ?? "" }
+    // The folders come last, so that an agent which has just started there does not count as one from elsewhere.
+    let others: [String] = [givenFolder].compactMap(\.self)
+    let inFolders = localAgents + agents(in: [LocalAgent.serviceDirectory], place: .service) + agents(in: others)
     // A user who may not look into the folder of an agent cannot tell which process uses it.
     if let closed = inFolders.first(where: { $0.state == .denied }),
       ofProcesses.count(where: { $0.state == .denied }) == 1

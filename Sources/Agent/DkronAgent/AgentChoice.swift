@@ -19,6 +19,8 @@ package struct AgentChoice: Sendable {
   var isFolderNamed: Bool = false
   /// The file of `--config`.
   var configFile: String?
+  /// A file whose `data-dir` cannot be read. An agent that is down may have its data there.
+  var brokenFile: String?
 
   /// Whether the user has named the agent. A command without that name may reach another one.
   package var isNamed: Bool { isFolderNamed || configFile != nil }
@@ -34,6 +36,9 @@ package struct AgentChoice: Sendable {
   /// Whether the agent is neither named nor in a usual place, so that the user should be told which one it is.
   package var wasSearched: Bool { !isNamed && candidates.map(\.place) == [.elsewhere] }
 
+  /// The broken file, unless the agent is named or in a usual place.
+  private var hidingFile: String? { wasSearched ? brokenFile : nil }
+
   /// Whether a command that fails now may succeed once its agent has started.
   package var mayAwaitAgent: Bool {
     // A process that has not locked its folder yet may be the successor of the agent there.
@@ -44,7 +49,8 @@ package struct AgentChoice: Sendable {
   /// `expectedFolder`, so that the command reports that none answers there.
   package func folder() throws(CommandFailure) -> String {
     if agents.isEmpty { return expectedFolder }
-    guard candidates.count == 1, let agent = candidates.first, !agent.hasEnded || agents.count == 1 else {
+    guard candidates.count == 1, let agent = candidates.first, !agent.hasEnded || agents.count == 1, hidingFile == nil
+    else {
       throw refusal
     }
     if let folder = agent.folder { return folder }
@@ -68,11 +74,15 @@ extension AgentChoice {
 
   /// Why no agent is chosen.
   private var doubt: String {
+    if let hidingFile {
+      return "a mistake in \(UntrustedText.excerpt(hidingFile, limit: 500)) hides its data-dir, whose agent may be down"
+    }
     let count: Int = candidates.count
     guard let file = configFile.map({ UntrustedText.excerpt($0, limit: 500) }) else {
       return count == 1 ? "the agent of the current folder has ended" : "this machine has \(count) agents"
     }
     if count > 0 { return count == 1 ? "the agent of \(file) has ended" : "\(count) agents have the file \(file)" }
+    if isFolderNamed { return "the agent of the named data-dir does not run with \(file)" }
     let isHidden: Bool = agents.contains { $0.state == .denied || $0.state == .running && $0.processID == nil }
     return "no agent \(isHidden ? "is known to run" : "runs") with \(file)"
   }

@@ -22,10 +22,10 @@ extension CommandEnvironment {
     let folder = try await load { loader throws(ConfigurationError) in
       try loader.loadDataDirectory(flags: flags, configFile: path)
     }
-    let isFolderNamed: Bool = folder?.origin.isFile == false
-    let found = try await AgentSearch(configFile: path, givenFolder: folder?.path).run(isFolderNamed: isFolderNamed)
+    let found = try await AgentSearch(configFile: path, givenFolder: folder.path).run(isFolderNamed: folder.isNamed)
     return AgentChoice(
-      agents: found.agents, expectedFolder: found.expectedFolder, isFolderNamed: isFolderNamed, configFile: path)
+      agents: found.agents, expectedFolder: found.expectedFolder, isFolderNamed: folder.isNamed, configFile: path,
+      brokenFile: folder.brokenFile)
   }
 
   /// Returns the client for the chosen agent. The commands that it suggests reach that agent from this shell.

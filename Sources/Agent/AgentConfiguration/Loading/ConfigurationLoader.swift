@@ -5,6 +5,16 @@ import JoinPrimitives
 ///
 /// Flags override variables, and variables override the file. Lists and mappings are replaced as a whole, not merged.
 package struct ConfigurationLoader: Sendable {
+  /// What the flags, the variables and the file say about `data-dir`.
+  package struct DataDirectory: Sendable {
+    /// Nil if it is not set, or hidden.
+    package var path: String?
+    /// Whether a flag or variable gives the path.
+    package var isNamed: Bool = false
+    /// The file, if a mistake in it may hide the setting.
+    package var brokenFile: String?
+  }
+
   private let context: ConfigurationContext
 
   /// Creates a loader.
@@ -83,24 +93,36 @@ package struct ConfigurationLoader: Sendable {
     return result
   }
 
-  /// Loads only `data-dir`; nil if it is not set, or if a mistake in the file hides it. Commands must reach an agent
-  /// that still runs with an older configuration, so this throws only for an invalid flag or variable.
+  /// Loads only `data-dir`. Commands must reach an agent that still runs with an older configuration, so this throws
+  /// only for an invalid flag or variable.
   package func loadDataDirectory(
     flags: [FlagValue] = [], configFile: String? = nil
-  ) throws(ConfigurationError) -> (path: String, origin: SettingOrigin)? {
+  ) throws(ConfigurationError) -> DataDirectory {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     let setting = Settings.dataDirectory.untyped
     var given: [String: ConfigNode] = (fromFile ?? [:]).merging(overriding) { $1 }
     SidecarSource(given, file: file, context)?.removeDkronResources(from: &given, &context)
     // Without a node, the default would be the directory of the systemd service that runs this command.
-    guard let node = given[setting.key] else { return nil }
+    guard let node = given[setting.key] else {
+      guard let file, context.problems.contains(where: { $0.origin?.isFile == true }) else { return DataDirectory() }
+      return DataDirectory(brokenFile: Self.mayHideDataDirectory(file) ? file.path : nil)
+    }
     do throws(ValueError) {
-      return (try setting.evaluate(node, &context).value as? String).map { ($0, node.origin) }
+      let path: String? = try setting.evaluate(node, &context).value as? String
+      return DataDirectory(path: path, isNamed: !node.origin.isFile)
     } catch {
-      if node.origin.isFile { return nil }
+      if node.origin.isFile { return DataDirectory(brokenFile: file?.path) }
       throw ConfigurationError([ConfigurationProblem(error, at: node.origin, key: setting.key)], logFormat: .text)
     }
+  }
+
+  /// Returns whether a file cannot be parsed, or `data-dir` is misspelled or misplaced in it.
+  private static func mayHideDataDirectory(_ file: ConfigFile) -> Bool {
+    // A key that is merely repeated hides no other one.
+    guard let fields = try? FileSource.fields(of: file, uniqueKeys: []) else { return true }
+    let keys = fields.map { Settings.named($0.key)?.key ?? Settings.suggestion(for: $0.key) }
+    return keys.contains(Settings.dataDirectory.key) || file.mentions(Settings.dataDirectory.key)
   }
 
   /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.
