@@ -93,7 +93,7 @@ extension NodeService: StatusSource {
       node: name, membership: configuration[Settings.membership].rawValue, phase: phase(of: seen.loop), seen: seen,
       watch: state.withLock { $0.watch }, at: stopwatch.elapsed)
     status.encrypted = isEncrypted
-    status.savedPeers = runningNode?.terms.memory.peers.count
+    status.formerPeers = (runningNode?.terms).map { $0.run.hasMetMember ? 0 : $0.memory.peers.count }
     return status
   }
 

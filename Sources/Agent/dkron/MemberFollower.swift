@@ -39,18 +39,20 @@ struct MemberFollower {
 
   /// Returns the members. Throws if the agent cannot list them.
   ///
-  /// - Parameter requiringCluster: also throws while the node is outside its cluster.
+  /// - Parameter requiringCluster: also throws while the node is outside its cluster. That is always checked if it
+  ///   lists only itself, because the agent may have restarted since the last request.
   private func read(requiringCluster: Bool) async throws(CommandFailure) -> MemberListing {
     // The node may join or lose its members between two requests.
     let before: JoinStatus? = requiringCluster ? try await readStatus() : nil
     let members = try await agent.fetch([Member].self, from: "/v1/members")
-    if let before {
+    let isAlone: Bool = members.document.count <= 1
+    if requiringCluster || isAlone {
       let after: JoinStatus = try await readStatus()
-      if before.isOutside || after.isOutside {
+      if before?.isOutside == true || after.isOutside {
         throw waiting(until: "this node has joined its cluster", "'\(ProgramName.current) join-status' shows the cause")
       }
       // A seed is ready as soon as it has restarted, but knows its members only when they return.
-      if members.document.count <= 1, after.savedPeers ?? 0 > 0 {
+      if isAlone, after.formerPeers ?? 0 > 0 {
         throw waiting(until: "a former member returns", "give this node entries that find them")
       }
     }

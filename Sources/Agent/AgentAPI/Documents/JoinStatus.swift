@@ -127,8 +127,8 @@ package struct JoinStatus: Codable, Sendable {
   package var diagnosis: Diagnosis?
   /// Whether gossip is encrypted; nil if that is unknown.
   package var encrypted: Bool?
-  /// The number of members whose addresses this node has saved, perhaps in an earlier run.
-  package var savedPeers: Int?
+  /// The number of members that this node remembers from its last run; 0 once it has met a member in this one.
+  package var formerPeers: Int?
 
   /// Creates a status.
   package init(

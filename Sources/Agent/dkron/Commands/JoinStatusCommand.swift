@@ -5,6 +5,12 @@ import JoinDiscovery
 import JoinPrimitives
 
 struct JoinStatusCommand: AsyncParsableCommand {
+  private struct Answer {
+    let status: JoinStatus
+    /// What the command prints.
+    let text: String
+  }
+
   static let configuration = CommandConfiguration(
     commandName: "join-status",
     abstract: "Show whether the agent has joined the cluster, the result of each entry, and current problems.",
@@ -23,32 +29,44 @@ struct JoinStatusCommand: AsyncParsableCommand {
   private static let pollInterval: Duration = .milliseconds(200)
 
   func run() async throws {
-    let agent: LocalAgent =
-      if let limit = try parseWait() { try await waitUntilReady(within: limit) } else { try await local.agentToRead() }
+    let answer: Answer =
+      if let limit = try parseWait() { try await waitUntilReady(within: limit) } else {
+        try await ask(local.agentToRead())
+      }
+    StandardOutput.write(answer.text)
+    if answer.status.gaveUp { throw CommandFailure(.gaveUp, "") }
+    if !answer.status.isReady { throw CommandFailure(.notJoined, "") }
+  }
+
+  private func ask(_ agent: LocalAgent) async throws(CommandFailure) -> Answer {
     let (status, text) = try await agent.fetch(JoinStatus.self, from: "/v1/join")
     let width = StandardOutput.isTerminal ? FindingText.terminalWidth : nil
     let summary = JoinStatusText(status: status, palette: .standard, width: width, suggestions: agent.suggestions)
-    StandardOutput.write(json ? text + "\n" : summary.text)
-    if status.gaveUp { throw CommandFailure(.gaveUp, "") }
-    if !status.isReady { throw CommandFailure(.notJoined, "") }
+    return Answer(status: status, text: json ? text + "\n" : summary.text)
   }
 
-  /// Returns the agent as soon as its node is ready, or when the time is over.
-  private func waitUntilReady(within limit: Duration) async throws -> LocalAgent {
+  /// Returns the agent's answer as soon as its node is ready, or when the time is over.
+  private func waitUntilReady(within limit: Duration) async throws -> Answer {
     let clock = ContinuousClock()
     let deadline: ContinuousClock.Instant = clock.now + limit
+    var lastAnswer: Answer?
     while true {
       let choice: AgentChoice = try await local.choice()
       do throws(CommandFailure) {
         let timeout: Duration = min(max(deadline - clock.now, .seconds(1)), .seconds(10))
         let agent = try CommandEnvironment().agent(of: choice, timeout: timeout)
-        let status: JoinStatus = try await agent.fetch(JoinStatus.self, from: "/v1/join").document
-        if status.isReady || clock.now >= deadline {
+        let answer: Answer = try await ask(agent)
+        if answer.status.isReady || clock.now >= deadline {
           if choice.wasSearched { agent.announce() }
-          return agent
+          return answer
         }
+        lastAnswer = answer
       } catch {
-        if error.code != .unavailable || !choice.mayAwaitAgent || clock.now >= deadline { throw error }
+        if error.code != .unavailable || !choice.mayAwaitAgent || clock.now >= deadline {
+          // The agent may have given up and ended, so only its last answer shows why.
+          if let lastAnswer { StandardOutput.write(lastAnswer.text) }
+          throw error
+        }
       }
       try await clock.sleep(until: min(clock.now + Self.pollInterval, deadline))
     }

@@ -19,6 +19,8 @@ package struct ProgramRun: Sendable, Equatable {
   /// Whether the first full join attempt since the program started is still unfinished. This attempt corresponds to the
   /// one that the program's built-in join would make.
   package var isFirstAttempt: Bool
+  /// Whether the program has had another live member.
+  package private(set) var hasMetMember: Bool = false
   private var groups: [RaftGroup: Servers] = [:]
 
   package init(number: Int = 0) {
@@ -44,6 +46,7 @@ package struct ProgramRun: Sendable, Equatable {
 
   /// Updates the state of each group of servers from the current members.
   mutating func observe(_ census: Census, remembering memory: ClusterMemory, at now: Int64) {
+    if census.others.count > 0 { hasMetMember = true }
     for group in groups.keys where census.voters[group] == nil {
       let isRemembered: Bool = memory.servers.times.keys.contains { $0.group == group }
       groups[group] = hasHadServers(group) && isRemembered ? .lost : nil

@@ -83,7 +83,7 @@ extension JSONDocument {
         "gaveUp": "Whether the agent has given up joining.",
         "peers": "The number of other live members.",
         "encrypted": "Whether gossip is encrypted.",
-        "savedPeers": "The number of members whose addresses this node has saved, perhaps in an earlier run.",
+        "formerPeers": "The number of members that this node remembers from its last run; 0 once it has met one.",
         "diagnosis": "",
         "entries": "The last result of each entry.",
         "entries[].entry": "The entry without its secrets.",
