@@ -40,7 +40,7 @@ struct MonitoringFilesTests {
   @Test("Each kind of problem has an alert")
   func kinds() throws {
     let alerts = try text(Self.files[0])
-    // The alerts for these use a metric of their own, which earlier releases have too.
+    // The alerts for these use a metric of their own.
     let others: [Finding.Kind] = [.program, .reloadFailed]
     #expect(Finding.Kind.all(.isMetric).filter { !alerts.contains("kind=\"\($0.rawValue)\"") } == others)
   }

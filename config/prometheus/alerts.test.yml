@@ -90,10 +90,6 @@ tests:
       - series: 'dkron_retry_join_lookup_failures_total{job="dkron-outage", provider="gce", cause="proxy"}'
         values: "1x9 2 3 4x170"
 
-      # Two nodes have one name. In another cluster, a node has only moved.
-      - { series: 'dkron_gossip_name_conflicts_total{job="dkron-name"}', values: "0x5 1x1 2x1 3x1 4x1 5x1 6x5" }
-      - { series: 'dkron_gossip_name_conflicts_total{job="dkron-moved"}', values: "0x5 1x20" }
-
       # One reload fails. Another one fails too, but is corrected at once.
       - { series: 'dkron_config_last_reload_successful{job="dkron-reload"}', values: "1x5 0x20" }
       - { series: 'dkron_config_last_reload_successful{job="dkron-typo"}', values: "1x5 0x2 1x20" }
@@ -102,11 +98,6 @@ tests:
       - { series: 'dkron_gossip_rejected_total{job="dkron-keys"}', values: "0+2x40" }
       - { series: 'dkron_gossip_rejected_total{job="dkron-scan"}', values: "0x4 3x4 6x4 9x4 12x4 15x4 18x4" }
       - { series: 'dkron_gossip_rejected_total{job="dkron-burst"}', values: "0x9 50x30" }
-
-      # UDP is blocked on b. In another cluster, it was blocked for five minutes.
-      - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp", instance="a"}', values: "1x30" }
-      - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp", instance="b"}', values: "2x30" }
-      - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp-open"}', values: "0x5 1x4 0x20" }
     promql_expr_test:
       - expr: count by (alertname, job) (count_over_time(ALERTS{alertstate="firing"}[3h]))
         eval_time: 175m
@@ -122,20 +113,8 @@ tests:
           - { labels: '{alertname="DkronClusterSplit", job="dkron-split"}', value: 1 }
           - { labels: '{alertname="DkronMemberFailed", job="dkron-failed"}', value: 1 }
           - { labels: '{alertname="DkronLookupFailing", job="dkron-key"}', value: 1 }
-          - { labels: '{alertname="DkronNameConflict", job="dkron-name"}', value: 1 }
           - { labels: '{alertname="DkronReloadFailed", job="dkron-reload"}', value: 1 }
           - { labels: '{alertname="DkronMessagesRejected", job="dkron-keys"}', value: 1 }
-          - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp"}', value: 1 }
-    alert_rule_test:
-      - alertname: DkronUDPBlocked
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: { severity: warning, job: dkron-udp }
-            exp_annotations:
-              summary: Members of the cluster dkron-udp answer over TCP, but not over UDP
-              description: >-
-                Open the gossip port for UDP in both directions, first on b.
-                `dkron members` shows the address of each member, and `dkron doctor` tests UDP to the seeds.
 
   - name: each kind of problem raises one alert for its cluster
     interval: 1m
@@ -225,12 +204,6 @@ tests:
       - { series: 'dkron_problems{job="dkron-rpc", instance="a", kind="rpc_blocked"}', values: "0x5 1x30" }
       - { series: 'dkron_problems{job="dkron-stray", instance="a", kind="not_following"}', values: "0x5 1x30" }
 
-      # Agents report a problem with both metrics.
-      - { series: 'dkron_problems{job="dkron-udp-both", instance="a", kind="udp_blocked"}', values: "0x5 1x30" }
-      - { series: 'dkron_gossip_members_tcp_only{job="dkron-udp-both", instance="a"}', values: "0x5 2x30" }
-      - { series: 'dkron_problems{job="dkron-name-both", instance="a", kind="name_conflict"}', values: "0x5 1x30" }
-      - { series: 'dkron_gossip_name_conflicts_total{job="dkron-name-both", instance="a"}', values: "0x5 1+1x30" }
-
       # The Dkron of a sidecar does not finish its start, so it is not joined.
       - { series: 'dkron_problems{job="dkron-starting", kind="program_starting"}', values: "0 1x34" }
       - { series: 'dkron_membership_available{job="dkron-starting"}', values: "0x35" }
@@ -255,8 +228,6 @@ tests:
           - { labels: '{alertname="DkronOtherClusterFound", job="dkron-other"}', value: 1 }
           - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp"}', value: 1 }
           - { labels: '{alertname="DkronNameConflict", job="dkron-name"}', value: 1 }
-          - { labels: '{alertname="DkronUDPBlocked", job="dkron-udp-both"}', value: 1 }
-          - { labels: '{alertname="DkronNameConflict", job="dkron-name-both"}', value: 1 }
           - { labels: '{alertname="DkronProgramUnavailable", job="dkron-starting"}', value: 1 }
 
   - name: problems of leaders, votes, lost members and lookups raise one alert for each cause
@@ -430,7 +401,7 @@ tests:
       - { series: 'up{job="dkron-retired", instance="w", failed_worker="true"}', values: "_x7 0x23" }
       - { series: 'dkron_members{job="dkron-retired", instance="s", status="failed"}', values: "0x5 1x24" }
 
-      # A failed member has no mark: it is no worker, or prometheus.yml or the agent is from an earlier release.
+      # A failed member has no mark: it is no worker, or prometheus.yml does not set it.
       - { series: 'up{job="dkron-unmarked", instance="w"}', values: "1x4 0x25" }
       - { series: 'dkron_members{job="dkron-unmarked", instance="s", status="failed"}', values: "0x5 1x24" }
 
@@ -477,8 +448,6 @@ tests:
       - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="other_cluster"}', values: "1x20" }
       - { series: 'dkron_problems{job="dkron-eu", instance="a", kind="name_conflict"}', values: "0x20" }
       - { series: 'dkron_problems{job="dkron-eu", instance="b", kind="name_conflict"}', values: "1x20" }
-      - { series: 'dkron_gossip_members_tcp_only{job="dkron-eu", instance="a"}', values: "0x20" }
-      - { series: 'dkron_gossip_name_conflicts_total{job="dkron-eu", instance="a"}', values: "0x20" }
     alert_rule_test:
       - alertname: DkronNoServers
         eval_time: 2m

@@ -389,9 +389,8 @@ groups:
             Nodes that start now may not find the cluster.
             `dkron join-status` shows the error and a remedy. To test an entry, run `dkron discover ENTRY`.
 
-      # Agents of earlier releases have only the first of the two metrics, here and in DkronUDPBlocked.
       - alert: DkronNameConflict
-        expr: sum by (job) (increase(dkron_gossip_name_conflicts_total[5m]) or dkron_problems{kind="name_conflict"}) > 0
+        expr: max by (job) (dkron_problems{kind="name_conflict"}) > 0
         for: 10m
         labels:
           severity: warning
@@ -399,9 +398,8 @@ groups:
           summary: Two nodes in the cluster {{ $labels.job }} have the same name
           description: >-
             Run `dkron join-status` on
-            {{ $counter := printf "increase(dkron_gossip_name_conflicts_total{job='%s'}[5m])" $labels.job -}}
-            {{ with printf "topk(1, %s or dkron_problems{job='%s', kind='name_conflict'})" $counter $labels.job
-            | query }}{{ . | first | label "instance" }}{{ end }},
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='name_conflict'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }},
             or look there for the log line "name conflict", which contains the name and both addresses.
             Set another node-name on one of the nodes, and restart its agent.
 
@@ -431,7 +429,7 @@ groups:
             Set the same encrypt and cluster-label on all nodes.
 
       - alert: DkronUDPBlocked
-        expr: max by (job) (dkron_gossip_members_tcp_only or dkron_problems{kind="udp_blocked"}) > 0
+        expr: max by (job) (dkron_problems{kind="udp_blocked"}) > 0
         for: 15m
         labels:
           severity: warning
@@ -439,7 +437,6 @@ groups:
           summary: Members of the cluster {{ $labels.job }} answer over TCP, but not over UDP
           description: >-
             Open the gossip port for UDP in both directions, first on
-            {{ $members := printf "dkron_gossip_members_tcp_only{job='%s'}" $labels.job -}}
-            {{ with printf "topk(1, %s or dkron_problems{job='%s', kind='udp_blocked'})" $members $labels.job
-            | query }}{{ . | first | label "instance" }}{{ end }}.
+            {{ with printf "topk(1, dkron_problems{job='%s', kind='udp_blocked'})" $labels.job | query -}}
+            {{ . | first | label "instance" }}{{ end }}.
             `dkron members` shows the address of each member, and `dkron doctor` tests UDP to the seeds.

@@ -147,7 +147,7 @@ package struct StatusServer: Sendable {
       guard servesMetrics else {
         throw HTTPError(.notFound, message: "metrics are off; set enable-prometheus to true, and restart the agent")
       }
-      let text = PrometheusText.format(FormerNames.added(to: await source.metrics()))
+      let text = PrometheusText.format(await source.metrics())
       return Response(
         status: .ok, headers: [.contentType: PrometheusText.contentType],
         body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
@@ -184,7 +184,7 @@ package struct StatusServer: Sendable {
   private func addClusterPages(to router: RouterGroup<StatusContext>) {
     router.get("/") { _, _ in StatusPage.response }
     router.get("v1/join") { [source, suggestions] _, _ in
-      try Self.json(FormerNames.added(to: await source.joinStatus()), suggestions: suggestions)
+      try Self.json(await source.joinStatus(), suggestions: suggestions)
     }
     router.get("v1/members") { [source] _, _ in
       let members = try await Self.members(of: source)

@@ -5,7 +5,6 @@ internal import JoinPrimitives
 internal import LocalSystem
 package import Logging
 internal import RetryJoin
-internal import StatusServer
 
 /// The format of log lines: the setting `log-format`, and whether systemd's journal receives them.
 package struct LogStyle: Sendable {
@@ -77,7 +76,6 @@ struct LogLine {
       fields[key] = nil
       fields.merge(details.fields) { old, _ in old }
     }
-    FormerNames.add(to: &fields, ofEvent: message)
     let members =
       header.map { "\($0.jsonString):\($1.jsonString)" }
       + Self.sorted(fields).map { key, value in

@@ -72,8 +72,8 @@ struct APIPageTests {
       code.matches(of: /"([a-z_]+)"(?:: "|: \.string|: \.array|\] =\s)/).map { String($0.1) }
     }
     let described = page.log.flatMap(\.fields).compactMap { $0.path.split(separator: ".").last.map(String.init) }
-    // An attempt replaces `details` with its fields, and `driver` is a tag. `LogLine` and `FormerNames` add the rest.
-    let exceptions = ["deadline", "details", "driver", "level", "message", "next_try_ms", "time"]
+    // An attempt replaces `details` with its fields, and `driver` is a tag. `LogLine` adds the rest.
+    let exceptions = ["details", "driver", "level", "message", "time"]
     #expect(Set(keys).symmetricDifference(described).sorted() == exceptions)
   }
 

@@ -35,7 +35,6 @@ extension JSONDocument {
           + "less often."
       ),
       ("next_attempt_ms", "number", "The time until the next attempt."),
-      ("next_try_ms", "number", "**Deprecated.** Use `next_attempt_ms`."),
       ("elapsed_ms", "number", "The time from the start of the attempt to the join."),
       ("live_members", "number", "The number of other live members after the join."),
       ("peers", "array of objects", "The members that this node joined."),
@@ -71,7 +70,6 @@ extension JSONDocument {
         "How often the event has occurred, or how many seeds or peers it is about. It is a number only when it counts "
           + "dropped log lines."
       ),
-      ("deadline", "string", "**Deprecated.** Use `timeout`."),
       ("encryption", "string", "The cipher for gossip, or `off`."),
       ("entry", "string", "The entry without its secrets."),
       ("error", "string", "An error that a library has attached to the event."),

@@ -72,7 +72,7 @@ extension JSONDocument {
   static func joinStatus() throws -> JSONDocument {
     try JSONDocument(
       "The join status", "This object says whether the node has joined, what each entry has found, and what is wrong.",
-      samples: json(SampleDecoder.samples(of: JoinStatus.self).map { FormerNames.added(to: $0) }),
+      samples: json(SampleDecoder.samples(of: JoinStatus.self)),
       sharedObjects: ["diagnosis": diagnosis(), "votes[]": votes()],
       meanings: [
         "node": "The name of this node.",
@@ -100,7 +100,6 @@ extension JSONDocument {
         "hint": "The suggested remedy for the last attempt.",
         "addressError": "Why other members cannot reach this node.",
         "membershipError": "Why the members cannot be listed. `peers` is then the last known number.",
-        "layerFault": "**Deprecated.** Use `membershipError`.",
         "attempts": "Up to 120 attempts and rejoin checks of the last hour, the newest first.",
         "attempts[].number": "The number of the attempt. A rejoin check has none.",
         "attempts[].secondsAgo": "The time since it ended.",
