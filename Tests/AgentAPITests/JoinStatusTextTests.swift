@@ -13,15 +13,4 @@ struct JoinStatusTextTests {
       node: "a", membership: "gossip", phase: .joined, attempt: 4, peers: 2, entries: [], diagnosis: diagnosis)
     #expect(status.headline == "a: joined, attempt 4, 2 other live members\(end)")
   }
-
-  @Test("The errors of an older agent are pending, and so is its missing join")
-  func olderAgent() {
-    var status = JoinStatus(
-      node: "a", membership: "gossip", phase: .trying, attempt: 1, peers: 0,
-      entries: [.init(entry: "db", result: "refused")], hint: "start it")
-    #expect(status.shownDiagnosis.findings.map(\.message) == ["this node has not joined | db: refused | start it"])
-    status.addressError = "the address is gone; set bind-addr"
-    #expect(status.shownDiagnosis.headline == "the address is gone")
-    #expect(status.shownDiagnosis.severity == .pending)
-  }
 }

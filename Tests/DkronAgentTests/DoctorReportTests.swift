@@ -77,9 +77,7 @@ struct DoctorReportTests {
     let list = (1...3).map { Voter(name: "s\($0)", address: "10.0.0.\($0):6868", isLeader: false) }
     let cluster = ClusterView(servers)
     let leadership = Leadership(ServerGroup.all(in: cluster)[0], answers: ["s1": .success(list), "s2": .success(list)])
-    var agent = JoinStatus(
-      node: "", membership: "", phase: .joined, attempt: 1, peers: 1, entries: [],
-      problems: [.init(kind: "no_leader", message: "of this region, or of another one", seconds: 0)])
+    var agent = Self.agent(.joined, [Finding(.noLeader, "of this region, or of another one")])
     let seen = Leadership(leadership.servers, answers: leadership.answers, requiresMark: !lasting.isEmpty)
     agent.votes = [VoteStatus(seen)]
     var report = DoctorReport()

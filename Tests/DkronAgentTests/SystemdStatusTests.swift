@@ -1,4 +1,6 @@
 import AgentAPI
+import JoinMembership
+import JoinPrimitives
 import Testing
 
 @testable import DkronAgent
@@ -6,9 +8,12 @@ import Testing
 @Suite("The status for systemd")
 struct SystemdStatusTests {
   private static func status(_ event: String, number: Int?, error: String? = nil) -> JoinStatus {
-    JoinStatus(
+    let finding =
+      error.map { Finding(.program, Explanation(splitting: $0)) } ?? Finding(.notJoined, "this node has not joined")
+    return JoinStatus(
       node: "a", membership: "gossip", phase: .trying, attempt: 1, peers: 0, entries: [], membershipError: error,
-      attempts: [.init(secondsAgo: 1, number: number, event: event, details: "details")])
+      attempts: [.init(secondsAgo: 1, number: number, event: event, details: "details", summary: "")],
+      diagnosis: Diagnosis([finding], calmHeadline: ""))
   }
 
   static let lines: [(JoinStatus, String)] = [

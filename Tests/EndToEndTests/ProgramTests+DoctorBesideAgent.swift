@@ -125,7 +125,7 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without an agent, with one that hangs and with an older one, it uses its own settings", .needs("python3"))
+    @Test("Without an agent, and with one that hangs, it uses its own settings")
     func fallback() async throws {
       try await NetworkNamespaces.with("me") { network in
         try await Program.with { program in
@@ -142,22 +142,6 @@ extension ProgramTests {
             #expect(try await doctor(agent, "127.0.0.1:1").problems.map(\.kind) == ["agent_hangs", "refused"])
             agent.process.send(SIGCONT)
             try await agent.process.stop()
-          }
-          let older = """
-            import http.server, socketserver, sys
-            class Handler(http.server.BaseHTTPRequestHandler):
-                def do_GET(self):
-                    self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                    self.send_error(404)
-                do_POST = do_GET
-                def log_message(self, *arguments): pass
-            server = socketserver.ThreadingUnixStreamServer(sys.argv[1], Handler)
-            print("ready", flush=True)
-            server.serve_forever()
-            """
-          try await withProcess("python3", ["-c", older, "\(program.folder)/data/dkron.sock"]) { server in
-            try await server.waitForLine(containing: "ready")
-            try await expectOwnSettings(since: "the agent is another release")
           }
         }
       }

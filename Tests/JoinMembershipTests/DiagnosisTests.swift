@@ -97,12 +97,6 @@ struct DiagnosisTests {
     #expect(GossipPort(dialed, own: own, product: product).remedy.contains(words))
   }
 
-  @Test("A kind of a later release can be read")
-  func laterKind() throws {
-    let text = #"{"kind":"new","severity":"note","summary":"news","details":[]}"#
-    #expect(try JSONDecoder().decode(Finding.self, from: Data(text.utf8)).kind == .unknown)
-  }
-
   @Test(
     "A detail does not repeat its subject",
     arguments: [("db", "db: x", "x"), ("db:1", "db: x", "x"), ("db2", "db: x", "db: x"), ("db:a", "db: x", "db: x")])

@@ -16,7 +16,9 @@ struct ListenFailureTests {
       JoinResponse(node: "a", entries: [], warnings: [])
     }
     func joinStatus() async -> JoinStatus {
-      JoinStatus(node: "a", membership: "stub", phase: .standalone, attempt: 0, peers: 0, entries: [])
+      JoinStatus(
+        node: "a", membership: "stub", phase: .standalone, attempt: 0, peers: 0, entries: [],
+        diagnosis: Diagnosis([], calmHeadline: ""))
     }
     func diagnose(_ request: DoctorRequest) -> any Encodable & Sendable { "" }
     func replacesDkronServer() -> Bool { false }

@@ -14,7 +14,9 @@ struct StatusServerTests {
       (JoinStatus.Phase.standalone, true), (.trying, false), (.alone, true), (.joined, true), (.exhausted, false),
     ])
   func readiness(phase: JoinStatus.Phase, isReady: Bool) {
-    let status = JoinStatus(node: "a", membership: "stub", phase: phase, attempt: 1, peers: 0, entries: [])
+    let status = JoinStatus(
+      node: "a", membership: "stub", phase: phase, attempt: 1, peers: 0, entries: [],
+      diagnosis: Diagnosis([], calmHeadline: ""))
     #expect(status.isReady == isReady)
   }
 
@@ -50,7 +52,10 @@ struct StatusServerTests {
   @Test("More than eight entries with the same result share a line, and 40 lines are shown at most")
   func entryLines() {
     func lines(_ entries: [JoinStatus.Entry]) -> [String] {
-      JoinStatus(node: "a", membership: "gossip", phase: .trying, attempt: 1, peers: 0, entries: entries).entryLines
+      JoinStatus(
+        node: "a", membership: "gossip", phase: .trying, attempt: 1, peers: 0, entries: entries,
+        diagnosis: Diagnosis([], calmHeadline: "")
+      ).entryLines
         .map(\.text)
     }
     let addresses = (1...1000).map { JoinStatus.Entry(entry: "10.0.0.\($0)", result: "an address") }
@@ -74,17 +79,6 @@ struct StatusServerTests {
     var status = Self.status(.joined)
     status.entries = seconds.map { JoinStatus.Entry(entry: "a", result: "x", secondsAgo: $0) }
     #expect(status.entryLines.map(\.text) == [line])
-  }
-
-  @Test("The response of an older agent, which has fewer fields, can be decoded")
-  func olderAgent() throws {
-    let text = #"""
-      {"attempt":1,"entries":[{"entry":"10.0.0.5","result":"an address"}],"gaveUp":false,"membership":"gossip",
-      "node":"a","peers":0,"phase":"trying","seeds":"1 refused (10.0.0.5:8946)"}
-      """#
-    let status = try JSONDecoder().decode(JoinStatus.self, from: Data(text.utf8))
-    #expect(status.entryLines.map(\.text) == ["10.0.0.5: an address"])
-    #expect(status.attempts == nil)
   }
 
   @Test("A member has the same JSON keys as in Dkron, and an address without brackets and port")

@@ -41,6 +41,21 @@ package struct LocalAgent: Sendable {
       return document.map { UntrustedText.excerpt($0.error.message, limit: 500) }
         ?? UntrustedText.excerpt(body, limit: 500)
     }
+
+    /// Whether the agent has rejected the request with a reason. It gives none for a path that it does not know.
+    package var isRejection: Bool { status != 200 && status != 404 }
+
+    /// Decodes the body. Throws the agent's error message if the agent has rejected the request.
+    package func decode<Document: Decodable>(_ type: Document.Type) throws(CommandFailure) -> Document {
+      if isRejection { throw CommandFailure(status == 400 ? .configuration : .unavailable, errorMessage) }
+      do {
+        return try JSONDecoder().decode(type, from: Data(body))
+      } catch {
+        throw CommandFailure(
+          .unavailable, "cannot read the agent's response: the agent probably runs another version than this command",
+          remedy: "restart the agent")
+      }
+    }
   }
 
   /// The data folder of the agent.

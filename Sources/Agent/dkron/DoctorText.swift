@@ -43,7 +43,7 @@ struct DoctorText {
 
   private var entries: [String] {
     // Leave out an entry that found nothing if a finding already reports that entry.
-    let stated = Set(report.shownDiagnosis.findings.flatMap(\.shownDetails).joined().map(\.subject))
+    let stated = Set(report.diagnosis.findings.flatMap(\.shownDetails).joined().map(\.subject))
     let lines: [String] = report.entries.filter {
       !$0.isAddress && ($0.found > 0 || !stated.contains($0.entry.excerpt()))
     }
@@ -103,11 +103,11 @@ struct DoctorText {
   }
 
   private var findings: String {
-    FindingText(palette: palette, width: FindingText.terminalWidth).text(of: report.shownDiagnosis)
+    FindingText(palette: palette, width: FindingText.terminalWidth).text(of: report.diagnosis)
   }
 
   private var end: String {
-    let diagnosis = report.shownDiagnosis
+    let diagnosis = report.diagnosis
     let (count, aside) = Self.result(of: diagnosis)
     // For Dkron, suggest running the test on a server, because only servers connect to the RPC port of a worker.
     let tester = report.node?.product == Product.dkron.name ? "a server" : "one of them"

@@ -13,7 +13,7 @@ struct JoinStatusText {
   var suggestions: SuggestedCommands = .unchanged
 
   var text: String {
-    let diagnosis = status.shownDiagnosis
+    let diagnosis = status.diagnosis
     // A line break after a long name would separate it from the state.
     let headline = status.node.count > 50 ? status.headline.excerpt(limit: 4000) : cleaned(status.headline)
     var lines = [palette.paint(headline, as: diagnosis.severity)]
@@ -22,7 +22,7 @@ struct JoinStatusText {
       lines.append("  " + (hasFailed ? palette.paint(line, as: diagnosis.severity ?? .note) : line))
     }
     if let seeds = status.seedLine { lines.append("  " + cleaned(seeds)) }
-    lines += (status.votes ?? []).map { cleaned($0.summary) }
+    lines += status.votes.map { cleaned($0.summary) }
     let next = status.isOutside && diagnosis.severity != nil ? "'\(ProgramName.current) doctor' tests all seeds.\n" : ""
     return lines.map { $0 + "\n" }.joined() + FindingText(palette: palette, width: width).text(of: diagnosis)
       + suggestions.completing(next)

@@ -84,7 +84,7 @@ struct ViewTests {
     let findings = try #require(views.doctor.diagnosis).findings
     let text = DoctorText(views.doctor).text
     #expect(findings.count { $0.severity != .note } == situation.mistakeCount, "\(text)")
-    let all = findings + views.status.shownDiagnosis.findings
+    let all = findings + views.status.diagnosis.findings
     let remedies = Set(all.flatMap { [$0.remedy] + $0.details.map(\.remedy) }.compactMap(\.self))
     for view in ["doctor", "join-status"] {
       let text = views.texts[view] ?? ""
@@ -188,18 +188,5 @@ struct ViewTests {
       #expect(text.contains("\u{1B}[31mproblem\u{1B}[0m: ") == isColoured)
       #expect(text.replacing(/\x1B\[\d+m/, with: "") == plain)
     }
-  }
-
-  @Test("The answers of an agent of 0.4.0, which has no diagnosis, show their problems")
-  func olderAgent() throws {
-    let problems = #""problems":[{"kind":"no_leader","message":"no leader; open it","seconds":40,"affected":[]}]"#
-    let status = #"{"attempt":1,"entries":[],"gaveUp":false,"membership":"gossip","node":"a","peers":2,"seeds":"","#
-    let joined = try JSONDecoder().decode(
-      JoinStatus.self, from: Data("\(status)\"phase\":\"joined\",\(problems)}".utf8))
-    #expect(JoinStatusText(status: joined).text.hasSuffix("\nproblem: no leader (for 40s)\n  remedy: open it\n"))
-    let lists = ["entries", "seeds", "clusters", "members", "votes"].map { "\"\($0)\":[]," }.joined()
-    let rest = #""settings":"","examinesAgent":true,"notChecked":"","warnings":["a NAT"]"#
-    let report = try JSONDecoder().decode(DoctorReport.self, from: Data("{\(lists)\(rest),\(problems)}".utf8))
-    #expect(DoctorText(report).text.contains("problem: no leader\n  remedy: open it\nnote: a NAT\n1 problem found"))
   }
 }

@@ -8,7 +8,6 @@ extension JoinStatus {
     let others = peers == 1 ? "1 other live member" : "\(peers) other live members"
     let kind = membership == "gossip" ? "" : ", membership \(membership)"
     let age = membershipError == nil ? "" : " (last known)"
-    let diagnosis = shownDiagnosis
     return "\(node): \(progress), \(others)\(age)\(kind)" + (diagnosis.severity == nil ? "" : "; \(diagnosis.headline)")
   }
 

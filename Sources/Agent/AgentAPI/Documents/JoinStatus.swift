@@ -32,7 +32,7 @@ package struct JoinStatus: Codable, Sendable {
     package var error: String?
     /// True if the last successful lookup has not read its list to the end, because this node had joined; else nil.
     package var hasSkippedPages: Bool?
-    /// The age of the result in whole seconds; nil before the first lookup has ended, and if an older agent responds.
+    /// The age of the result in whole seconds; nil before the first lookup has ended.
     package var secondsAgo: Int?
     /// Whether the entry leads to no member: its lookup fails or finds nothing, or none of its seeds can be joined.
     package var hasFailed: Bool?
@@ -64,11 +64,11 @@ package struct JoinStatus: Codable, Sendable {
     package var event: String
     /// The facts, the results and the hint, in the words of the log.
     package var details: String
-    /// The result in a sentence, without causes and remedies; nil if an older agent responds.
-    package var summary: String?
+    /// The result in a sentence, without causes and remedies.
+    package var summary: String
 
     /// Creates a result.
-    package init(secondsAgo: Int, number: Int?, event: String, details: String, summary: String? = nil) {
+    package init(secondsAgo: Int, number: Int?, event: String, details: String, summary: String) {
       self.secondsAgo = secondsAgo
       self.number = number
       self.event = event
@@ -117,14 +117,14 @@ package struct JoinStatus: Codable, Sendable {
   package var membershipError: String?
   /// The reason why other members cannot reach this node; nil if no problem is known.
   package var addressError: String?
-  /// The attempts and rejoin checks of the last hour, the newest first, at most 120; nil if an older agent responds.
-  package var attempts: [Attempt]?
-  /// The current problems, the most severe first; nil if an older agent responds. They do not change `isReady`.
-  package var problems: [Problem]?
-  /// The votes of Dkron, Consul or Nomad; empty in other clusters, and nil if an older agent responds.
-  package var votes: [VoteStatus]?
-  /// The problems, the pending findings and the notes; nil if an older agent responds.
-  package var diagnosis: Diagnosis?
+  /// The attempts and rejoin checks of the last hour, the newest first, at most 120.
+  package var attempts: [Attempt]
+  /// The current problems, the most severe first. They do not change `isReady`.
+  package var problems: [Problem]
+  /// The votes of Dkron, Consul or Nomad; empty in other clusters.
+  package var votes: [VoteStatus]
+  /// The problems, the pending findings and the notes.
+  package var diagnosis: Diagnosis
   /// Whether gossip is encrypted; nil if that is unknown.
   package var encrypted: Bool?
   /// The number of members that this node remembers from its last run; 0 once it has met a member in this one.
@@ -134,7 +134,7 @@ package struct JoinStatus: Codable, Sendable {
   package init(
     node: String, membership: String, phase: Phase, attempt: Int, gaveUp: Bool = false, peers: Int, entries: [Entry],
     seeds: String = "", hint: String? = nil, membershipError: String? = nil, addressError: String? = nil,
-    attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = [], diagnosis: Diagnosis? = nil
+    attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = [], diagnosis: Diagnosis
   ) {
     self.node = node
     self.membership = membership

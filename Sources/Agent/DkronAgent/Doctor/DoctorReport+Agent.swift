@@ -10,10 +10,10 @@ extension DoctorReport {
   ///   - hasOtherSettings: whether the tests used settings that differ from the agent's. Entries do not count here.
   mutating func add(_ agent: JoinStatus, isTrial: Bool, hasOtherSettings: Bool = false) {
     let haveTestsPassed = !hasProblem
-    var known = agent.shownDiagnosis.findings
+    var known = agent.diagnosis.findings
     // The agent is not in its cluster, but has not reported a problem yet. Turn its pending findings that block the
     // join into problems, unless a test with the agent's own settings and entries has already found a problem.
-    if agent.isOutside, agent.shownDiagnosis.problems.isEmpty, haveTestsPassed || isTrial {
+    if agent.isOutside, agent.diagnosis.problems.isEmpty, haveTestsPassed || isTrial {
       for index in known.indices
       where known[index].severity == .pending && known[index].kind.has(.blocksJoin) {
         known[index].severity = .problem

@@ -40,8 +40,8 @@ extension DoctorReport {
   /// - Parameter agent: the status of the running agent, which has watched the cluster for longer than the tests.
   mutating func add(_ leadership: Leadership, of cluster: ClusterView, agent: JoinStatus?, local: LocalFacts) {
     var leadership: Leadership = leadership
-    let agentVotes: VoteStatus? = agent?.votes?.first { $0.checked && $0.region == leadership.servers.id.place }
-    let hasWaited = agent?.shownDiagnosis.problems.contains { $0.kind == .noLeader } == true
+    let agentVotes: VoteStatus? = agent?.votes.first { $0.checked && $0.region == leadership.servers.id.place }
+    let hasWaited = agent?.diagnosis.problems.contains { $0.kind == .noLeader } == true
     // If no server's answer marks a voter as the leader, the tests may still presume that there is a leader. Do not
     // presume that if the running agent knows better. The agent may have waited in vain for a leader to be marked, or
     // it may have seen the only voter stop being marked.
@@ -67,7 +67,7 @@ extension DoctorReport {
     if finding.kind.has(.passesWithRestart) {
       // Gossip keeps the record of a member for about 30 seconds after the member fails. So a dead voter that still has
       // a record may just be restarting.
-      return agent?.votes?.contains(where: \.checked) == true
+      return agent?.votes.contains(where: \.checked) == true
         || leadership.deadVoters.allSatisfy { cluster.gone[$0.name] != nil || cluster.leavers.contains($0.name) }
     }
     // The leader updates the list of voters only once a minute, so a new server may not be a voter yet.

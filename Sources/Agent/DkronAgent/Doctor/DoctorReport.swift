@@ -87,8 +87,8 @@ package struct DoctorReport: Codable, Sendable {
   package var clusters: [Cluster] = []
   package var members: [Member] = []
   package var votes: [VoteStatus] = []
-  /// The merged findings, one for each root cause; nil if an agent of version 0.4.0 ran the tests.
-  package private(set) var diagnosis: Diagnosis?
+  /// The merged findings, one for each root cause.
+  package private(set) var diagnosis: Diagnosis = .init([], calmHeadline: "")
   /// The messages of all notes and pending findings, from both the tests and the agent. Unlike in `diagnosis`, related
   /// findings are not merged. Warnings do not affect the exit code.
   package private(set) var warnings: [String] = []
@@ -102,21 +102,6 @@ package struct DoctorReport: Codable, Sendable {
   var hasFailedQuery: Bool = false
   /// Whether the command could not tell which agent the user means, and so has run no tests.
   package internal(set) var isUndecided: Bool = false
-
-  /// The diagnosis to show to the user. An agent of version 0.4.0 sends no `diagnosis`, so in that case it is built
-  /// from `problems` and `warnings`.
-  package var shownDiagnosis: Diagnosis {
-    if let diagnosis { return diagnosis }
-    let faults = problems.map { problem in
-      let kind = Finding.Kind(rawValue: problem.kind) ?? .unknown
-      let subjects = problem.affected.isEmpty ? "" : "\(problem.affected.abridged): "
-      let lines = (subjects + problem.message).split(separator: "\n").map(String.init)
-      let quote = kind == .configuration ? Array(lines.dropFirst()) : []
-      return Finding(kind, .init(Explanation(splitting: lines.first ?? ""), lines: quote))
-    }
-    let notes = warnings.map { Finding(.unknown, Explanation(splitting: $0), severity: .note) }
-    return Diagnosis(faults + notes, calmHeadline: "")
-  }
 
   var hasProblem: Bool { findings.contains { $0.severity == .problem } }
 

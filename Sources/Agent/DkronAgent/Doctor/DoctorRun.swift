@@ -83,11 +83,9 @@ package struct DoctorRun {
     progress("the agent runs the tests")
     switch await Self.send(completedRequest, to: agent) {
     case .success(let response):
-      if response.status == 200, let report = try? JSONDecoder().decode(DoctorReport.self, from: Data(response.body)) {
-        return report
-      }
-      let reason = [200, 404].contains(response.status) ? "the agent is another release" : response.errorMessage
-      return try await test(since: reason, in: agent.folder, beside: agent).concluded(with: agent.suggestions)
+      guard response.isRejection else { return try response.decode(DoctorReport.self) }
+      let report = try await test(since: response.errorMessage, in: agent.folder, beside: agent)
+      return report.concluded(with: agent.suggestions)
     case .failure(let failure):
       // An agent that cannot write to its data-dir accepts no commands, but still reports its status.
       let isAnswering: Bool = await agent.status() != nil
@@ -196,7 +194,6 @@ extension LocalAgent: ExaminedAgent {
   func memberList() async -> [Member]? { await document(at: "/v1/members") }
 
   private func document<Document: Decodable>(at path: String) async -> Document? {
-    guard let body = try? await get(path).body else { return nil }
-    return try? JSONDecoder().decode(Document.self, from: Data(body))
+    try? await get(path).decode(Document.self)
   }
 }

@@ -13,7 +13,7 @@ extension NodeService {
       "dkron_build_info", "The version of dkron; the value is always 1.", [(["version": Version.current], 1)])
     let process = await BlockingExecutor.run { ProcessMetrics.families() }
     let status = await joinStatus()
-    let general = [build, MetricFamily(problems: status.problems ?? [])] + configurationMetrics + process
+    let general = [build, MetricFamily(problems: status.problems)] + configurationMetrics + process
     guard let node = runningNode else { return general }
     let driver = MetricFamily(
       "dkron_membership_info", "The membership driver; the value is always 1.",
@@ -24,7 +24,7 @@ extension NodeService {
         Member.Status.allCases.map { status in (status.rawValue, members.count { $0.status == status }) })
     }
     let name: String? = await node.driver.localMember?.name
-    let own = (node.agentDriver?.metrics ?? []) + VoteMetrics.families(of: status.votes ?? [], node: name)
+    let own = (node.agentDriver?.metrics ?? []) + VoteMetrics.families(of: status.votes, node: name)
     let isAvailable = MetricFamily(
       "dkron_membership_available", "Whether the agent can read the members: 1 or 0.", members == nil ? 0 : 1)
     return general + [driver, isAvailable] + [members].compactMap(\.self) + RetryJoinMetrics.families(of: node.status)

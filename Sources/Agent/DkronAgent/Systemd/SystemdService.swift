@@ -41,9 +41,9 @@ struct SystemdService: Service {
   static func describe(_ join: JoinStatus) -> String {
     var text: String = join.headline
     if join.membershipError != nil {
-      let remedy = join.shownDiagnosis.findings.first { [.program, .programStarting].contains($0.kind) }?.remedy
+      let remedy = join.diagnosis.findings.first { [.program, .programStarting].contains($0.kind) }?.remedy
       text += remedy.map { " | \($0)" } ?? ""
-    } else if join.phase != .joined, let attempt = join.attempts?.first, attempt.number != nil {
+    } else if join.phase != .joined, let attempt = join.attempts.first, attempt.number != nil {
       text = "\(attempt.event) \(attempt.details)"
     }
     return UntrustedText.excerpt(text, limit: statusLimit)

@@ -48,8 +48,8 @@ struct ForceLeave: AsyncParsableCommand {
   /// Returns whether a member may be a server, and no leader is there to remove its vote.
   static func keepsVote(_ member: Member?, in status: JoinStatus) -> Bool {
     let lacksLeader =
-      status.shownDiagnosis.findings.contains { [.noServers, .noLeader].contains($0.kind) }
-      || status.votes?.contains { $0.checked && $0.leaders.isEmpty && $0.leaderUnknown != true } == true
+      status.diagnosis.findings.contains { [.noServers, .noLeader].contains($0.kind) }
+      || status.votes.contains { $0.checked && $0.leaders.isEmpty && $0.leaderUnknown != true }
     // Some time after a failure, only the name of a member is known.
     return lacksLeader && member.map { $0.isServer || $0.tags.isEmpty } ?? true
   }

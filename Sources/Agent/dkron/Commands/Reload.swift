@@ -17,7 +17,7 @@ struct Reload: AsyncParsableCommand {
   func run() async throws {
     // The agent may have to wait for an earlier reload, and for files that hang.
     let response: LocalAgent.Response = try await local.agentToChange().post("/v1/reload", within: .seconds(30))
-    let result: ReloadResponse = try Self.result(in: response)
+    let result: ReloadResponse = try response.decode(ReloadResponse.self)
     if json {
       StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
       if !result.isAccepted { throw CommandFailure(.configuration, "") }
@@ -29,16 +29,6 @@ struct Reload: AsyncParsableCommand {
     }
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 4000))\n") }
     for line in Self.lines(for: result) { StandardOutput.write("\(UntrustedText.excerpt(line, limit: 4000))\n") }
-  }
-
-  private static func result(in response: LocalAgent.Response) throws(CommandFailure) -> ReloadResponse {
-    guard response.status != 404 else {
-      throw CommandFailure(
-        .unavailable,
-        "cannot reload: the agent is of an earlier version without this command; send it SIGHUP and read its log, or "
-          + "restart it")
-    }
-    return try response.decode(ReloadResponse.self)
   }
 
   private static func lines(for result: ReloadResponse) -> [String] {

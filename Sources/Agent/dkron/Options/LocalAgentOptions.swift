@@ -55,16 +55,3 @@ extension LocalAgent {
     return (try response.decode(type), String(decoding: response.body, as: UTF8.self))
   }
 }
-
-extension LocalAgent.Response {
-  /// Decodes the body. Throws the agent's error message if the agent has rejected the request.
-  func decode<Document: Decodable>(_ type: Document.Type) throws(CommandFailure) -> Document {
-    guard status == 200 else { throw CommandFailure(status == 400 ? .configuration : .unavailable, errorMessage) }
-    do {
-      return try JSONDecoder().decode(type, from: Data(body))
-    } catch {
-      throw CommandFailure(
-        .unavailable, "cannot read the agent's response; use the same version of dkron as the agent")
-    }
-  }
-}

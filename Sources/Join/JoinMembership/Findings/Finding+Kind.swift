@@ -57,12 +57,6 @@ extension Finding {
     case unusedEntries = "unused_entries"
     case lookupWarning = "lookup_warning"
     case alone
-    /// Stands for any decoded kind that this release does not know, such as a kind from a later release.
-    case unknown
-
-    package init(from decoder: any Decoder) throws {
-      self = Kind(rawValue: try String(from: decoder)) ?? .unknown
-    }
 
     /// The position of this kind in `allCases`. A lower rank means a worse finding.
     var rank: Int { Self.allCases.firstIndex(of: self) ?? .max }
@@ -104,7 +98,7 @@ extension Finding {
       case .memberUnreachable: Traits(.members, .silence, [])
       case .notApplied, .programRestarts: Traits(.machine, .state, [])
       case .failedMembers: Traits(.members, .overview, [])
-      case .fewServers, .leaderUnknown, .unknown: Traits(.servers, .overview, [])
+      case .fewServers, .leaderUnknown: Traits(.servers, .overview, [])
       case .unusedEntries, .lookupWarning: Traits(.entries, .overview, [.blocksJoin])
       case .alone: Traits(.join, .overview, [.blocksJoin])
       }

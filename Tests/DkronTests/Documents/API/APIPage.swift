@@ -112,8 +112,7 @@ struct APIPage {
       ## Objects
 
       In the tables, `a.b` is the field `b` of the object `a`, and `a[].b` is that field in each element of the array
-      `a`. `NAME` stands for any key. An optional field is omitted if it does not apply, if its value is unknown, or if
-      the agent is from a release that did not have it.
+      `a`. `NAME` stands for any key. An optional field is omitted if it does not apply, or if its value is unknown.
       """
     return [introduction] + objects.flatMap(Self.section)
   }
