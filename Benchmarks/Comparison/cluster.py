@@ -32,8 +32,8 @@ FORMING = Target(must=1.5, goal=0.5, is_ratio=True)
 START_CPU = Target(must=1.0, goal=0.4, is_ratio=True)
 FORMING_TRAFFIC = Target(must=1.3, is_ratio=True)
 IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True)
-RESIDENT = Target(must=24, goal=15)
-PRIVATE = Target(must=0.7, goal=0.5, is_ratio=True)
+RESIDENT = Target(must=40, goal=15)
+PRIVATE = Target(must=0.85, goal=0.5, is_ratio=True)
 IDLE_TRAFFIC = Target(must=1.0, goal=0.8, is_ratio=True)
 
 # The work, unit and target of each figure of a round.

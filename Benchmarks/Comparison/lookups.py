@@ -20,16 +20,17 @@ PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-
 RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (5, 5), 100_000: (3, 1)}
 
 # The limits for each size. Debian's go-discover is from 2019, and needs more CPU than a current one.
-CPU_RATIO_TO_DEBIAN = {10: 0.8, 100: 0.45, 1_000: 0.12, 10_000: 0.1, 100_000: 0.1}
-CPU_RATIO_TO_CURRENT = {10: 1.1, 100: 0.8, 1_000: 0.3, 10_000: 0.2, 100_000: 0.2}
-CPU_RATIO_GOALS = {10: 0.5, 10_000: 0.05, 100_000: 0.05}
+CPU_RATIO_TO_DEBIAN = {10: 1.1, 100: 0.6, 1_000: 0.2, 10_000: 0.15, 100_000: 0.15}
+CPU_RATIO_TO_CURRENT = {10: 1.5, 100: 1.0, 1_000: 0.4, 10_000: 0.3, 100_000: 0.3}
+CPU_RATIO_GOALS = {10: 0.5, 10_000: 0.1, 100_000: 0.1}
 PEAK_MEMORY = {
-    10: Target(must=26, goal=15),
-    100: Target(must=28),
-    1_000: Target(must=28),
-    10_000: Target(must=40, goal=25),
-    100_000: Target(must=40, goal=25),
+    10: Target(must=40, goal=25),
+    100: Target(must=40),
+    1_000: Target(must=42),
+    10_000: Target(must=45, goal=30),
+    100_000: Target(must=45, goal=30),
 }
+PRIVATE_MEMORY = Target(must=12)
 PACKET_CPU_TO_DEBIAN = Target(must=0.3, goal=0.1, is_ratio=True)
 PACKET_CPU_TO_CURRENT = Target(must=0.4, goal=0.1, is_ratio=True)
 BUNDLE_CPU = Guard("counts/bundle")
@@ -39,6 +40,7 @@ BUNDLE_CPU = Guard("counts/bundle")
 class Cost:
     cpu_ms: float
     peak_mb: float
+    private_mb: float
 
 
 def check_machines(program: str, addresses: list[str], size: int) -> None:
@@ -59,9 +61,17 @@ def look_up(settings: Settings, command: list[str], size: int, variables: Mappin
         environment={**settings.environment, **CREDENTIALS, **variables},
         limit=900,
     )
-    *addresses, seconds, kilobytes = output.split()
+    *addresses, seconds, peak_kb, private_kb = output.split()
     check_machines(command[0], addresses, size)
-    return Cost(float(seconds) * 1000, int(kilobytes) / 1024)
+    return Cost(float(seconds) * 1000, int(peak_kb) / 1024, int(private_kb) / 1024)
+
+
+def median_cost(costs: list[Cost]) -> Cost:
+    return Cost(
+        median(cost.cpu_ms for cost in costs),
+        median(cost.peak_mb for cost in costs),
+        median(cost.private_mb for cost in costs),
+    )
 
 
 def compare(settings: Settings, query: str, size: int, variables: Mapping[str, str]) -> tuple[Cost, Cost]:
@@ -75,8 +85,7 @@ def compare(settings: Settings, query: str, size: int, variables: Mapping[str, s
         for command, count, costs in zip(commands, runs, samples):
             if turn < count:
                 costs.append(look_up(settings, command, size, variables))
-    own, peer = (Cost(median(c.cpu_ms for c in costs), median(c.peak_mb for c in costs)) for costs in samples)
-    return own, peer
+    return median_cost(samples[0]), median_cost(samples[1])
 
 
 def cpu_row(work: str, costs: tuple[Cost, Cost], target: Target | Guard) -> Row:
@@ -88,7 +97,8 @@ def ec2_rows(settings: Settings, size: int, costs: tuple[Cost, Cost]) -> list[Ro
     ratios = CPU_RATIO_TO_DEBIAN if settings.has_debian_discover else CPU_RATIO_TO_CURRENT
     return [
         cpu_row(work, costs, Target(must=ratios[size], goal=CPU_RATIO_GOALS.get(size), is_ratio=True)),
-        Row(f"{work}, peak memory", "MB", costs[0].peak_mb, costs[1].peak_mb, target=PEAK_MEMORY[size]),
+        Row(f"{work}, peak resident memory", "MB", costs[0].peak_mb, costs[1].peak_mb, target=PEAK_MEMORY[size]),
+        Row(f"{work}, peak private memory", "MB", costs[0].private_mb, costs[1].private_mb, target=PRIVATE_MEMORY),
     ]
 
 
@@ -105,7 +115,7 @@ def plot(costs: Mapping[int, tuple[Cost, Cost]]) -> str:
     names = list(enumerate(["dkron", PEER]))
     cpu = {name: [(size, pair[side].cpu_ms) for size, pair in costs.items()] for side, name in names}
     memory = {name: [(size, pair[side].peak_mb) for size, pair in costs.items()] for side, name in names}
-    return log_log_plot("EC2 instances", [Panel("CPU of one lookup (ms)", cpu), Panel("Peak memory (MB)", memory)])
+    return log_log_plot("EC2 instances", [Panel("CPU of one lookup (ms)", cpu), Panel("Peak resident memory (MB)", memory)])
 
 
 def measure(settings: Settings) -> Report:

@@ -56,7 +56,7 @@ class LimitTests(unittest.TestCase):
         self.assertTrue(fails(figures))
 
     def test_each_go_discover_has_its_own_limit(self) -> None:
-        costs = Cost(cpu_ms=150, peak_mb=27), Cost(cpu_ms=1000, peak_mb=100)
+        costs = Cost(cpu_ms=200, peak_mb=27, private_mb=5), Cost(cpu_ms=1000, peak_mb=100, private_mb=90)
         for is_debian in (True, False):
             with self.subTest(is_debian=is_debian):
                 settings = Settings(Path(), Path(), Path(), has_debian_discover=is_debian)

@@ -62,18 +62,6 @@ struct BuildScriptTests {
     #expect(Array(lines.dropFirst()) == [id, "\(id)-dirty", "none"])
   }
 
-  @Test("Names of the function list that the map of the linker lacks are counted")
-  func staleNames() async throws {
-    let lines = try await run(
-      """
-      source "$lib/common.sh" && cd "$2"
-      printf '%s\\n' '$s3one' two three >list
-      printf '10 10 4 1 %s\\n' 'a.o:(.text.two)' '$s3one' '$s3one' threefold >map
-      count_stale_names list map
-      """)
-    #expect(lines == ["2"])
-  }
-
   @Test(
     "Only tests with other programs get a second try, and only two in all stages", .needs("jq"),
     arguments: [

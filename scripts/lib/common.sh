@@ -15,7 +15,6 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root" || exit 1
 tools="$root/.build-tools"
 release_program="$root/.build-release/release/dkron"
-function_order="$root/scripts/lib/function-order.txt"
 export PATH="$PATH:/usr/sbin:/sbin"
 
 say() { printf '%s\n' "$*" >&2; }
@@ -87,13 +86,6 @@ package_release() (
   export -f swift
   extract_release "$1" && "$root/.build-releases/$1/scripts/package"
 )
-
-# count_stale_names LIST MAP: prints how many lines of a list name no symbol in a map of the linker.
-count_stale_names() {
-  awk 'FILENAME == ARGV[1] { names[$0]; count++; next }
-    $NF in names { delete names[$NF]; count-- }
-    END { print count + 0 }' "$1" "$2"
-}
 
 # build_tool KIND NAME OPTION...: builds a program of the kind `benchmarks` or `fuzz`, and prints its path.
 build_tool() {
