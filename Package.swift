@@ -85,11 +85,6 @@ let package = Package(
     .executable(name: "dkron", targets: ["dkron"]),
     .library(name: "PeerDiscovery", targets: ["PeerDiscovery"]),
     .library(name: "PeerGossip", targets: ["PeerGossip"]),
-    // The products of the first release. New programs use PeerDiscovery.
-    .library(
-      name: "JoinDiscovery",
-      targets: ["AddressTemplate", "CloudHTTP", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "NameResolution"]),
-    .library(name: "RetryJoin", targets: ["RetryJoin", "JoinMembership"]),
   ],
   traits: [
     .trait(
@@ -181,7 +176,7 @@ let package = Package(
     ),
 
     Folder.discovery.library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
-    Folder.discovery.library("DNSProviders", ["JoinDiscovery", "JoinPrimitives"]),
+    Folder.discovery.library("DNSProviders", ["JoinDiscovery", "JoinPrimitives", "LocalSystem"]),
     Folder.discovery.library(
       "JoinProviders",
       [
@@ -192,7 +187,7 @@ let package = Package(
     Folder.discovery.library(
       "CloudHTTP",
       [
-        expat, "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "NameResolution",
+        expat, "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "NameResolution",
         asyncHTTPClient, logging, nioCore, nioHTTP1, nioHTTPCompression, nioPosix, nioSSL, nioTLS,
       ]
     ),
@@ -258,10 +253,11 @@ let package = Package(
     tests("JoinPrimitives", ["JoinPrimitives"]),
     tests("YAMLTree", ["YAMLTree"]),
     tests("JoinCryptography", ["JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
-    tests("JoinDiscovery", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit"]),
+    tests("JoinDiscovery", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
     tests("LocalSystem", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
     tests(
-      "NameResolution", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "NameResolution", nioCore, nioPosix]),
+      "NameResolution",
+      ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NameResolution", nioCore, nioPosix]),
     tests(
       "NodeAddress", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NodeAddress", "PeerDiscovery"]),
     tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives", "LocalSystem"]),
@@ -277,7 +273,7 @@ let package = Package(
       "JoinProviders",
       [
         "CloudHTTP", "CloudSigning", "DNSProviders", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
-        "JoinProviders", "JoinTestKit", "PeerDiscovery", "SSHAgent",
+        "JoinProviders", "JoinTestKit", "LocalSystem", "PeerDiscovery", "SSHAgent",
       ],
       fixtures: true
     ),
@@ -325,13 +321,15 @@ let package = Package(
       "PeerGossip",
       ["JoinPrimitives", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip"]),
     tests(
-      "AgentConfiguration", ["AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "YAMLTree"],
+      "AgentConfiguration",
+      ["AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "YAMLTree"],
       fixtures: true),
     tests(
       "Dkron",
       [
         "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "JoinProviders", "JoinTestKit", "RetryJoin", "SidecarMembership", "StatusServer", "dkron", argumentParser,
+        "JoinProviders", "JoinTestKit", "LocalSystem", "RetryJoin", "SidecarMembership", "StatusServer", "dkron",
+        argumentParser,
       ]),
     tests("DkronRPC", ["DkronRPC", "JoinMembership", "JoinPrimitives", "JoinTestKit"]),
     tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),

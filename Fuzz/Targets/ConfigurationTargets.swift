@@ -2,6 +2,7 @@ import AddressTemplate
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import YAMLTree
 
 @testable import AgentConfiguration

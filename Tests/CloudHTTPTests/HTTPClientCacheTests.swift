@@ -1,6 +1,7 @@
 import AsyncHTTPClient
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import CloudHTTP

@@ -2,6 +2,7 @@ import AsyncHTTPClient
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import NIOCore
 import Testing
 

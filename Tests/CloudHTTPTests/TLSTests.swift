@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Trusted certificates", .realTime, .needs("openssl"))

@@ -1,5 +1,6 @@
 import Glibc
 import JoinDiscovery
+import LocalSystem
 import NIOCore
 import Testing
 

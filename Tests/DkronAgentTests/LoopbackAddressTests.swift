@@ -4,6 +4,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import NodeAddress
 import RetryJoin
 import Testing

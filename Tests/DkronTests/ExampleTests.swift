@@ -3,6 +3,7 @@ import Foundation
 import JoinDiscovery
 import JoinProviders
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Example configuration files")

@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinPrimitives
 import JoinProviders
 import JoinTestKit
+import LocalSystem
 
 extension AsyncHTTPTransport {
   /// Looks up an entry over this transport. Returns the report and all seeds.

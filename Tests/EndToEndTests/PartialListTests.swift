@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Lists of a web server that may be incomplete", .realTime)

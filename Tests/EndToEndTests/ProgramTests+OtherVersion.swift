@@ -31,7 +31,7 @@ extension ProgramTests {
           try await server.waitForLine(containing: "ready")
           for command in commands {
             let result = try await program.run(command + ["--data-dir", program.folder])
-            #expect(result.status == 69, "\(command)")
+            #expect(result.status == .code(69), "\(command)")
             #expect(result.errors.contains("restart the agent"), "\(command)")
           }
         }

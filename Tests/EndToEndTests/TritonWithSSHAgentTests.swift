@@ -3,6 +3,7 @@ import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite(

@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import DNSProviders

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 /// Tests options and environment variables whose value must be the path of a file.

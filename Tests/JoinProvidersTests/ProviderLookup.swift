@@ -3,6 +3,7 @@ import JoinDiscovery
 import JoinPrimitives
 import JoinProviders
 import JoinTestKit
+import LocalSystem
 
 /// Looks up entries in tests, with a fake environment, file system and clock.
 struct ProviderLookup {

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Metadata services that are slow or silent")

@@ -2,6 +2,7 @@ import Glibc
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import NameResolution
 import Synchronization
 import Testing

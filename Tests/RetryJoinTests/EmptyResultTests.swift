@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import LocalSystem
 import Testing
 
 @testable import RetryJoin

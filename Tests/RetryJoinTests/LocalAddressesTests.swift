@@ -1,3 +1,4 @@
+import JoinMembership
 import JoinPrimitives
 import Testing
 

@@ -2,6 +2,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import RetryJoin
@@ -81,7 +82,7 @@ struct MissingNameTests {
   @Test("The error of a real lookup is recognized, and the log names the missing name")
   func lookup() async throws {
     let session = DiscoverySession(registry: ProviderRegistry([]), context: .test(resolver: ScriptedResolver()))
-    let report = await EntrySource(try JoinEntry.parse("b.example"), session: session).lookUp { _ in }
+    let report = await EntrySource(try JoinEntry.parse("b.example"), session: session).lookUp(demand: nil) { _ in }
     var loop = startedLoop()
     loop.send(.lookupFinished(1, report))
     let attempt = try #require(loop.reports.first)

@@ -2,6 +2,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import RetryJoin

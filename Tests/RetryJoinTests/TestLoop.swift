@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 
 @testable import JoinMembership
 @testable import RetryJoin

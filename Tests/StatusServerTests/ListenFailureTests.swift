@@ -1,4 +1,5 @@
 import AgentAPI
+import JoinMembership
 import JoinTestKit
 import Testing
 

@@ -49,11 +49,9 @@ struct CodeTests {
     Ban(code: "String(format:", reason: "needs Foundation"),
     Ban(
       code: "@_exported", reason: "hides which module declares a name",
-      exceptions: [
-        "Sources/Discovery/JoinDiscovery/Exports.swift", "Sources/Join/PeerDiscovery/Exports.swift",
-        "Sources/Discovery/JoinProviders/Exports.swift", "Sources/Host/AddressTemplate/Exports.swift",
-        "Sources/Join/RetryJoin/Exports.swift",
-      ]),
+      exceptions: ["Sources/Join/PeerDiscovery/Exports.swift"]),
+    Ban(code: "@_documentation(", reason: "make it `package`, or let the documentation show it"),
+    Ban(code: "@available(*, deprecated", reason: "delete it, and give the upgrade step in the changelog"),
     Ban(code: "driver as? ", reason: "add the ability to DriverCapabilities", folders: ["Sources/Join"]),
     Ban(code: "driver is ", reason: "add the ability to DriverCapabilities", folders: ["Sources/Join"]),
     Ban(code: "@section(", reason: "a library installs no hook", exceptions: ["Sources/Agent/dkron"]),

@@ -15,11 +15,7 @@ struct LibraryTests {
     "Sources/Gossip/PeerGossip/PeerGossip.docc/PeerGossip.md",
   ]
 
-  /// The public types, without those that only programs for the first release use.
-  private static let publicTypes = Repository.swiftFiles(in: "Sources").flatMap { file in
-    zip(file.lines, file.lines.dropFirst()).filter { !$0.0.text.hasPrefix("@_documentation(visibility: internal)") }
-      .map(\.1).filter { $0.text.hasPrefix("public ") }
-  }.compactMap { line in
+  private static let publicTypes = Repository.swiftFiles(in: "Sources").flatMap(\.lines).compactMap { line in
     line.code.firstMatch(of: /^public (?:final )?(struct|class|enum|actor|protocol|typealias) (\w+)/)
       .map { (kind: String($0.1), name: String($0.2), line: line) }
   }
@@ -38,22 +34,19 @@ struct LibraryTests {
     expectNone(missing.map(\.line), "make it `package`, or list it on the landing page")
   }
 
-  @Test("PeerDiscovery exports the public types of the modules below it, and no name of the first release")
+  @Test("PeerDiscovery exports the modules below it that have public types")
   func exports() throws {
     let exported = try Repository.file("Sources/Join/PeerDiscovery/Exports.swift").lines(with: "@_exported")
-      .map { $0.text.trimmingCharacters(in: .whitespaces) }
-    let expected = Self.publicTypes.filter { !$0.line.file.contains(/\/Peer(Discovery|Gossip)\//) }.map {
-      "@_exported public import \($0.kind) \($0.line.file.split(separator: "/")[2]).\($0.name)"
-    }
-    #expect(Set(exported).symmetricDifference(expected) == [])
+      .compactMap { $0.text.split(separator: " ").last }
+    let modules = Self.publicTypes.map { $0.line.file.split(separator: "/")[2] }
+    #expect(Set(modules).symmetricDifference(exported) == ["PeerDiscovery", "PeerGossip"])
   }
 
   @Test("There is no new public enumeration, because no release could add a case to it")
   func enumerations() {
-    let hidden = #/(?ms)^@_documentation\(visibility: internal\)\npublic.*?^}/#
     let enumeration = #/(?m)^ *public enum (\w+).*\n(?: *\/\/.*\n)* *case /#
     let files = Repository.swiftFiles(in: "Sources").filter { !$0.lines(with: "public enum ").isEmpty }
-    let names = files.flatMap { $0.text.replacing(hidden, with: "").matches(of: enumeration) }.map(\.1)
+    let names = files.flatMap { $0.text.matches(of: enumeration) }.map(\.1)
     #expect(
       names.sorted() == [
         "AddressType", "Code", "Code", "Family", "Host", "HostPortError", "MembershipEvent", "OptionRule", "Phase",

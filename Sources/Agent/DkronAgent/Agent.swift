@@ -2,6 +2,7 @@ package import AgentAPI
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 package import Logging
 internal import NodeAddress
 internal import ServiceLifecycle

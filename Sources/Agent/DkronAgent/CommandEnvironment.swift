@@ -3,7 +3,7 @@ package import AgentConfiguration
 package import JoinDiscovery
 package import JoinPrimitives
 internal import JoinProviders
-internal import LocalSystem
+package import LocalSystem
 internal import PeerDiscovery
 
 /// The environment of a command: the variables of this process, its files and the providers.

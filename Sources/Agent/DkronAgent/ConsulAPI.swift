@@ -2,6 +2,7 @@ internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import JoinProviders
+internal import LocalSystem
 internal import Logging
 internal import PeerDiscovery
 

@@ -3,6 +3,7 @@ package import AgentAPI
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
+internal import LocalSystem
 internal import NodeAddress
 internal import PeerDiscovery
 

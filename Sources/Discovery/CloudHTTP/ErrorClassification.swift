@@ -1,4 +1,5 @@
 public import JoinDiscovery
+import LocalSystem
 
 /// The meaning of an error response: its message, its remedy, and whether to repeat the request.
 ///

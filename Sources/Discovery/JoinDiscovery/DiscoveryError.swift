@@ -1,4 +1,5 @@
 package import JoinPrimitives
+package import LocalSystem
 
 /// An error from a lookup: what failed, why, and how the operator can correct it.
 public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertible {

@@ -1,11 +1,10 @@
 import DNSProviders
-public import JoinDiscovery
+package import JoinDiscovery
 
 /// The cloud providers that this package includes.
-@_documentation(visibility: internal)
-public enum BuiltinProviders {
+package enum BuiltinProviders {
   /// All providers, sorted by name.
-  public static let registry = ProviderRegistry(
+  package static let registry = ProviderRegistry(
     (clouds + ProviderRegistry.dns.providers).sorted { $0.declaration.name < $1.declaration.name })
 
   /// The providers of the trait `Clouds`. Add a new one here, and its name to `Builtins` in `PeerDiscovery`.

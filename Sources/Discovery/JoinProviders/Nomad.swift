@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds the instances of a service that Nomad itself registers, without Consul.
 ///

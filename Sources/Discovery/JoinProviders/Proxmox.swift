@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds virtual machines and containers of a Proxmox VE cluster by tag.
 ///

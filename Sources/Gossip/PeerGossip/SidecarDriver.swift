@@ -144,13 +144,6 @@ public final class SidecarDriver: MembershipDriver {
   public func markAsLeft(_ name: String, prune: Bool) async throws {
     try await sidecar.forceLeave(name, prune: prune)
   }
-
-  /// Throws `MembershipError`, because it cannot wait for the program.
-  @_documentation(visibility: internal)
-  @available(*, deprecated, message: "use markAsLeft(_:prune:)")
-  public func forceLeave(_ name: String, prune: Bool) throws {
-    throw MembershipError(.rejected, "this method cannot wait for the program", remedy: "call markAsLeft(_:prune:)")
-  }
 }
 
 extension SidecarDriver.Configuration {

@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import LocalSystem
 
 /// A sort key with its direction, such as `-size` for the template function `sort`.
 struct AddressOrder {

@@ -1,13 +1,12 @@
 package import JoinPrimitives
-internal import LocalSystem
+package import LocalSystem
 
 /// Templates that find addresses of this machine, such as `{{ GetPrivateIP }}`.
 ///
 /// The language is Go's text/template with the functions of HashiCorp's go-sockaddr
 /// (https://pkg.go.dev/github.com/hashicorp/go-sockaddr/template). A template has the same result as with go-sockaddr,
 /// except for ties in long lists, or an error if it uses an unsupported feature (see docs/address-templates.md).
-@_documentation(visibility: internal)
-public enum AddressTemplate {
+package enum AddressTemplate {
   /// The maximum length of a template in characters.
   static let maximumLength = 10_000
   /// The maximum depth of nested blocks and parentheses.

@@ -1,31 +1,30 @@
 internal import JoinPrimitives
 
 /// The environment variables and the host name that providers see. Tests can replace them.
-@_documentation(visibility: internal)
-public struct Environment: Sendable, ExpressibleByDictionaryLiteral {
+package struct Environment: Sendable, ExpressibleByDictionaryLiteral {
   /// All variables.
-  public let variables: [String: String]
+  package let variables: [String: String]
   /// The host name of this machine; empty if it is unknown.
   package let hostName: String
 
   /// Creates an environment.
-  public init(_ variables: [String: String], hostName: String = "") {
+  package init(_ variables: [String: String], hostName: String = "") {
     self.variables = variables
     self.hostName = hostName
   }
 
   /// Creates an environment without a host name.
-  public init(dictionaryLiteral elements: (String, String)...) {
+  package init(dictionaryLiteral elements: (String, String)...) {
     self.init(Dictionary(elements) { _, last in last })
   }
 
   /// The value of a variable; nil if it is unset or empty.
-  public subscript(name: String) -> String? {
+  package subscript(name: String) -> String? {
     variables[name].flatMap { $0.isEmpty ? nil : $0 }
   }
 
   /// Returns the value of the first of these variables that is set and not empty.
-  public func first(of names: [String]) -> String? {
+  package func first(of names: [String]) -> String? {
     names.lazy.compactMap { self[$0] }.first
   }
 

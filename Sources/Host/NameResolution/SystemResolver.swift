@@ -1,6 +1,6 @@
 internal import Glibc
-public import JoinPrimitives
-public import LocalSystem
+package import JoinPrimitives
+package import LocalSystem
 
 /// Resolves names with `getaddrinfo`, like other programs on this machine.
 ///
@@ -8,8 +8,7 @@ public import LocalSystem
 /// later callers with the same query wait for it. Lookups for IPv4, for IPv6 and for both families have separate
 /// threads, since some name servers never answer queries for one of the families. A lookup for both families also
 /// finds a name with many addresses if TCP to the name servers is blocked.
-@_documentation(visibility: internal)
-public final class SystemResolver: NameResolver {
+package final class SystemResolver: NameResolver {
   /// The addresses of a name, or the reason why they are unknown.
   package typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
@@ -46,7 +45,7 @@ public final class SystemResolver: NameResolver {
   }
 
   /// Returns the addresses of a name without duplicates, alternating between IPv4 and IPv6.
-  public func addresses(
+  package func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress] {
     var outcome: LongAnswerFallback.Outcome?

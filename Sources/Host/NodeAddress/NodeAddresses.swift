@@ -1,6 +1,6 @@
-package import AddressTemplate
+internal import AddressTemplate
 package import JoinPrimitives
-internal import LocalSystem
+package import LocalSystem
 
 /// The address at which this node listens for gossip, and the address that other members use.
 package struct NodeAddresses: Sendable {

@@ -63,16 +63,6 @@ public protocol MembershipDriver: Sendable {
   /// - Throws: ``MembershipError`` if there is no such member, if the member has neither failed nor left, or if the
   ///   layer does not support this operation. The default implementation always throws.
   func forceLeave(_ name: String, prune: Bool) async throws
-
-  // Drivers that were written for the first release implement the next two requirements. See Deprecated.swift.
-
-  @_documentation(visibility: internal)
-  @available(*, deprecated, message: "a driver needs no name")
-  static var name: String { get }
-
-  @_documentation(visibility: internal) @_disfavoredOverload
-  @available(*, deprecated, message: "use the join(_:) that takes an AsyncStream<[Seed]>")
-  func join(_ seeds: [Seed]) -> AsyncStream<SeedOutcome>
 }
 
 extension MembershipDriver {

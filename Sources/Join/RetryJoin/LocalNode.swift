@@ -1,20 +1,19 @@
-public import JoinMembership
+package import JoinMembership
 package import JoinPrimitives
 
 /// The facts about this node that decide which seeds are dialed.
-@_documentation(visibility: internal)
-public struct LocalNode: Sendable, Equatable {
+package struct LocalNode: Sendable, Equatable {
   /// The port at which to dial seeds that have no port. Nil while the port is unknown; such seeds wait until it is
   /// known.
-  public var joinPort: UInt16?
+  package var joinPort: UInt16?
   /// The default port of members. Set only if this node listens on a different port, and `joinPort` is merely assumed
   /// to be that different port.
   package var usualPort: UInt16?
   /// The addresses of this node.
-  public var addresses: LocalAddresses
+  package var addresses: LocalAddresses
 
   /// Creates a description of this node.
-  public init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
+  package init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {
     self.joinPort = joinPort
     self.usualPort = usualPort
     self.addresses = addresses

@@ -3,13 +3,13 @@ import JoinCryptography
 package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
+package import LocalSystem
 
 /// The file in which a node saves what it remembers about its own cluster and about other clusters.
 ///
 /// A fingerprint ties the file to one machine and one cluster label. The saved addresses are dialed only if the entries
 /// are also unchanged.
-@_documentation(visibility: internal)
-public struct PeersFile: Sendable {
+package struct PeersFile: Sendable {
   /// The digests that identify the configuration and the machine for which a peers file was written.
   package struct Fingerprint: Sendable {
     /// The digest that is written to the file. It leaves out the gossip key, because the key can change while the
@@ -96,7 +96,7 @@ public struct PeersFile: Sendable {
   private static let sizeLimit = 3 << 20
 
   /// The path of the file.
-  public let path: String
+  package let path: String
   private let folder: String
   private let ownsFolder: Bool
   private let files: any FileSystem

@@ -1,15 +1,14 @@
 import JoinDiscovery
 package import JoinMembership
 package import Logging
-public import ServiceLifecycle
+import ServiceLifecycle
 import Synchronization
 
 /// A service that finds other members and joins them, and does so again when this node loses its cluster.
 ///
 /// Call `run()` only once. The method returns when its task is canceled or the service is shut down gracefully. It
 /// throws `RetryJoinExhausted` if a limit is reached and the policy is `exit`.
-@_documentation(visibility: internal)
-public final class RetryJoinService: Service {
+package final class RetryJoinService: Service {
   /// A request that the loop handles.
   enum Request: Sendable {
     case reload([any LoopSource], RetryJoinConfiguration?)
@@ -81,7 +80,7 @@ public final class RetryJoinService: Service {
   }
 
   /// The current state of the loop.
-  public var status: RetryJoinStatus {
+  package var status: RetryJoinStatus {
     currentStatus.withLock { $0 }?.read() ?? firstStatus(on: clock)
   }
 
@@ -105,7 +104,7 @@ public final class RetryJoinService: Service {
   }
 
   /// Runs the retry loop until the service is stopped.
-  public func run() async throws {
+  package func run() async throws {
     try await run(on: clock)
   }
 

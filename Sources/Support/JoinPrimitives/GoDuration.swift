@@ -1,6 +1,5 @@
 /// Durations in the syntax of Go's `time.ParseDuration`: `300ms`, `30s`, `1m30s`, `2h`.
-@_documentation(visibility: internal)
-public enum GoDuration {
+package enum GoDuration {
   /// The length of each unit in nanoseconds. Unicode has two characters for `µ`, and Go accepts both.
   private static let unitLengths: [String: Int128] = [
     "ns": 1, "us": 1000, "µs": 1000, "μs": 1000, "ms": 1_000_000, "s": 1_000_000_000, "m": 60_000_000_000,
@@ -13,7 +12,7 @@ public enum GoDuration {
   /// Parses a duration. Only `0` needs no unit.
   ///
   /// Returns nil if it is invalid, longer than 285 years, or contains a number of more than 19 characters.
-  public static func parse(_ text: String) -> Duration? {
+  package static func parse(_ text: String) -> Duration? {
     let isNegative = text.hasPrefix("-")
     var rest = isNegative || text.hasPrefix("+") ? text.dropFirst() : text[...]
     if rest == "0" { return .zero }
@@ -48,7 +47,7 @@ public enum GoDuration {
   }
 
   /// Returns the duration without units that are zero: `1h`, `1m30s`, `1.5s`. Fractions of a millisecond are dropped.
-  public static func format(_ duration: Duration) -> String {
+  package static func format(_ duration: Duration) -> String {
     let (wholeSeconds, attoseconds) = duration.components
     let milliseconds = Int(wholeSeconds) * 1000 + Int(attoseconds / 1_000_000_000_000_000)
     if milliseconds < 0 { return "-\(format(.zero - duration))" }
@@ -68,10 +67,9 @@ public enum GoDuration {
 }
 
 /// Booleans in the syntax of Go's `strconv.ParseBool`.
-@_documentation(visibility: internal)
-public enum GoBool {
+package enum GoBool {
   /// Parses a Boolean; nil if it is invalid.
-  public static func parse(_ text: String) -> Bool? {
+  package static func parse(_ text: String) -> Bool? {
     switch text {
     case "1", "t", "T", "TRUE", "true", "True": true
     case "0", "f", "F", "FALSE", "false", "False": false

@@ -73,14 +73,11 @@ public struct IPAddress: Hashable, Sendable {
   package var bitWidth: Int { family == .v4 ? 32 : 128 }
 
   /// `127.0.0.1`.
-  @_documentation(visibility: internal)
-  public static let loopbackV4 = IPAddress(0x7F00_0001, family: .v4)
+  package static let loopbackV4 = IPAddress(0x7F00_0001, family: .v4)
   /// `0.0.0.0`. A socket that is bound to it listens on all interfaces.
-  @_documentation(visibility: internal)
-  public static let anyV4 = IPAddress(0, family: .v4)
+  package static let anyV4 = IPAddress(0, family: .v4)
   /// `::`. A socket that is bound to it listens on all interfaces.
-  @_documentation(visibility: internal)
-  public static let anyV6 = IPAddress(0, family: .v6)
+  package static let anyV6 = IPAddress(0, family: .v6)
 }
 
 // MARK: - Networks

@@ -17,8 +17,7 @@ public struct Secret: Sendable, Hashable {
   public var isEmpty: Bool { value.isEmpty }
 
   /// The text that is printed instead of a secret.
-  @_documentation(visibility: internal)
-  public static let placeholder = "<secret>"
+  package static let placeholder = "<secret>"
 }
 
 extension Secret: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {

@@ -2,6 +2,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 
 @testable import GossipCore
 @testable import GossipMembership

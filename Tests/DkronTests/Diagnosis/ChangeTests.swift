@@ -20,12 +20,12 @@ struct ChangeTests {
     scene.cluster.machines["s4"] = .init(host: 4, isServer: true, ownVoters: ownVoters)
     scene.pass(seconds: 115)
     for diagnosis in [scene.status.diagnosis, scene.doctorReport.diagnosis] {
-      #expect(diagnosis?.severity == .pending)
-      #expect(diagnosis?.headline == "Dkron in 'global' has a server that waits for its vote")
-      #expect(diagnosis?.findings.first?.remedy?.hasPrefix("do not stop another server") == true)
+      #expect(diagnosis.severity == .pending)
+      #expect(diagnosis.headline == "Dkron in 'global' has a server that waits for its vote")
+      #expect(diagnosis.findings.first?.remedy?.hasPrefix("do not stop another server") == true)
     }
     scene.pass(seconds: 10)
-    #expect(scene.status.problems?.map(\.kind) == ["not_following"])
+    #expect(scene.status.problems.map(\.kind) == ["not_following"])
   }
 
   @Test("Changing leaders are one problem for as long as they change, and it ends a minute later")
@@ -36,7 +36,7 @@ struct ChangeTests {
     #expect(!scene.log.text.contains("problem ended"))
     scene.cluster.isUnsteady = false
     scene.pass(seconds: 70)
-    #expect(scene.status.diagnosis?.findings == [])
+    #expect(scene.status.diagnosis.findings == [])
   }
 
   @Test("Seeds that fail long after many workers were retired suggest no partition")
@@ -57,7 +57,7 @@ struct ChangeTests {
   mutating func unknownLeader() {
     scene.useDkron3(listensEverywhere: true)
     scene.pass(seconds: 60)
-    let names = VoteMetrics.families(of: scene.status.votes ?? [], node: "s1").map(\.name)
+    let names = VoteMetrics.families(of: scene.status.votes, node: "s1").map(\.name)
     #expect(names == ["dkron_votes_checked", "dkron_votes"])
     #expect(!ForceLeave.keepsVote(nil, in: scene.status))
   }
@@ -82,7 +82,7 @@ struct ChangeTests {
     for seconds in [60, 3600] {
       scene.pass(seconds: seconds)
       let text = JoinStatusText(status: scene.status).text
-      #expect(scene.status.diagnosis?.severity == (isCutOff ? .pending : nil), "\(text)")
+      #expect(scene.status.diagnosis.severity == (isCutOff ? .pending : nil), "\(text)")
       #expect(text.contains("may be cut off") == isCutOff)
       #expect(text.contains("force-leave") != isCutOff)
       #expect(!isCutOff || !DoctorText(scene.doctorReport).text.contains("force-leave"))

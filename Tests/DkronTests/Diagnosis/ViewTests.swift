@@ -32,15 +32,15 @@ struct ViewTests {
       status = try JSONDecoder().decode(JoinStatus.self, from: JSONEncoder().encode(scene.status))
       doctor = try JSONDecoder().decode(DoctorReport.self, from: JSONEncoder().encode(scene.doctorReport))
       log = scene.log.text
-      metric = MetricFamily(problems: status.problems ?? []).samples.filter { $0.value == 1 }.map(\.labels[0].value)
+      metric = MetricFamily(problems: status.problems).samples.filter { $0.value == 1 }.map(\.labels[0].value)
     }
 
     /// The texts of the views that show all severities.
     var texts: [String: String] {
-      let findings = status.diagnosis?.findings ?? []
+      let findings = status.diagnosis.findings
       return [
         "join-status": JoinStatusText(status: status).text,
-        "the page": ([status.diagnosis?.headline ?? ""] + findings.map(\.message)).joined(separator: "\n"),
+        "the page": ([status.diagnosis.headline] + findings.map(\.message)).joined(separator: "\n"),
         "doctor": DoctorText(doctor).text.split(whereSeparator: \.isWhitespace).joined(separator: " "),
         "doctor --json": (doctor.problems.map(\.message) + doctor.warnings).joined(separator: "\n"),
       ]
@@ -48,7 +48,7 @@ struct ViewTests {
 
     /// The texts of the views that show only problems.
     var alarms: [String: String] {
-      ["the log": log, "problems": (status.problems ?? []).map(\.message).joined(separator: "\n")]
+      ["the log": log, "problems": status.problems.map(\.message).joined(separator: "\n")]
     }
   }
 
@@ -63,7 +63,7 @@ struct ViewTests {
   func mistake(_ situation: Situation) throws {
     let views = try Views(situation)
     let worst = try #require(situation.worst)
-    let diagnosis = try #require(views.status.diagnosis)
+    let diagnosis = views.status.diagnosis
     let finding = try #require(diagnosis.findings.first { $0.kind == worst.kind }, "\(diagnosis)")
     let isProblem = worst.severity == .problem
     expect(situation, in: views.texts.merging(isProblem ? views.alarms : [:]) { $1 })
@@ -73,7 +73,7 @@ struct ViewTests {
     #expect(views.metric.first == (isProblem ? worst.kind.rawValue : nil))
     #expect(views.log.contains("kind=\(worst.kind.rawValue)") == isProblem)
     #expect(
-      views.doctor.diagnosis?.severity ?? .note <= worst.severity)
+      views.doctor.diagnosis.severity ?? .note <= worst.severity)
     #expect(views.doctor.problems.isEmpty == (!isProblem && !views.status.isOutside))
     #expect(views.texts["doctor"]?.contains("No problem found") == false)
   }
@@ -81,7 +81,7 @@ struct ViewTests {
   @Test("doctor has one finding for each mistake, and no view prints a remedy twice", arguments: mistakes)
   func once(_ situation: Situation) throws {
     let views = try Views(situation)
-    let findings = try #require(views.doctor.diagnosis).findings
+    let findings = views.doctor.diagnosis.findings
     let text = DoctorText(views.doctor).text
     #expect(findings.count { $0.severity != .note } == situation.mistakeCount, "\(text)")
     let all = findings + views.status.diagnosis.findings
@@ -97,13 +97,13 @@ struct ViewTests {
     arguments: Situation.serverMistakes)
   func headline(_ situation: Situation) throws {
     let views = try Views(situation)
-    #expect(views.doctor.diagnosis?.headline == views.status.diagnosis?.headline)
+    #expect(views.doctor.diagnosis.headline == views.status.diagnosis.headline)
   }
 
   @Test("A retired address is one problem for doctor, although the agent has a note about it")
   func retiredAddress() throws {
     let views = try Views(Situation("", entries: ["10.0.0.2", "10.0.0.9"]) { _ in })
-    #expect(views.doctor.diagnosis?.findings.map(\.kind) == [.timedOut])
+    #expect(views.doctor.diagnosis.findings.map(\.kind) == [.timedOut])
     #expect(views.texts["doctor"]?.contains("remove it from the entries") == true)
     #expect(views.doctor.problems.map(\.kind) == ["timed_out"])
     #expect(views.doctor.warnings.count == 1)
@@ -113,7 +113,7 @@ struct ViewTests {
   func unmergedProblems() throws {
     let views = try Views(Situation.joinMistakes[0])
     #expect(views.doctor.problems.map(\.kind) == ["timed_out", "not_joined"])
-    #expect(views.doctor.diagnosis?.findings.map(\.kind) == [.notJoined])
+    #expect(views.doctor.diagnosis.findings.map(\.kind) == [.notJoined])
   }
 
   @Test("A cause with a semicolon stays whole, whether or not the node has joined", arguments: [[], ["10.0.0.2"]])
@@ -121,7 +121,7 @@ struct ViewTests {
     let error = DiscoveryError(.denied, in: "aws", "one; two", remedy: "three; four")
     let views = try Views(Situation("", entries: ["query"] + otherEntries) { $0.lookups["query"] = .failure(error) })
     for diagnosis in [views.status.diagnosis, views.doctor.diagnosis] {
-      #expect(diagnosis?.findings.flatMap(\.details).map(\.explanation) == [error.explanation])
+      #expect(diagnosis.findings.flatMap(\.details).map(\.explanation) == [error.explanation])
     }
   }
 
@@ -142,7 +142,7 @@ struct ViewTests {
   func healthy(_ situation: Situation) throws {
     let views = try Views(situation)
     expect(situation, in: views.texts)
-    #expect(views.status.diagnosis?.severity == nil)
+    #expect(views.status.diagnosis.severity == nil)
     #expect(!views.status.headline.contains(";"))
     #expect(views.log == "")
     #expect(views.metric == [])
@@ -155,7 +155,7 @@ struct ViewTests {
     var scene = Scene(on: "s1", entries: ["10.0.0.2"], configuration: .init())
     scene.later(.failed, "s3")
     scene.pass(seconds: 10)
-    #expect(scene.status.diagnosis?.severity == .pending)
+    #expect(scene.status.diagnosis.severity == .pending)
     #expect(scene.status.problems == [])
     #expect(scene.log.text == "")
     #expect(scene.doctorReport.problems.isEmpty)

@@ -6,6 +6,7 @@ import JoinDiscovery
 import JoinPrimitives
 import JoinProviders
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import dkron

@@ -3,6 +3,7 @@ import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 /// A moto server, which simulates EC2, ECS, STS and IAM. After a number of setup calls, it checks signatures and

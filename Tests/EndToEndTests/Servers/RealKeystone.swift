@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 /// A real Keystone, and the calls of its administrator.

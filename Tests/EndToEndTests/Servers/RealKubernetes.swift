@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 /// A real Kubernetes API server with an empty etcd, and the calls of its administrator. No node runs the pods, so

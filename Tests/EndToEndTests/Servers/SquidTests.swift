@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Requests through a real Squid proxy", .realTime, .needs(Squid.program, Squid.authenticator, "openssl"))

@@ -2,6 +2,7 @@ import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("vSphere lookups against the vCenter simulator of govmomi", .realTime, .needs(VCSim.program, "openssl"))

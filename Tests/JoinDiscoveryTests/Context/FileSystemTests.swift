@@ -1,4 +1,5 @@
 import JoinDiscovery
+import LocalSystem
 import Testing
 
 @Suite("Text files and paths")

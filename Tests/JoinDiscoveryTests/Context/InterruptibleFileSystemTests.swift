@@ -1,5 +1,6 @@
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import JoinDiscovery

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import Testing
 
 @Suite("Masking of secrets in text")

@@ -1,4 +1,5 @@
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import JoinDiscovery

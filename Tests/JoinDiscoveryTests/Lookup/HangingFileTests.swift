@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Lookups that read a hanging file", .realTime)

@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Joint and separate lookups of IPv4 and IPv6 addresses")

@@ -1,6 +1,7 @@
 import Dispatch
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 
 /// Files whose reads hang until `close()`, like a FIFO without a writer.
 final class HangingFiles: FileSystem {

@@ -2,6 +2,7 @@ import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import JoinProviders

@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinProviders
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("AWS roles and credential processes")

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 
 extension ConformanceCase {
   /// A case with a client secret.

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 /// A `retry-join` entry for a provider, and the responses of its service, for the conformance tests.

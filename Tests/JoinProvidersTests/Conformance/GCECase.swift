@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 
 extension ConformanceCase {
   /// A case with the service account of the instance that `dkron` runs on.

@@ -1,6 +1,7 @@
 import JoinCryptography
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite("Google's sovereign clouds, and the variables of its tools")

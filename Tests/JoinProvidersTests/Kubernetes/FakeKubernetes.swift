@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 
 /// Responses of an API server, and lookups that find it through a service account or a kubeconfig.
 enum FakeKubernetes {

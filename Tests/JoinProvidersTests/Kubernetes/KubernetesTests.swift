@@ -2,6 +2,7 @@ import Foundation
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite struct KubernetesTests {

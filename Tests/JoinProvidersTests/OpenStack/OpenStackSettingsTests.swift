@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite struct OpenStackSettingsTests {

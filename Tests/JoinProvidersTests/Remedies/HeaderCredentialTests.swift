@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 /// Tests credentials with a character that a header cannot carry.

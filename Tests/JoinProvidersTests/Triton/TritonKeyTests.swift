@@ -3,6 +3,7 @@ import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import JoinProviders

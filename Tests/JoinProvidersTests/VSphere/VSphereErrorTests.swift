@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @Suite struct VSphereErrorTests {

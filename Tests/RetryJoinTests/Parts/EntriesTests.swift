@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import Testing

@@ -1,6 +1,6 @@
 package import CloudHTTP
-package import JoinDiscovery
-internal import LocalSystem
+internal import JoinDiscovery
+package import LocalSystem
 
 /// The files of this machine without its root certificates. They differ between machines, and reading all of them can
 /// take a build with a sanitizer longer than a request may.

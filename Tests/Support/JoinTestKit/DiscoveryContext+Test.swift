@@ -1,4 +1,5 @@
 package import JoinDiscovery
+package import LocalSystem
 package import Logging
 
 extension DiscoveryContext {

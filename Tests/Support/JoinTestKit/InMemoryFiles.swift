@@ -1,4 +1,5 @@
-package import JoinDiscovery
+internal import JoinDiscovery
+package import LocalSystem
 
 /// A file system that contains only the files of a test.
 package final class InMemoryFiles: FileSystem {

@@ -1,4 +1,5 @@
-package import JoinDiscovery
+internal import JoinDiscovery
+package import LocalSystem
 
 /// A command runner that calls a closure instead of running programs, and records all commands.
 package final class ScriptedCommandRunner: CommandRunner {

@@ -1,5 +1,6 @@
-package import JoinDiscovery
+internal import JoinDiscovery
 package import JoinPrimitives
+package import LocalSystem
 internal import Synchronization
 
 /// A DNS client that finds records in a table instead of sending queries.

@@ -1,5 +1,6 @@
-package import JoinDiscovery
+internal import JoinDiscovery
 package import JoinPrimitives
+package import LocalSystem
 
 /// A resolver that finds addresses in a table instead of DNS.
 package final class ScriptedResolver: NameResolver {

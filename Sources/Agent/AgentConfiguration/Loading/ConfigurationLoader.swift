@@ -1,5 +1,6 @@
 package import JoinDiscovery
 import JoinPrimitives
+package import LocalSystem
 
 /// Loads the settings from flags, environment variables and the configuration file.
 ///

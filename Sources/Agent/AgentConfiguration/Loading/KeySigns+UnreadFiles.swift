@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 extension KeySigns {
   /// The path that Dkron's Helm chart passes with `--config`, although it creates no such file.

@@ -1,6 +1,7 @@
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds what shows that a gossip key was meant, in settings that have none.
 ///

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Adapts the settings to a sidecar, which shares its machine, and perhaps a file, with another program.
 struct SidecarSource {

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Reads settings from environment variables that begin with `DKRON_`.
 enum VariableSource {

@@ -1,6 +1,7 @@
 import JoinCryptography
 package import JoinDiscovery
 package import JoinPrimitives
+package import LocalSystem
 
 extension Setting where Value == Secret? {
   /// Declares a secret or a reference to one. The value is the reference itself, so that each use reads the secret

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 extension Setting where Value == String {
   /// Declares the directory for the agent's files. The default in a systemd service is its `StateDirectory`.

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import JoinDiscovery
+internal import LocalSystem
 internal import Synchronization
 
 /// Sends the state of the agent to systemd, as the manual page sd_notify(3) describes it.

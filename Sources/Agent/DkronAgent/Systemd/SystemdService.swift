@@ -2,6 +2,7 @@ internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership
+internal import LocalSystem
 internal import PeerDiscovery
 internal import ServiceLifecycle
 internal import Synchronization

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import NIOHTTP1
 
 // Why a proxy has not passed on a request. The messages are the same for all kinds of proxies.

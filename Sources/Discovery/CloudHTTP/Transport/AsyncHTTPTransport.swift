@@ -1,6 +1,7 @@
 import AsyncHTTPClient
-public import JoinDiscovery
+package import JoinDiscovery
 import JoinPrimitives
+package import LocalSystem
 import NIOCore
 import NIOHTTP1
 import NameResolution
@@ -15,8 +16,7 @@ import NameResolution
 /// certificates. Redirects are returned as responses.
 ///
 /// If a server closes a kept connection instead of answering, the request is repeated once, on a new connection.
-@_documentation(visibility: internal)
-public final class AsyncHTTPTransport: HTTPTransport {
+package final class AsyncHTTPTransport: HTTPTransport {
   private static let turns = Turns(.requests, of: "requests")
 
   private let rules: ProxyRules
@@ -34,12 +34,12 @@ public final class AsyncHTTPTransport: HTTPTransport {
   }
 
   /// Closes all connections. Current and later requests fail.
-  public func shutdown() async {
+  package func shutdown() async {
     await clients.shutdown()
   }
 
   /// Sends a request; see `HTTPTransport`.
-  public func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
+  package func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     guard let url = URLParts(request.url) else {
       throw HTTPTransportError(.badURL, "the URL of a request is not an absolute http or https URL")
     }

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JoinCryptography
-package import JoinDiscovery
+import JoinDiscovery
+package import LocalSystem
 
 /// A folder with certificates. In an indexed one, `openssl rehash` has created links such as `5ed36f99.0`.
 package struct CertificateFolder {

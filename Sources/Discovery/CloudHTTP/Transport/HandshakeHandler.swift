@@ -1,6 +1,7 @@
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import NIOCore
 import NIOSSL
 import NIOTLS

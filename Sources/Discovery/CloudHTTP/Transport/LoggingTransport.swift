@@ -1,5 +1,6 @@
 package import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 package import Logging
 import Synchronization
 

@@ -1,5 +1,6 @@
 import AsyncHTTPClient
 import JoinDiscovery
+import LocalSystem
 import NIOCore
 import NIOHTTP1
 import Synchronization

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import NIOCore
 import NIOPosix
 import Synchronization

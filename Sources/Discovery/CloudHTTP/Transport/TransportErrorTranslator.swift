@@ -2,6 +2,7 @@ import AsyncHTTPClient
 import Glibc
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import NIOCore
 import NIOHTTP1
 import NIOHTTPCompression

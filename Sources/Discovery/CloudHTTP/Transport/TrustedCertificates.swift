@@ -1,5 +1,6 @@
 import JoinCryptography
 import JoinDiscovery
+import LocalSystem
 import Synchronization
 
 /// The root certificates of this machine: as in Go, those of one file and of some folders. `SSL_CERT_FILE` replaces

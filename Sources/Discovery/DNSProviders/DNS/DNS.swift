@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds members by the DNS records of one name.
 enum DNS: DiscoveryProvider {

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The DNS queries of the providers `dns` and `srv`.
 struct NameLookup: Sendable {

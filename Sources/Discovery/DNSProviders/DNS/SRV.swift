@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds members by the SRV records of a service (RFC 2782).
 enum SRV: DiscoveryProvider {

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The content of an SRV record (RFC 2782): a host and port of a service.
 struct ServiceRecord: Equatable {

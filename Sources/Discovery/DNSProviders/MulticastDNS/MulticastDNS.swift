@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds the instances of a service in the local networks with multicast DNS (RFC 6762).
 enum MulticastDNS: DiscoveryProvider {

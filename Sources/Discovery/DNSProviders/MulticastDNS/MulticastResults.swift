@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The instances of a service (RFC 6763), collected from the records of any number of multicast DNS responses.
 struct MulticastResults {

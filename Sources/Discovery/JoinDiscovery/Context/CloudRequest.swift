@@ -23,8 +23,7 @@ public struct CloudRequest: HTTPMessage, Sendable {
   /// The TLS settings.
   public var tls: TLSOptions
   /// The proxy to use; nil means the one in environment variables such as `HTTPS_PROXY`.
-  @_documentation(visibility: internal)
-  public var proxy: ProxyOverride?
+  package var proxy: ProxyOverride?
   /// The Unix socket to connect to instead of the host of the URL.
   package var socketPath: String?
   /// Whether the request contains the password of an account, which repeated refusals may lock.
@@ -83,15 +82,14 @@ extension TLSOptions: CustomReflectable {
 }
 
 /// A proxy that replaces the one in environment variables such as `HTTPS_PROXY`.
-@_documentation(visibility: internal)
-public struct ProxyOverride: Sendable, Hashable {
+package struct ProxyOverride: Sendable, Hashable {
   /// The proxy's URL, which may contain a user name and password.
-  public let url: Secret
+  package let url: Secret
   /// The setting that contains the URL, for error messages, for example `proxy-url in config.yml`.
-  public let source: String
+  package let source: String
 
   /// Creates an override.
-  public init(url: Secret, source: String) {
+  package init(url: Secret, source: String) {
     self.url = url
     self.source = source
   }

@@ -1,36 +1,29 @@
-public import FoundationEssentials
+package import FoundationEssentials
 package import JoinPrimitives
+package import LocalSystem
 public import Logging
 internal import Synchronization
 
 /// The context of one lookup, which a provider passes to ``CloudClient``.
 public struct DiscoveryContext: Sendable {
   /// Sends HTTP requests.
-  @_documentation(visibility: internal)
-  public var http: any HTTPTransport
+  package var http: any HTTPTransport
   /// Resolves host names.
-  @_documentation(visibility: internal)
-  public var resolver: any NameResolver
+  package var resolver: any NameResolver
   /// Sends DNS queries.
   package var dns: any DNSClient
   /// Reads files.
-  @_documentation(visibility: internal)
-  public var files: any FileSystem
+  package var files: any FileSystem
   /// Runs programs.
-  @_documentation(visibility: internal)
-  public var commands: any CommandRunner
+  package var commands: any CommandRunner
   /// The environment variables and the host name.
-  @_documentation(visibility: internal)
-  public var environment: Environment
+  package var environment: Environment
   /// The clock for the dates in signatures and for the expiry of tokens.
-  @_documentation(visibility: internal)
-  public var wallClock: any WallClock
+  package var wallClock: any WallClock
   /// The clock for delays and deadlines.
-  @_documentation(visibility: internal)
-  public var clock: any Clock<Duration>
+  package var clock: any Clock<Duration>
   /// Keeps values between the lookups of a session.
-  @_documentation(visibility: internal)
-  public var cache: SessionCache
+  package var cache: SessionCache
   /// The logger of the lookup. Use the debug level, and put messages for the operator into ``SeedPage/warnings``.
   public var logger: Logger
   /// How long the lookup may take. After this time, its task is cancelled.
@@ -80,37 +73,34 @@ extension DiscoveryContext: CustomReflectable {
 }
 
 /// A clock that returns the current date and time.
-@_documentation(visibility: internal)
-public protocol WallClock: Sendable {
+package protocol WallClock: Sendable {
   /// The current date and time.
   var now: Date { get }
 }
 
 /// The wall clock of this machine.
-@_documentation(visibility: internal)
-public struct SystemWallClock: WallClock {
+package struct SystemWallClock: WallClock {
   /// Creates the clock.
-  public init() {}
+  package init() {}
   /// The current date and time.
-  public var now: Date { Date() }
+  package var now: Date { Date() }
 }
 
 /// Values that providers keep between the lookups of a session, such as tokens. A reload of the configuration starts a
 /// new session.
-@_documentation(visibility: internal)
-public final class SessionCache: Sendable {
+package final class SessionCache: Sendable {
   /// The number of values at which the cache starts empty again. Keys can come from files that change.
   package static let limit = 4096
 
   private let values = Mutex<[String: any Sendable]>([:])
 
   /// Creates an empty cache.
-  public init() {}
+  package init() {}
 
   /// Returns the value for `key`. The first call creates it with `makeValue`.
   ///
   /// A key must not contain a secret, but may contain its digest.
-  public func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
+  package func value<Value: Sendable>(_ key: String, orMake makeValue: () -> Value) -> Value {
     values.withLock { values in
       if let value = values[key] as? Value { return value }
       if values.count >= Self.limit { values = [:] }

@@ -1,27 +1,26 @@
 package import JoinPrimitives
+package import LocalSystem
 
 /// Sends HTTP requests. It follows no redirects, and repeats a request only after a kept connection has failed.
-@_documentation(visibility: internal)
-public protocol HTTPTransport: Sendable {
+package protocol HTTPTransport: Sendable {
   /// Sends a request, and returns when the headers of the response have arrived. The caller then reads the body.
   /// Cancelling the task ends the request at any time.
   func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse
 }
 
 /// The status and headers of an HTTP response, and its body, which the caller reads.
-@_documentation(visibility: internal)
-public struct HTTPResponse: HTTPMessage, Sendable {
+package struct HTTPResponse: HTTPMessage, Sendable {
   /// The status code.
-  public let status: Int
+  package let status: Int
   /// All headers, in order.
-  public let headers: [(name: String, value: String)]
+  package let headers: [(name: String, value: String)]
   /// The decompressed body.
-  public package(set) var body: HTTPBody
+  package var body: HTTPBody
   /// The proxy that has read the request. The response may be its own, and quote its `Proxy-Authorization`.
   package var proxy: (address: String, credentials: Secret?)?
 
   /// Creates a response.
-  public init(status: Int, headers: [(name: String, value: String)] = [], body: HTTPBody) {
+  package init(status: Int, headers: [(name: String, value: String)] = [], body: HTTPBody) {
     self.status = status
     self.headers = headers
     self.body = body
@@ -29,19 +28,18 @@ public struct HTTPResponse: HTTPMessage, Sendable {
 }
 
 /// A response body, which can be read once. Reading throws `HTTPTransportError` or `CancellationError`.
-@_documentation(visibility: internal)
-public struct HTTPBody: AsyncSequence, Sendable {
+package struct HTTPBody: AsyncSequence, Sendable {
   /// Reads the body in chunks.
-  public struct AsyncIterator: AsyncIteratorProtocol {
+  package struct AsyncIterator: AsyncIteratorProtocol {
     fileprivate let readChunk: () async throws -> [UInt8]?
     /// Returns the next chunk, or nil at the end.
-    public mutating func next() async throws -> [UInt8]? { try await readChunk() }
+    package mutating func next() async throws -> [UInt8]? { try await readChunk() }
   }
 
   private let makeReader: @Sendable () -> (() async throws -> [UInt8]?)
 
   /// Creates a body from bytes.
-  public init(_ bytes: [UInt8]) {
+  package init(_ bytes: [UInt8]) {
     makeReader = {
       var unread: [UInt8]? = bytes.isEmpty ? nil : bytes
       return {
@@ -59,10 +57,10 @@ public struct HTTPBody: AsyncSequence, Sendable {
   }
 
   /// Starts reading.
-  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(readChunk: makeReader()) }
+  package func makeAsyncIterator() -> AsyncIterator { AsyncIterator(readChunk: makeReader()) }
 
   /// Reads the whole body. Throws if it has more than `limit` bytes.
-  public func collect(limit: Int) async throws -> [UInt8] {
+  package func collect(limit: Int) async throws -> [UInt8] {
     var bytes: [UInt8] = []
     for try await chunk in self {
       bytes += chunk
@@ -73,10 +71,9 @@ public struct HTTPBody: AsyncSequence, Sendable {
 }
 
 /// The error thrown if an HTTP request gets no complete response.
-@_documentation(visibility: internal)
-public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The kind of error.
-  public enum Code: Sendable, Hashable {
+  package enum Code: Sendable, Hashable {
     /// The URL is not an absolute http or https URL.
     case badURL
     /// The proxy setting, a certificate file or a private key is invalid.
@@ -164,11 +161,11 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   }
 
   /// The kind of error.
-  public let code: Code
+  package let code: Code
   /// The exact cause; nil if the code says enough.
   package private(set) var cause: Cause?
   /// The failure and its cause, without secrets and query strings.
-  public let message: String
+  package let message: String
 
   /// Whether no connection was established, so that the server has got nothing.
   package var isBeforeConnection: Bool { [.notConnected, .noRoute, .unreachableHost, .localObstacle].contains(cause) }
@@ -179,7 +176,7 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   }
 
   /// Creates an error.
-  public init(_ code: Code, _ message: String) {
+  package init(_ code: Code, _ message: String) {
     self.code = code
     self.message = message
   }
@@ -191,8 +188,8 @@ public struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConver
   }
 
   /// Returns whether the codes and messages of two errors are equal.
-  public static func == (left: Self, right: Self) -> Bool { left.code == right.code && left.message == right.message }
+  package static func == (left: Self, right: Self) -> Bool { left.code == right.code && left.message == right.message }
 
   /// The message.
-  public var description: String { message }
+  package var description: String { message }
 }

@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 
 /// An entry, or a list of entries, with one mistake corrected.
 struct Correction {

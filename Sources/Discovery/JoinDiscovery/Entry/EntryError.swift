@@ -74,8 +74,7 @@ public struct EntryError: Error, Sendable, Hashable {
 
 extension EntryError: CustomStringConvertible {
   /// Lines that show the mistake: the excerpt, a caret under the mistake, and the corrected entry.
-  @_documentation(visibility: internal)
-  public var details: [String] {
+  package var details: [String] {
     let caret = column.map { String(repeating: " ", count: $0 - 1) + "^" }
     return [excerpt, caret, corrected.map { "corrected: \($0)" }].compactMap(\.self)
   }

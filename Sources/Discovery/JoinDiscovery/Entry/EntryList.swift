@@ -2,8 +2,7 @@ import FoundationEssentials
 import JoinPrimitives
 
 /// Splits the value of `retry-join` into entries.
-@_documentation(visibility: internal)
-public enum EntryList {
+package enum EntryList {
   /// Returns the entries of a JSON array, or of a string with one entry per line or with commas between entries.
   ///
   /// A comma inside a query or template does not end the entry. With `splitsTrailingHosts`, hosts after a query are

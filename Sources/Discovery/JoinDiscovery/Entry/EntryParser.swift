@@ -2,7 +2,7 @@ import JoinPrimitives
 
 extension JoinEntry {
   /// Parses an entry. Errors show only values that are not secret according to `registry`.
-  public static func parse(
+  package static func parse(
     _ text: String, using registry: ProviderRegistry = ProviderRegistry([])
   ) throws(EntryError) -> JoinEntry {
     try EntryParser(text: EntrySyntax.trimmed(text), registry: registry).parse()

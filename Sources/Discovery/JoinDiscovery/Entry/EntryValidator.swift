@@ -1,6 +1,7 @@
+package import LocalSystem
+
 /// Checks entries against the declarations of the providers, and resolves cloud queries. It does not use the network.
-@_documentation(visibility: internal)
-public struct EntryValidator: Sendable {
+package struct EntryValidator: Sendable {
   let registry: ProviderRegistry
   let environment: Environment
   let files: any FileSystem
@@ -8,7 +9,7 @@ public struct EntryValidator: Sendable {
 
   /// Creates a validator. `checkTemplate` returns the mistake in an address template, as `mistake` or
   /// `mistake; remedy`, or nil if the template is valid.
-  public init(
+  package init(
     registry: ProviderRegistry, environment: Environment, files: any FileSystem,
     checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
   ) {
@@ -20,7 +21,7 @@ public struct EntryValidator: Sendable {
 
   /// Returns all mistakes in an entry, including `@env:` and `@file:` references that cannot be read. A host
   /// is always valid, even if its name cannot be resolved yet.
-  public func problems(in entry: JoinEntry) -> [EntryError] {
+  package func problems(in entry: JoinEntry) -> [EntryError] {
     problemsWithUncheckedCorrections(in: entry).map(checkingCorrection)
   }
 
@@ -49,7 +50,7 @@ public struct EntryValidator: Sendable {
   ///
   /// Throws an error with the code `configuration` if the entry is invalid. If the only problem is a reference that
   /// cannot be read, the error has another code, because a later attempt may succeed.
-  public func resolve(_ entry: JoinEntry) throws(DiscoveryError) -> ResolvedQuery {
+  package func resolve(_ entry: JoinEntry) throws(DiscoveryError) -> ResolvedQuery {
     guard case .query(let name, _) = entry.kind else {
       throw DiscoveryError(
         .configuration, in: "entry", "\(entry.redacted(using: registry)) is not a cloud query",

@@ -1,4 +1,5 @@
 import JoinPrimitives
+package import LocalSystem
 
 extension JoinEntry {
   /// Returns a text that is the same for entries that ask for the same machines. **It may contain secrets**, such as a

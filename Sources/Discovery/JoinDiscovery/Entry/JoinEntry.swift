@@ -1,14 +1,13 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 /// An entry of `retry-join`: a host, a cloud query or an address template.
 ///
 /// The grammar is the same in flags, environment variables and files. A query consists of `key=value` pairs, separated
 /// by white space. Keys and values may be in double quotes, with the escapes of a Go string literal, or in single
 /// quotes, without escapes.
-@_documentation(visibility: internal)
-public struct JoinEntry: Sendable, Hashable {
+package struct JoinEntry: Sendable, Hashable {
   /// The kind of an entry.
-  public enum Kind: Sendable, Hashable {
+  package enum Kind: Sendable, Hashable {
     /// An address or a host name.
     case host(HostPort)
     /// A cloud query: the provider's name, and all pairs in order, including `provider=NAME`.
@@ -18,10 +17,10 @@ public struct JoinEntry: Sendable, Hashable {
   }
 
   /// The maximum size of an entry, in bytes.
-  public static let sizeLimit = 16384
+  package static let sizeLimit = 16384
 
   /// The kind of the entry.
-  public let kind: Kind
+  package let kind: Kind
   /// The position of the entry in its list, counted from 1, if another one there looks the same without its secrets.
   fileprivate var number: Int?
 
@@ -30,23 +29,23 @@ public struct JoinEntry: Sendable, Hashable {
   }
 
   /// Creates an entry for a host.
-  public init(_ host: HostPort) {
+  package init(_ host: HostPort) {
     kind = .host(host)
   }
 
   /// The pairs of a query in order; empty for other entries.
-  public var pairs: [EntryPair] {
+  package var pairs: [EntryPair] {
     if case .query(_, let pairs) = kind { pairs } else { [] }
   }
 
   /// The value of a key; nil if the entry does not contain the key. A reference such as `@env:NAME` is not resolved.
-  public subscript(key: String) -> String? {
+  package subscript(key: String) -> String? {
     pairs.first { $0.key == key }?.value
   }
 
   /// The entry in its canonical form, **including its secrets**. Parsing it returns the same entry. Never print it:
   /// print `redacted(using:)` instead.
-  public var revealedText: String {
+  package var revealedText: String {
     switch kind {
     case .host(let host): host.description
     case .query(_, let pairs): pairs.map(\.queryText).joined(separator: " ")
@@ -56,7 +55,7 @@ public struct JoinEntry: Sendable, Hashable {
 
   /// Returns the entry in its canonical form, with an ellipsis or placeholder instead of each value that may be a
   /// secret. Its number follows if it has one.
-  public func redacted(using registry: ProviderRegistry) -> String {
+  package func redacted(using registry: ProviderRegistry) -> String {
     redactedText(using: registry) + (number.map { " (entry \($0))" } ?? "")
   }
 
@@ -86,28 +85,27 @@ extension [JoinEntry] {
 
 extension JoinEntry: CustomStringConvertible, CustomReflectable {
   /// The entry. For a query, it contains the keys and the provider's name, but no other value.
-  public var description: String { redacted(using: ProviderRegistry([])) }
+  package var description: String { redacted(using: ProviderRegistry([])) }
   /// A mirror without the values.
-  public var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
+  package var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
 }
 
 extension JoinEntry.Kind: CustomStringConvertible, CustomReflectable {
   /// The description of the entry.
-  public var description: String { JoinEntry(self).description }
+  package var description: String { JoinEntry(self).description }
   /// A mirror without the values.
-  public var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
+  package var customMirror: Mirror { Mirror(self, children: ["entry": description]) }
 }
 
 /// A `key=value` pair of a cloud query. Its description does not contain the value, which may be a secret.
-@_documentation(visibility: internal)
-public struct EntryPair: Sendable, Hashable {
+package struct EntryPair: Sendable, Hashable {
   /// The key as the entry spells it, which may be an alias.
-  public let key: String
+  package let key: String
   /// The value, which may be empty or a reference such as `@env:NAME`.
-  public let value: String
+  package let value: String
 
   /// Creates a pair.
-  public init(key: String, value: String) {
+  package init(key: String, value: String) {
     self.key = key
     self.value = value
   }
@@ -119,9 +117,9 @@ public struct EntryPair: Sendable, Hashable {
 extension EntryPair: CustomStringConvertible, CustomReflectable {
   /// The key, with an ellipsis instead of the value. A key that is long or has unusual characters is hidden, too: it
   /// may be the rest of an unquoted secret.
-  public var description: String {
+  package var description: String {
     "\(EntryMask(ProviderRegistry([]), pairs: []).redactedKey(key))=\(EntryMask.ellipsis)"
   }
   /// A mirror without children.
-  public var customMirror: Mirror { Mirror(self, children: []) }
+  package var customMirror: Mirror { Mirror(self, children: []) }
 }

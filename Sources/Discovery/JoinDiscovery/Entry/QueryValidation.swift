@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 
 /// The result of checking a cloud query against the declaration of its provider: all values, and all mistakes.
 struct QueryValidation {

@@ -1,4 +1,5 @@
 import JoinPrimitives
+package import LocalSystem
 
 /// A value, or a reference to it: `@env:NAME` for an environment variable, `@file:/path` for a file. A value that
 /// itself begins with `@` is written with `@@`.

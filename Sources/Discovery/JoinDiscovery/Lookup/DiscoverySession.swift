@@ -1,24 +1,23 @@
 import JoinPrimitives
-import LocalSystem
+package import LocalSystem
 import Logging
 
 /// Finds the addresses for entries of `retry-join`: hosts, cloud queries and address templates.
 ///
 /// A session caches the tokens of its providers. Create one for each agent, and a new one after each reload of the
 /// configuration.
-@_documentation(visibility: internal)
-public struct DiscoverySession: Sendable {
+package struct DiscoverySession: Sendable {
   /// How long the lookup of a host or template may take.
   package static let hostTimeout = Duration.seconds(60)
 
   /// The providers for cloud queries.
-  public let registry: ProviderRegistry
+  package let registry: ProviderRegistry
   private(set) var context: DiscoveryContext
   let files: DetachedFileSystem
   let expandTemplate: @Sendable (String) throws -> String
 
   /// Creates a session. `expandTemplate` turns an address template into hosts, separated by spaces or commas.
-  public init(
+  package init(
     registry: ProviderRegistry, context: DiscoveryContext,
     expandTemplate: @escaping @Sendable (String) throws -> String = { _ in throw Self.templatesNotSupported }
   ) {
@@ -29,7 +28,7 @@ public struct DiscoverySession: Sendable {
   }
 
   /// The error for a template in a session without `expandTemplate`.
-  @usableFromInline package static let templatesNotSupported = DiscoveryError(
+  package static let templatesNotSupported = DiscoveryError(
     .configuration, in: "template", "this program does not support address templates",
     remedy: "give an IP address or a host name")
 

@@ -1,8 +1,7 @@
 package import JoinPrimitives
 
 /// The result of looking up one entry. If the lookup failed, `found` still counts the seeds of earlier pages.
-@_documentation(visibility: internal)
-public struct EntryReport: Sendable, Equatable {
+package struct EntryReport: Sendable, Equatable {
   /// How much of a list of running machines, tasks or pods a lookup has found.
   package enum Coverage: Sendable {
     /// A machine that matches the entry, and was not found, has stopped.
@@ -11,23 +10,23 @@ public struct EntryReport: Sendable, Equatable {
   }
 
   /// The entry without secrets.
-  public let entry: String
+  package let entry: String
   /// The number of seeds that were found, without duplicates.
-  public let found: Int
+  package let found: Int
   /// The number of rows, for example machines or pods, in the responses; nil if the entry is a host or a template.
   package let rowCount: Int?
   /// What one row contains, in the singular, for example `machine`.
   package let rowNoun: String
   /// The reasons why rows were skipped, each with the number of rows, the most frequent first.
-  public let skipped: [(reason: String, count: Int)]
+  package let skipped: [(reason: String, count: Int)]
   /// The source of the results, for example `region eu-west-1, credentials from the environment`.
-  public let origin: String?
+  package let origin: String?
   /// Warnings for the operator.
-  public let warnings: [String]
+  package let warnings: [String]
   /// Why the lookup failed; nil if it succeeded.
-  public let error: DiscoveryError?
+  package let error: DiscoveryError?
   /// How long the lookup took.
-  public let elapsed: Duration
+  package let elapsed: Duration
   /// Whether a list was not read to its end, because this node has joined.
   package let hasSkippedPages: Bool
   /// Why the result may be empty, and what to check; nil if something was found, or the lookup failed.
@@ -68,7 +67,7 @@ public struct EntryReport: Sendable, Equatable {
   }
 
   /// Compares all properties.
-  public static func == (left: EntryReport, right: EntryReport) -> Bool {
+  package static func == (left: EntryReport, right: EntryReport) -> Bool {
     left.entry == right.entry && left.found == right.found && left.rowCount == right.rowCount
       && left.rowNoun == right.rowNoun
       && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
@@ -79,7 +78,7 @@ public struct EntryReport: Sendable, Equatable {
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.
-  public var summary: String {
+  package var summary: String {
     guard let error else { return emptiness?.description ?? foundSummary }
     let failure = "failed: \(error.summary)"
     return found == 0 ? failure : "\(found) found, then \(failure)"
@@ -112,5 +111,5 @@ public struct EntryReport: Sendable, Equatable {
 
 extension EntryReport: CustomStringConvertible {
   /// The entry and its result.
-  public var description: String { "\(entry): \(summary)" }
+  package var description: String { "\(entry): \(summary)" }
 }

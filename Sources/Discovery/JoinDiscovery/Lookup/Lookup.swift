@@ -1,4 +1,5 @@
 import JoinPrimitives
+import LocalSystem
 import Synchronization
 
 /// A lookup that is ready to run.

@@ -21,14 +21,6 @@ public protocol DiscoveryProvider: Sendable {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError)
-
-  // Providers for the first release implement this one. See the folder Deprecated.
-
-  @_documentation(visibility: internal) @_disfavoredOverload
-  @available(*, deprecated, message: "declare report as (SeedPage) async throws(DiscoveryError) -> Void")
-  static func discover(
-    _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws -> Void
-  ) async throws(DiscoveryError)
 }
 
 extension DiscoveryProvider {

@@ -60,7 +60,7 @@ public struct ProviderDeclaration: Sendable {
     ]
     commonKeys = Set((common + [timeout]).map(\.key))
     self.options = options + common + [timeout]
-    self.rules = rules.flatMap(\.expanded) + (addsTagPair ? tagPairRules : [])
+    self.rules = rules + (addsTagPair ? tagPairRules : [])
     self.example = example
     self.defaultTimeout = defaultTimeout
     self.rowNoun = rowNoun
@@ -94,19 +94,16 @@ public struct ProviderDeclaration: Sendable {
   package static let maximum = ProviderOption.positiveInteger(
     "max", "The number of addresses after which the lookup ends. Default: all.")
   /// The option for the deadline of a lookup.
-  @_documentation(visibility: internal)
-  public static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
+  package static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")
 
   /// Returns the option with this key or alias. A key such as `tag.role` belongs to the option `tag.`.
-  @_documentation(visibility: internal)
-  public func option(for key: String) -> OptionSpec? {
+  package func option(for key: String) -> OptionSpec? {
     options.first { !$0.isPrefix && $0.keys.contains(key) } ?? options.first { $0.prefix(of: key) != nil }
   }
 
   /// Returns the main key of an option for this key or alias, for example `addr_type` for the alias `address_type`.
   /// Returns nil if no option has the key.
-  @_documentation(visibility: internal)
-  public func canonicalKey(for key: String) -> String? {
+  package func canonicalKey(for key: String) -> String? {
     guard let option = option(for: key) else { return nil }
     guard let prefix = option.prefix(of: key) else { return option.key }
     return option.key + key.dropFirst(prefix.count)

@@ -13,8 +13,7 @@ public struct ProviderOption<Value: Sendable>: Sendable {
   /// The description of the option, for the ``ProviderDeclaration``.
   public var spec: OptionSpec
   /// Returns the parsed value, or nil if it is invalid.
-  @_documentation(visibility: internal)
-  public let parse: @Sendable (String) -> Value?
+  package let parse: @Sendable (String) -> Value?
 
   /// Creates an option of any type.
   ///
@@ -65,34 +64,26 @@ public struct OptionSpec: Sendable {
   /// The key. If it ends in a dot, such as `tag.`, it is a prefix, and the option has any number of keys.
   public var key: String
   /// Other names for the key.
-  @_documentation(visibility: internal)
-  public var aliases: [String] = []
+  package var aliases: [String] = []
   /// One sentence for help and docs.
   public var summary: String
   /// The word for the value in the help, for example `TEXT` or `URL`.
-  @_documentation(visibility: internal)
-  public var placeholder: String
+  package var placeholder: String
   /// The default value, written as in an entry.
   package var defaultValue: String?
   /// A description of valid values for error messages, for example `true or false`.
-  @_documentation(visibility: internal)
-  public var expectation: String
+  package var expectation: String
   /// All valid values; empty if there is no fixed list.
-  @_documentation(visibility: internal)
-  public var choices: [String] = []
+  package var choices: [String] = []
   /// The environment variables to read if the entry does not contain the option. The first one that is set is used.
-  @_documentation(visibility: internal)
-  public var environment: [String] = []
+  package var environment: [String] = []
   /// Whether the option always needs a value, from the entry or an environment variable. `OptionRule` describes options
   /// that are required under a condition.
-  @_documentation(visibility: internal)
-  public var isRequired = false
+  package var isRequired = false
   /// Whether an empty value is valid. It then counts as given, and takes precedence over environment variables.
-  @_documentation(visibility: internal)
-  public var allowsEmpty = false
+  package var allowsEmpty = false
   /// Whether the value is a list, separated by commas.
-  @_documentation(visibility: internal)
-  public var isList = false
+  package var isList = false
   /// Whether the value is the path of a file.
   package var isPath = false
   /// Whether the value is a program with its arguments. The arguments are never printed.
@@ -100,8 +91,7 @@ public struct OptionSpec: Sendable {
   /// Whether the value is a URL, perhaps without its scheme. Its user and query are never printed.
   var isURL: Bool { ["URL", "HOST"].contains(placeholder) }
   /// Whether the value is a secret, which is never printed.
-  @_documentation(visibility: internal)
-  public var isSecret = false
+  package var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
   package var isCredentialID = false
   /// The key of another option, without which the variables of this one are ignored.
@@ -133,8 +123,7 @@ public struct OptionSpec: Sendable {
   }
 
   /// Whether `key` is a prefix.
-  @_documentation(visibility: internal)
-  public var isPrefix: Bool { key.hasSuffix(".") }
+  package var isPrefix: Bool { key.hasSuffix(".") }
 
   /// The key and its aliases.
   var keys: [String] { [key] + aliases }

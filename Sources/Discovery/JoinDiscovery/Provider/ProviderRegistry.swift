@@ -1,10 +1,9 @@
 import JoinPrimitives
 
 /// The providers that a program supports.
-@_documentation(visibility: internal)
-public struct ProviderRegistry: Sendable {
+package struct ProviderRegistry: Sendable {
   /// The providers in the order of their registration.
-  public let providers: [any DiscoveryProvider.Type]
+  package let providers: [any DiscoveryProvider.Type]
   /// The names of the built-in providers that are missing, because the package was built without the trait `Clouds`.
   package let needingTrait: Set<String>
 
@@ -12,7 +11,7 @@ public struct ProviderRegistry: Sendable {
   package static let traitRemedy: String = "add \"Clouds\" to the traits of the dependency on dkron in Package.swift"
 
   /// Creates a registry. Two providers with the same name are a programming error.
-  public init(_ providers: [any DiscoveryProvider.Type]) {
+  package init(_ providers: [any DiscoveryProvider.Type]) {
     self.init(providers, needingTrait: [])
   }
 
@@ -23,16 +22,16 @@ public struct ProviderRegistry: Sendable {
   }
 
   /// The names of the providers.
-  public var names: [String] { providers.map { $0.declaration.name } }
+  package var names: [String] { providers.map { $0.declaration.name } }
 
   /// Returns the provider with this name.
-  public func provider(named name: String) -> (any DiscoveryProvider.Type)? {
+  package func provider(named name: String) -> (any DiscoveryProvider.Type)? {
     providers.first { $0.declaration.name == name }
   }
 
   /// Returns the name of the provider that an unknown name, such as `ec2` or `google`, most likely means: the only one
   /// whose title or summary contains it as a proper name, or else one with a similar name.
-  public func nearestName(to name: String) -> String? {
+  package func nearestName(to name: String) -> String? {
     let matches = providers.map { $0.declaration }.filter { $0.properNames.contains(name.lowercased()) }
     if matches.count == 1 { return matches.first?.name }
     // The name that was meant may be that of a missing provider.

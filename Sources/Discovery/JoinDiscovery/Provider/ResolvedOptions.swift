@@ -1,12 +1,11 @@
 import JoinPrimitives
 
 /// The provider of a cloud query, and the values of its options.
-@_documentation(visibility: internal)
-public struct ResolvedQuery: Sendable {
+package struct ResolvedQuery: Sendable {
   /// The provider.
-  public let provider: any DiscoveryProvider.Type
+  package let provider: any DiscoveryProvider.Type
   /// The values of its options.
-  public let options: ResolvedOptions
+  package let options: ResolvedOptions
 }
 
 /// The values of a provider's options for one entry.

@@ -2,6 +2,7 @@ import CloudHTTP
 import CloudSigning
 import FoundationEssentials
 import JoinDiscovery
+import LocalSystem
 
 /// The settings and caches that all AWS requests in a lookup share.
 struct AWSContext: Sendable {

@@ -2,6 +2,7 @@ import CloudHTTP
 import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A function that returns valid credentials, like the credentials providers of the AWS SDKs. Later calls may return
 /// other credentials, because temporary ones are renewed.

@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
+import LocalSystem
 
 /// The name of a region, for example `eu-west-1`.
 struct AWSRegion: Sendable, Hashable, CustomStringConvertible {

@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A client for the metadata service of an EC2 instance (IMDS).
 ///

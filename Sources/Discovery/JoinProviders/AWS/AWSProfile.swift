@@ -1,6 +1,7 @@
 import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A profile in the files `~/.aws/credentials` and `~/.aws/config`, which all AWS tools share.
 struct AWSProfile: Sendable, CustomStringConvertible {

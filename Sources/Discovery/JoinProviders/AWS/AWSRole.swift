@@ -2,6 +2,7 @@ import CloudHTTP
 import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// An IAM role. The Security Token Service (STS) returns temporary credentials to those who may assume it.
 struct AWSRole: Sendable, Equatable {

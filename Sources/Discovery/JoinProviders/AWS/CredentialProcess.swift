@@ -2,6 +2,7 @@ import CloudHTTP
 import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The program in the setting `credential_process` of a profile. It runs without a shell, and prints credentials.
 ///

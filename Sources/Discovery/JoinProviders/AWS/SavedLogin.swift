@@ -4,6 +4,7 @@ import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A login that `aws sso login` or `aws login` has saved in a file. Only the AWS tools renew it.
 ///

@@ -2,6 +2,7 @@ import CloudHTTP
 import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The access key that signs requests, and the sources from which it can be renewed.
 struct AliyunCredentials: Sendable {

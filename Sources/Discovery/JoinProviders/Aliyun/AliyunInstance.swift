@@ -1,4 +1,5 @@
 import CloudHTTP
+import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
 

@@ -2,6 +2,7 @@ import CloudHTTP
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// An application that signs in to Microsoft Entra ID.
 ///

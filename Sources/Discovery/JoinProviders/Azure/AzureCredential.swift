@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// An identity with access to the Azure Resource Manager.
 enum AzureCredential: Sendable, Hashable {

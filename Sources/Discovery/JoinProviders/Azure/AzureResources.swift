@@ -1,3 +1,5 @@
+import LocalSystem
+
 /// A network interface of a virtual machine or of another resource, such as a load balancer.
 struct AzureInterface: Decodable, Sendable {
   struct Reference: Decodable, Sendable {

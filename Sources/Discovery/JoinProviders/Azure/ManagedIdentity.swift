@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// An identity that Azure manages for a virtual machine, an app or a container.
 ///

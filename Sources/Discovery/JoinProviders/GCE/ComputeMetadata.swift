@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The metadata server of a Compute Engine instance. Outside of Compute Engine, errors have the code `unreachable`.
 ///

@@ -4,6 +4,7 @@ import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Credentials for which Google returns access tokens.
 struct GoogleCredentials: Sendable {

@@ -3,6 +3,7 @@ import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A JSON file with Google credentials. Errors quote only values such as `type`, because others may be secrets.
 ///

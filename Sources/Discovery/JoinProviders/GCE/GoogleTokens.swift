@@ -4,6 +4,7 @@ import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A source of access tokens for one set of credentials. A token is cached until shortly before it expires.
 struct GoogleTokens: Sendable {

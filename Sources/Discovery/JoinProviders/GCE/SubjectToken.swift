@@ -3,6 +3,7 @@ import CloudSigning
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 extension ExternalAccount {
   /// A JSON value of any type. `value` is nil unless it is a string.

@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import Logging
 
 /// The API server of a cluster, with the settings and credentials to connect to it.

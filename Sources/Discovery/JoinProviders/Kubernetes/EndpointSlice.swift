@@ -1,3 +1,4 @@
+import JoinDiscovery
 import JoinPrimitives
 
 /// A part of the endpoints of a service. Most endpoints are pods.

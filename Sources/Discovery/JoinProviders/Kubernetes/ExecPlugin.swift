@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import YAMLTree
 
 /// A credential plugin: a program that prints credentials for an API server

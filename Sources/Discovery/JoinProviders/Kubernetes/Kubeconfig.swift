@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The merged content of kubeconfig files (https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/).
 struct Kubeconfig {

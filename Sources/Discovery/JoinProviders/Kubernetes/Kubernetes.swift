@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds Kubernetes pods by label and field selectors, or by the service that they belong to.
 enum Kubernetes: DiscoveryProvider {

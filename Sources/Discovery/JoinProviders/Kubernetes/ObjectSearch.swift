@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import Logging
 
 /// A search for pods in a list of objects from the API server.

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds the hosts that a program prints.
 enum ExecList: DiscoveryProvider {

@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A client for the Core Services API of one region, which manages instances and networks.
 struct OCIClient: Sendable {

@@ -4,6 +4,7 @@ import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A key that signs requests to Oracle Cloud, with defaults for the lookup.
 struct OCICredentials: Sendable {

@@ -3,6 +3,7 @@ import CloudSigning
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The identity of the instance that this program runs on, which Oracle Cloud calls an instance principal.
 ///

@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A cloud that `clouds.yaml` describes, with its secrets from `secure.yaml`.
 ///

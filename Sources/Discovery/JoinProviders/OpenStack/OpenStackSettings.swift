@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The settings of a lookup, from the entry, the `OS_` variables and `clouds.yaml`.
 struct OpenStackSettings: Sendable {

@@ -1,4 +1,5 @@
 import CloudHTTP
+import JoinDiscovery
 import JoinPrimitives
 
 /// An Instance (a virtual machine) in an API response.

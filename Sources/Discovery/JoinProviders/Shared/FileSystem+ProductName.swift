@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 extension FileSystem {
   /// The name that the firmware gives this machine, which often tells its cloud; nil if it cannot be read.

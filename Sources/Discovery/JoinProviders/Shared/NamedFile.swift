@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A file whose path is the value of an option or environment variable.
 struct NamedFile {

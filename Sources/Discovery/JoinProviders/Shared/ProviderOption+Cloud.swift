@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 extension ProviderOption where Value == AddressType {
   /// Returns the option for providers that prefer another address than a private IPv4 address. `description` is this

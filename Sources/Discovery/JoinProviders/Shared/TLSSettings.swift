@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// The TLS options of every provider that sends HTTP requests, with the environment variables of its vendor.
 struct TLSSettings: Sendable {

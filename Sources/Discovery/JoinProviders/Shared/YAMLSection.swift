@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import YAMLTree
 
 /// A mapping in the YAML file of another program, such as a kubeconfig.

@@ -2,6 +2,7 @@ import CloudHTTP
 import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// A client for the Cloud Virtual Machine (CVM) service of one region.
 struct TencentClient: Sendable {

@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import SSHAgent
 
 /// Finds machines of an account in Triton, formerly Joyent, by tag.

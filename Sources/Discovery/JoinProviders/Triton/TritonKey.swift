@@ -2,6 +2,7 @@ import CloudHTTP
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 import SSHAgent
 
 /// The fingerprint of an SSH key.

@@ -3,8 +3,7 @@ import JoinPrimitives
 /// Reads files, for example for providers and `@file:` references.
 ///
 /// A lookup reads files on threads that may block, and stops waiting at its deadline.
-@_documentation(visibility: internal)
-public protocol FileSystem: Sendable {
+package protocol FileSystem: Sendable {
   /// Reads a whole file. Throws if it has more than `limit` bytes. Blocks the calling thread until the file is read.
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8]
 }
@@ -18,10 +17,9 @@ extension FileSystem {
 }
 
 /// The error thrown if a file cannot be read.
-@_documentation(visibility: internal)
-public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  public enum Reason: Sendable, Equatable {
+  package enum Reason: Sendable, Equatable {
     /// The file does not exist.
     case notFound
     /// The user may not read the file.
@@ -35,9 +33,9 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The path of the file.
-  public let path: String
+  package let path: String
   /// The cause of the error.
-  public let reason: Reason
+  package let reason: Reason
 
   /// The remedy for a file that timed out.
   package static let timeoutRemedy =
@@ -51,7 +49,7 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   private static var grantRemedy: String { "let \(ProcessUser.name) read the file and enter its folders" }
 
   /// Creates an error.
-  public init(path: String, reason: Reason) {
+  package init(path: String, reason: Reason) {
     self.path = path
     self.reason = reason
   }
@@ -81,7 +79,7 @@ public struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
 
   /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked. So are
   /// the user and the query of a URL.
-  public var description: String {
+  package var description: String {
     let shown = path.contains("://") ? Secret.withoutUserAndQuery(path) : path
     let path = Self.looksLikeContent(path) ? Secret.placeholder : shown.escapingControls
     return switch reason {

@@ -3,8 +3,7 @@ internal import Synchronization
 internal import SystemPackage
 
 /// The files of this machine.
-@_documentation(visibility: internal)
-public struct LocalFileSystem: FileSystem {
+package struct LocalFileSystem: FileSystem {
   /// A caller's answer to whether it still waits for a FIFO, given whether a writer has it open.
   typealias PipeCheck = (_ hasWriter: Bool) -> Bool
 
@@ -24,10 +23,10 @@ public struct LocalFileSystem: FileSystem {
   private var checksOwner: Bool = false
 
   /// Creates the file system.
-  public init() {}
+  package init() {}
 
   /// Reads a regular file, a pipe or a file below /proc.
-  public func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
+  package func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     try read(path, limit: limit) { _ in true }
   }
 

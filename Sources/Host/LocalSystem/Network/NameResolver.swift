@@ -1,25 +1,18 @@
-public import JoinPrimitives
+package import JoinPrimitives
 
 /// Resolves host names.
-@_documentation(visibility: internal)
-public protocol NameResolver: Sendable {
+package protocol NameResolver: Sendable {
   /// Returns the addresses of a name without duplicates. If `family` is nil, IPv4 and IPv6 addresses alternate. Throws
   /// if no address is found before the deadline.
   func addresses(
     of name: String, family: IPAddress.Family?, timeout: Duration
   ) async throws(NameResolutionError) -> [IPAddress]
-
-  // Resolvers for the first release implement this one. See the folder Deprecated.
-
-  @available(*, deprecated, message: "use addresses(of:family:timeout:)")
-  func addresses(of name: String, deadline: Duration) async throws(NameResolutionError) -> [IPAddress]
 }
 
 /// The error thrown if a host name cannot be resolved.
-@_documentation(visibility: internal)
-public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  public enum Reason: Error, Equatable {
+  package enum Reason: Error, Equatable {
     /// The name does not exist or has no address.
     case notFound
     /// The name servers did not answer before the deadline.
@@ -33,16 +26,16 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
   }
 
   /// The host name.
-  public let name: String
+  package let name: String
   /// The cause of the error.
-  public let reason: Reason
+  package let reason: Reason
   /// The name servers that were asked; nil if they are unknown, or have no part in the failure.
   package var configuration: ResolverConfiguration?
   /// Whether the name servers had an address when they were asked directly.
   package var isKnownToServers: Bool = false
 
   /// Creates an error.
-  public init(name: String, reason: Reason) {
+  package init(name: String, reason: Reason) {
     self.name = name
     self.reason = reason
   }
@@ -54,10 +47,10 @@ public struct NameResolutionError: Error, Sendable, Equatable, CustomStringConve
   }
 
   /// Returns whether the names and the reasons of two errors are equal.
-  public static func == (left: Self, right: Self) -> Bool { left.name == right.name && left.reason == right.reason }
+  package static func == (left: Self, right: Self) -> Bool { left.name == right.name && left.reason == right.reason }
 
   /// The name and the cause.
-  public var description: String {
+  package var description: String {
     let servers = configuration?.namedServers ?? "the name servers"
     return switch reason {
     case .notFound where isKnownToServers:

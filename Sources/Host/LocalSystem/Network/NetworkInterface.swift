@@ -2,8 +2,7 @@ internal import Glibc
 package import JoinPrimitives
 
 /// A network interface of this machine.
-@_documentation(visibility: internal)
-public struct NetworkInterface: Sendable, Equatable {
+package struct NetworkInterface: Sendable, Equatable {
   /// An address with its subnet, for example 10.0.0.5/24.
   package struct Address: Sendable, Hashable {
     /// The IP address.
@@ -43,7 +42,7 @@ public struct NetworkInterface: Sendable, Equatable {
   }
 
   /// The name, for example `eth0`.
-  public let name: String
+  package let name: String
   /// The number by which the kernel identifies the interface.
   package let index: Int
   /// The kernel's flags.
@@ -91,7 +90,7 @@ package struct InterfaceListError: Error, Sendable, CustomStringConvertible {
 
 extension NetworkInterface {
   /// Returns all interfaces in the kernel's order, or an empty list if the kernel does not report them.
-  public static func all() -> [NetworkInterface] { (try? list()) ?? [] }
+  package static func all() -> [NetworkInterface] { (try? list()) ?? [] }
 
   /// Returns all interfaces in the kernel's order. Use this if a missing address would cause a change or a report.
   package static func list() throws(InterfaceListError) -> [NetworkInterface] {

@@ -1,28 +1,26 @@
 package import JoinPrimitives
 
 /// Runs programs without a shell, for example those that print credentials.
-@_documentation(visibility: internal)
-public protocol CommandRunner: Sendable {
+package protocol CommandRunner: Sendable {
   /// Runs a program until it ends, and returns its standard output. Throws if the program cannot start or fails.
   /// Cancelling the task kills the program. The processes in its process group end with it.
   func run(_ command: Command) async throws(CommandError) -> [UInt8]
 }
 
 /// A program with its arguments and environment. Both may contain secrets, so `description` omits them.
-@_documentation(visibility: internal)
-public struct Command: Sendable {
+package struct Command: Sendable {
   /// A path, or a name to look up in the `PATH` of `environment`.
-  public var program: String
+  package var program: String
   /// The arguments after the program's name.
-  public var arguments: [String]
+  package var arguments: [String]
   /// All environment variables of the program.
-  public var environment: [String: String]
+  package var environment: [String: String]
   /// The secrets in the environment. They are masked in error messages, like those in the arguments.
   package var secrets: [Secret]
   /// How long the program may run.
   package var timeout: Duration
   /// The maximum size of its standard output, in bytes.
-  public var outputLimit: Int
+  package var outputLimit: Int
 
   /// Creates a command. By default, it may run for 60 s and write 1 MiB.
   package init(
@@ -78,16 +76,15 @@ extension Command {
 
 extension Command: CustomStringConvertible, CustomReflectable {
   /// The program.
-  public var description: String { program }
+  package var description: String { program }
   /// A mirror that contains only the program.
-  public var customMirror: Mirror { Mirror(self, children: ["program": program]) }
+  package var customMirror: Mirror { Mirror(self, children: ["program": program]) }
 }
 
 /// The error thrown if a program cannot be run or fails.
-@_documentation(visibility: internal)
-public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible {
+package struct CommandError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The cause of the error.
-  public enum Reason: Sendable, Equatable {
+  package enum Reason: Sendable, Equatable {
     /// The program does not exist.
     case notFound
     /// The user may not run the program.
@@ -107,9 +104,9 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
   }
 
   /// The `program` of the command.
-  public let program: String
+  package let program: String
   /// The cause of the error.
-  public let reason: Reason
+  package let reason: Reason
   /// The last part of the program's standard error on one line, without secrets.
   package let stderrTail: String
   /// What to do; nil if that depends on the purpose of the program.
@@ -124,7 +121,7 @@ public struct CommandError: Error, Sendable, Equatable, CustomStringConvertible 
   }
 
   /// The program, the cause and `stderrTail`.
-  public var description: String {
+  package var description: String {
     // The name of a program that exists is no secret.
     let start = Command.shownProgram(program[...])
     let exists = reason != .notFound && (program.hasPrefix("/") || !program.contains("="))

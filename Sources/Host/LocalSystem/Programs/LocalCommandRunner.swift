@@ -1,15 +1,14 @@
 internal import JoinPrimitives
 
 /// Runs programs on this machine, each in a process group of its own that ends with it.
-@_documentation(visibility: internal)
-public struct LocalCommandRunner: CommandRunner {
+package struct LocalCommandRunner: CommandRunner {
   private static let turns = Turns(.programs, of: "programs")
 
   /// Creates a runner.
-  public init() {}
+  package init() {}
 
   /// Runs a program until it ends; see `CommandRunner`. If many programs run, it waits for its turn first.
-  public func run(_ command: Command) async throws(CommandError) -> [UInt8] {
+  package func run(_ command: Command) async throws(CommandError) -> [UInt8] {
     let run = CommandRun(command)
     let result: Result<[UInt8], CommandRun.Failure>?
     do {

@@ -1,6 +1,7 @@
 import JoinCryptography
-public import JoinDiscovery
+package import JoinDiscovery
 package import JoinPrimitives
+package import LocalSystem
 
 /// The retry loop's description of an entry: its identity, its kind, and a label to display.
 package struct LoopEntry: Sendable, Hashable {
@@ -61,25 +62,20 @@ package protocol LoopSource: Sendable {
 }
 
 /// An entry of the configuration, looked up through a discovery session.
-@_documentation(visibility: internal)
-public struct EntrySource: LoopSource {
+package struct EntrySource: LoopSource {
   private let configured: JoinEntry
   private let session: DiscoverySession
   /// The identity, kind and label of the entry.
   package let entry: LoopEntry
 
   /// Creates a source.
-  public init(_ entry: JoinEntry, session: DiscoverySession) {
+  package init(_ entry: JoinEntry, session: DiscoverySession) {
     configured = entry
     self.session = session
     self.entry = LoopEntry(entry, registry: session.registry, environment: session.environment)
   }
 
   /// Looks up the entry within the entry's time limit, and reports each page of seeds as it arrives.
-  public func lookUp(report: @escaping @Sendable (SeedPage) async throws -> Void) async -> EntryReport {
-    await lookUp(demand: nil, report: report)
-  }
-
   package func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
     -> EntryReport
   {

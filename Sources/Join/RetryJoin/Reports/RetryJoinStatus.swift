@@ -31,8 +31,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
     /// Whether the entry is a host, a DNS query, or something else.
     package let kind: LoopEntry.Kind
     /// Whether the entry is being looked up.
-    @_documentation(visibility: internal)
-    public let isRunning: Bool
+    package let isRunning: Bool
     /// The number of seeds that the last successful lookup found; nil if no lookup has succeeded yet.
     public let found: Int?
     /// Whether the last successful lookup skipped the remaining pages of results, because this node had already joined.
@@ -80,8 +79,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   public let attempt: Int
   /// Whether the limit on attempts or time was reached. The value stays true while the policy `continue` keeps the loop
   /// running at a longer interval.
-  @_documentation(visibility: internal)
-  public let hasGivenUp: Bool
+  package let hasGivenUp: Bool
   /// The entries, in the order of the list.
   public let entries: [Entry]
   /// The time until the next attempt; nil if none is planned.

@@ -1,2 +1,0 @@
-// The types for files, programs and variables belong to the API of this module.
-@_exported public import LocalSystem
