@@ -3,10 +3,9 @@
 import dkron
 import kubernetes
 from commands import Failure, eventually, expect, follow, shell, step, write
-from kubernetes_stories import LONGEST_ROLLOUT_PAUSE, UPGRADE, Cluster, check_agents, named_dkron
+from kubernetes_stories import LONGEST_ROLLOUT_PAUSE, Cluster, named_dkron
 
 MANUAL = "kubernetes.md", "With Dkron's Helm chart"
-PATCH = "config/sidecar/helm/add-sidecar"
 
 
 def prepare(form: str) -> None:
@@ -52,16 +51,6 @@ def install(form: str) -> None:
         eventually(lambda: shell("kubectl wait --for condition=Ready --timeout 0 pod/dkron-server-{0,1,2}"))
 
 
-def upgrade(form: str) -> None:
-    prepare(form)
-    deploy(f"previous-patch/{PATCH}")
-    cluster = Cluster(4, "agent")
-    with cluster.step("new patch and new image", LONGEST_ROLLOUT_PAUSE), kubernetes.replacing():
-        shell("sed -i 's/tag: 4.1.2/tag: next/' values.yaml")
-        deploy(PATCH)
-        check_votes()
-
-
 def adopt(form: str) -> None:
     prepare(form)
     # REAL_DKRON may be built without its cloud discovery, so it joins by the name of the service.
@@ -74,16 +63,9 @@ def adopt(form: str) -> None:
         cluster.has_sidecars = True
 
 
-def repair(form: str) -> None:
+def beside_agents(form: str) -> None:
     prepare(form)
     follow(*MANUAL, block=1)
     original = named_dkron()
     shell("kubectl apply -f config/kubernetes/; kubectl delete -f config/kubernetes/")
     expect(named_dkron() == original, "the files have changed objects of the chart")
-    with step("start of the old files", lambda: shell("kubectl get pod dkron-2")):
-        shell("kubectl apply -f previous/config/kubernetes/")
-    expect(named_dkron() != original, "the old files do no harm")
-    with step("upgrade", check_agents):
-        for block in range(2):
-            follow(*UPGRADE, block=block)
-    expect(named_dkron() == original, f"the chart's objects are {named_dkron()} instead of {original}")

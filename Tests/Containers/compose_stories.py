@@ -1,4 +1,4 @@
-"""What happens to the Compose files. The folder `previous` has those of version 0.2.0."""
+"""What happens to the Compose files."""
 
 import os
 import signal
@@ -81,17 +81,3 @@ def with_dkron() -> None:
         follow("compose.md", "Start Dkron")
     dkron.add_job("127.0.0.1", "tick", "@every 1s", "true", {"server": "true:1"})
     project.survive_restarts(check)
-    project.run("down --volumes")
-
-    old = Project("previous/config/sidecar/compose.yaml")
-    with step("start of the old file, with a restart policy", check_cluster):
-        shell(rf"sed -i 's/^x-.*/&\n  restart: unless-stopped/' {old.file}")
-        old.run("up --detach")
-    dkron.add_job("127.0.0.1", "tick", "@every 1s", "true", {"server": "true:1"})
-    with step("a sidecar follows its Dkron into a new network", check):
-        shell("podman kill dkron-sidecar-two-1; podman container cleanup dkron-sidecar-two-1")
-        old.run("start two")
-    with step("upgrade", check):
-        follow("upgrading-early-versions.md", "The Compose file of 0.2.0")
-        answer = follow("upgrading-early-versions.md", "The Compose file of 0.2.0", block=1)
-        expect("success create tick" in answer, f"the answer is {answer}")

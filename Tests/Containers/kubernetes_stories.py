@@ -1,4 +1,4 @@
-"""What happens to the files in a Kubernetes. The folder `previous` has those of version 0.2.0."""
+"""What happens to the files in a Kubernetes."""
 
 import json
 import time
@@ -10,7 +10,6 @@ import kubernetes
 from commands import eventually, expect, follow, shell, step
 
 LONGEST_ROLLOUT_PAUSE = 10
-UPGRADE = "upgrading-early-versions.md", "The Kubernetes files of 0.2.0"
 
 
 def check_agents() -> None:
@@ -40,17 +39,16 @@ def agents() -> None:
         kubernetes.crash("dkron")
 
 
-def agents_upgrade() -> None:
-    with step("start of the old files, without a key", check_agents):
-        shell("kubectl apply -f previous/config/kubernetes/")
+def agents_key() -> None:
+    with step("start without a key", check_agents):
+        shell("sed -i 's/key: encrypt }/key: encrypt, optional: true }/' config/kubernetes/dkron.yml")
+        shell("kubectl apply -f config/kubernetes/")
     with step("key added", check_agents), kubernetes.replacing():
         follow("kubernetes.md", "Add a key later")
     # Only the volumes have this second key.
     shell("kubectl exec dkron-0 -- dkron keys install $(openssl rand -base64 32)")
     keys = shell("kubectl exec dkron-0 -- dkron keys list")
-    with step("upgrade", check_agents):
-        follow(*UPGRADE)
-        shell("kubectl delete service,serviceaccount,role,rolebinding dkron")
+    with step("all pods deleted", check_agents):
         kubernetes.delete()
     expect(shell("kubectl exec dkron-0 -- dkron keys list") == keys, "the keys have changed")
 

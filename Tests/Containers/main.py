@@ -19,10 +19,6 @@ import podman
 import sandbox
 from commands import Failure, expect, shell
 
-# The release whose files the manual's upgrade steps start from.
-PREVIOUS = "bac610e"
-# The first release with a patch for Dkron's chart.
-PREVIOUS_PATCH = "ec2792d"
 INPUTS = "REAL_DKRON", "HELM_CHART", "HELM_ARCHIVE"
 
 
@@ -39,17 +35,15 @@ def chart_story(run: Callable[[str], None], form: str) -> Story:
 
 STORIES = {
     "agents": Story(kubernetes, kubernetes_stories.agents),
-    "agents-upgrade": Story(kubernetes, kubernetes_stories.agents_upgrade),
+    "agents-key": Story(kubernetes, kubernetes_stories.agents_key),
     "agents-compose": Story(podman, compose_stories.agents),
     "admission": Story(kubernetes, kubernetes_stories.admission),
     "dkron": Story(kubernetes, kubernetes_stories.with_dkron, ("REAL_DKRON",)),
     "dkron-compose": Story(podman, compose_stories.with_dkron, ("REAL_DKRON",)),
     "chart": chart_story(chart_stories.install, "HELM_CHART"),
-    "chart-upgrade": chart_story(chart_stories.upgrade, "HELM_CHART"),
     "chart-adopt": chart_story(chart_stories.adopt, "HELM_CHART"),
-    "chart-repair": chart_story(chart_stories.repair, "HELM_CHART"),
+    "chart-agents": chart_story(chart_stories.beside_agents, "HELM_CHART"),
     "archive": chart_story(chart_stories.install, "HELM_ARCHIVE"),
-    "archive-upgrade": chart_story(chart_stories.upgrade, "HELM_ARCHIVE"),
     "archive-adopt": chart_story(chart_stories.adopt, "HELM_ARCHIVE"),
 }
 
@@ -59,10 +53,8 @@ def collect(program: str, folder: Path) -> None:
     shutil.copy(program, folder / "program")
     shell(f"""
         to='{folder}'
-        mkdir -p "$to/project/previous" "$to/project/previous-patch"
+        mkdir "$to/project"
         cp -r config docs Dockerfile .dockerignore Tests/Containers "$to/project"
-        git archive {PREVIOUS} config | tar -xC "$to/project/previous"
-        git archive {PREVIOUS_PATCH} config/sidecar/helm | tar -xC "$to/project/previous-patch"
         cp -a .build-tools/containers "$to/tools"
         cp .build-tools/helm/bin/helm "$to/tools/bin/helm4"
         tar -cf "$to/debian.tar" -C .build-tools/debian/image .
