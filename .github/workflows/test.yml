@@ -36,14 +36,14 @@ jobs:
           - format tests
           - linters
           - servers
-          - documentation examples compatibility benchmarks
+          - documentation examples benchmarks
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps: &steps
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with:
           persist-credentials: false
-          fetch-depth: 0 # some stages build earlier releases
+          fetch-depth: 0 # some stages build the last release
       - if: inputs.versions-artifact
         uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
@@ -96,7 +96,7 @@ jobs:
           - swiftbuild
           - dkron
           - long
-          - api upgrade
+          - upgrade
           - fuzz
           - simulate
           - bench

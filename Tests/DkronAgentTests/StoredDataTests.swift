@@ -26,6 +26,14 @@ struct StoredDataTests {
       label: "", machine: Release.machineID, keys: [Secret(Release.secondKey), Secret(Release.firstKey)])
   }
 
+  @Test("There is a peers file of each version, and one of a sidecar")
+  func versions() throws {
+    let releases = try Release.all()
+    let files = try releases.map { try String(contentsOfFile: $0.path("data-dir/join/stored.json"), encoding: .utf8) }
+    #expect(Set(files.compactMap { $0.firstMatch(of: /"version":(\d+)/)?.1 }) == ["1", "2", "3", "4"])
+    #expect(releases.contains { FileManager.default.fileExists(atPath: $0.path("sidecar-data-dir")) })
+  }
+
   @Test("The rotated key stays, until encrypt changes", arguments: try Release.all())
   func keys(release: Release) throws {
     try withCopy(of: release) { folder in
@@ -85,9 +93,24 @@ struct StoredDataTests {
     #expect(content.memory.strangeWorkers.all.map(\.name) == ["stranger-worker"])
   }
 
+  /// The digests are those of the texts `provider=k8s kubeconfig=kubeconfig` and `provider=k8s kubeconfig=…`.
   @Test(
-    "An entry that is masked differently today still has the text of the first release",
+    "A peers file of version 1 matches an entry that the first two releases have masked differently",
     arguments: [
+      "c3948c684f17093fd85c0c5445156b4f4dfe0811e4c5c71af81d4f8f92a08a85",
+      "03d28a2a62237f7e2e176f5a4e3ab3e853f49f3cc7fdbd478fdfe443171cc34f",
+    ])
+  func firstVersion(digest: String) throws {
+    #expect(try fingerprint("provider=k8s kubeconfig=kubeconfig").earlier.contains(digest))
+  }
+
+  // A peers file of version 1 has the digest of these texts. Their masks share code with those of today's log, so a
+  // failure here means that such a file no longer opens. Do not change the expected texts.
+  @Test(
+    "An entry still has the text of the first release",
+    arguments: [
+      ("provider=http url=https://me:made-up@a/", "provider=http url=https://<secret>@a/"),
+      (#"{{ GetInterfaceIP "eth0" }}:8946"#, #"{{ GetInterfaceIP "eth0" }}:8946"#),
       ("provider=k8s kubeconfig=kubeconfig", "provider=k8s kubeconfig=kubeconfig"),
       (
         "provider=hcloud endpoint=http://a/?b api_token=@env:token",
@@ -101,8 +124,17 @@ struct StoredDataTests {
   }
 
   @Test(
-    "An entry that is masked differently today still has the text of the second release",
+    "An entry still has the text of the second release",
     arguments: [
+      (#"{{ GetInterfaceIP "eth0" }}:8946"#, #"{{ GetInterfaceIP "eth0" }}:8946"#),
+      ("provider=hcloud api_token=@env:HCLOUD_TOKEN", "provider=hcloud api_token=@env:HCLOUD_TOKEN"),
+      ("provider=hcloud api_token=@env:token", "provider=hcloud api_token=<secret>"),
+      ("provider=hcloud api_token=@file:/run/token", "provider=hcloud api_token=@file:/run/token"),
+      ("provider=hcloud api_token=@file:token", "provider=hcloud api_token=<secret>"),
+      ("provider=k8s kubeconfig=/etc/kube/config", "provider=k8s kubeconfig=/etc/kube/config"),
+      ("provider=k8s kubeconfig=kubeconfig", "provider=k8s kubeconfig=…"),
+      (#"provider=k8s label_selector="app=a""#, #"provider=k8s label_selector="app=a""#),
+      (#"provider=k8s label_selector="key=a""#, "provider=k8s label_selector=…"),
       ("exec=list --role server", #"provider=exec command="list --role server""#),
       ("exec=list --token x", "provider=exec command=…"),
       (#"provider=http url="https://a/?token=x""#, "provider=http url=…"),

@@ -10,8 +10,8 @@ extension BuildScriptTests {
     try await run(
       #"""
       cp -r "$1/scripts" . && echo : >scripts/install
-      mkdir -p bin tmp Sources Examples Benchmarks Fuzz Tests/Releases
-      mkdir -p Tests/EndToEndTests/{Compatibility,Dkron,Examples,Release,Servers,Upgrade,WithoutClouds}
+      mkdir -p bin tmp Sources Examples Benchmarks Fuzz
+      mkdir -p Tests/EndToEndTests/{Dkron,Examples,Release,Servers,Upgrade,WithoutClouds}
       touch Package.swift Package.resolved
       cat >bin/swift <<'END'
       #!/bin/bash
@@ -37,7 +37,7 @@ extension BuildScriptTests {
     let calls = try await runScripts(
       """
       export LEAN_BUILD=\(variable)
-      scripts/test --only tests servers examples compatibility benchmarks >/dev/null
+      scripts/test --only tests servers examples benchmarks >/dev/null
       for script in demo docs generate-docs conformance simulate-joins; do
         echo "script $script" >>calls
         STATUS=1 scripts/$script &>/dev/null || true
@@ -87,19 +87,11 @@ extension BuildScriptTests {
     #expect(calls.contains { $0.hasPrefix("format lint --strict") } == runs)
   }
 
-  @Test("Each build and test run names the build system, also in the scripts of an earlier release", .needs("jq"))
+  @Test("Each build and test run names the build system", .needs("jq"))
   func buildSystem() async throws {
     let calls = try await runScripts(
-      """
-      mkdir -p old/scripts && printf '#!/bin/bash\\nswift %s --old\\n' build >old/scripts/package
-      chmod +x old/scripts/package
-      (cd old && git init -q && git add scripts && commit 1700000000) && mv old/.git .
-      scripts/test --only tests examples >/dev/null
-      (source scripts/lib/common.sh && package_release HEAD)
-      cat calls
-      """, swift: "finish 'Test run with 1 test passed'")
+      "scripts/test --only tests examples >/dev/null && cat calls", swift: "finish 'Test run with 1 test passed'")
     #expect(Set(calls.map { $0.split(separator: " ").dropFirst().prefix(2) }) == [["--build-system", "native"]])
-    #expect(calls.last?.hasSuffix(" --old") == true)
   }
 
   @Test("The release build is never lean")

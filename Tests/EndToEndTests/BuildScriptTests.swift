@@ -102,7 +102,7 @@ struct BuildScriptTests {
     "The summary says why a stage did not run",
     arguments: [
       ("", "tests", "install has failed"), ("", "servers", "--integration"), ("--integration", "package", "--all"),
-      ("--integration", "dkron", "REAL_DKRON"), ("--all", "containers", "cgroup v1"), ("--only api", "long", "--only"),
+      ("--integration", "dkron", "REAL_DKRON"), ("--all", "containers", "cgroup v1"), ("--only fuzz", "long", "--only"),
     ])
   func summary(options: String, stage: String, reason: String) async throws {
     #expect(try await omittedStages(options)[stage]?.contains(reason) == true)

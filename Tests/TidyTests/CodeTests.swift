@@ -21,7 +21,7 @@ struct CodeTests {
     agent + ["Sources/Discovery/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/Host/NodeAddress"]
   /// Code that shows how other programs use the library.
   private static let examples = [
-    "Sources/Join/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift", "Tests/Releases",
+    "Sources/Join/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift",
   ]
   private static let sourcesAndTests = ["Sources", "Tests"]
 
@@ -84,8 +84,7 @@ struct CodeTests {
 
   @Test("No declaration names its type twice")
   func repeatedTypes() {
-    // The programs of earlier releases stay as they were written.
-    let files = Repository.files.filter { $0.path.hasSuffix(".swift") && !$0.isInside(["Tests/Releases"]) }
+    let files = Repository.files.filter { $0.path.hasSuffix(".swift") }
     let lines = files.flatMap { $0.lines(with: " = ") }.filter { line in
       let sides = line.code.split(separator: "=", maxSplits: 1)
       guard sides.count == 2, sides[0].contains("let ") || sides[0].contains("var "),

@@ -51,12 +51,12 @@ checked_build() {
 # Makes a debug build. All scripts use the same options, so that none compiles again what another has built.
 swift_build() { checked_build "${debug_options[@]}" "$@"; }
 
-# compiler_options MODULE [PACKAGE]: prints the target of a built module, and the options that find its imports.
+# compiler_options MODULE: prints the target of a built module, and the options that find its imports.
 compiler_options() {
   jq -r --arg name "$1" '
     .swiftCommands[] | select(.moduleName == $name) | "-I", .importPath,
     (.otherArguments | . as $all | range(length) | select($all[.] | IN("-Xcc", "-target")) | $all[., . + 1])
-  ' "${2:-.}/.build/debug/description.json"
+  ' .build/debug/description.json
 }
 
 # extract_release COMMIT: writes the files of a release into .build-releases/COMMIT.
@@ -67,25 +67,16 @@ extract_release() {
   mkdir -p "$folder" && git archive "$1" | tar -x -C "$folder"
 }
 
-# build_release COMMIT: builds the program of a release as `dkron` in that folder. Its modules stay in
-# .build-releases/.build until the next call. All releases share that folder, so their dependencies are compiled once.
+# build_release COMMIT: builds the program of a release as `dkron` in that folder.
 build_release() {
-  local folder="$root/.build-releases"
+  local folder="$root/.build-releases/$1"
   extract_release "$1" &&
-    scripts/swift build --disable-index-store "${lean_options[@]}" --package-path "$folder/$1" \
-      --scratch-path "$folder/.build" --disable-build-manifest-caching --product dkron &&
-    cp "$folder/.build/debug/dkron" "$folder/$1/dkron"
+    scripts/swift build --disable-index-store "${lean_options[@]}" --package-path "$folder" --product dkron &&
+    cp "$folder/.build/debug/dkron" "$folder/dkron"
 }
 
-# package_release COMMIT: builds the packages of a release with its own scripts, in that folder. Up to 0.4.0, these name
-# no build system, so an exported function leads their calls through scripts/swift.
-package_release() (
-  export SWIFT_WRAPPER=$root/scripts/swift
-  # shellcheck disable=SC2317
-  swift() { "$SWIFT_WRAPPER" "$@"; }
-  export -f swift
-  extract_release "$1" && "$root/.build-releases/$1/scripts/package"
-)
+# package_release COMMIT: builds the packages of a release with its own scripts, in that folder.
+package_release() { extract_release "$1" && "$root/.build-releases/$1/scripts/package"; }
 
 # build_tool KIND NAME OPTION...: builds a program of the kind `benchmarks` or `fuzz`, and prints its path.
 build_tool() {

@@ -1,14 +1,14 @@
 internal import FoundationEssentials
 
-/// A release, as its folder in `Tests/Releases` describes it.
+/// A release whose stored data is in `Tests/StoredData`.
 ///
 /// The node `stored` has written its `data-dir`, after it had joined a member at 127.0.0.1:8947. Since version
 /// 0.3.0, that member is the Dkron server `peer`, and the node has met the server `stranger` and its `stranger-worker`.
 /// Since 0.4.0, a sidecar on the host `former-host` has written `sidecar-data-dir` in the same way, with the first key.
 package struct Release: Sendable, CustomStringConvertible {
-  /// The folder with all releases.
+  /// The folder with the data of all releases.
   package static let folder: String = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Releases").path
+    .deletingLastPathComponent().appending(path: "StoredData").path
 
   /// The made-up key with which the node `stored` started in the `data-dir` of each release.
   package static let firstKey: String = Data("made-up first key, not a secret.".utf8).base64EncodedString()

@@ -77,17 +77,18 @@ struct APIPageTests {
     #expect(Set(keys).symmetricDifference(described).sorted() == exceptions)
   }
 
-  @Test("The page has the routes, status codes and fields that a release has offered", arguments: try Release.all())
-  func surface(of release: Release) throws {
-    let lines = try String(contentsOfFile: release.path("surface.txt"), encoding: .utf8).split(separator: "\n")
-    let offered = lines.filter { $0.hasPrefix("route: ") || $0.hasPrefix("output: ") || $0.hasPrefix("log: ") }
-    #expect(!offered.isEmpty)
-    #expect(offered.filter { !describes($0) } == [])
+  /// `ProgramTests.API` compares the recording with the program.
+  @Test("The page has the routes, status codes and fields that a running agent has shown")
+  func recording() throws {
+    let path = "\(Release.folder)/../Support/api-recording.txt"
+    let lines = try String(contentsOfFile: path, encoding: .utf8).split(separator: "\n")
+    #expect(!lines.isEmpty)
+    #expect(lines.filter { !describes($0) } == [])
   }
 
-  /// Returns whether the page covers a line such as `route: http GET /ready (not joined): .node:string`.
+  /// Returns whether the page covers a line such as `route: GET /ready: .node:string`.
   private func describes(_ line: Substring) -> Bool {
-    let parts = line.replacing(#/ \(.*?\)/#, with: "").split(separator: ": ").map(String.init)
+    let parts = line.split(separator: ": ").map(String.init)
     switch parts[0] {
     case "route":
       guard let route = route(for: parts[1]) else { return false }
@@ -103,9 +104,9 @@ struct APIPageTests {
     }
   }
 
-  /// Returns the route that serves a request such as `socket POST /v1/force-leave/b?prune=true`.
+  /// Returns the route that serves a request such as `POST /v1/force-leave/b?prune=true`.
   private func route(for request: String) -> Route? {
-    let name = request.replacing(/^\w+ |\?.*/, with: "").replacing("HEAD ", with: "GET ")
+    let name = request.replacing(/\?.*/, with: "").replacing("HEAD ", with: "GET ")
     return page.routes.first { route in
       route.name == name || route.name.hasSuffix(":name") && name.hasPrefix(route.name.dropLast(":name".count))
     }
@@ -113,8 +114,8 @@ struct APIPageTests {
 
   /// Returns whether a document has a field such as `[].Port:number` with that type.
   private static func contains(_ field: String, in documents: [JSONDocument]) -> Bool {
-    // Other lines have the value of a field, or say that the whole output is an array.
-    guard let match = field.wholeMatch(of: /(?:\[\])?\.([^=]+?)(\[\])?:(\w+)/) else { return !documents.isEmpty }
+    if field == ":array" { return !documents.isEmpty }
+    guard let match = field.wholeMatch(of: /(?:\[\])?\.([^=]+?)(\[\])?:(\w+)/) else { return false }
     let type = match.2 == nil ? String(match.3) : "array of \(match.3)"
     return documents.contains { $0.field(at: String(match.1))?.type.contains(type) == true }
   }
