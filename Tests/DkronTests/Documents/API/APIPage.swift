@@ -44,9 +44,9 @@ struct APIPage {
     # HTTP and JSON reference
 
     This page lists the agent's [HTTP routes](#routes), the [commands that print JSON](#commands), and the fields of
-    their [objects](#objects) and of [the log](#the-log). Later releases [keep all of
-    them](upgrading.md#what-stays-compatible), but may add more, so let your scripts ignore unknown fields. Do not rely
-    on the wording of messages.
+    their [objects](#objects) and of [the log](#the-log). You can [rely on
+    them](installation.md#what-stays-compatible) when you upgrade. Later releases may add more, so let your scripts
+    ignore unknown fields. Do not rely on the wording of messages.
 
     ```sh
     curl http://127.0.0.1:8080/v1/members
