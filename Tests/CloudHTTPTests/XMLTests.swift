@@ -1,5 +1,4 @@
 import CloudHTTP
-import JoinPrimitives
 import Testing
 
 private enum Tag: UInt8 {
@@ -106,32 +105,6 @@ struct XMLEventParserTests {
     #expect(try read(document.map { [$0] }) == whole)
   }
 
-  @Test("Skipping plain elements changes no event and no error", arguments: UInt64(1)...4)
-  func skipping(seed: UInt64) {
-    var random = SeededGenerator(seed: seed)
-    let texts = ["", "", "t", "\n  ", "&amp;", ">", "\u{FC}", "<!-- > <a/> -->", "<![CDATA[><a/>]]>", "<?p ><a/>?>"]
-    let faults = ["<1/>", "<a></b>", "<a></ab>", "<a>", "</a>", "<a/", "<>", "&", "\u{1}", "<!-- > --<a/> -->"]
-    func content(depth: Int) -> String {
-      (0..<Int.random(in: 0...depth, using: &random)).map { _ in
-        let name = ["item", "name", "deep", "text", "a", "a", "B2", "items", "p:name"].randomElement(using: &random)
-        let text = (random.next() % 30 == 0 ? faults : texts).randomElement(using: &random) ?? ""
-        let (tag, inner) = (name ?? "", content(depth: depth - 1))
-        let start = "\(text)<\(tag)\(random.next() % 10 == 0 ? " k='/>'" : "")"
-        return inner.isEmpty ? "\(start)/>" : "\(start)>\(inner)</\(tag)>"
-      }.joined()
-    }
-    func result(_ pieces: [[UInt8]]) -> [String] {
-      do { return try read(pieces) } catch { return [error.description] }
-    }
-    for _ in 1...500 {
-      let document = "<list><item>\(content(depth: 4))</item>\(content(depth: 2))</list>"
-      let bytes = Array(document.utf8)
-      let cut = Int.random(in: 0...bytes.count, using: &random)
-      // No element fits into a chunk of one byte, so Expat reads all of them.
-      #expect(result([Array(bytes[..<cut]), Array(bytes[cut...])]) == result(bytes.map { [$0] }), "\(document)")
-    }
-  }
-
   @Test("A document type declaration is an error")
   func documentType() {
     let expandingDocument = """
@@ -162,7 +135,6 @@ struct XMLEventParserTests {
     "An error about an invalid document names the line",
     arguments: [
       ("<list>\n<item>", 2), ("", 1), ("<list></item>", 1), ("no xml", 1), ("<a>&b;</a>", 1), ("<a/>\n<b/>", 2),
-      ("<list><a>]]></a></list>", 1), ("<list>\n<a>\n</a><a>\r</a>&;", 4),
     ])
   func invalid(document: String, line: Int) throws {
     let error = try #require(throws: XMLReadingError.self) { try read(document) }

@@ -34,10 +34,6 @@ package final class XMLEventParser {
   private var ignoredDepth = 0
   private var text: [UInt8] = []
   private var error: XMLReadingError?
-  /// The number of bytes that Expat has got, and how many of them reach to the end of the last tag that it reported.
-  private var byteCount: (all: Int, throughTag: Int) = (0, 0)
-  /// The number of lines that Expat has not got.
-  private var skippedLineCount: Int = 0
 
   /// Creates a parser for one document.
   package init(outline: XMLOutline, consumer: any XMLEventConsumer) throws(XMLReadingError) {
@@ -61,53 +57,23 @@ package final class XMLEventParser {
 
   /// Parses the next part of the document, which may begin and end anywhere.
   package func feed(_ chunk: [UInt8]) throws(XMLReadingError) {
-    chunk.withUnsafeBufferPointer { bytes in
-      var start: Int = 0
-      while error == nil, start < bytes.count {
-        let end: Int = endOfPiece(in: bytes, from: start)
-        parse(UnsafeBufferPointer(rebasing: bytes[start..<end]), isLast: false)
-        start = skipIgnoredElements(in: bytes, from: end)
-      }
-    }
-    if let error { throw error }
+    try parse(chunk, isLast: false)
   }
 
   /// Ends the document. Throws if it is incomplete.
   package func finish() throws(XMLReadingError) {
-    if error == nil { parse(UnsafeBufferPointer(start: nil, count: 0), isLast: true) }
+    try parse([], isLast: true)
+  }
+
+  private func parse(_ chunk: [UInt8], isLast: Bool) throws(XMLReadingError) {
     if let error { throw error }
-  }
-
-  private func parse(_ bytes: UnsafeBufferPointer<UInt8>, isLast: Bool) {
-    byteCount.all += bytes.count
-    let status: XML_Status = bytes.withMemoryRebound(to: CChar.self) {
-      XML_Parse(parser, $0.baseAddress, Int32(clamping: $0.count), isLast ? 1 : 0)
+    let status = chunk.withUnsafeBytes { bytes in
+      XML_Parse(parser, bytes.bindMemory(to: CChar.self).baseAddress, Int32(clamping: bytes.count), isLast ? 1 : 0)
     }
-    if status != XML_STATUS_OK, error == nil { error = XMLReadingError(parser, skippedLineCount: skippedLineCount) }
-  }
-
-  /// Returns the end of what Expat gets next, which is usually one tag.
-  ///
-  /// If a `>` ends no tag, Expat reads the same bytes again, or waits until their number has doubled. So neither the
-  /// piece nor the rest of the chunk is shorter than what is pending before it.
-  private func endOfPiece(in bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> Int {
-    let pending: Int = byteCount.all - byteCount.throughTag
-    let end: Int = bytes.dropFirst(start + pending).firstIndex(of: UInt8(ascii: ">")).map { $0 + 1 } ?? bytes.count
-    return bytes.count - end < pending + end - start ? bytes.count : end
-  }
-
-  /// Returns the index of the next byte that Expat must read.
-  private func skipIgnoredElements(in bytes: UnsafeBufferPointer<UInt8>, from start: Int) -> Int {
-    let (node, depth) = (openNodes[openNodes.count - 1], openNodes.count - 1 + ignoredDepth)
-    // In UTF-16, a zero byte comes before the `>`.
-    let isAfterTag: Bool = byteCount.all == byteCount.throughTag && start > 1 && bytes[start - 2] != 0
-    guard isAfterTag, depth > 0, !outline.nodes[node].reportsText else { return start }
-    var plain = PlainXML(bytes, at: start)
-    plain.skipElements(depth: Self.depthLimit - depth) {
-      ignoredDepth == 0 && outline.child(of: node, named: $0) != nil
-    }
-    skippedLineCount += plain.lineCount
-    return plain.position
+    if status == XML_STATUS_OK { return }
+    let error = error ?? XMLReadingError(parser)
+    self.error = error
+    throw error
   }
 
   // MARK: - Callbacks
@@ -119,7 +85,6 @@ package final class XMLEventParser {
 
   private func begin(_ name: UnsafePointer<XML_Char>?, _ attributes: Attributes?) {
     guard error == nil, let name else { return }
-    noteTag()
     if openNodes.count + ignoredDepth > Self.depthLimit { return stop(because: .tooDeep(limit: Self.depthLimit)) }
     let parent = openNodes[openNodes.count - 1]
     guard ignoredDepth == 0, let node = outline.child(of: parent, named: Self.localName(name)) else {
@@ -145,7 +110,6 @@ package final class XMLEventParser {
 
   private func end() {
     guard error == nil else { return }
-    noteTag()
     if ignoredDepth > 0 {
       ignoredDepth -= 1
       return
@@ -159,10 +123,6 @@ package final class XMLEventParser {
     } else {
       consumer.end(id)
     }
-  }
-
-  private func noteTag() {
-    byteCount.throughTag = Int(XML_GetCurrentByteIndex(parser)) + Int(XML_GetCurrentByteCount(parser))
   }
 
   /// Starts or stops the collection of text. It is enabled only inside elements whose text is reported, which saves a
@@ -235,9 +195,9 @@ package struct XMLReadingError: Error, Sendable, Equatable, CustomStringConverti
   }
 
   /// Creates an error from the last error of an Expat parser.
-  init(_ parser: XML_Parser, skippedLineCount: Int = 0) {
+  init(_ parser: XML_Parser) {
     let message = XML_ErrorString(XML_GetErrorCode(parser)).map { String(cString: $0) } ?? "unknown error"
-    self.init(.malformed(message, line: Int(XML_GetCurrentLineNumber(parser)) + skippedLineCount))
+    self.init(.malformed(message, line: Int(XML_GetCurrentLineNumber(parser))))
   }
 
   /// The message for the operator.
