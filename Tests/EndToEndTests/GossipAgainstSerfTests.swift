@@ -264,21 +264,19 @@ struct GossipAgainstSerfTests {
   @Test("Serf: only the node that matches the filter confirms a query of a Serf agent")
   func query() async throws {
     let serf = try SerfAgent("serf")
-    let (node, other) = (try GossipTestNode("node", tags: ["color": "blue"]), try GossipTestNode("other"))
+    let (node, other) = (try GossipTestNode("node"), try GossipTestNode("other"))
     try await serf.run { _ in
       try await node.run {
         try await other.run {
           try await node.join(serf)
           try await other.join(serf)
-          for filter in ["-node=node", "-tag=color=bl.*"] {
-            // A member can miss a query, since it is sent only by gossip.
-            try await eventually("the node confirms a query with \(filter)", within: Program.convergence) {
-              let result = try await serf.command(
-                "query", "-timeout=1500ms", "-relay-factor=1", filter, "deploy", "now")
-              #expect(!result.output.contains("Ack from 'other'"))
-              #expect(!result.output.contains("Ack from 'serf'"))
-              return result.output.contains("Ack from 'node'")
-            }
+          // A member can miss a query, since it is sent only by gossip.
+          try await eventually("the node confirms a query", within: Program.convergence) {
+            let result = try await serf.command(
+              "query", "-timeout=1500ms", "-relay-factor=1", "-node=node", "deploy", "now")
+            #expect(!result.output.contains("Ack from 'other'"))
+            #expect(!result.output.contains("Ack from 'serf'"))
+            return result.output.contains("Ack from 'node'")
           }
         }
       }

@@ -130,14 +130,14 @@ struct QueryTests {
   }
 
   static let filters: [([[UInt8]], Bool)] = [
-    ([nodeFilter("local", "n2")], true), ([nodeFilter("n2")], false), ([tagFilter("color", "bl.*")], true),
-    ([tagFilter("color", "^red$")], false), ([tagFilter("none", "^$")], true), ([tagFilter("color", "(")], false),
-    ([nodeFilter("local"), tagFilter("color", "red")], false),
+    ([nodeFilter("local", "n2")], true), ([nodeFilter("n2")], false), ([tagFilter("color", "blue")], false),
+    ([tagFilter("color", "")], false), ([nodeFilter("local"), tagFilter("color", "blue")], false), ([[]], false),
+    ([[0]], false), ([[2] + nodeFilter("local").dropFirst()], false),
     ([[UInt8]](repeating: nodeFilter("local"), count: 16), true),
     ([[UInt8]](repeating: nodeFilter("local"), count: 17), false),
   ]
 
-  @Test("A query whose filters exclude this node is passed on, but not confirmed")
+  @Test("A query for other nodes, or with a filter for a tag, is passed on, but not confirmed")
   func filtering() {
     for (filters, isMatch) in Self.filters {
       var test = TestNode(tags: ["color": "blue"])
@@ -155,29 +155,6 @@ struct QueryTests {
     test.receive(.query(Self.query(flags: QueryMessage.noBroadcastFlag | QueryMessage.ackFlag)))
     #expect(test.node.broadcasts[.queries].isEmpty)
     #expect(confirmed(test) == [9])
-  }
-
-  @Test("The filters of all queries in one packet share a limit for their steps")
-  func filterSteps() {
-    var test = TestNode(tags: ["role": String(repeating: "a", count: 490)])
-    // Each filter takes almost half of the steps.
-    let filter = Self.tagFilter("role", "a|b{1000}b{980}")
-    let queries = (1...3).map {
-      PacketMessage.user(SerfMessage.query(Self.query(id: UInt32($0), filters: [filter])).encoded)
-    }
-    test.receive(queries[0], queries[1], queries[2])
-    #expect(confirmed(test) == [1, 2])
-    test.receive(.query(Self.query(id: 4, filters: [filter])))
-    #expect(confirmed(test) == [1, 2, 4])
-  }
-
-  @Test("An invalid filter also takes steps")
-  func invalidFilter() throws {
-    let member = Member(name: "local", address: .loopbackV4, port: 1)
-    var steps = 5000
-    let isMatch = try QueryFilter(decoding: Self.tagFilter("role", "(a")).matches(member, steps: &steps)
-    #expect(!isMatch)
-    #expect(steps <= 5000 - RegularExpression.instructionLimit)
   }
 
   // MARK: - Relays

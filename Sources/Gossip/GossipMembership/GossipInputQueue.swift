@@ -43,7 +43,7 @@ enum GossipLoopInput: Sendable {
   var isSlow: Bool {
     switch self {
     case .opened, .stream(_, .message): true
-    case .node(.packet(let packet, from: _)): packet.hasQuery || packet.memorySize > 16 << 10
+    case .node(.packet(let packet, from: _)): packet.memorySize > 16 << 10
     default: false
     }
   }

@@ -62,8 +62,6 @@ enum GossipLimits {
   static let queryResponse = 1024
   /// Filters of a query. A node does not answer a query with more.
   static let queryFilters = 16
-  /// Regular expression steps for the query filters in one input. A node does not answer a query that needs more.
-  static let filterSteps = 1 << 21
   /// Members that relay an answer to a query.
   static let relays = 8
 }

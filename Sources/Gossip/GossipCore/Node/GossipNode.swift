@@ -73,7 +73,6 @@ package struct GossipNode: Sendable {
   package mutating func step(_ input: GossipInput, now: GossipInstant) -> [GossipEffect] {
     guard departure.phase != .left else { return [] }
     self.now = max(now, self.now)
-    queries.renewFilterSteps()
     switch input {
     case .packet(let packet, let sender): handle(packet, from: sender)
     case .stream(let id, let event): handle(event, of: id)

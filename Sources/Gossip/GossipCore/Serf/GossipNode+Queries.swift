@@ -30,7 +30,7 @@ extension GossipNode {
     }
     guard queries.insert(query) else { return }
     if query.flags & QueryMessage.noBroadcastFlag == 0 { broadcast(bytes, in: .queries) }
-    guard queries.filters(of: query, match: localMember) else { return }
+    guard query.selects(configuration.name) else { return }
     if query.flags & QueryMessage.ackFlag != 0 { respond(to: query, with: [], flags: QueryResponse.ackFlag) }
     if query.name == Self.conflictQuery {
       if let name = String(validating: query.payload, as: UTF8.self) { respondWithOwner(of: name, to: query) }

@@ -32,8 +32,6 @@ struct Queries: Sendable {
   var sentKeyRequest: SentKeyRequest?
   var nameQuery: NameQuery?
   private var seen: LamportRing<UInt32> = LamportRing(size: GossipLimits.ring, depth: GossipLimits.ringSlot)
-  /// The regular expression steps that are left for the filters in the current input.
-  private var filterSteps: Int = 0
 
   mutating func witness(_ time: UInt64) { clock.witness(time) }
 
@@ -44,14 +42,6 @@ struct Queries: Sendable {
   mutating func insert(_ query: QueryMessage) -> Bool {
     clock.witness(query.time)
     return seen.insert(query.id, at: query.time, clock: clock.time)
-  }
-
-  mutating func renewFilterSteps() { filterSteps = GossipLimits.filterSteps }
-
-  /// Returns whether all filters of a query select this member.
-  mutating func filters(of query: QueryMessage, match member: Member) -> Bool {
-    query.filters.count <= GossipLimits.queryFilters
-      && query.filters.allSatisfy { (try? QueryFilter(decoding: $0))?.matches(member, steps: &filterSteps) ?? false }
   }
 
   /// Stores a query until it is answered. Returns nil if there are too many.

@@ -1,4 +1,3 @@
-internal import JoinMembership
 internal import JoinPrimitives
 internal import MessagePack
 
@@ -14,13 +13,15 @@ struct QueryMessage: Sendable, Hashable {
   static let ackFlag: UInt32 = 1
   /// Members do not pass the query on.
   static let noBroadcastFlag: UInt32 = 2
+  /// The type of a filter that lists the names of members.
+  private static let nodeFilterType: UInt8 = 0
 
   var time: UInt64
   var id: UInt32
   /// The address for responses, which can belong to a program that is not a member.
   var replyTo: PeerAddress
   var sourceNode: String
-  /// Encoded `QueryFilter`s.
+  /// The conditions for the members that answer. Each is a byte for its type, followed by MessagePack.
   var filters: [[UInt8]] = []
   var flags: UInt32 = 0
   var relayFactor: UInt8 = 0
@@ -28,6 +29,18 @@ struct QueryMessage: Sendable, Hashable {
   var timeout: Int64
   var name: String
   var payload: [UInt8]
+
+  /// Returns whether the member with this name must answer.
+  ///
+  /// A filter for a tag selects no member. It is a regular expression from the network, which could take any time.
+  func selects(_ member: String) -> Bool {
+    filters.count <= GossipLimits.queryFilters
+      && filters.allSatisfy { filter in
+        guard filter.first == Self.nodeFilterType else { return false }
+        let names = (try? MessagePackValue(afterFirstByteOf: filter))?.array ?? []
+        return names.contains { $0.string == member }
+      }
+  }
 }
 
 extension QueryMessage: WireMessage {
@@ -89,43 +102,5 @@ extension QueryResponse: WireMessage {
       "Flags": .unsigned(UInt64(flags)), "From": .string(from), "ID": .unsigned(UInt64(id)), "LTime": .unsigned(time),
       "Payload": .bytesOrNull(payload),
     ])
-  }
-}
-
-/// A condition for the members that answer a query.
-enum QueryFilter {
-  case nodes([String])
-  case tag(name: String, expression: String)
-
-  init(decoding bytes: [UInt8]) throws(WireError) {
-    guard let type = bytes.first else { throw .truncated }
-    let value = try MessagePackValue(afterFirstByteOf: bytes)
-    switch type {
-    case 0:
-      guard let names = value.array else { throw .badField("Filters") }
-      self = .nodes(names.compactMap(\.string))
-    case 1:
-      let fields = try WireFields(value, arrayOrder: ["Tag", "Expr"])
-      self = .tag(name: try fields.string("Tag"), expression: try fields.string("Expr"))
-    default: throw .unexpectedType(type)
-    }
-  }
-
-  /// Whether a member meets the condition. An invalid expression, or one that needs more than the remaining steps,
-  /// matches no member.
-  func matches(_ member: Member, steps: inout Int) -> Bool {
-    switch self {
-    case .nodes(let names): return names.contains(member.name)
-    case .tag(let name, let pattern):
-      steps -= pattern.utf8.count
-      guard steps > 0, let expression = try? RegularExpression(pattern) else {
-        // A short expression such as `a{1000}b{990}(` can create almost this many instructions before it fails.
-        steps -= RegularExpression.instructionLimit
-        return false
-      }
-      let value = member.tags[name] ?? ""
-      steps -= expression.cost(in: value)
-      return steps >= 0 && expression.isFound(in: value)
-    }
   }
 }

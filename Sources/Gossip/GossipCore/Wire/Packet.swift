@@ -49,13 +49,6 @@ package struct Packet: Sendable {
     }
   }
 
-  /// Whether the packet contains a query, whose filter may be a costly regular expression.
-  package var hasQuery: Bool {
-    messages.contains {
-      if case .user(let bytes) = $0 { bytes.first == SerfMessage.Kind.query.rawValue } else { false }
-    }
-  }
-
   /// Returns whether the packet answers the ping with this number.
   package func acknowledges(_ sequence: UInt32) -> Bool {
     messages.contains { if case .ack(let ack) = $0 { ack.sequence == sequence } else { false } }
