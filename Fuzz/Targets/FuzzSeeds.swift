@@ -17,9 +17,6 @@ enum FuzzSeeds {
     "provider=digitalocean api_token=@@literal",
     #"["10.0.0.5", "provider=aws tag_key=x tag_value=\"y\""]"#,
   ]
-  private static let expressions = [
-    "^web-[0-9]+$\0web-12", "(a|b)*c{2,3}\0ababcc", "[^a-z\\d]+(?i)x\0__", "\\bserver\\b\0a server", ".*\0x",
-  ]
   private static let yamlFiles = [
     "node-name: a\nretry-join:\n  - provider=aws tag_key=x\n  - {provider: gce}\ntags: {a: b}\n",
     "a: &x {k: [1, 'two', \"th\\u0072ee\"]}\nb:\n  <<: *x\n  c: |\n    text\n    more\n",
@@ -64,7 +61,6 @@ enum FuzzSeeds {
     case .envelope: packets.map { [244, 3] + Array("lab".utf8) + $0 } + streams
     case .lzw: [CapturedPackets.compressedAck, CapturedPackets.uncompressedAck]
     case .msgpack: packets.map { Array($0.dropFirst()) }
-    case .regex: expressions.map { Array($0.utf8) }
     case .entry: entries.map { Array($0.utf8) }
     case .template: ["{{ GetPrivateIP }}:8946", "{{GetPrivateIP}}", "a{{ x }}"].map { Array($0.utf8) }
     case .yaml: yamlFiles.map { Array($0.utf8) }

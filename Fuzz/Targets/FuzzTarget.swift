@@ -9,8 +9,6 @@ enum FuzzTarget: String, CaseIterable {
   /// The compression of memberlist.
   case lzw
   case msgpack
-  /// The regular expressions of queries, templates and entries.
-  case regex
   /// The entries of `--retry-join`.
   case entry
   /// Address templates.
@@ -43,7 +41,6 @@ enum FuzzTarget: String, CaseIterable {
     case .envelope: EnvelopeTarget.test(bytes)
     case .lzw: GossipTargets.testLZW(bytes)
     case .msgpack: GossipTargets.testMessagePack(bytes)
-    case .regex: TextTargets.testExpression(bytes)
     case .entry: ConfigurationTargets.testEntry(bytes)
     case .template: ConfigurationTargets.testTemplate(bytes)
     case .yaml: ConfigurationTargets.testYAML(bytes)

@@ -9,19 +9,6 @@ import LocalSystem
 
 /// Tests the parsers for short texts.
 enum TextTargets {
-  /// The input is an expression, a NUL and a text.
-  static func testExpression(_ bytes: [UInt8]) {
-    let parts = bytes.split(separator: 0, maxSplits: 1, omittingEmptySubsequences: false)
-    let pattern = String(decoding: parts.first ?? [], as: UTF8.self)
-    let text = String(decoding: parts.dropFirst().first?.prefix(256) ?? [], as: UTF8.self)
-    guard let isFound = (try? RegularExpression(pattern))?.isFound(in: text) else { return }
-    // These mean the same, but can exceed a limit.
-    for variant in ["(?:\(pattern))", "(?:\(pattern))|(?:\(pattern))", "(?:\(pattern))+"] {
-      require(
-        (try? RegularExpression(variant))?.isFound(in: text) != !isFound, "an equal expression has another result")
-    }
-  }
-
   static func testKey(_ bytes: [UInt8]) {
     // Most changes of the text only make its base64 invalid, so the input is also the content of a block.
     let label: String = "OPENSSH PRIVATE KEY"

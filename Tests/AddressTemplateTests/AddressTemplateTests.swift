@@ -79,6 +79,7 @@ struct AddressTemplateTests {
       (#"{{ . | attr "adress" }}"#, 7, "unknown attribute 'adress'; did you mean 'address'?"),
       (#"{{ . | math "mask" "-0" }}"#, 7, "invalid prefix length '-0'; use a number such as '24'"),
       (#"{{ . | include "nam" "x" }}"#, 7, "cannot filter by 'nam'; did you mean 'name'?"),
+      (#"{{ . | include "name" "(?=x)" }}"#, 7, "cannot use the regular expression '(?=x)': '(?=' is not supported"),
       (#"{{ printf "%x" 1.5 }}"#, 3, "'printf' does not support '%x' for floating-point numbers; use '%v'"),
       ("{{ range . }}", 3, "'range' without '{{ end }}'"),
     ])

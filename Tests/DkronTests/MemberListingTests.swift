@@ -59,15 +59,27 @@ struct MemberListingTests {
 
   static let mistakes: [([String], String)] = [
     (["--status", "dead"], "--status: 'dead' matches no status; use alive, leaving, left or failed"),
-    (["--name", "*"], "--name: '*' is not a regular expression; write it like 'web-.*'"),
-    (["--tag", "role=a)(b"], "--tag: 'a)(b' is not a regular expression; write it like 'web-.*'"),
+    (["--name", "*"], "--name: '*' is not a usable regular expression, such as 'web-.*': "),
+    (["--tag", "role=a)(b"], "--tag: 'a)(b' is not a usable regular expression, such as 'web-.*': "),
     (["--tag", "role"], "--tag: 'role' is not a name with a pattern; write it like role=web"),
     (["--tag", "=web"], "--tag: '=web' is not a name with a pattern; write it like role=web"),
   ]
 
   @Test("An invalid pattern is an error with a remedy", arguments: mistakes)
   func mistake(_ flags: [String], message: String) {
-    #expect(#expect(throws: CommandFailure.self) { try filter(flags) }?.message == message)
+    let failure = #expect(throws: CommandFailure.self) { _ = try filter(flags) }
+    #expect(failure?.message.hasPrefix(message) == true)
+  }
+
+  @Test("A pattern that backtracks without end on a long tag ends the command with an error")
+  func timeLimit() async {
+    let result = await #expect(processExitsWith: .exitCode(78), observing: [\.standardErrorContent]) {
+      let filter = try MemberFilter(MemberFilterOptions.parse(["--tag", "roles=(.*,)*web"]))
+      let member = MemberListingTests.member("a", .alive, ["roles": String(repeating: "db,", count: 100)])
+      _ = MemberFilter.withTimeLimit { filter.includes(member) }
+    }
+    let message = String(decoding: result?.standardErrorContent ?? [], as: UTF8.self)
+    #expect(message.contains("take more than 5s"))
   }
 
   @Test("A change is shown if its member is selected before or after it")

@@ -56,7 +56,7 @@ struct MemberFollower {
         throw waiting(until: "a former member returns", "give this node entries that find them")
       }
     }
-    return MemberListing(members, filter: filter)
+    return MemberFilter.withTimeLimit { MemberListing(members, filter: filter) }
   }
 
   private func readStatus() async throws(CommandFailure) -> JoinStatus {

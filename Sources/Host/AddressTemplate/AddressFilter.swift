@@ -3,7 +3,7 @@ internal import LocalSystem
 
 /// Filters addresses for the template functions `include` and `exclude`.
 enum AddressFilter {
-  private typealias Predicate = @Sendable (InterfaceAddress) -> Bool
+  private typealias Predicate = (InterfaceAddress) -> Bool
 
   private static let criteria = ["address", "flags", "name", "network", "port", "rfc", "size", "type"]
 
@@ -23,13 +23,13 @@ enum AddressFilter {
     switch criterion.lowercased() {
     case "address":
       let expression = try regularExpression(argument)
-      predicates = [{ expression.isFound(in: $0.address.description) }]
+      predicates = [{ $0.address.description.contains(expression) }]
     case "name":
       let expression = try regularExpression(argument)
-      predicates = [{ expression.isFound(in: $0.interface.name) }]
+      predicates = [{ $0.interface.name.contains(expression) }]
     case "port":
       // The port of an interface address is always 0.
-      let isFound = try regularExpression(argument).isFound(in: "0")
+      let isFound = try "0".contains(regularExpression(argument))
       predicates = [{ _ in isFound }]
     case "flag", "flags": predicates = [try flagPredicate(argument)]
     case "network":
@@ -77,11 +77,11 @@ enum AddressFilter {
     return predicates.flatMap { predicate in addresses.filter { predicate($0) == isIncluding } }
   }
 
-  private static func regularExpression(_ pattern: String) throws(TemplateError) -> RegularExpression {
+  private static func regularExpression(_ pattern: String) throws(TemplateError) -> Regex<AnyRegexOutput> {
     do {
-      return try RegularExpression(pattern)
+      return try Regex(goSyntax: pattern)
     } catch {
-      throw TemplateError("invalid or unsupported regular expression '\(pattern)'")
+      throw TemplateError("cannot use the regular expression '\(pattern)': \(error)")
     }
   }
 }

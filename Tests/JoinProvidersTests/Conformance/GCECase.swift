@@ -13,7 +13,7 @@ extension ConformanceCase {
 
   /// A case with the credentials file that `gcloud auth application-default login` writes.
   ///
-  /// `RegularExpression` does not support `\pL`, so the provider asks GCE which zones match the `zone_pattern`. This
+  /// `Regex(goSyntax:)` does not support `\pL`, so the provider asks GCE which zones match the `zone_pattern`. This
   /// case also covers that request.
   static let gceFile = gce(
     name: "gce-file",

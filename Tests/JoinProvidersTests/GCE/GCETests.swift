@@ -136,9 +136,16 @@ struct GCETests {
       ("europe-west1-[b-d]", ["europe-west1-c"]), (#"us-\w+-a"#, ["us-west1-a"]), ("(?i)US-EAST.*", ["us-east1-b"]),
       ("^us-east1-b$", ["us-east1-b"]),
     ])
-  func zonePattern(text: String, expected: [String]) throws {
-    let expression = try #require(ZonePattern(text)?.expression)
-    #expect(["us-east1-b", "us-west1-a", "europe-west1-c"].filter(expression.isFound) == expected)
+  func zonePattern(text: String, expected: [String]) async throws {
+    for zone in ["us-east1-b", "us-west1-a", "europe-west1-c"] {
+      #expect(try await Self.isSelected(zone, by: text) == expected.contains(zone), "\(zone)")
+    }
+  }
+
+  private static func isSelected(_ zone: String, by pattern: String) async throws -> Bool {
+    let body = #"{"items":{"zones/\#(zone)":{"instances":[\#(FakeGoogle.instance("10.0.0.1"))]}}}"#
+    let transport = FakeGoogle.transport { _ in .text(200, body) }
+    return try await ProviderLookup().run("\(entry) zone_pattern='\(pattern)'", transport).addresses == ["10.0.0.1"]
   }
 
   @Test("Instances in zones that do not match zone_pattern are skipped, without an additional request")
@@ -159,7 +166,12 @@ struct GCETests {
         == ["zone_pattern=us-central matches none of the project's 3 zones; it must match the whole name of a zone"])
   }
 
-  @Test("The service evaluates patterns that `RegularExpression` does not support")
+  @Test("zone_pattern matches no name that is too long for a zone", arguments: [63, 64])
+  func longZoneName(length: Int) async throws {
+    #expect(try await Self.isSelected(String(repeating: "a", count: length), by: "a+") == (length == 63))
+  }
+
+  @Test("The service evaluates patterns that `Regex(goSyntax:)` does not support")
   func zonesFromService() async throws {
     let page = try Fixture.text("gce/page.json")
     let transport = FakeGoogle.transport { request in

@@ -23,7 +23,8 @@ struct Members: AsyncParsableCommand {
     let filter = try MemberFilter(selection)
     let agent = try await local.agentToRead()
     if watch { return try await MemberFollower(agent: agent, filter: filter, isJSON: json).run() }
-    let listing = MemberListing(try await agent.fetch([Member].self, from: "/v1/members"), filter: filter)
+    let members = try await agent.fetch([Member].self, from: "/v1/members")
+    let listing = MemberFilter.withTimeLimit { MemberListing(members, filter: filter) }
     StandardOutput.write(json ? listing.json + "\n" : listing.table.text)
   }
 }

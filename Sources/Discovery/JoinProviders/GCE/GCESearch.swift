@@ -24,6 +24,8 @@ struct GCESearch {
 
   /// The maximum that the API allows.
   private static let pageSize = "500"
+  /// The maximum length of a name in Compute Engine. It limits the time that `zone_pattern` takes.
+  private static let zoneNameLimit: Int = 63
   /// The fields to return. With all fields, a page is about ten times as large.
   private static let fields =
     "nextPageToken,warning(code,message),unreachables,items/*/warning(code,message),"
@@ -93,8 +95,9 @@ struct GCESearch {
   /// Returns a function that checks whether `zone_pattern` matches the name of a zone.
   private func zoneFilter() async throws(DiscoveryError) -> (String) -> Bool {
     guard let pattern = selection.zonePattern else { return { _ in true } }
-    if let expression = pattern.expression { return { expression.isFound(in: $0) } }
-    return try await zoneNames(matching: pattern).contains
+    // The service supports all of RE2, and explains what is wrong with an invalid pattern.
+    guard let regex = try? Regex(goSyntax: pattern.text) else { return try await zoneNames(matching: pattern).contains }
+    return { $0.utf8.count <= Self.zoneNameLimit && $0.wholeMatch(of: regex) != nil }
   }
 
   /// Asks the service for the names of the zones that match a pattern.
@@ -188,8 +191,6 @@ struct GCESelection: Sendable {
 /// A regular expression for the names of zones.
 struct ZonePattern: Sendable {
   let text: String
-  /// Matches whole names; nil if `RegularExpression` does not support the pattern. The service then evaluates it.
-  let expression: RegularExpression?
 
   /// Creates a pattern; nil if the text has characters that the filter of a request cannot contain.
   init?(_ text: String) {
@@ -197,8 +198,5 @@ struct ZonePattern: Sendable {
       return nil
     }
     self.text = text
-    // Check the text alone first: the parentheses below would make an invalid pattern such as `a)|(b` valid.
-    let isValid = (try? RegularExpression(text)) != nil
-    expression = isValid ? try? RegularExpression("^(?:\(text))$") : nil
   }
 }
