@@ -69,6 +69,7 @@ struct ProxyRulesTests {
     Case(noProxy: "2001:db8::5", "https://[2001:db8::5]:6443/", isDirect: true),
     Case(noProxy: "[2001:db8::5]:6443", "https://[2001:db8::5]:6443/", isDirect: true),
     Case(noProxy: "10.0.0.0/99,,:80", "http://10.0.0.1/", isDirect: false),
+    Case(noProxy: "<local>,u@a.example", "http://a.example/", isDirect: false),
     // This machine.
     Case(noProxy: "", "http://localhost:1234/", isDirect: true),
     Case(noProxy: "", "http://127.0.0.1:1234/", isDirect: true),

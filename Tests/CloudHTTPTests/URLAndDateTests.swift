@@ -47,6 +47,15 @@ struct URLAndDateTests {
       ExpectedParts(
         url: "http://[2001:db8::1]:80/x", origin: "http://[2001:db8::1]", target: "/x",
         hostAndPort: "[2001:db8::1]:80"),
+      ExpectedParts(
+        url: "http://[fe80::1%25eth0]:81", origin: "http://[fe80::1%eth0]:81", target: "/",
+        hostAndPort: "[fe80::1%eth0]:81"),
+      ExpectedParts(
+        url: "http://[fe80::1%12]", origin: "http://[fe80::1%12]", target: "/", hostAndPort: "[fe80::1%12]:80"),
+      ExpectedParts(url: "http://u:p@^%@a_b:/?", origin: "http://a_b", target: "/?", hostAndPort: "a_b:80"),
+      ExpectedParts(
+        url: "http://10.0.0.1./a%2fb c?f[x]=%2B{ó}", origin: "http://10.0.0.1",
+        target: "/a%2fb%20c?f%5Bx%5D=%2B%7B%C3%B3%7D", hostAndPort: "10.0.0.1:80"),
     ])
   func parts(_ expected: ExpectedParts) throws {
     let parts = try #require(URLParts(expected.url))
@@ -59,6 +68,8 @@ struct URLAndDateTests {
     "An incomplete or invalid URL is rejected",
     arguments: [
       "", "a.example", "ftp://a.example", "http://", "http://:80", "http://a:99999", "http://a b/", "http://[::1",
+      "http://a:0", "http://a:99999999999999999999", "http://bücher.example", "http://%61.example", "http://{a}",
+      "http://[a]", "http://.", "http:/a",
     ])
   func invalidURL(_ url: String) {
     #expect(URLParts(url) == nil)

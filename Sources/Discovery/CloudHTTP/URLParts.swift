@@ -1,3 +1,4 @@
+import FoundationEssentials
 import JoinPrimitives
 
 /// The parts of an absolute http or https URL. The path and the query are percent-encoded exactly once.
@@ -24,47 +25,25 @@ package struct URLParts: Sendable, Hashable {
 
   /// Splits a URL whose path and query may contain any character.
   package init?(withAnyTarget text: String) {
-    guard let separator = text.firstRange(of: "://") else { return nil }
-    let scheme = text[..<separator.lowerBound].lowercased()
+    // `URLComponents` would encode a space, but then also the escapes beside it: `%2F` would become `%252F`.
     // Bytes are compared, since a combining accent would hide the delimiter before it.
-    let rest: Substring.UTF8View = text[separator.upperBound...].utf8.prefix { $0 != UInt8(ascii: "#") }
-    let authority = Substring(rest.prefix { !"/?".utf8.contains($0) })
-    guard scheme == "http" || scheme == "https", authority.utf8.allSatisfy(\.isVisibleASCII) else { return nil }
-    // The authority may begin with `user:password@`.
-    let address = authority.lastIndex(of: "@").map { authority[authority.index(after: $0)...] } ?? authority
-    guard let (host, port) = Self.parseHostAndPort(address) else { return nil }
+    let bytes: Substring.UTF8View = text.utf8.prefix { $0 != UInt8(ascii: "#") }
+    let authority = bytes.drop { $0 != UInt8(ascii: "/") }.dropFirst(2).prefix { !"/?".utf8.contains($0) }
+    let target: String = PercentEncoding.complete(text[authority.endIndex..<bytes.endIndex])
+    guard authority.allSatisfy(\.isVisibleASCII), let url = URLComponents(string: text[..<authority.endIndex] + target),
+      let scheme = url.scheme?.lowercased(), scheme == "http" || scheme == "https", let (host, port) = url.server
+    else { return nil }
     self.scheme = scheme
     self.host = host.withoutFinalDot
     hostToResolve = host
     self.port = port ?? (scheme == "https" ? 443 : 80)
-    let target: String = PercentEncoding.complete(Substring(rest.dropFirst(authority.utf8.count)))
-    let path = target.prefix { $0 != "?" }
-    self.path = path.isEmpty ? "/" : String(path)
-    let hasQuery = path.count < target.count
-    query = hasQuery ? String(target.dropFirst(path.count + 1)) : nil
+    path = url.percentEncodedPath.isEmpty ? "/" : url.percentEncodedPath
+    query = url.percentEncodedQuery
   }
 
   /// Parses `host`, `host:port`, `[IPv6]` and `[IPv6]:port`; nil if the text is invalid.
   static func parseHostAndPort(_ text: Substring) -> (host: String, port: UInt16?)? {
-    var host = text
-    var port: Substring?
-    if text.hasPrefix("[") {
-      guard let end = text.firstIndex(of: "]") else { return nil }
-      host = text[..<end].dropFirst()
-      let tail = text[text.index(after: end)...]
-      guard tail.isEmpty || tail.hasPrefix(":") else { return nil }
-      port = tail.isEmpty ? nil : tail.dropFirst()
-    } else if let colon = text.firstIndex(of: ":") {
-      host = text[..<colon]
-      port = text[text.index(after: colon)...]
-    }
-    guard !host.isEmpty, host != "." else { return nil }
-    if IPAddress(host.withoutFinalDot) != nil { host = host.withoutFinalDot[...] }
-    guard let port, !port.isEmpty else { return (host.lowercased(), nil) }
-    guard port.allSatisfy({ $0.isASCII && $0.isNumber }), let number = UInt16(port), number > 0 else {
-      return nil
-    }
-    return (host.lowercased(), number)
+    text.contains(where: "@/?#".contains) ? nil : URLComponents(string: "//\(text)")?.server
   }
 
   /// The host, with brackets if it is an IPv6 address.
@@ -94,6 +73,25 @@ package struct URLParts: Sendable, Hashable {
 
   /// The path and query, as in the first line of an HTTP request.
   package var target: String { query.map { "\(path)?\($0)" } ?? path }
+}
+
+extension URLComponents {
+  /// The host in lower case and without brackets, and the port; nil if one of them is invalid.
+  fileprivate var server: (host: String, port: UInt16?)? {
+    guard var name = encodedHost?.lowercased() else { return nil }
+    // A name with a space or a letter outside ASCII has escapes, and is invalid.
+    let isName: Bool = !name.withoutFinalDot.isEmpty && !name.contains(where: "[%".contains)
+    if name.hasPrefix("[") { name = String(name.dropFirst().dropLast().replacing("%25", with: "%")) }
+    if IPAddress(name.withoutFinalDot) != nil {
+      name = name.withoutFinalDot
+    } else if !isName {
+      return nil
+    }
+    // `port` is also nil for a number that is too large.
+    guard rangeOfPort?.isEmpty == false else { return (name, nil) }
+    guard let number = port.flatMap(UInt16.init(exactly:)), number > 0 else { return nil }
+    return (name, number)
+  }
 }
 
 extension UInt8 {
