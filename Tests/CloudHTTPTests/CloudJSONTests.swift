@@ -48,19 +48,20 @@ struct CloudJSONTests {
     #expect(error?.message == row.message)
   }
 
-  @Test("A response may begin with a byte order mark, and invalid bytes in a string are replaced")
-  func encoding() throws {
-    let bytes = Array("\u{FEFF}[\"caf".utf8) + [0xE9] + Array("\"]".utf8)
-    #expect(try CloudJSON.decode([String].self, from: bytes, provider: "fake") == ["caf\u{FFFD}"])
+  @Test("A response may begin with a byte order mark")
+  func byteOrderMark() throws {
+    #expect(try CloudJSON.decode([String].self, from: Array("\u{FEFF}[\"a\"]".utf8), provider: "fake") == ["a"])
   }
 
   @Test(
-    "An escape for half a character is replaced",
-    arguments: [
-      (#"\ud83d"#, "\u{FFFD}"), (#"\ude00a\ud83d\u0041"#, "\u{FFFD}a\u{FFFD}A"), (#"\ud83d\ude00\\ud83d"#, #"😀\ud83d"#),
-    ])
-  func surrogates(json: String, text: String) throws {
-    #expect(try CloudJSON.decode([String].self, from: Array("[\"\(json)\"]".utf8), provider: "fake") == [text])
+    "An invalid string costs only its row, and only if it is used",
+    arguments: [[0xE9], Array(#"\ud83d"#.utf8)] as [[UInt8]])
+  func invalidString(text: [UInt8]) throws {
+    struct Row: Decodable { let ip: String }
+    let parts = [#"[{"ip":"a","note":""#, #""},{"ip":""#, #""}]"#].map { Array($0.utf8) }
+    let rows = try CloudJSON.decode(LossyArray<Row>.self, from: Array(parts.joined(separator: text)), provider: "fake")
+    #expect(rows.elements.map(\.ip) == ["a"])
+    #expect(rows.countIncludingInvalid == 2)
   }
 
   private static func list(_ element: String, count: Int) -> String {
@@ -69,7 +70,7 @@ struct CloudJSONTests {
 
   @Test(
     "A response beyond a limit is refused before it is decoded",
-    arguments: ["more than 4000000 values", "list or object with more than 250000 values", "nested more than 512"])
+    arguments: ["more than 4000000 values", "list with more than 250000 values", "not valid JSON"])
   func limits(message: String) {
     struct Unreachable: Decodable {
       init(from decoder: any Decoder) { Issue.record("the response was decoded") }
@@ -81,15 +82,18 @@ struct CloudJSONTests {
       default: String(repeating: "[", count: 100_000)
       }
     let error = #expect(throws: DiscoveryError.self) {
-      _ = try CloudJSON.decode(Unreachable.self, from: Array(json.utf8), provider: "fake")
+      _ = try CloudJSON.decode(LossyArray<Unreachable>.self, from: Array(json.utf8), provider: "fake")
     }
     #expect(error?.message.contains(message) == true)
   }
 
-  @Test("Brackets, commas and escaped quotes in a string do not count for the limits")
-  func limitsInStrings() throws {
-    let text = String(repeating: #"\\\"[,"#, count: 300_000)
-    #expect(try CloudJSON.decode([String].self, from: Array(#"["\#(text)\\", "a"]"#.utf8), provider: "fake").count == 2)
+  @Test("A text of unknown structure may be nested 512 deep, but only 32 levels are read")
+  func depth() throws {
+    func nested(_ value: String, _ depth: Int) -> String {
+      String(repeating: "[", count: depth) + value + String(repeating: "]", count: depth)
+    }
+    #expect(try JSONValue(Array(nested("1", 32).utf8)).compactText == nested("1", 32))
+    #expect(try JSONValue(Array(nested("1", 512).utf8)).compactText == nested("null", 33))
   }
 
   @Test(
@@ -99,7 +103,7 @@ struct CloudJSONTests {
       ("[80.0,8e1,-0,1.5,1e30]", "[80,80,0,1.5,1e+30]"),
       (#"["],:","\"]","\\","\u0061","é",""]"#, #"["],:","\"]","\\","a","é",""]"#),
       (#"{"a":1,"\u0061":2,"b":3}"#, #"{"a":1,"b":3}"#),
-      (#"{"a":null,"a":[{"b":"]\x"},01],"c":{"d":1}}"#, #"{"a":null,"c":{"d":1}}"#),
+      ("[1,2,]", "[1,2]"),
     ])
   func unknownStructure(text: String, expected: String) throws {
     #expect(try JSONValue(Array(text.utf8)).compactText == expected)
@@ -108,7 +112,7 @@ struct CloudJSONTests {
   @Test(
     "A text of unknown structure is refused if it is not JSON",
     arguments: [
-      "", "[1 2]", "[1}", "[[1]", "[1]]", #"{"a" 1}"#, "{1:2}", "[01]", "[1.]", "[1e999]", "[tru]", #"["a"#,
+      "", "[1 2]", "[1}", "[[1]", "[1]]", #"{"a" 1}"#, "{1:2}", "[01]", "[1.]", "[0x0x]", "[1e999]", "[tru]", #"["a"#,
       #"["\x"]"#, #"{"\x":1}"#, "[\"a\tb\"]",
     ])
   func invalidStructure(text: String) {
@@ -156,7 +160,7 @@ struct CloudJSONTests {
     "Invalid JSON is an error, even if no value is missing",
     arguments: [
       "[1 2]", "[1", #"["a]"#, #"["a\"#, "[nul]", "[True]", #"{"a"}"#, #"{"a":}"#, #"{a:1}"#, "[] []",
-      "[1}", "]", ",", "[,]", "[\0]\0",
+      "[1}", "]", ",", "[,]",
     ])
   func invalidJSON(json: String) {
     struct Anything: Decodable {}

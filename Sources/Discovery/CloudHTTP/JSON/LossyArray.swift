@@ -33,9 +33,10 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
     return removed
   }
 
-  /// Decodes an array. Throws only if the value is not an array, or if the task is cancelled.
+  /// Decodes an array. Throws only if the value is not an array or is too long, or if the task is cancelled.
   public init(from decoder: any Decoder) throws {
     var list = try decoder.unkeyedContainer()
+    try JSONLimits.check(list)
     elements.reserveCapacity(list.count ?? 0)
     while !list.isAtEnd {
       try Task.checkCancellation()
