@@ -115,9 +115,7 @@ let package = Package(
         "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging, nioCore, nioPosix,
       ],
       path: "\(Folder.agent.rawValue)/dkron",
-      swiftSettings: strict,
-      // As a shared library, Dispatch finds the replacements in the folder Runtime only if the program exports them.
-      linkerSettings: ["open", "pthread_create"].map { .unsafeFlags(["-Xlinker", "--export-dynamic-symbol=\($0)"]) }
+      swiftSettings: strict
     ),
     .target(
       name: "CBuildInfo", path: "\(Folder.agent.rawValue)/CBuildInfo",
