@@ -49,28 +49,6 @@ struct AgentFlagsTests {
     #expect(hidden.subtracting(["h", "help"]) == [GoFlagSyntax.unusedFlag])
   }
 
-  @Test(
-    "Plain arguments mean the same without ArgumentParser",
-    arguments: [
-      [], ["--config='b c.yml'"], ["--node-name=a=b", "-retry-join", "x y", "--node-name", "c"],
-      Settings.all.reversed().flatMap { ["--\($0.flag)=1", "--\($0.flag)", "true"] },
-    ])
-  func plain(arguments: [String]) throws {
-    let normal = GoFlagSyntax.normalize(["agent"] + arguments).dropFirst()
-    let (plain, parsed) = (try #require(PlainAgentFlags(normal)), try FlagsCommand.parse(Array(normal)))
-    #expect(plain.values == parsed.flags.values && plain.configFile == parsed.file.path)
-  }
-
-  @Test(
-    "All other arguments are left to ArgumentParser",
-    arguments: [
-      ["--help"], ["-h"], ["--print-config", "x"], ["x"], ["--"], ["--", "x"], ["--node-name"], ["--node-name="],
-      ["--node-name", "--version"], ["--node-nam=a"], ["--server"],
-    ])
-  func notPlain(arguments: [String]) {
-    #expect(PlainAgentFlags(GoFlagSyntax.normalize(["agent"] + arguments).dropFirst()) == nil)
-  }
-
   @Test("Each switch of each command can have the value true, as in Go")
   func switches() throws {
     let root = try Dump.parse(Dkron._dumpHelp())

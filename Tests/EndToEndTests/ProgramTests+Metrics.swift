@@ -63,18 +63,6 @@ extension ProgramTests {
       }
     }
 
-    @Test("Without /proc, the metrics that do not need it remain", .needsNetworkNamespaces)
-    func withoutProc() async throws {
-      let wrapper = Program.isolated("--mount", script: "mount -t tmpfs none /proc")
-      try await Program.with { program in
-        try await program.withAgent(["--enable-prometheus"], under: wrapper) { agent in
-          let names = try await values(from: agent).keys.filter { $0.hasPrefix("process_") }
-          #expect(names.sorted() == ["process_cpu_seconds_total", "process_max_fds"])
-          try await agent.stop()
-        }
-      }
-    }
-
     @Test("The metrics show whether the last reload succeeded, and when the configuration was last loaded")
     func reload() async throws {
       try await Program.with { program in

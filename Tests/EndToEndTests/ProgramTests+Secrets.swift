@@ -19,6 +19,16 @@ extension ProgramTests {
       }
     }
 
+    @Test("An argument that is not UTF-8 is an ordinary mistake, and a key beside it stays hidden")
+    func invalidArgument() async throws {
+      let wrapper = Self.withoutNetwork + ["sh", "-c", #"exec "$@" "$(printf 'a\377b')""#, "sh"]
+      let result = try await Program.with {
+        try await $0.run(["agent", "--encrypt", Self.keys[0], "--node-name"], under: wrapper)
+      }
+      #expect(result.status == .code(78) && result.errors.contains("node-name"), "\(result)")
+      #expect(!result.errors.contains(Self.keys[0]))
+    }
+
     @Test(
       "If a key was meant, the agent exits with 78, unless it has stored keys",
       arguments: [

@@ -8,24 +8,17 @@ enum ProcessLimit: String, CaseIterable, CustomTestStringConvertible {
   case threads = "nproc"
 
   var testDescription: String { rawValue }
-  var minimum: Int { self == .descriptors ? 32 : 20 }
+  /// The minimum for an agent under `wrapper`, which gives it one core.
+  var minimum: Int { self == .descriptors ? 256 : 42 }
   var cause: String { self == .descriptors ? "Too many open files" : "the limit of threads and processes is reached" }
   var remedy: String { self == .descriptors ? "ulimit -n" : "ulimit -u" }
 
   /// Returns a wrapper that runs a program with this limit. The limit of threads counts all processes of a user except
   /// root, so the program gets a user of its own, who may use all files.
   func wrapper(_ value: Int, user: Int = Int.random(in: 100_000..<2_000_000_000)) -> [String] {
-    ["prlimit", "--\(rawValue)=\(value)"] + Self.runAs(user)
-  }
-
-  /// Changes the limit of a process that runs under `wrapper`, up to its first value.
-  func set(_ value: Int, of process: ChildProcess, user: Int) async throws {
-    let command = Self.runAs(user) + ["prlimit", "--pid", "\(process.id)", "--\(rawValue)=\(value):"]
-    try await runTool(command[0], Array(command.dropFirst()))
-  }
-
-  private static func runAs(_ user: Int) -> [String] {
-    ["setpriv", "--reuid=\(user)", "--regid=\(user)", "--clear-groups"]
+    let oneCore = #"exec taskset -c "$(taskset -cp $$ | grep -o '[0-9]*$')" "$@""#
+    return ["sh", "-c", oneCore, "sh", "prlimit", "--\(rawValue)=\(value)"]
+      + ["setpriv", "--reuid=\(user)", "--regid=\(user)", "--clear-groups"]
       + ["--inh-caps=+dac_override", "--ambient-caps=+dac_override"]
   }
 }
@@ -33,21 +26,45 @@ enum ProcessLimit: String, CaseIterable, CustomTestStringConvertible {
 extension ProgramTests {
   @Suite("Too few descriptors or threads", .needsNetworkNamespaces, .needs("curl", "python3"))
   struct Shortages {
-    @Test("With each limit, an agent either works, or exits with 75 and the remedy", arguments: ProcessLimit.allCases)
-    func start(_ limit: ProcessLimit) async throws {
+    @Test("Below the minimum, an agent exits with 75 and the remedy", arguments: ProcessLimit.allCases)
+    func belowMinimum(_ limit: ProcessLimit) async throws {
       // The loader of the program needs a descriptor too.
-      for value in (limit == .descriptors ? 4 : 1)...limit.minimum {
+      for value in [limit == .descriptors ? 4 : 1, limit.minimum - 1] {
         try await Program.with { program in
-          let flags = ["--membership", "gossip", "--bind-addr", "\(ownAddress):\(try FreePort.find())"]
-          try await program.withAgent(flags, under: limit.wrapper(value)) { agent in
-            try await eventually("a start or an end with \(value)", seen: { agent.errors }) {
-              agent.status != nil ? true : try await program.ask("members").output.contains("alive")
-            }
-            guard agent.status != nil else { return try await agent.stop() }
-            #expect(value < limit.minimum && agent.status == .code(75), "\(value): \(agent.errors)")
-            #expect(agent.errors.contains(limit.remedy), "\(value)")
+          try await program.withAgent(under: limit.wrapper(value)) { agent in
+            try await agent.expectExit(.code(75))
+            #expect(agent.errors.contains(limit.cause) && agent.errors.contains(limit.remedy))
             #expect(agent.errors.contains("from \(value) to at least \(limit.minimum)"))
           }
+        }
+      }
+    }
+
+    @Test("At the minimum, an agent starts, joins, answers and stops", arguments: ProcessLimit.allCases)
+    func atMinimum(_ limit: ProcessLimit) async throws {
+      try await NetworkNamespaces.with("me", "seed") { network in
+        try await GossipAgent.run(on: network["seed"]) { seed in
+          let flags = ["--retry-join", "exec=echo \(seed.host.address)", "--retry-join", "localhost:1"]
+          try await GossipAgent.run(on: network["me"], flags, under: limit.wrapper(limit.minimum)) { agent in
+            try await agent.waitFor("seed", "alive")
+            #expect(try await agent.get("/health").status == 200)
+            try await agent.process.stop()
+            try await seed.waitFor("me", "left")
+          }
+        }
+      }
+    }
+
+    @Test("If other processes have taken the threads, an agent and a command exit with 75")
+    func takenThreads() async throws {
+      let wrapper = ProcessLimit.threads.wrapper(ProcessLimit.threads.minimum)
+      let script = "for _ in $(seq 30); do sleep 600 & done; echo taken; wait"
+      try await withProcess(wrapper[0], wrapper.dropFirst() + ["bash", "-c", script]) { others in
+        try await others.waitForLine(containing: "taken")
+        for command in ["agent", "members"] {
+          let isolated = Program.isolated("--net", script: "ip link set lo up") + wrapper
+          let result = try await Program.with { try await $0.run([command], under: isolated) }
+          #expect(result.status == .code(75) && result.errors.contains("or end what else uses it"), "\(result)")
         }
       }
     }
@@ -78,7 +95,7 @@ extension ProgramTests {
         try await withProcess("python3", ["-c", script], on: network["me"]) { server in
           try await server.waitForLine(containing: "serving")
           let entries = (1...40).map { "provider=http url=http://127.0.0.\($0)/" }
-          let limit = ProcessLimit.descriptors.wrapper(32)
+          let limit = ProcessLimit.descriptors.wrapper(ProcessLimit.descriptors.minimum)
           let result = try await Program.with {
             try await $0.run(["discover"] + entries, under: limit, on: network["me"])
           }
@@ -95,48 +112,10 @@ extension ProgramTests {
       try await Program.with { program in
         for number in 1...100 { try #require(mkfifo("\(program.folder)/\(number)", 0o600) == 0) }
         let flags = (1...100).flatMap { ["--retry-join", "provider=file file=./\($0) timeout=1s"] }
-        try await program.withAgent(flags + ["--retry-interval", "1s"], under: ProcessLimit.threads.wrapper(24)) {
+        let wrapper = ProcessLimit.threads.wrapper(ProcessLimit.threads.minimum)
+        try await program.withAgent(flags + ["--retry-interval", "1s"], under: wrapper) {
           try await $0.waitForLine(containing: "join failed attempt=2 ")
           try await $0.stop()
-        }
-      }
-    }
-
-    @Test(
-      "Without a free descriptor, the agent logs connections that wait, and does not spin",
-      arguments: ["gossip", "stub"])
-    func accepting(_ membership: String) async throws {
-      try await NetworkNamespaces.with("me") { network in
-        let flags = ["--membership", membership, "--http-addr", "127.0.0.1:8080"]
-        try await GossipAgent.run(on: network["me"], flags) { agent in
-          try await runTool("prlimit", ["--pid", "\(agent.process.id)", "--nofile=3:"])
-          let connect = "exec 3<>/dev/tcp/\(agent.host.address)/8946 4<>/dev/tcp/127.0.0.1/8080; sleep 600"
-          try await withProcess("bash", ["-c", connect], on: agent.host) { _ in
-            #expect(
-              try await agent.process.waitForLine(containing: "not accepted address=127.0.0.1:8080").contains(
-                "ulimit -n"))
-            try await agent.process.waitForLine(containing: "not accepted address=\(agent.host.address):8946")
-            // A loop that spins uses 200 ticks meanwhile. On a busy machine, the agent gets fewer, not more.
-            let before = try ResourceUsage(of: agent.process.id).ticks
-            try await ContinuousClock().sleep(for: .seconds(2))
-            #expect(try ResourceUsage(of: agent.process.id).ticks - before < 60)
-          }
-          try await runTool("prlimit", ["--pid", "\(agent.process.id)", "--nofile=1024:"])
-          #expect(try await agent.get("/health").status == 200)
-          try await agent.host.run("bash", "-c", "exec 3<>/dev/tcp/\(agent.host.address)/8946")
-        }
-      }
-    }
-
-    @Test("Without a free descriptor, the agent still talks to systemd")
-    func systemd() async throws {
-      try await Program.with { program in
-        let systemd = try NotifySocket(path: "\(program.folder)/notify")
-        try await program.withAgent(variables: ["NOTIFY_SOCKET": systemd.path]) { agent in
-          _ = try await systemd.messages(until: "READY=1")
-          try await runTool("prlimit", ["--pid", "\(agent.id)", "--nofile=3:"])
-          try await agent.stop()
-          #expect(try await systemd.messages(until: "STOPPING=1").contains("STOPPING=1"))
         }
       }
     }
@@ -146,7 +125,7 @@ extension ProgramTests {
       try await Program.withAgent(variables: ["NIO_SINGLETON_GROUP_LOOP_COUNT": "64"]) { _, agent in
         try await agent.waitForLine(containing: "HTTP server started")
         let usage = try ResourceUsage(of: agent.id)
-        #expect(usage.threads < 32 && usage.openFiles < 32)
+        #expect(usage.threads < 64 && usage.openFiles < 32)
       }
     }
   }

@@ -54,7 +54,7 @@ struct CodeTests {
     Ban(code: "@available(*, deprecated", reason: "delete it, and give the upgrade step in the changelog"),
     Ban(code: "driver as? ", reason: "add the ability to DriverCapabilities", folders: ["Sources/Join"]),
     Ban(code: "driver is ", reason: "add the ability to DriverCapabilities", folders: ["Sources/Join"]),
-    Ban(code: "@section(", reason: "a library installs no hook", exceptions: ["Sources/Agent/dkron"]),
+    Ban(code: "@section(", reason: "install no hook"),
     Ban(code: "as? Gossip", reason: "let the driver adopt a protocol"),
     Ban(code: "as? SerfMembership", reason: "let the driver adopt a protocol"),
     Ban(code: "import StatusServer", reason: "commands use AgentAPI", folders: ["Sources/Agent/dkron"]),

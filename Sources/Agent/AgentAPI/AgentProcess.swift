@@ -12,7 +12,7 @@ struct AgentProcess {
 
   let id: Int32
 
-  /// All processes; none without `/proc`.
+  /// All processes.
   static var all: [AgentProcess] { names(in: "/proc").compactMap { Int32($0) }.map(AgentProcess.init) }
 
   /// The command line, beginning with the program.

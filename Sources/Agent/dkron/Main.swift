@@ -10,7 +10,7 @@ import Logging
 @main
 enum Main {
   static func main() async {
-    ProgramName.set(from: ProcessArguments.all.first ?? "")
+    ProgramName.set(from: CommandLine.arguments.first ?? "")
     // Otherwise, the agent would end together with the program that reads its log.
     signal(SIGPIPE, SIG_IGN)
     // A write beyond the limit of file sizes (ulimit -f) then fails like one to a full disk.
@@ -21,20 +21,19 @@ enum Main {
     // A heap for each thread would take more memory and system calls, and the threads seldom work at the same time.
     mallopt(M_ARENA_MAX, 1)
     reserveStandardStreams()
-    let arguments = GoFlagSyntax.normalize(Array(ProcessArguments.all.dropFirst()))
+    let arguments = GoFlagSyntax.normalize(Array(CommandLine.arguments.dropFirst()))
     let isAgent = arguments.first == AgentCommand._commandName
     ProcessUser.set(isAgent && !arguments.contains("--print-config") ? .agent : .command)
     if isAgent { handleEarlySignals() }
-    Runtime.start(isAgent: isAgent) { failure in
-      let style: LogStyle = isAgent ? agentStyle(for: failure, arguments: arguments) : .text
-      StandardError.write(failure.formatted(as: style))
-      ProcessEnd.end(with: failure.code)
+    do throws(CommandFailure) {
+      try Runtime.start(isAgent: isAgent)
+    } catch {
+      let style: LogStyle = isAgent ? agentStyle(for: error, arguments: arguments) : .text
+      StandardError.write(error.formatted(as: style))
+      ProcessEnd.end(with: error.code)
     }
     if !isAgent { CommandSignals.handle() }
     do {
-      if isAgent, let plain = PlainAgentFlags(arguments.dropFirst()) {
-        return try await AgentCommand.run(flags: plain.values, configFile: plain.configFile)
-      }
       if let failure = ArgumentSpelling.failure(in: arguments) { throw failure }
       var command = try await Dkron.asyncParseAsRoot(arguments)
       if var asynchronous = command as? any AsyncParsableCommand {

@@ -13,6 +13,7 @@ package final class SystemResolver: NameResolver {
   package typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
   package typealias Lookup = @Sendable (String, IPAddress.Family?) -> Answer
+  private typealias Threads = [IPAddress.Family?: ResolverThreads]
 
   /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
   static var threadCount: Int { max(3, Share.resolverCalls.limit * 5 / 4) }
@@ -22,25 +23,36 @@ package final class SystemResolver: NameResolver {
   /// How long a failed lookup waits for `/etc/resolv.conf`, to name the servers.
   private static let configurationTimeout: Duration = .seconds(1)
 
+  /// The threads that call `getaddrinfo`. All resolvers use them, since the share is that of the whole process.
+  private static let systemThreads: Threads = makeThreads(count: threadCount, lookup: getAddresses)
+
   private let clock: any Clock<Duration>
   private let fallback: LongAnswerFallback?
-  private let threads: [IPAddress.Family?: ResolverThreads]
+  private let threads: Threads
 
   /// Creates a resolver that uses `getaddrinfo`.
   package convenience init() {
-    self.init(
-      clock: ContinuousClock(), threads: Self.threadCount,
-      dns: DNSStubResolver(files: DetachedFileSystem.local, isFallback: true),
-      lookup: Self.getAddresses)
+    let dns = DNSStubResolver(files: DetachedFileSystem.local, isFallback: true)
+    self.init(clock: ContinuousClock(), dns: dns, threads: Self.systemThreads)
   }
 
   /// Creates a resolver with another lookup function. Each of the three kinds of lookup has up to `threads` threads.
   /// `dns` gets the long answers that the function misses.
-  package init(clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup) {
+  package convenience init(
+    clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup
+  ) {
+    self.init(clock: clock, dns: dns, threads: Self.makeThreads(count: threads, lookup: lookup))
+  }
+
+  private init(clock: any Clock<Duration>, dns: DNSStubResolver?, threads: Threads) {
     self.clock = clock
     fallback = dns.map { LongAnswerFallback(dns: $0, clock: clock) }
-    self.threads = [nil, .v4, .v6].reduce(into: [:]) { all, family in
-      all[family] = ResolverThreads(count: threads) { lookup($0, family) }
+    self.threads = threads
+  }
+
+  private static func makeThreads(count: Int, lookup: @escaping Lookup) -> Threads {
+    [nil, .v4, .v6].reduce(into: [:]) { all, family in
+      all[family] = ResolverThreads(count: count) { lookup($0, family) }
     }
   }
 

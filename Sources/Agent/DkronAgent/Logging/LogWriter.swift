@@ -1,5 +1,5 @@
 internal import Glibc
-package import LocalSystem
+internal import LocalSystem
 internal import Logging
 internal import Synchronization
 
@@ -22,12 +22,11 @@ package final class LogWriter: Sendable {
 
   private let style: LogStyle
   private let descriptor: Int32
-  private let thread: ThreadPool
+  private let thread = ThreadPool(limit: 1)
   private let queue = Mutex(Queue())
 
   /// Creates a writer. `style` is that of the warning about dropped lines.
-  package init(style: LogStyle, descriptor: Int32 = STDERR_FILENO, thread: ThreadPool = ThreadPool(limit: 1)) {
-    self.thread = thread
+  package init(style: LogStyle, descriptor: Int32 = STDERR_FILENO) {
     self.style = style
     self.descriptor = descriptor
   }

@@ -7,7 +7,7 @@ internal import StatusServer
 ///
 /// Definition: https://prometheus.io/docs/instrumenting/writing_clientlibs/#process-metrics
 enum ProcessMetrics {
-  /// Reads the metrics. Without /proc, only those remain that do not need it. Blocks its thread while it reads files.
+  /// Reads the metrics. Blocks its thread while it reads files.
   static func families() -> [MetricFamily] {
     var fileLimit = rlimit()
     getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &fileLimit)

@@ -10,7 +10,6 @@ final class SystemdNotifier: Sendable {
 
   /// The path of systemd's socket. If it begins with `@`, the socket has a name but no file.
   private let socketPath: String
-  /// Stays open, since systemd would end an agent that has no free descriptor to answer its watchdog.
   private let descriptor: Int32
   private let isReady = Mutex(false)
 

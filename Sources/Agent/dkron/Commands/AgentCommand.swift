@@ -25,13 +25,9 @@ struct AgentCommand: AsyncParsableCommand {
     if let argument = unexpected.first(where: { !$0.isEmpty }) {
       throw CommandFailure(.usage, Self.error(forUnexpected: argument))
     }
-    try await Self.run(flags: flags.values, configFile: config.path, printConfig: printConfig)
-  }
-
-  static func run(flags: [FlagValue], configFile: String?, printConfig: Bool = false) async throws {
     let reloadSignals = await ReloadSignals()
     let environment = CommandEnvironment()
-    let load = { @Sendable () async throws(CommandFailure) in
+    let load = { @Sendable [flags = flags.values, configFile = config.path] () async throws(CommandFailure) in
       try await environment.load(flags: flags, configFile: configFile)
     }
     let loaded = try await load()
@@ -42,7 +38,7 @@ struct AgentCommand: AsyncParsableCommand {
     }
     let style = LogStyle(loaded[Settings.logFormat], isForJournal: StandardError.isJournal)
     let threshold = LogThreshold(loaded[Settings.logLevel])
-    let log = LogWriter(style: style, thread: Runtime.logThread)
+    let log = LogWriter(style: style)
     let feed = LogFeed()
     let suggestions = SuggestedCommands(ofAgentIn: loaded[Settings.dataDirectory])
     let logger = Logger(label: "dkron") { _ in

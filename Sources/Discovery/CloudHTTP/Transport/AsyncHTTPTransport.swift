@@ -28,7 +28,7 @@ package final class AsyncHTTPTransport: HTTPTransport {
 
   /// Creates a transport. Call `shutdown()` when it is no longer needed.
   package init(environment: Environment, files: any FileSystem, resolver: any NameResolver = SystemResolver()) {
-    addresses = ServerAddresses(resolver: resolver, turns: Self.turns)
+    addresses = ServerAddresses(resolver: resolver)
     rules = ProxyRules(environment)
     certificates = TrustedCertificates(environment, files: files)
   }

@@ -19,14 +19,13 @@ final class ServerAddresses: Sendable {
   private static let limit: Int = 256
   /// The maximum number of addresses that are tried for one server.
   private static let candidateLimit: Int = 16
+  private static let turns = Turns(.addressRaces, of: "searches for a reachable address")
 
   private let lookup: HostLookup
-  private let turns: Turns
   private let chosen: Mutex<[Server: (address: IPAddress, expiry: NIODeadline)]> = Mutex([:])
 
-  init(resolver: any NameResolver, turns: Turns) {
+  init(resolver: any NameResolver) {
     lookup = HostLookup(resolver: resolver, clock: ContinuousClock())
-    self.turns = turns
   }
 
   /// Returns an address of a server, and whether it was chosen for an earlier request. Such an address stays for as
@@ -65,7 +64,7 @@ final class ServerAddresses: Sendable {
     }
     guard let first = addresses.first else { throw NameResolutionError(name: server.host, reason: .notFound) }
     if candidates.count == 1 { return first }
-    guard let turn = await turns.take() else { throw CancellationError() }
+    guard let turn = await Self.turns.take() else { throw CancellationError() }
     let loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.any()
     let (winners, result) = AsyncThrowingStream.makeStream(of: IPAddress.self)
     // After a cancellation, the attempt keeps its turn until its timeout.

@@ -1,6 +1,6 @@
 internal import JoinPrimitives
 
-/// The default routes of this machine. There are none if `/proc` is not available.
+/// The default routes of this machine.
 struct DefaultRoutes {
   private struct Route {
     let family: IPAddress.Family

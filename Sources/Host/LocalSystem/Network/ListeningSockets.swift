@@ -1,6 +1,6 @@
 package import JoinPrimitives
 
-/// The sockets at which programs of this machine listen. There are none if `/proc` is not available.
+/// The sockets at which programs of this machine listen.
 package enum ListeningSockets {
   /// `TCP_LISTEN` in linux/tcp_states.h.
   private static let listenState: String = "0A"

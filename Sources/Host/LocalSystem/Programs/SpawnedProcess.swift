@@ -59,11 +59,7 @@ struct SpawnedProcess: ~Copyable {
     var chunk = [UInt8](repeating: 0, count: 16384)
     /// Returns false if nothing has happened within the timeout.
     func read(timeout: Int32) -> Bool {
-      guard poll(&requests, nfds_t(requests.count), timeout) >= 0 else {
-        // `poll` refuses to work with a limit of descriptors below two.
-        if errno != EINTR { poll(nil, 0, timeout) }
-        return true
-      }
+      guard poll(&requests, nfds_t(requests.count), timeout) >= 0 else { return true }
       for index in requests.indices where requests[index].revents != 0 {
         let count: Int = Glibc.read(requests[index].fd, &chunk, chunk.count)
         if count > 0 {
@@ -160,8 +156,7 @@ struct SpawnedProcess: ~Copyable {
       posix_spawn_file_actions_destroy(&actions)
       posix_spawnattr_destroy(&attributes)
     }
-    // A descriptor counts as invalid if the limit has just sunk below it.
-    if let code = codes.first(where: { $0 != 0 }) { throw failure(code == EBADF ? EMFILE : code) }
+    if let code = codes.first(where: { $0 != 0 }) { throw failure(code) }
 
     // The new process touches each file first, because it can be killed if a mount hangs. A thread cannot.
     var result: CommandRun.Failure = .program(.notFound)

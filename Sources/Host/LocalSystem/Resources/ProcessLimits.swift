@@ -1,6 +1,8 @@
+internal import CGlibc
+internal import Dispatch
 internal import Glibc
 
-/// The limits that the system sets for this process. They can change while it runs.
+/// The limits that the system sets for this process.
 package enum ProcessLimits {
   /// How many descriptors may be open.
   package static var descriptors: Int { Int(clamping: limit(of: openFiles).rlim_cur) }
@@ -8,6 +10,15 @@ package enum ProcessLimits {
   /// How many threads and processes may exist: the lower of `ulimit -u` and the `pids.max` of the control groups. Other
   /// processes of the same user or group count too.
   package static var threads: Int { min(Int(clamping: limit(of: __RLIMIT_NPROC).rlim_cur), threadsOfGroup) }
+
+  /// The number of cores that the process may run on. Dispatch counts these, and ignores a quota of CPU time.
+  static let cores: Int = {
+    var cores = cpu_set_t()
+    guard sched_getaffinity(0, MemoryLayout<cpu_set_t>.size, &cores) == 0 else {
+      return sysconf(Int32(_SC_NPROCESSORS_ONLN))
+    }
+    return withUnsafeBytes(of: cores) { $0.reduce(0) { $0 + $1.nonzeroBitCount } }
+  }()
 
   private static let openFiles: __rlimit_resource = RLIMIT_NOFILE
 
@@ -44,6 +55,29 @@ package enum ProcessLimits {
         ?? socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
       guard descriptor >= 0 else { return Shortage(errno: errno) != .descriptors }
       opened.append(descriptor)
+    }
+    return true
+  }
+
+  /// Returns whether this many further threads can start now. The limit does not tell, since other processes count too.
+  package static func hasFreeThreads(_ count: Int) -> Bool {
+    let gate = DispatchSemaphore(value: 0)
+    var started: [pthread_t] = []
+    defer {
+      for _ in started { gate.signal() }
+      for thread in started { pthread_join(thread, nil) }
+      withExtendedLifetime(gate) {}
+    }
+    while started.count < count {
+      var thread = pthread_t()
+      let code: Int32 = pthread_create(
+        &thread, nil,
+        { gate in
+          if let gate { Unmanaged<DispatchSemaphore>.fromOpaque(gate).takeUnretainedValue().wait() }
+          return nil
+        }, Unmanaged.passUnretained(gate).toOpaque())
+      guard code == 0 else { return false }
+      started.append(thread)
     }
     return true
   }

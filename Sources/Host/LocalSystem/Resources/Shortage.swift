@@ -55,12 +55,6 @@ package final class ShortageObserver: Sendable {
 
   package init() {}
 
-  /// The first shortage that was recorded. If none was recorded, this is `.descriptors` when no file descriptor is free
-  /// right now, and otherwise nil.
-  ///
-  /// The extra check is needed because some C library calls report a lack of descriptors as a name or a directory that
-  /// does not exist.
-  package var shortage: Shortage? {
-    first.withLock { $0 } ?? (ProcessLimits.hasFreeDescriptors(1) ? nil : .descriptors)
-  }
+  /// The first shortage that was recorded.
+  package var shortage: Shortage? { first.withLock { $0 } }
 }

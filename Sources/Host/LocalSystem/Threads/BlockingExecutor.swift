@@ -22,7 +22,7 @@ package final class BlockingExecutor: TaskExecutor {
     do {
       try threads.submit { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
     } catch {
-      // A job cannot fail. The agent never gets here, because it reserves a thread.
+      // A job cannot fail.
       job.runSynchronously(on: asUnownedTaskExecutor())
     }
   }

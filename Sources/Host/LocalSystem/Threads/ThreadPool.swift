@@ -9,8 +9,6 @@ package final class ThreadPool: Sendable {
   private struct State {
     var queue: Deque<@Sendable () -> Void> = []
     var threadCount: Int = 0
-    /// The number of threads that never end.
-    var reservedCount: Int = 0
     /// The number of threads in `waiting`, which do not count for the limit.
     var waitingCount: Int = 0
     /// The semaphores of the threads that wait for work. The last one is woken first, so that the others can end even
@@ -31,14 +29,6 @@ package final class ThreadPool: Sendable {
   /// Creates a pool with up to `limit` threads.
   package convenience init(limit: Int) {
     self.init(Share(limit...limit))
-  }
-
-  /// Starts threads that stay for ever, so that the pool works when the system has no more.
-  package func reserve(_ count: Int) throws(Shortage) {
-    try state.withLock { state throws(Shortage) in
-      state.reservedCount = count
-      while state.threadCount < count { try startThread(&state) }
-    }
   }
 
   /// Whether work is queued while all threads are in `waiting`, and no further one starts.
@@ -103,10 +93,10 @@ package final class ThreadPool: Sendable {
     }
   }
 
-  /// Removes the current thread from the counts. Returns false if it must stay: it is reserved, or about to be woken.
+  /// Removes the current thread from the counts. Returns false if it must stay: it is about to be woken.
   private func removeIdleThread(_ wakeup: DispatchSemaphore) -> Bool {
     state.withLock { state in
-      guard state.threadCount > state.reservedCount, let index = state.idleThreads.firstIndex(where: { $0 === wakeup })
+      guard let index = state.idleThreads.firstIndex(where: { $0 === wakeup })
       else { return false }
       state.idleThreads.remove(at: index)
       state.threadCount -= 1

@@ -4,10 +4,9 @@ import Testing
 
 extension ProgramTests {
   @Suite(
-    "A busy agent whose limits sink and rise", .alone, .needsReleaseProgram, .needsSerf,
+    "A busy agent with low limits", .alone, .needsReleaseProgram, .needsSerf,
     .needs("curl", "openssl", "python3"), .needsNetworkNamespaces)
-  struct Recovery {
-    private static let steps = [256, 64, 40, 32, 28, 24, 22, 20, 18, 16, 14, 12, 8, 3]
+  struct LowLimits {
     /// Beside those of `BusyNetwork`: an address, names, a template, and a file and a program that hang.
     private static let moreEntries = [
       "127.0.0.1:1", "localhost:1", "{{ GetInterfaceIP \"lo\" }}:2", "provider=dns name=localhost port=1",
@@ -17,36 +16,15 @@ extension ProgramTests {
     /// The entries that find the Serf agent, with a client certificate, a token, a file and a program.
     private static let goodEntries = BusyNetwork.entries.prefix(4)
 
-    @Test("It logs, gossips and stops with each limit, and recovers", .serialized, arguments: ProcessLimit.allCases)
-    func later(_ limit: ProcessLimit) async throws {
-      try await withNetwork { network in
-        let user = Int.random(in: 100_000..<2_000_000_000)
-        try await withAgent(in: network, under: limit.wrapper(1024, user: user)) { agent in
-          try await agent.waitForLine(containing: "gossip started")
-          try await network.serf.waitFor("me", "alive")
-          for value in Self.steps {
-            try await limit.set(value, of: agent, user: user)
-            try await expectLife(of: agent, in: network, "\(value)")
-          }
-          try await agent.waitForLine(containing: limit.cause)
-          try await limit.set(1024, of: agent, user: user)
-          try await expectLookups(in: network)
-          try await limit.set(3, of: agent, user: user)
-          try await agent.stop()
-          try await network.serf.waitFor("me", "left")
-        }
-      }
-    }
-
-    @Test("It starts with each limit from the least one on", .serialized, arguments: ProcessLimit.allCases)
+    @Test(
+      "It joins, gossips and stops with each limit from the minimum on", .serialized, arguments: ProcessLimit.allCases)
     func start(_ limit: ProcessLimit) async throws {
       try await withNetwork { network in
-        let user = Int.random(in: 100_000..<2_000_000_000)
-        for value in [256, 64, limit.minimum, 8] {
-          try await withAgent(in: network, under: limit.wrapper(value, user: user)) { agent in
-            guard value >= limit.minimum else { return try await agent.expectExit(.code(75)) }
+        for value in [limit.minimum * 2, limit.minimum] {
+          try await withAgent(in: network, under: limit.wrapper(value)) { agent in
             try await agent.waitForLine(containing: "joined attempt=", within: Program.convergence)
             try await expectLife(of: agent, in: network, "\(value)")
+            try await expectLookups(in: network)
             try await agent.stop()
           }
         }
