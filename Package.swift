@@ -126,7 +126,7 @@ let package = Package(
         "AddressTemplate", "AgentAPI", "AgentConfiguration", "CGlibc", "DkronRPC", "GossipCore", "GossipMembership",
         "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem",
         "NameResolution", "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
-        "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, nioCore, unixSignals,
+        "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, nioCore, nioPosix, unixSignals,
       ]
     ),
     Folder.agent.library("DkronRPC", ["JoinMembership", "JoinPrimitives", "SeedDialing", nioCore, nioHTTP1, nioHTTP2]),
@@ -217,7 +217,7 @@ let package = Package(
     Folder.host.library(
       "NodeAddress",
       ["AddressTemplate", "JoinPrimitives", "LocalSystem", "NameResolution", logging]),
-    Folder.host.library("LocalSystem", ["CGlibc", "JoinPrimitives", deque, nioCore, system]),
+    Folder.host.library("LocalSystem", ["CGlibc", "JoinPrimitives", deque, nioCore, nioPosix, system]),
     Folder.host.library("NameResolution", ["JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
     Folder.host.library("AddressTemplate", ["JoinPrimitives", "LocalSystem"]),
 
