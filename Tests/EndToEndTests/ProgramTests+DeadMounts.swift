@@ -41,21 +41,23 @@ extension ProgramTests {
           let mount = "\(program.folder)/mount"
           let script = "umount -lc \(mount); mount -t tmpfs new \(mount); echo 127.0.0.1:\(seed.port) >\(mount)/hosts"
           try await runTool("nsenter", ["--mount", "--target", "\(agent.id)", "sh", "-ec", script])
-          // Without a sign of change, the next read would come a minute after the first.
-          try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@", within: .seconds(45))
+          try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@")
           try await agent.stop()
         }
       }
     }
 
-    @Test("Files that hang there have a limit for their threads in all")
+    @Test("Hundreds of files that hang there take no further threads, and hold up no file elsewhere")
     func threads() async throws {
+      let seed = try LoopbackListener()
       try await Program.with { program in
-        let flags = (1...500).flatMap { ["--retry-join", "provider=file file=./mount/\($0) timeout=2s"] }
+        let files = (1...500).map { "./mount/\($0) timeout=2s" } + ["./late"]
+        let flags = files.flatMap { ["--retry-join", "provider=file file=\($0)"] }
         try await program.withAgent(flags + ["--retry-interval", "1s"], under: Self.wrapper) { agent in
           try await agent.waitForLine(containing: "join failed attempt=2 ")
-          // 64 each read, wait and work, beside those of the runtime.
-          #expect(try ResourceUsage(of: agent.id).threads < 3 * 64 + 32)
+          #expect(try ResourceUsage(of: agent.id).threads < 32 + 2 * sysconf(Int32(_SC_NPROCESSORS_ONLN)))
+          try program.write("127.0.0.1:\(seed.port)", to: "late")
+          try await agent.waitForLine(containing: " peers=stub-127.0.0.1:\(seed.port)@")
           try await agent.stop()
         }
       }

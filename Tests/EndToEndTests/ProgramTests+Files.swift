@@ -27,7 +27,18 @@ extension ProgramTests {
       }
     }
 
-    @Test("discover gives up reading the file after the timeout of the entry")
+    @Test("validate does not wait for each of a hundred such files")
+    func manyPipes() async throws {
+      try await Program.with { program in
+        for number in 1...100 { try #require(mkfifo("\(program.folder)/\(number)", 0o600) == 0) }
+        let entries = (1...100).map { "  - \(Self.entry) api_token=@file:\(program.folder)/\($0)\n" }
+        let file = try program.write("retry-join:\n\(entries.joined())", to: "dkron.yml")
+        let result = try await program.run("validate", "--config", file)
+        #expect(result.errors.split(separator: "\n").count { $0.contains("could not be read in time") } == 100)
+      }
+    }
+
+    @Test("discover gives up on the file after the time limit of files, or of the entry if that is shorter")
     func discover() async throws {
       try await withPipe { program, pipe in
         let reference = try await program.run("discover", "\(Self.entry) api_token=@file:\(pipe) timeout=1s")
@@ -38,6 +49,9 @@ extension ProgramTests {
           variables: ["AWS_SHARED_CREDENTIALS_FILE": pipe])
         #expect(credentials.status == .code(69))
         #expect(credentials.errors.contains("timed out after 1s while waiting for the file \(pipe)"))
+        let list = try await program.run("discover", "provider=file file=\(pipe) timeout=10m")
+        #expect(list.status == .code(69))
+        #expect(list.errors.contains("the file \(pipe) could not be read in time"))
       }
     }
 

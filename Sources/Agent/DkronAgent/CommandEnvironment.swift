@@ -12,15 +12,14 @@ package struct CommandEnvironment: Sendable {
   package let variables: Environment
   /// The providers for cloud queries.
   package let registry = BuiltinProviders.registry
-  let files: DetachedFileSystem
-  private static let ownFiles: DetachedFileSystem = .init(LocalFileSystem.own)
+  let files: any FileSystem
 
   /// Reads the environment of this process.
   package init() {
-    self.init(variables: .process, files: .local)
+    self.init(variables: .process, files: LocalFileSystem())
   }
 
-  init(variables: Environment, files: DetachedFileSystem) {
+  init(variables: Environment, files: any FileSystem) {
     self.variables = variables
     self.files = files
   }
@@ -41,7 +40,7 @@ package struct CommandEnvironment: Sendable {
   /// Returns the secret in an argument, or the one that it refers to with `@file:/path` or `@env:NAME`.
   package func readSecret(_ argument: String) throws(CommandFailure) -> Secret {
     do {
-      return try Secret(argument).resolved(environment: variables, files: files)
+      return try Secret(argument).resolved(environment: variables, files: TimedFileSystem(files))
     } catch {
       throw CommandFailure(.configuration, "cannot read the secret: \(error)")
     }
@@ -49,11 +48,9 @@ package struct CommandEnvironment: Sendable {
 
   /// Returns a loader for one use. It blocks the thread.
   func makeLoader(skipsReferences: Bool = false) -> ConfigurationLoader {
-    // A file of an entry that hangs must not shorten the time for the file with the gossip key.
     ConfigurationLoader(
-      environment: variables, files: InterruptibleFileSystem(files), entryFiles: InterruptibleFileSystem(files),
-      ownFiles: InterruptibleFileSystem(Self.ownFiles), registry: registry, skipsReferences: skipsReferences,
-      checkTemplate: LocalTemplates.mistake)
+      environment: variables, files: TimedFileSystem(files), ownFiles: TimedFileSystem(LocalFileSystem.own),
+      registry: registry, skipsReferences: skipsReferences, checkTemplate: LocalTemplates.mistake)
   }
 
   /// Runs `body` with a loader, on a thread that may block.
@@ -78,7 +75,7 @@ package struct CommandEnvironment: Sendable {
     _ arguments: [String], skipsReferences: Bool = false, warn: (Explanation) -> Void = { _ in }
   ) async throws(CommandFailure) -> [JoinEntry] {
     let (entries, exposed) = try await BlockingExecutor.run { () throws(CommandFailure) in
-      let validator = makeValidator(InterruptibleFileSystem(files, timeout: fileTimeout(for: arguments)))
+      let validator = makeValidator(TimedFileSystem(files))
       let entries: [JoinEntry] = try Self.read(
         arguments, by: validator, checking: skipsReferences ? .values : .references)
       return (entries, entries.flatMap { (try? validator.resolve($0))?.options.keysOfInlineSecrets ?? [] })
@@ -96,15 +93,6 @@ package struct CommandEnvironment: Sendable {
     let validator: EntryValidator = makeValidator(NoFiles())
     return arguments.flatMap(QuotedText.strings).flatMap { validator.read($0, checking: .syntax) }
       .flatMap(\.warnings).map { Explanation($0.message, remedy: $0.remedy) }
-  }
-
-  /// Returns the time to wait for a file that an entry refers to. It is the shortest `timeout=` of all entries, or the
-  /// default if that is shorter.
-  private func fileTimeout(for arguments: [String]) -> Duration {
-    let validator = makeValidator(InterruptibleFileSystem(files))
-    let entries = arguments.flatMap(QuotedText.strings).flatMap { validator.read($0, checking: .syntax) }
-    return entries.compactMap(\.entry).compactMap { validator.value(of: ProviderDeclaration.timeout, in: $0) }
-      .reduce(InterruptibleFileSystem.defaultTimeout, min)
   }
 
   /// Checks the names and templates in entries, but not their values. Use this if another process will look them up,

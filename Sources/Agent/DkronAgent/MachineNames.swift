@@ -7,7 +7,7 @@ internal import LocalSystem
 enum MachineNames {
   /// Reads the current names. Blocks the thread.
   static func read() -> Set<String> {
-    let files = InterruptibleFileSystem(DetachedFileSystem.local)
+    let files = TimedFileSystem()
     func text(_ path: String) -> String {
       String(decoding: (try? files.read(path, limit: 1 << 20)) ?? [], as: UTF8.self)
     }

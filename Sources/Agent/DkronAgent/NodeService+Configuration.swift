@@ -62,7 +62,7 @@ extension SerfMembershipConfiguration {
   init(_ agent: AgentConfiguration, _ environment: CommandEnvironment) {
     self.init(agent: agent[Settings.serfRPCAddress], jitterSeed: .random(in: .min ... .max)) {
       try agent[Settings.serfRPCAuth]?.resolved(
-        environment: environment.variables, files: InterruptibleFileSystem(DetachedFileSystem.local))
+        environment: environment.variables, files: TimedFileSystem())
     }
   }
 }

@@ -11,7 +11,7 @@ extension PeersFile {
     let firstRing = current().keyRing
     self.init(
       dataDirectory: folder, nodeName: current()[Settings.nodeName], ownsFolder: current().isSidecar,
-      files: DetachedFileSystem.local
+      files: LocalFileSystem()
     ) {
       let configuration: AgentConfiguration = current()
       let machine: [UInt8] = (try? LocalFileSystem().read("/etc/machine-id", limit: 256)) ?? []

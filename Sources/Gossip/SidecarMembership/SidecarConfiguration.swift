@@ -50,7 +50,7 @@ package struct SidecarConfiguration: Sendable {
     let bytes: [UInt8]
     do {
       bytes = try await BlockingExecutor.run { () throws(FileError) in
-        try InterruptibleFileSystem(DetachedFileSystem.local).readUTF8(keyRingFile, limit: KeyRingFile.sizeLimit)
+        try TimedFileSystem().readUTF8(keyRingFile, limit: KeyRingFile.sizeLimit)
       }
     } catch {
       // Programs write the file only when they have a key, and some only when that changes.

@@ -40,7 +40,7 @@ package struct DNSStubResolver: DNSClient {
       defer { withExtendedLifetime(turn) {} }
       let deadline = NIODeadline.now() + TimeAmount(timeout)
       let configuration =
-        if let server { ResolverConfiguration(server: server) } else { try await systemConfiguration(timeout: timeout) }
+        if let server { ResolverConfiguration(server: server) } else { try await systemConfiguration() }
       asked = configuration
       var failure = NameResolutionError.Reason.notFound
       for name in configuration.candidates(for: question.name) {
@@ -90,11 +90,10 @@ package struct DNSStubResolver: DNSClient {
   }
 
   /// Returns the name servers and search domains of this machine.
-  func systemConfiguration(timeout: Duration) async throws(NameResolutionError.Reason) -> ResolverConfiguration {
+  func systemConfiguration() async throws(NameResolutionError.Reason) -> ResolverConfiguration {
     do throws(FileError) {
       return try await BlockingExecutor.run { () throws(FileError) in
-        try ResolverConfiguration(
-          readingFrom: InterruptibleFileSystem(files, timeout: timeout), environment: Self.environment)
+        try ResolverConfiguration(readingFrom: TimedFileSystem(files), environment: Self.environment)
       }
     } catch {
       throw Task.isCancelled ? .cancelled : .failed("\(error)")

@@ -10,13 +10,11 @@ final class ResolverThreads: Sendable {
   private static let callerLimit: Int = 4096
 
   private let lookup: @Sendable (String) -> Answer
-  private let pool: ThreadPool
   private let queue: Mutex<LookupQueue<CheckedContinuation<Answer, Never>>>
   private let lastID: Atomic<Int> = Atomic(0)
 
   init(count: Int, lookup: @escaping @Sendable (String) -> Answer) {
     self.lookup = lookup
-    pool = ThreadPool(limit: count)
     queue = Mutex(LookupQueue(threadCount: count))
   }
 
@@ -41,7 +39,7 @@ final class ResolverThreads: Sendable {
   private func startLookups() {
     while let name = queue.withLock({ $0.start() }) {
       do throws(Shortage) {
-        try pool.submit { [self] in
+        try DetachedThread.start { [self] in
           finish(name, with: lookup(name))
           startLookups()
         }

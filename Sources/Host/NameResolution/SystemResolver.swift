@@ -20,8 +20,6 @@ package final class SystemResolver: NameResolver {
 
   /// All that `getaddrinfo` tells of name servers that are silent, cannot be reached, or answer with an error.
   static let serverFailure: NameResolutionError.Reason = .failed("the name servers gave no answer, or an error")
-  /// How long a failed lookup waits for `/etc/resolv.conf`, to name the servers.
-  private static let configurationTimeout: Duration = .seconds(1)
 
   /// The threads that call `getaddrinfo`. All resolvers use them, since the share is that of the whole process.
   private static let systemThreads: Threads = makeThreads(count: threadCount, lookup: getAddresses)
@@ -32,7 +30,7 @@ package final class SystemResolver: NameResolver {
 
   /// Creates a resolver that uses `getaddrinfo`.
   package convenience init() {
-    let dns = DNSStubResolver(files: DetachedFileSystem.local, isFallback: true)
+    let dns = DNSStubResolver(files: LocalFileSystem(), isFallback: true)
     self.init(clock: ContinuousClock(), dns: dns, threads: Self.systemThreads)
   }
 
@@ -84,7 +82,7 @@ package final class SystemResolver: NameResolver {
       return NameResolutionError(name: name, reason: reason)
     }
     guard reason != .cancelled,
-      let configuration = try? await fallback?.dns.systemConfiguration(timeout: Self.configurationTimeout)
+      let configuration = try? await fallback?.dns.systemConfiguration()
     else { return NameResolutionError(name: name, reason: reason) }
     let exact =
       reason == Self.serverFailure ? .failed("\(configuration.namedServers) gave no answer, or an error") : reason

@@ -14,7 +14,7 @@ import Logging
     private let client: AsyncHTTPTransport
 
     init(environment: Environment, logger: Logger) {
-      client = AsyncHTTPTransport(environment: environment, files: DetachedFileSystem.local)
+      client = AsyncHTTPTransport(environment: environment, files: LocalFileSystem())
       http = LoggingTransport(client, clock: ContinuousClock(), logger: logger)
     }
 

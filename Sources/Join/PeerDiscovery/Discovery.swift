@@ -42,14 +42,14 @@ public struct Discovery: Sendable {
   }
 
   /// Creates an instance with the built-in providers, and with other variables, files and programs than this process.
-  package init(environment: Environment, files: DetachedFileSystem, commands: any CommandRunner, logger: Logger) {
+  package init(environment: Environment, files: any FileSystem, commands: any CommandRunner, logger: Logger) {
     self.init(
       Builtins.registry, environment: environment, files: files, commands: commands,
       builtins: Builtins(environment: environment, logger: logger), logger: logger)
   }
 
   private init(
-    _ registry: ProviderRegistry, environment: Environment, files: DetachedFileSystem = .local,
+    _ registry: ProviderRegistry, environment: Environment, files: any FileSystem = LocalFileSystem(),
     commands: any CommandRunner = LocalCommandRunner(), builtins: Builtins, logger: Logger
   ) {
     self.builtins = builtins
@@ -58,7 +58,7 @@ public struct Discovery: Sendable {
       registry: registry,
       context: DiscoveryContext(
         http: builtins.http, resolver: SystemResolver(),
-        dns: DNSStubResolver(files: DetachedFileSystem.local), files: files,
+        dns: DNSStubResolver(files: LocalFileSystem()), files: files,
         commands: commands, environment: environment, logger: logger),
       expandTemplate: LocalTemplates.expand)
   }
@@ -168,7 +168,7 @@ public struct Discovery: Sendable {
   private func makeValidator() -> EntryValidator {
     EntryValidator(
       registry: session.registry, environment: session.environment,
-      files: InterruptibleFileSystem(DetachedFileSystem.local), checkTemplate: LocalTemplates.mistake)
+      files: TimedFileSystem(), checkTemplate: LocalTemplates.mistake)
   }
 
   private func lookUp(_ entry: JoinEntry, timeout: Duration?, warnings: [EntryError]) async -> LookupResult {

@@ -149,7 +149,7 @@ package struct PeersFile: Sendable {
   private func load(_ path: String) -> Content? {
     let document: Document
     do {
-      let bytes = try InterruptibleFileSystem(files).read(path, limit: Self.sizeLimit)
+      let bytes = try TimedFileSystem(files).read(path, limit: Self.sizeLimit)
       document = try JSONDecoder().decode(Document.self, from: Data(bytes))
     } catch let error as FileError {
       return error.reason == .notFound ? nil : Content(objection: "\(error)", isUnreadable: true, fileError: error)

@@ -5,8 +5,6 @@ package import LocalSystem
 /// The files of this machine without its root certificates. They differ between machines, and reading all of them can
 /// take a build with a sanitizer longer than a request may.
 private struct WithoutSystemRoots: FileSystem {
-  static let shared = DetachedFileSystem(Self())
-
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     if path.hasPrefix("/etc/ssl/") || path.hasPrefix("/etc/pki/") { throw FileError(path: path, reason: .notFound) }
     return try LocalFileSystem().read(path, limit: limit)
@@ -18,7 +16,7 @@ extension AsyncHTTPTransport {
   package static func with<Value>(
     environment: Environment, _ body: (AsyncHTTPTransport) async throws -> Value
   ) async rethrows -> Value {
-    let transport = AsyncHTTPTransport(environment: environment, files: WithoutSystemRoots.shared)
+    let transport = AsyncHTTPTransport(environment: environment, files: WithoutSystemRoots())
     do {
       let value = try await body(transport)
       await transport.shutdown()

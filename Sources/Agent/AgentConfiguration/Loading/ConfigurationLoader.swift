@@ -21,21 +21,19 @@ package struct ConfigurationLoader: Sendable {
   /// Creates a loader.
   ///
   /// - Parameters:
-  ///   - entryFiles: Reads the files that entries refer to, if not `files`.
   ///   - ownFiles: Reads a configuration file that is only found below the working directory, if not `files`.
   ///   - skipsReferences: Whether to accept `@file:` and `@env:` references without reading them.
   ///   - checkTemplate: Returns the mistake in an address template, as `mistake` or `mistake; remedy`, or nil if the
   ///     template is valid.
   package init(
-    environment: Environment, files: any FileSystem, entryFiles: (any FileSystem)? = nil,
-    ownFiles: (any FileSystem)? = nil, registry: ProviderRegistry, skipsReferences: Bool = false,
-    checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
+    environment: Environment, files: any FileSystem, ownFiles: (any FileSystem)? = nil, registry: ProviderRegistry,
+    skipsReferences: Bool = false, checkTemplate: @escaping @Sendable (String) -> String? = { _ in nil }
   ) {
     context = ConfigurationContext(
       environment: environment, files: files, ownFiles: ownFiles ?? files, registry: registry,
       skipsReferences: skipsReferences,
       validator: EntryValidator(
-        registry: registry, environment: environment, files: entryFiles ?? files, checkTemplate: checkTemplate))
+        registry: registry, environment: environment, files: files, checkTemplate: checkTemplate))
   }
 
   /// Loads the configuration, or throws an error with all problems. If `configFile` is nil, searches the default

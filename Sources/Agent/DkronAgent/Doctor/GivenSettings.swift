@@ -12,9 +12,6 @@ struct GivenSettings {
   /// Runs the external commands of entries. A relative path that the user typed is resolved against the working
   /// directory of the `doctor` command.
   static var commands: any CommandRunner { paths }
-  /// The file system for all `doctor` requests. It is shared so that a file whose read hangs does not block another
-  /// thread with every request.
-  private static let files: DetachedFileSystem = .init(paths)
 
   /// The agent's environment variables and files, combined with the variables and paths from the `doctor` command.
   let environment: CommandEnvironment
@@ -39,7 +36,7 @@ struct GivenSettings {
     Self.paths.request.withLock { $0 = typed }
     Self.paths.firstFailure.withLock { $0 = nil }
     environment = CommandEnvironment(
-      variables: Environment(own.variables.merging(variables) { $1 }, hostName: own.hostName), files: Self.files)
+      variables: Environment(own.variables.merging(variables) { $1 }, hostName: own.hostName), files: Self.paths)
   }
 
   /// The reason why the agent could not read or run a file that the user named; nil if there was no such failure.

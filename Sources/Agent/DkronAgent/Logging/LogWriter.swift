@@ -1,6 +1,6 @@
 internal import Glibc
-internal import LocalSystem
 internal import Logging
+internal import NIOPosix
 internal import Synchronization
 
 /// Writes log lines to standard error on a separate thread, so that a slow reader does not block the code that logs.
@@ -22,14 +22,17 @@ package final class LogWriter: Sendable {
 
   private let style: LogStyle
   private let descriptor: Int32
-  private let thread = ThreadPool(limit: 1)
+  private let thread = NIOThreadPool(numberOfThreads: 1)
   private let queue = Mutex(Queue())
 
   /// Creates a writer. `style` is that of the warning about dropped lines.
   package init(style: LogStyle, descriptor: Int32 = STDERR_FILENO) {
     self.style = style
     self.descriptor = descriptor
+    thread.start()
   }
+
+  deinit { thread.shutdownGracefully { _ in } }
 
   /// Queues a line, which ends with a line feed, and returns at once.
   @Sendable package func write(_ line: String) {
@@ -44,10 +47,7 @@ package final class LogWriter: Sendable {
       defer { queue.isWriting = true }
       return !queue.isWriting
     }
-    if needsThread, (try? thread.submit { self.writeQueue() }) == nil {
-      // The system cannot start a thread. The next line tries again.
-      queue.withLock { $0.isWriting = false }
-    }
+    if needsThread { thread.submit { _ in self.writeQueue() } }
   }
 
   /// Waits until all lines are written, but at most for `limit`.

@@ -7,8 +7,6 @@ package import LocalSystem
 package struct CertificateFolder {
   /// Lists a folder as if it were a file with a NUL after each name, so that a caller can stop waiting for it.
   private struct Listing: FileSystem {
-    static let shared = DetachedFileSystem(Listing())
-
     func read(_ path: String, limit: Int) -> [UInt8] {
       ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).flatMap { $0.utf8 + [0] }
     }
@@ -59,7 +57,7 @@ package struct CertificateFolder {
   }
 
   private static func names(in path: String) -> [String] {
-    let listing: [UInt8] = (try? InterruptibleFileSystem(Listing.shared).read(path, limit: .max)) ?? []
+    let listing: [UInt8] = (try? TimedFileSystem(Listing()).read(path, limit: .max)) ?? []
     return listing.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }.sorted()
   }
 }

@@ -36,7 +36,7 @@ final class TrustedCertificates: Sendable {
   /// Returns the certificates with these subjects that a folder has in its index. Most systems have such an index, so
   /// that nothing else has to be read.
   func indexedCertificates(of subjects: [CertificateIndex.NameHash]) throws(HTTPTransportError) -> [Certificate] {
-    let files = InterruptibleFileSystem(fileSystem)
+    let files = TimedFileSystem(fileSystem)
     let pem: [String] = folders.flatMap { folder in subjects.map { CertificateFolder(folder).pem(of: $0, in: files) } }
     try Self.checkReads(of: files)
     return CertificateIndex(pem: pem.joined()).certificates(of: subjects)
@@ -50,7 +50,7 @@ final class TrustedCertificates: Sendable {
   /// Reads all certificates of a source. Throws if some may be missing, or if a variable names none. If it finds none,
   /// those of the last call stay in use.
   func read(_ source: Source) throws(HTTPTransportError) {
-    let files = InterruptibleFileSystem(fileSystem)
+    let files = TimedFileSystem(fileSystem)
     let certificates = CertificateIndex(
       pem: source == .file ? try bundle(in: files) : folders.map { CertificateFolder($0).pem(in: files) }.joined())
     if !certificates.isEmpty { known.withLock { $0[source] = certificates } }
@@ -66,7 +66,7 @@ final class TrustedCertificates: Sendable {
     }
   }
 
-  private func bundle(in files: InterruptibleFileSystem) throws(HTTPTransportError) -> String {
+  private func bundle(in files: TimedFileSystem) throws(HTTPTransportError) -> String {
     for path in file.map({ [$0] }) ?? Self.systemBundles {
       do {
         return String(decoding: try files.readUTF8(path, limit: CertificateFolder.sizeLimit), as: UTF8.self)
@@ -80,14 +80,12 @@ final class TrustedCertificates: Sendable {
   }
 
   /// Throws if a file is missing only because it could not be read now. Its certificates would seem untrusted.
-  private static func checkReads(of files: InterruptibleFileSystem) throws(HTTPTransportError) {
-    if let shortage = files.shortage {
+  private static func checkReads(of files: TimedFileSystem) throws(HTTPTransportError) {
+    guard let error = files.temporaryFailure else { return }
+    if let shortage = error.shortage {
       throw invalid("cannot read the trusted certificates: \(shortage.cause)", cause: .shortage(shortage))
     }
-    guard let path = files.firstPendingPath else { return }
-    throw invalid(
-      "cannot read the trusted certificates: \(FileError(path: path, reason: .timedOut))",
-      cause: .unreadableFile(.timedOut))
+    throw invalid("cannot read the trusted certificates: \(error)", cause: .unreadableFile(.timedOut))
   }
 
   private static func invalid(_ message: String, cause: HTTPTransportError.Cause? = nil) -> HTTPTransportError {

@@ -26,19 +26,25 @@ extension DiscoverySession {
 
   private func lookup(for query: JoinEntry, provider name: String) async -> Lookup {
     let declaration = registry.provider(named: name)?.declaration
-    let files = InterruptibleFileSystem(files, timeout: nil)
+    let files = TimedFileSystem(context.files)
     let commands = ObservedCommandRunner(context.commands, masking: context.environment.proxyLogins)
     let emptyResult = Mutex<EmptyResult?>(nil)
     // This reads a file if one of the values is a reference to it.
     let (timeout, maximum) = await BlockingExecutor.run {
-      let validator = validator(InterruptibleFileSystem(self.files))
+      let validator = validator(TimedFileSystem(context.files))
       return (
         validator.value(of: ProviderDeclaration.timeout, in: query),
         validator.value(of: ProviderDeclaration.maximum, in: query)
       )
     }
+    let source: String = declaration?.name ?? name
+    /// Throws if a file has timed out. The provider may have taken it for missing, and used other credentials.
+    @Sendable func checkFiles() throws(DiscoveryError) {
+      guard let error = files.temporaryFailure, error.reason == .timedOut else { return }
+      throw DiscoveryError(.timedOut, in: source, "the file \(error)", remedy: FileError.timeoutRemedy)
+    }
     return Lookup(
-      source: declaration?.name ?? name, timeout: timeout ?? declaration?.defaultTimeout ?? Self.hostTimeout,
+      source: source, timeout: timeout ?? declaration?.defaultTimeout ?? Self.hostTimeout,
       maximum: maximum, rowNoun: declaration?.rowNoun,
       waitingFor: {
         files.firstPendingPath.map { ("the file \($0.escapingControls)", FileError.timeoutRemedy) }
@@ -50,7 +56,9 @@ extension DiscoverySession {
     ) { timeLimit, report throws(DiscoveryError) in
       // Providers may read files at any point, so the whole lookup runs on threads that may block.
       try await withTaskExecutorPreference(BlockingExecutor.shared) { () async throws(DiscoveryError) in
-        let query = try validator(files).resolve(query)
+        let resolved = Result { () throws(DiscoveryError) in try validator(files).resolve(query) }
+        try checkFiles()
+        let query: ResolvedQuery = try resolved.get()
         let meaning: EmptyResult = query.emptyResult
         emptyResult.withLock { $0 = meaning }
         var context = context
@@ -61,10 +69,16 @@ extension DiscoverySession {
         context.secrets = secrets
         context.urlsWithoutScheme = query.options.urlsWithoutScheme
         do throws(DiscoveryError) {
-          try await discover(query, in: context, report: report)
+          try await discover(query, in: context) { page throws(DiscoveryError) in
+            try checkFiles()
+            try await report(page)
+          }
+          try checkFiles()
         } catch {
           var error = secrets.mask(error)
           if secrets.mayRefusePassword(error) { error.mayLockAccount = true }
+          // A refused password must still slow down the retries.
+          if !error.mayLockAccount { try checkFiles() }
           error.nameFaultyCredential(among: query.options, in: context.environment)
           // These may contain secrets, and are no longer needed.
           error.response = nil
@@ -83,7 +97,7 @@ extension DiscoverySession {
     let entry = JoinEntry(.query(provider: name, pairs: [EntryPair(key: "provider", value: name)] + pairs))
     return try await withTaskExecutorPreference(BlockingExecutor.shared) { () async throws(DiscoveryError) in
       var context = context
-      context.files = InterruptibleFileSystem(files)
+      context.files = TimedFileSystem(context.files)
       let options = try validator(context.files).resolve(entry).options
       context.secrets = UsedSecrets(options.secrets, passwords: options.passwords)
       context.urlsWithoutScheme = options.urlsWithoutScheme

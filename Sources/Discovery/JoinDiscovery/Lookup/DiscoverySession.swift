@@ -13,7 +13,6 @@ package struct DiscoverySession: Sendable {
   /// The providers for cloud queries.
   package let registry: ProviderRegistry
   private(set) var context: DiscoveryContext
-  let files: DetachedFileSystem
   let expandTemplate: @Sendable (String) throws -> String
 
   /// Creates a session. `expandTemplate` turns an address template into hosts, separated by spaces or commas.
@@ -23,7 +22,6 @@ package struct DiscoverySession: Sendable {
   ) {
     self.registry = registry
     self.context = context
-    files = context.files as? DetachedFileSystem ?? DetachedFileSystem(context.files)
     self.expandTemplate = expandTemplate
   }
 
@@ -128,7 +126,7 @@ package struct DiscoverySession: Sendable {
     var configuration = query.server.map(ResolverConfiguration.init(server:))
     if configuration == nil {
       configuration = await BlockingExecutor.run {
-        try? ResolverConfiguration(readingFrom: InterruptibleFileSystem(files), environment: context.environment)
+        try? ResolverConfiguration(readingFrom: TimedFileSystem(context.files), environment: context.environment)
       }
     }
     let silence = NameResolutionError(name: query.name, reason: .timedOut, configuration: configuration)

@@ -2,7 +2,7 @@ import JoinPrimitives
 
 /// Reads files, for example for providers and `@file:` references.
 ///
-/// A lookup reads files on threads that may block, and stops waiting at its deadline.
+/// A lookup reads files on threads that may block, and stops waiting after a time limit.
 package protocol FileSystem: Sendable {
   /// Reads a whole file. Throws if it has more than `limit` bytes. Blocks the calling thread until the file is read.
   func read(_ path: String, limit: Int) throws(FileError) -> [UInt8]
@@ -54,7 +54,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     self.reason = reason
   }
 
-  /// Creates the error for a file that cannot be read for lack of a descriptor or thread.
+  /// Creates the error for a file that cannot be read for lack of a descriptor.
   package init(path: String, shortage: Shortage) {
     self.init(path: path, reason: .other(shortage.cause))
   }
@@ -92,7 +92,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 }
 
-// The public enumeration cannot get new cases.
+// The package enumeration cannot get new cases.
 extension FileError.Reason {
   package static let folder: Self = .other("it is a folder")
   package static let brokenLink: Self = .other("a symbolic link on the path is broken")

@@ -22,12 +22,6 @@ package struct Share: Sendable {
   package static let resolverCalls = Share(2...64, descriptorsForEach: 64, threadsForEach: 8)
   /// Programs. Each needs two descriptors, a thread and at least one process.
   static let programs = Share(2...256, descriptorsForEach: 32, threadsForEach: 8)
-  /// Threads that read files.
-  static let fileReads = Share(2...64, descriptorsForEach: 16, threadsForEach: 4)
-  /// Threads that wait for a file that hangs.
-  static let fileWaits = Share(1...64, threadsForEach: 4)
-  /// Threads of the shared `BlockingExecutor`.
-  static let blockingCalls = Share(2...64, threadsForEach: 4)
 
   /// The lowest limit of descriptors into which all shares of an agent fit.
   package static let minimumDescriptors: Int = 256

@@ -1,3 +1,5 @@
+internal import NIOPosix
+
 /// Runs tasks that make blocking calls, such as file access, on separate threads.
 ///
 /// A blocking call on Swift's cooperative thread pool would delay all other tasks of the process. Child tasks inherit
@@ -6,8 +8,9 @@ package final class BlockingExecutor: TaskExecutor {
   /// The executor that the whole process shares.
   package static let shared = BlockingExecutor()
 
-  /// The threads of the executor.
-  package let threads = ThreadPool(.blockingCalls)
+  private let threads = NIOThreadPool(numberOfThreads: 8)
+
+  private init() { threads.start() }
 
   /// Runs `body`, which may block, on a thread of the shared executor.
   package static func run<Value, Failure: Error>(
@@ -19,11 +22,6 @@ package final class BlockingExecutor: TaskExecutor {
   /// Schedules a job. The Swift runtime calls this method.
   package func enqueue(_ job: consuming ExecutorJob) {
     let job = UnownedJob(job)
-    do {
-      try threads.submit { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
-    } catch {
-      // A job cannot fail.
-      job.runSynchronously(on: asUnownedTaskExecutor())
-    }
+    threads.submit { _ in job.runSynchronously(on: self.asUnownedTaskExecutor()) }
   }
 }

@@ -1,6 +1,9 @@
 internal import Glibc
 
-/// Starts system threads for blocking calls.
+/// Starts a thread for a call that may block for long, such as a program or a query to a silent name server.
+///
+/// Hundreds of these can run at once, and an `NIOThreadPool` of that size would keep all its threads while idle. The
+/// caller must limit their number.
 package enum DetachedThread {
   /// A closure as an object, since `pthread_create` takes a pointer.
   private final class Work: Sendable {
