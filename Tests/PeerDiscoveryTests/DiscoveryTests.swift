@@ -1,4 +1,5 @@
 import JoinTestKit
+import LocalSystem
 import Logging
 import PeerDiscovery
 import Testing

@@ -1,6 +1,7 @@
 import Foundation
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 import Testing
 
 // All tests share the threads for files, so only a few reads may hang at the same time.
