@@ -14,6 +14,8 @@ struct ModuleTests {
     // The logarithm.
     "Sources/Gossip/GossipCore/Membership/Suspicion.swift": ["Glibc"],
     "Sources/Gossip/GossipCore/Node/GossipTiming.swift": ["Glibc"],
+    // Decodes UTF-16.
+    "Sources/Support/JoinPrimitives/SavedText.swift": ["FoundationEssentials"],
     // Converts the address structures of the C library.
     "Sources/Support/JoinPrimitives/IPAddress+Socket.swift": ["Glibc"],
   ]

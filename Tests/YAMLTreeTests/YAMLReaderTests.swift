@@ -27,7 +27,7 @@ struct YAMLReaderTests {
     ("a: &x {b: c, d: e}\nf:\n  <<: *x\n  d: g\n", "{a:{b:'c',d:'e'},f:{d:'g',b:'c'}}"),
     ("- &x {a: 1}\n- &y {a: 2, b: 3}\n- <<: [*x, *y]\n", "[{a:'1'},{a:'2',b:'3'},{a:'1',b:'3'}]"),
     ("- &x a\n- &x b\n- *x\n", "['a','b','b']"), ("a: !!python/unicode 'b'\n", "{a:'b'}"),
-    ("a: b\n---\n", "{a:'b'}"), ("```yaml\na: b\n```\n", "{a:'b'}"),
+    ("a: b\n---\n", "{a:'b'}"),
     ("---\n---\na: b\n--- # end\n---\n...\n", "{a:'b'}"),
     // No-break spaces stay in values, unless the whole text comes from a web page.
     ("a:\n\u{A0}\u{A0}-\u{A0}b\u{A0}c\n", "{a:['b c']}"), ("a:\u{A0}b", "{a:'b'}"), ("a: b\u{A0}", "{a:'b'}"),
@@ -41,9 +41,9 @@ struct YAMLReaderTests {
     #expect(try outline(text) == expected)
   }
 
-  @Test("UTF-16 is read in both byte orders, with and without a mark", arguments: ["\u{FEFF}", ""], [false, true])
-  func utf16(mark: String, isBigEndian: Bool) throws {
-    let bytes = "\(mark)a: é😀\r\n".utf16.flatMap { withUnsafeBytes(of: isBigEndian ? $0.bigEndian : $0, Array.init) }
+  @Test("UTF-16 with a mark is read in both byte orders", arguments: [false, true])
+  func utf16(isBigEndian: Bool) throws {
+    let bytes = "\u{FEFF}a: é😀\r\n".utf16.flatMap { withUnsafeBytes(of: isBigEndian ? $0.bigEndian : $0, Array.init) }
     #expect(try YAMLReader.read(bytes).map(outline) == "{a:'é😀'}")
   }
 
@@ -60,6 +60,7 @@ struct YAMLReaderTests {
     ("<<: 1\n", "'<<' can only merge mappings", 1, 5),
     ("a: 1\n---\nb: 2\n", "more than one document", 2, 1), ("[a]: b\n", "cannot be a key", 1, 1),
     ("a: \"b\n", "invalid YAML", 1, 4), ("a:\n\t- b\n", "does not allow a tab", 2, 1),
+    ("```yaml\na: b\n```\n", "cannot begin with '`'", 1, 1),
   ]
 
   @Test("The error for an invalid document contains the position of the mistake", arguments: invalidDocuments)
@@ -71,6 +72,7 @@ struct YAMLReaderTests {
     ([0xFF, 0xFF], "the file is not UTF-8 text", 1, 1),
     (Array("a: b\nc: é".utf8) + [0xE9], "the file is not UTF-8 text", 2, 5),
     (Array("a: b\nc\0".utf8), "a NUL byte", 2, 2), ([0], "a NUL byte", 1, 1),
+    (Array("a\0:\0".utf8), "UTF-16 without a byte order mark", 1, 2),
     (Array("a: b\u{1}\n".utf8), "control characters are not allowed", 1, 5),
   ]
 

@@ -1,25 +1,25 @@
+import FoundationEssentials
+
 /// Removes from a text what editors, shells and web pages add to it. Lines and columns keep their numbers.
 package enum SavedText {
   private static let space: UInt8 = .init(ascii: " ")
 
-  /// Returns the text in UTF-8 without a byte order mark. Converts UTF-16, which PowerShell writes. Does not validate
-  /// UTF-8.
+  /// Returns the text in UTF-8 without a byte order mark. Converts UTF-16 with such a mark, which PowerShell writes.
+  ///
+  /// Other bytes are not changed. The reader of the format reports them, and a file with certificates may be binary.
   package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
-    if bytes.starts(with: [0xFF, 0xFE]) { return utf8(fromUTF16: bytes.dropFirst(2), isBigEndian: false) }
-    if bytes.starts(with: [0xFE, 0xFF]) { return utf8(fromUTF16: bytes.dropFirst(2), isBigEndian: true) }
-    // Without a byte order mark, every second byte of ASCII characters is zero.
-    let zeros: [Bool] = bytes.prefix(4).map { $0 == 0 }
-    guard zeros == [false, true, false, true] || zeros == [true, false, true, false] else { return bytes }
-    return utf8(fromUTF16: bytes[...], isBigEndian: zeros[0])
+    let isUTF16: Bool = bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
+    guard isUTF16, let text = String(bytes: bytes, encoding: .utf16) else { return bytes }
+    return Array(text.utf8)
   }
 
-  /// Returns a text such as JSON or YAML in UTF-8, without a code fence around it.
+  /// Returns a text such as JSON or YAML in UTF-8.
   ///
   /// If a no-break space stands where only an ordinary one can, the text is from a web page, and all of them become
   /// ordinary spaces. Otherwise, they belong to its values.
   package static func document(_ bytes: [UInt8]) -> [UInt8] {
-    let bytes: [UInt8] = withoutFence(utf8(bytes))
+    let bytes: [UInt8] = utf8(bytes)
     guard contains(0xC2, or: 0xE2, in: bytes), let text = String(validating: bytes, as: UTF8.self),
       hasSpecialSpaceInSyntax(text.unicodeScalars)
     else { return bytes }
@@ -65,16 +65,6 @@ package enum SavedText {
     return result
   }
 
-  /// Empties the first and the last line if they are the fence of a code block in Markdown.
-  private static func withoutFence(_ bytes: [UInt8]) -> [UInt8] {
-    let fence: [UInt8] = Array("```".utf8)
-    let content: ArraySlice<UInt8> = bytes.trimming { $0 <= space }
-    guard content.starts(with: fence), content.suffix(3).elementsEqual(fence),
-      let start = content.firstIndex(where: endsLine)
-    else { return bytes }
-    return Array(bytes[..<content.startIndex] + content[start...].dropLast(3))
-  }
-
   /// Returns the index of the next byte that may begin a string or a comment, or the end of the text.
   private static func endOfOrdinaryText(in bytes: [UInt8], from start: Int) -> Int {
     var index: Int = start
@@ -110,16 +100,6 @@ package enum SavedText {
   }
 
   private static func endsLine(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") }
-
-  private static func utf8(fromUTF16 bytes: ArraySlice<UInt8>, isBigEndian: Bool) -> [UInt8] {
-    let units = stride(from: bytes.startIndex, to: bytes.endIndex - 1, by: 2).map { index in
-      let (first, second) = (UInt16(bytes[index]), UInt16(bytes[index + 1]))
-      return isBigEndian ? first << 8 | second : second << 8 | first
-    }
-    var result: [UInt8] = []
-    _ = transcode(units.makeIterator(), from: UTF16.self, to: UTF8.self, stoppingOnError: false) { result.append($0) }
-    return result
-  }
 
   /// Returns whether a special space is outside of quotes and comments, and not between two words.
   private static func hasSpecialSpaceInSyntax(_ text: String.UnicodeScalarView) -> Bool {

@@ -98,8 +98,8 @@ enum TextEncoding {
         throw YAMLError("the file is not UTF-8 text", at: position, remedy: "save the file as UTF-8 text")
       case .scalarValue("\0"):
         throw YAMLError(
-          "the file contains a NUL byte", at: position, remedy: "remove the byte, and check that this is the right file"
-        )
+          "the file contains a NUL byte, as UTF-16 without a byte order mark does", at: position,
+          remedy: "save the file as UTF-8 text, or remove the byte")
       case .scalarValue("\n"): position = FilePosition(line: position.line + 1, column: 1)
       case .scalarValue: position = FilePosition(line: position.line, column: position.column + 1)
       }
@@ -128,6 +128,8 @@ extension YAMLError {
     }
     switch position.character(in: input) {
     case "\t": self.init("YAML does not allow a tab here", at: position, remedy: "indent with spaces only")
+    case "`":
+      self.init("in YAML, a value cannot begin with '`'", at: position, remedy: "remove a code fence, or add quotes")
     case "@": self.init("in YAML, a value cannot begin with '@'", at: position, remedy: "put the value in quotes")
     default: self.init("invalid YAML: \(problem)", at: position, remedy: remedy)
     }

@@ -80,7 +80,7 @@ import Testing
     "A list as people and their tools save it has the same hosts as a clean one",
     arguments: [
       "10.0.0.1/24 10.0.0.2/32", "10.0.0.1;10.0.0.2", "\u{FEFF}10.0.0.1\u{A0}\r10.0.0.2",
-      "// servers\n10.0.0.1 // old one\n/* not\nthis */ 10.0.0.2\n; nor this", "```text\n10.0.0.1\n10.0.0.2\n```",
+      "// servers\n10.0.0.1 // old one\n/* not\nthis */ 10.0.0.2\n; nor this",
       "Dkron servers (production)\n=====\n10.0.0.1\nAgents:\n10.0.0.2", "IP address\n10.0.0.1\n10.0.0.2",
       "host\n10.0.0.1\n10.0.0.2", "Name,IP Address,Note\none,10.0.0.1,\"a, b\"\n,,\ntwo,10.0.0.2,",
       "Export of 2026\nsep=;\nName;Host\n;10.0.0.1\ntwo;10.0.0.2", "name\taddress\none\t10.0.0.1\ntwo\t10.0.0.2",
@@ -204,6 +204,8 @@ import Testing
       ("[{host: 10.0.0.1, /* serf */ port: 7946}]", nil, "/hosts, line 1: YAML does not allow this kind of comment"),
       ("[{host: 10.0.0.1, port:7946}]", nil, "/hosts, line 1: the space after 'port:' is missing"),
       (#"["10.0.0.1" /* open]"#, nil, "/hosts, line 1: the comment has no end"),
+      ("```json\n[\"a\"]\n```", nil, "/hosts begins with a code fence"),
+      ("a\0\n\0", nil, "/hosts contains a NUL byte"),
       ("[dkron]\n", nil, "/hosts is a group without hosts"), ("[web]\na\n", "db", "/hosts has no group 'db'"),
       ("10.0.0.0/24", nil, "/hosts, line 1: '10.0.0.0/24' is a network, not a host"),
       ("this is no list!", nil, "/hosts, line 1: 'list!' is not a valid host name"),

@@ -140,7 +140,9 @@ struct ConfigFile {
 
   /// Returns whether the name of a setting, in any spelling, stands in a line that is no comment.
   func mentions(_ key: String) -> Bool {
-    let lines = String(decoding: SavedText.utf8(bytes), as: UTF8.self).split(whereSeparator: \.isNewline)
+    // In UTF-16 without a byte order mark, which is refused, zeros are between the letters of a name.
+    let text = String(decoding: SavedText.utf8(bytes).filter { $0 != 0 }, as: UTF8.self)
+    let lines = text.split(whereSeparator: \.isNewline)
     let name = Settings.canonical(key)
     return lines.lazy.map { Settings.canonical(String($0)) }.contains { !$0.hasPrefix("#") && $0.contains(name) }
   }

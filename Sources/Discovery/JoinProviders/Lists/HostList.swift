@@ -52,8 +52,13 @@ struct HostList: Sendable {
     self.source = source
     self.provider = provider
     self.path = path
+    let bytes: [UInt8] = SavedText.utf8(bytes)
+    if bytes.contains(0) {
+      throw error(
+        "\(source) contains a NUL byte, as UTF-16 without a byte order mark does", remedy: "save it as UTF-8 text")
+    }
     // The usual cause is a failure, for example of a command in a script.
-    if String(decoding: SavedText.utf8(bytes), as: UTF8.self).unicodeScalars.allSatisfy(\.separatesWords) {
+    if String(decoding: bytes, as: UTF8.self).unicodeScalars.allSatisfy(\.separatesWords) {
       throw error("\(source) is empty", remedy: "check what should have written the hosts; write [] if there are none")
     }
     let text = String(decoding: SavedText.withoutComments(bytes, isPlainText: true), as: UTF8.self)
@@ -61,6 +66,9 @@ struct HostList: Sendable {
     if start.first?.hasPrefix("<") == true {
       let login = provider == HTTPList.declaration.name ? "; if it is a login page, give credentials" : ""
       throw error("\(source) is a web page or XML", remedy: "use a list of hosts as plain text or JSON\(login)")
+    }
+    if start.first?.hasPrefix("```") == true {
+      throw error("\(source) begins with a code fence", remedy: "remove the lines with ```")
     }
     if !isYAML, start.count == 1, start[0] != "[null]", AnsibleInventory.section(start[0]) != nil {
       throw error(
