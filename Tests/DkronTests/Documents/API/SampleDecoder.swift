@@ -3,7 +3,9 @@
 /// Each array has one element, and each dictionary has the key `NAME`.
 struct SampleDecoder: Decoder, SingleValueDecodingContainer {
   /// Valid values for the fields that are enumerations.
-  private static let words: [String: String] = ["action": "list", "phase": "joined", "severity": "note"]
+  private static let words: [String: String] = [
+    "action": "list", "kind": "alone", "phase": "joined", "severity": "note",
+  ]
   /// The keys of the dictionaries that always have the same ones.
   private static let dictionaryKeys: [String: [String]] = ["joined": ["address", "name"]]
   /// The maximum number of objects around a field.
