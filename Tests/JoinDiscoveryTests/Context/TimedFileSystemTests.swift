@@ -28,6 +28,20 @@ struct TimedFileSystemTests {
     }
   }
 
+  @Test("Callers of a file that hangs leave threads for other blocking calls", .alone)
+  func manyWaitingCallers() async {
+    let hangingFiles = HangingFiles()
+    defer { hangingFiles.close() }
+    let files = TimedFileSystem(hangingFiles)
+    await withTaskGroup { group in
+      for _ in 1...20 { group.addTask { await read("/crowded", from: files) } }
+      for _ in 1...16 { #expect(await group.next() == .failure(FileError(path: "/crowded", reason: .timedOut))) }
+      // The other four still wait, and get the answer.
+      hangingFiles.close()
+      for _ in 1...4 { #expect(await group.next() == .failure(FileError(path: "/crowded", reason: .notFound))) }
+    }
+  }
+
   @Test("A cancelled task reads nothing, and does not blame the file")
   func cancellation() async {
     let content = InMemoryFiles(["/cancelled": "k"])

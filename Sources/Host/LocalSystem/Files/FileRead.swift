@@ -5,7 +5,8 @@ internal import Synchronization
 /// One read of a file on the thread pool for files.
 ///
 /// A read on a mount that hangs cannot be cancelled, and keeps its thread. So a file has only one read at a time, and a
-/// `FilePlace` only two. Further reads wait for their turn, and fail at once if those before them are overdue.
+/// `FilePlace` only two. Further reads wait for their turn. They fail at once if those before them are overdue, or are
+/// slow while too many callers already wait.
 final class FileRead: Sendable {
   private struct State {
     var place: FilePlace?
@@ -18,6 +19,11 @@ final class FileRead: Sendable {
   static let limitInSeconds: Int = 5
 
   private static let readsPerPlace: Int = 2
+  /// The number of callers that may wait behind slow reads. Each holds a thread of the `BlockingExecutor`, which other
+  /// lookups and the status need too.
+  private static let slowCallerLimit: Int = 4
+  /// The time after which a read is slow.
+  private static let slowTime: DispatchTimeInterval = .milliseconds(500)
   /// The time between two checks whether the task of a caller is cancelled.
   private static let checkInterval: DispatchTimeInterval = .milliseconds(50)
   /// How long a pipe still counts as hanging after its read has timed out. Otherwise, each further reference to it
@@ -33,7 +39,7 @@ final class FileRead: Sendable {
   private static let all = Mutex<[FileRead]>([])
 
   private let path: String
-  private let deadline: DispatchTime = .now() + .seconds(limitInSeconds)
+  private let start: DispatchTime = .now()
   private let completion = DispatchGroup()
   private let state = Mutex(State())
 
@@ -60,7 +66,8 @@ final class FileRead: Sendable {
   }
 
   private var result: Result<[UInt8], FileError>? { state.withLock { $0.result } }
-  private var isOverdue: Bool { deadline <= .now() }
+  private var isSlow: Bool { start + Self.slowTime <= .now() }
+  private var isOverdue: Bool { start + .seconds(Self.limitInSeconds) <= .now() }
   private var isReleased: Bool { state.withLock { $0.release <= .now() } }
   private var mayWait: Bool { !isOverdue && !Task.isCancelled }
 
@@ -81,6 +88,8 @@ final class FileRead: Sendable {
     var ahead: [FileRead] = earlier.filter { !$0.isReleased && $0.place == place }
     while mayWait, !isBlocked(by: ahead.filter(\.isOverdue)) {
       if !isBlocked(by: ahead) { return true }
+      let slowCallers: Int = earlier.count { $0.isSlow && !$0.isOverdue && !$0.isReleased }
+      if slowCallers >= Self.slowCallerLimit, isBlocked(by: ahead.filter(\.isSlow)) { return false }
       ahead.last { !$0.isOverdue }?.waitBriefly()
       ahead.removeAll(where: \.isReleased)
     }
