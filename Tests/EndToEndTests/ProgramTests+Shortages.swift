@@ -40,6 +40,14 @@ extension ProgramTests {
       }
     }
 
+    @Test("A command that looks up entries needs as many threads as an agent", arguments: ["discover", "doctor"])
+    func lookingCommand(_ command: String) async throws {
+      let minimum = ProcessLimit.threads.minimum
+      let isolated = Program.isolated("--net", script: "ip link set lo up") + ProcessLimit.threads.wrapper(minimum - 1)
+      let result = try await Program.with { try await $0.run([command, "127.0.0.1"], under: isolated) }
+      #expect(result.status == .code(75) && result.errors.contains("to at least \(minimum)"), "\(result)")
+    }
+
     @Test("At the minimum, an agent starts, joins, answers and stops", arguments: ProcessLimit.allCases)
     func atMinimum(_ limit: ProcessLimit) async throws {
       try await NetworkNamespaces.with("me", "seed") { network in

@@ -26,7 +26,7 @@ enum Main {
     ProcessUser.set(isAgent && !arguments.contains("--print-config") ? .agent : .command)
     if isAgent { handleEarlySignals() }
     do throws(CommandFailure) {
-      try Runtime.start(isAgent: isAgent)
+      try Runtime.start(command: arguments.first)
     } catch {
       let style: LogStyle = isAgent ? agentStyle(for: error, arguments: arguments) : .text
       StandardError.write(error.formatted(as: style))

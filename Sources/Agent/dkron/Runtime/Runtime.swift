@@ -1,4 +1,5 @@
 import AgentAPI
+import ArgumentParser
 import LocalSystem
 import NIOCore
 import NIOPosix
@@ -10,17 +11,19 @@ import NIOPosix
 enum Runtime {
   /// The program has no use for more descriptors.
   private static let descriptorLimit: Int = 65536
-  /// The minimum number of threads for other commands than `agent`.
+  /// The minimum number of threads for a command that looks up no entries.
   private static let commandThreads: Int = 24
 
-  /// Prepares the process. Call it before any other thread exists.
-  static func start(isAgent: Bool) throws(CommandFailure) {
+  /// Prepares the process for the command with this name. Call it before any other thread exists.
+  static func start(command: String?) throws(CommandFailure) {
+    let isAgent: Bool = command == AgentCommand._commandName
+    let looksUpEntries: Bool = isAgent || command == Discover._commandName || command == DoctorCommand._commandName
     ProcessLimits.raiseDescriptors(to: descriptorLimit)
     // The standard streams and the main thread exist already.
     guard ProcessLimits.hasFreeDescriptors(Share.minimumDescriptors - 3) else {
       throw failure(.descriptors, limit: ProcessLimits.descriptors, minimum: Share.minimumDescriptors)
     }
-    let threads: Int = isAgent ? Share.minimumThreads : commandThreads
+    let threads: Int = looksUpEntries ? Share.minimumThreads : commandThreads
     guard ProcessLimits.hasFreeThreads(threads - 1) else {
       throw failure(.threads, limit: ProcessLimits.threads, minimum: threads)
     }
