@@ -103,7 +103,7 @@ struct CloudJSONTests {
       ("[80.0,8e1,-0,1.5,1e30]", "[80,80,0,1.5,1e+30]"),
       (#"["],:","\"]","\\","\u0061","é",""]"#, #"["],:","\"]","\\","a","é",""]"#),
       (#"{"a":1,"\u0061":2,"b":3}"#, #"{"a":1,"b":3}"#),
-      ("[1,2,]", "[1,2]"),
+      ("[1,2,]", "[1,2]"), (#"["a\ud83d","\x","b"]"#, "[\"\u{FFFD}\",\"\u{FFFD}\",\"b\"]"),
     ])
   func unknownStructure(text: String, expected: String) throws {
     #expect(try JSONValue(Array(text.utf8)).compactText == expected)
@@ -113,10 +113,16 @@ struct CloudJSONTests {
     "A text of unknown structure is refused if it is not JSON",
     arguments: [
       "", "[1 2]", "[1}", "[[1]", "[1]]", #"{"a" 1}"#, "{1:2}", "[01]", "[1.]", "[0x0x]", "[1e999]", "[tru]", #"["a"#,
-      #"["\x"]"#, #"{"\x":1}"#, "[\"a\tb\"]",
+      #"{"\x":1}"#, "[10.0.0.1]",
     ])
   func invalidStructure(text: String) {
     #expect(throws: DecodingError.self) { try JSONValue(Array(text.utf8)) }
+  }
+
+  @Test("An object of unknown structure has no more keys than a list has elements")
+  func tooManyKeys() {
+    let fields = (0...JSONLimits.elements).map { "\"\($0)\":0" }.joined(separator: ",")
+    #expect(throws: JSONLimitError.self) { try JSONValue(Array("{\(fields)}".utf8)) }
   }
 
   @Test("An object with many keys is decoded completely")

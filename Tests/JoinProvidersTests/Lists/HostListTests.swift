@@ -88,6 +88,7 @@ import Testing
       "127.0.0.1 localhost\n127.0.1.1 me\n10.0.0.1 one.example one\n10.0.0.2\ttwo\nfe00::0 ip6-localnet",
       "Cluster hosts\n10.0.0.1 one\n10.0.0.2 two", "10.0.0.1 ansible_user=root\n10.0.0.2", "[dkron]\n10.0.0.[1:2]",
       "// hosts\n[\"10.0.0.1\", # one\n/* \"a\", */ \" 10.0.0.2/16 \"]", "[\u{A0}\"10.0.0.1\",\u{A0}\"10.0.0.2\",]",
+      #"[{"ip":"10.0.0.1","note":"cut \ud83d"},"10.0.0.2"]"#,
       #"[{"Host":"10.0.0.1"},{"IP":"10.0.0.2","Port":""}]"#, "['10.0.0.1', '10.0.0.2']", "[10.0.0.1, 10.0.0.2]",
       "[a] ; b\none logs=/a/* p=a#b n='c #d' ansible_host=10.0.0.1\n10.0.0.2 data=/b/*/db # ansible_host=x",
       "; from /a /*.conf\n10.0.0.1\n; and /b/*/c\n10.0.0.2", "one 10.0.0.1\ntwo 10.0.0.2", "10.0.0.1 ip6-a\n10.0.0.2 b",

@@ -10,12 +10,12 @@ package struct JSONLimitError: Error, Sendable, Equatable, CustomStringConvertib
 package enum JSONLimits {
   /// The maximum number of values in a text. The decoder needs 24 bytes for each, even for one that is not used.
   package static let values = 4_000_000
-  /// The maximum number of machines or hosts in one array.
+  /// The maximum number of machines or hosts in one array or object.
   package static let elements = 250_000
 
-  /// Throws if an array has too many elements.
-  static func check(_ list: any UnkeyedDecodingContainer) throws(JSONLimitError) {
-    if list.count ?? 0 > elements { throw JSONLimitError(description: "has a list with more than \(elements) values") }
+  /// Throws if an array or object has too many elements.
+  static func check(count: Int) throws(JSONLimitError) {
+    if count > elements { throw JSONLimitError(description: "has a list with more than \(elements) values") }
   }
 }
 

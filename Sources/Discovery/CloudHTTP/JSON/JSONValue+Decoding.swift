@@ -26,21 +26,35 @@ extension JSONValue {
     let single = try decoder.singleValueContainer()
     if depth > Self.depthLimit || single.decodeNil() {
       self = .null
-    } else if let text = try? single.decode(String.self) {
+    } else if let text = Self.string(in: single) {
       self = .string(text)
     } else if let object = try? decoder.container(keyedBy: StringKey.self) {
-      let keys = object.allKeys.sorted { $0.stringValue < $1.stringValue }
+      var keys = object.allKeys
+      try JSONLimits.check(count: keys.count)
+      keys.sort { $0.stringValue < $1.stringValue }
       self = .object(
         try keys.map { ($0.stringValue, try JSONValue(from: object.superDecoder(forKey: $0), depth: depth + 1)) })
     } else if let number = try? single.decode(Double.self) {
       self = .literal(Int(exactly: number)?.description ?? number.description)
     } else if var list = try? decoder.unkeyedContainer() {
-      try JSONLimits.check(list)
+      try JSONLimits.check(count: list.count ?? 0)
       var elements: [JSONValue] = []
       while !list.isAtEnd { elements.append(try JSONValue(from: list.superDecoder(), depth: depth + 1)) }
       self = .array(elements)
     } else {
       self = .literal(String(try single.decode(Bool.self)))
+    }
+  }
+
+  /// Returns nil for another type. An invalid string, such as half of an emoji, becomes U+FFFD, so that it is an error
+  /// only where it is used.
+  private static func string(in container: any SingleValueDecodingContainer) -> String? {
+    do {
+      return try container.decode(String.self)
+    } catch DecodingError.typeMismatch {
+      return nil
+    } catch {
+      return "\u{FFFD}"
     }
   }
 }

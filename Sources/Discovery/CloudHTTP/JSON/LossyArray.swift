@@ -36,7 +36,7 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   /// Decodes an array. Throws only if the value is not an array or is too long, or if the task is cancelled.
   public init(from decoder: any Decoder) throws {
     var list = try decoder.unkeyedContainer()
-    try JSONLimits.check(list)
+    try JSONLimits.check(count: list.count ?? 0)
     elements.reserveCapacity(list.count ?? 0)
     while !list.isAtEnd {
       try Task.checkCancellation()
