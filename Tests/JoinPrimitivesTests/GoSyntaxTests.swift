@@ -45,7 +45,8 @@ struct GoSyntaxTests {
     arguments: [
       ("a**", "'*'"), ("(a", "')'"), ("a)", "')'"), ("[b-a]", "'b'"), ("[a", "']'"), (#"\"#, "escape"),
       (#"(a)\1"#, #"'\1'"#), (#"\p{L}"#, #"'\p'"#), ("(?=a)", "'(?='"), ("[[:letter:]]", "[:letter:]"),
-      ("(.*)*b", "too long"), (#"(\w+-?)+"#, "too long"), (#"(?:[a-z]+\.?){9}"#, "too long"),
+      ("(.*)*b", "too long"), ("([a-z]+|-)+-b", "too long"), (#"(-|\d+)*"#, "too long"), (#"(\w+-?)+"#, "too long"),
+      (#"(?:[a-z]+\.?){9}"#, "too long"),
       (String(repeating: "(", count: 500), "nested"),
     ])
   func invalid(expression: String, cause: String) {

@@ -10,8 +10,8 @@ extension Regex<AnyRegexOutput> {
     if let unsupported = pattern.matches(of: escapeOrGroup).compactMap(\.output.1).first {
       throw PatternError("'\(unsupported)' is not supported")
     }
-    // With a group such as `(\w+-?)+`, each character of a text that does not match doubles the time.
-    if pattern.contains(/\((\?:)?((\\.|\[[^\]]+\]+|[^()])[*+?])+\)[*+{]/) {
+    // With a group such as `(\w+-?)+` or `(\w+|-)+`, each character of a text that does not match doubles the time.
+    if pattern.contains(/\((\?:)?([^()]*\|)?((\\.|\[[^\]]+\]+|[^()])[*+?])+(\|[^()]*)?\)[*+{]/) {
       throw PatternError("repeating a group of repetitions can take too long; write [a-z-]+ instead of ([a-z]+-?)+")
     }
     // In Go, a hyphen after a class begins no range, as in `[\w-.]`.

@@ -96,7 +96,10 @@ struct GCESearch {
   private func zoneFilter() async throws(DiscoveryError) -> (String) -> Bool {
     guard let pattern = selection.zonePattern else { return { _ in true } }
     // The service supports all of RE2, and explains what is wrong with an invalid pattern.
-    guard let regex = try? Regex(goSyntax: pattern.text) else { return try await zoneNames(matching: pattern).contains }
+    // It also needs no backtracking, with which a repeated group can take minutes for one name.
+    guard !pattern.text.contains(/\)[*+{]/), let regex = try? Regex(goSyntax: pattern.text) else {
+      return try await zoneNames(matching: pattern).contains
+    }
     return { $0.utf8.count <= Self.zoneNameLimit && $0.wholeMatch(of: regex) != nil }
   }
 
