@@ -14,7 +14,7 @@ struct LocalFileSystemTests {
     let link = folder.appendingPathComponent("link").path
     try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: missing)
     #expect(throws: FileError(path: missing, reason: .notFound)) { try LocalFileSystem().read(missing, limit: 1) }
-    let cause = FileError.Reason.other("a symbolic link on the path is broken")
+    let cause = FileError.Reason.brokenLink
     for path in [link, "\(link)/file"] {
       #expect(throws: FileError(path: path, reason: cause)) { try LocalFileSystem().read(path, limit: 1) }
     }

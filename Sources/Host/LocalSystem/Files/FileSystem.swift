@@ -28,6 +28,16 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case tooLarge(limit: Int)
     /// Reading took too long, for example from a FIFO without a writer or from an unreachable file server.
     case timedOut
+    /// The path leads to a folder.
+    case folder
+    /// A symbolic link on the path leads nowhere.
+    case brokenLink
+    /// The symbolic links on the path form a loop.
+    case loopOfLinks
+    /// The path, or a name in it, is too long.
+    case nameTooLong
+    /// The file belongs to neither this user nor root.
+    case foreignOwner
     /// Another error. The string is the system's error message.
     case other(String)
   }
@@ -73,6 +83,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case .timedOut: Self.timeoutRemedy
     case .brokenLink, .loopOfLinks: "repair the link, or \(alternative)"
     case .folder, .nameTooLong, .tooLarge: alternative
+    case .foreignOwner: ""
     case .other: shortage?.remedy ?? ""
     }
   }
@@ -87,18 +98,14 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
     case .denied: "\(path) cannot be read by \(ProcessUser.name)"
     case .tooLarge(let limit): "\(path) is larger than \(limit) bytes"
     case .timedOut: "\(path) could not be read in time"
+    case .folder: "\(path) cannot be read: it is a folder"
+    case .brokenLink: "\(path) cannot be read: a symbolic link on the path is broken"
+    case .loopOfLinks: "\(path) cannot be read: the symbolic links on the path form a loop"
+    case .nameTooLong: "\(path) cannot be read: its name is too long"
+    case .foreignOwner: "\(path) cannot be read: it belongs to neither this user nor root"
     case .other(let cause): "\(path) cannot be read: \(cause)"
     }
   }
-}
-
-// The package enumeration cannot get new cases.
-extension FileError.Reason {
-  package static let folder: Self = .other("it is a folder")
-  package static let brokenLink: Self = .other("a symbolic link on the path is broken")
-  package static let loopOfLinks: Self = .other("the symbolic links on the path form a loop")
-  package static let nameTooLong: Self = .other("its name is too long")
-  package static let foreignOwner: Self = .other("it belongs to neither this user nor root")
 }
 
 extension FileError {
