@@ -189,6 +189,13 @@ struct GCETests {
         + "%5CpL&maxResults=500&fields=nextPageToken%2Citems%2Fname")
   }
 
+  @Test("The service also evaluates a pattern with a repeated group, which could backtrack for minutes")
+  func repeatedGroup() async throws {
+    let transport = FakeGoogle.transport { _ in .text(200, "{}") }
+    _ = try? await ProviderLookup().run("\(Self.entry) zone_pattern='(.|[a-z])+-b'", transport)
+    #expect(transport.requests.contains { $0.url.contains("/zones?filter=") })
+  }
+
   @Test("The error for an invalid zone_pattern quotes the pattern", arguments: ["us-(?west|east).*", "(", "a)|(b"])
   func invalidZonePattern(pattern: String) async throws {
     let transport = FakeGoogle.transport { _ in
