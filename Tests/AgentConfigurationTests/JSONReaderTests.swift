@@ -38,6 +38,12 @@ struct JSONReaderTests {
     #expect(error?.remedy.isEmpty == false)
   }
 
+  @Test("The error for a code fence shows its character")
+  func codeFence() {
+    let error = #expect(throws: YAMLError.self) { try JSONReader.read(Array("```json\n{}\n```".utf8)) }
+    #expect(error?.message == "JSON does not allow '`'")
+  }
+
   @Test("Invalid UTF-8 is an error with the right position")
   func invalidUTF8() {
     let json = Array("{\"a\":\n \"é".utf8) + [0xFF] + Array("\"}".utf8)

@@ -177,6 +177,9 @@ package struct JSONReader {
   /// Returns the error for a text that begins with something that people often write in JSON.
   private static func knownMistake(in rest: ArraySlice<UInt8>, at position: FilePosition) -> YAMLError? {
     if rest.starts(with: "/*".utf8) { return YAMLError("the comment has no end", at: position, remedy: "add */") }
+    if rest.starts(with: "`".utf8) {
+      return YAMLError("JSON does not allow '`'", at: position, remedy: "remove a code fence, or use double quotes")
+    }
     guard let quote = ["'", "“", "”", "„", "‘"].first(where: { rest.starts(with: $0.utf8) }) else { return nil }
     return YAMLError(
       "JSON does not allow \(quote == "'" ? "single" : "typographic") quotes", at: position,
