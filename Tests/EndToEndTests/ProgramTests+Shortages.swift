@@ -48,6 +48,13 @@ extension ProgramTests {
       #expect(result.status == .code(75) && result.errors.contains("to at least \(minimum)"), "\(result)")
     }
 
+    @Test("The minimum of descriptors is also enough with some that the shell has left open")
+    func inheritedDescriptors() async throws {
+      let wrapper = ["sh", "-c", #"exec "$@" 7</dev/null 8</dev/null"#, "sh"] + ProcessLimit.descriptors.wrapper(256)
+      let result = try await Program.with { try await $0.run(["version"], under: wrapper) }
+      #expect(result.status == .code(0), "\(result)")
+    }
+
     @Test("At the minimum, an agent starts, joins, answers and stops", arguments: ProcessLimit.allCases)
     func atMinimum(_ limit: ProcessLimit) async throws {
       try await NetworkNamespaces.with("me", "seed") { network in

@@ -11,6 +11,8 @@ import NIOPosix
 enum Runtime {
   /// The program has no use for more descriptors.
   private static let descriptorLimit: Int = 65536
+  /// The descriptors that may be open at the start: the standard streams, and a few that a shell has left.
+  private static let inheritedDescriptors: Int = 10
   /// The minimum number of threads for a command that looks up no entries.
   private static let commandThreads: Int = 24
 
@@ -19,11 +21,13 @@ enum Runtime {
     let isAgent: Bool = command == AgentCommand._commandName
     let looksUpEntries: Bool = isAgent || command == Discover._commandName || command == DoctorCommand._commandName
     ProcessLimits.raiseDescriptors(to: descriptorLimit)
-    // The standard streams and the main thread exist already.
-    guard ProcessLimits.hasFreeDescriptors(Share.minimumDescriptors - 3) else {
+    guard ProcessLimits.descriptors >= Share.minimumDescriptors,
+      ProcessLimits.hasFreeDescriptors(Share.minimumDescriptors - inheritedDescriptors)
+    else {
       throw failure(.descriptors, limit: ProcessLimits.descriptors, minimum: Share.minimumDescriptors)
     }
     let threads: Int = looksUpEntries ? Share.minimumThreads : commandThreads
+    // The main thread exists already.
     guard ProcessLimits.hasFreeThreads(threads - 1) else {
       throw failure(.threads, limit: ProcessLimits.threads, minimum: threads)
     }
