@@ -239,7 +239,7 @@ package struct LocalAgent: Sendable {
     case _ where await isFolderInUse():
       CommandFailure(
         .unavailable, "the agent runs, but does not listen at \(socket) at the moment",
-        remedy: "try again in a few seconds, or see its log")
+        remedy: "try again in 15 seconds, or see its log")
     case _ where folder == Self.serviceDirectory:
       CommandFailure(.unavailable, "no agent answers at \(socket)", remedy: Self.serviceRemedy)
     default:

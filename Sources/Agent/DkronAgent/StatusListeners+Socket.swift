@@ -8,8 +8,10 @@ internal import StatusServer
 internal import Synchronization
 
 extension StatusListeners {
-  /// The time between two checks of the socket file, and between two attempts to create it.
-  private static let socketCheckInterval: Duration = .seconds(2)
+  /// The time between two checks of the socket file. Each wakes several threads of an idle agent.
+  private static let socketCheckInterval: Duration = .seconds(10)
+  /// The time between two attempts to create the socket.
+  private static let socketRetryInterval: Duration = .seconds(2)
 
   private var folder: String { configuration[Settings.dataDirectory] }
 
@@ -59,7 +61,7 @@ extension StatusListeners {
       group.addTask {
         for await _ in start.stream {}
         repeat {
-          guard await Self.pause() else { return }
+          guard await Self.pause(for: Self.socketCheckInterval) else { return }
         } while await BlockingExecutor.run({ socket.exists && claim.renew() })
         logger.warning("socket removed | the agent creates it again in its data-dir")
       }
@@ -70,15 +72,17 @@ extension StatusListeners {
 
   /// Pauses at least once, and then until no other agent uses the data folder. Returns false if the agent stops.
   private func waitForFolder(_ claim: FolderClaim) async -> Bool {
-    while !Task.isShuttingDownGracefully, await cancelWhenGracefulShutdown(Self.pause) {
+    while !Task.isShuttingDownGracefully,
+      await cancelWhenGracefulShutdown({ await Self.pause(for: Self.socketRetryInterval) })
+    {
       if await BlockingExecutor.run(claim.renew), await !LocalAgent(dataDirectory: folder).isRunning() { return true }
     }
     return false
   }
 
   /// Returns false if the task is cancelled.
-  @Sendable private static func pause() async -> Bool {
-    (try? await ContinuousClock().sleep(for: socketCheckInterval)) != nil
+  private static func pause(for time: Duration) async -> Bool {
+    (try? await ContinuousClock().sleep(for: time)) != nil
   }
 
   private func serveAbstractSocket() async {
