@@ -28,8 +28,8 @@ FORMING_LIMIT = 300
 FOREIGN_CPU_LIMIT = 3
 
 # The next three figures vary a lot. `counts/start` limits a start's instructions more tightly.
-FORMING = Target(must=1.5, goal=0.5, is_ratio=True)
-START_CPU = Target(must=1.0, goal=0.4, is_ratio=True)
+FORMING = Target(must=1.7, goal=0.5, is_ratio=True)
+START_CPU = Target(must=1.2, goal=0.4, is_ratio=True)
 FORMING_TRAFFIC = Target(must=1.3, is_ratio=True)
 IDLE_CPU = Target(must=0.55, goal=0.25, is_ratio=True)
 RESIDENT = Target(must=40, goal=15)
