@@ -119,6 +119,12 @@ struct CloudJSONTests {
     #expect(throws: DecodingError.self) { try JSONValue(Array(text.utf8)) }
   }
 
+  @Test("Inside an array, only the wanted keys are decoded")
+  func rowKeys() throws {
+    let text = #"{"a":1,"rows":[{" IP ":{"ip":2,"b":3},"c":4}]}"#
+    #expect(try JSONValue(Array(text.utf8), rowKeys: ["ip"]).compactText == #"{"a":1,"rows":[{" IP ":{"ip":2}}]}"#)
+  }
+
   @Test("An object of unknown structure has no more keys than a list has elements")
   func tooManyKeys() {
     let fields = (0...JSONLimits.elements).map { "\"\($0)\":0" }.joined(separator: ",")

@@ -5,23 +5,29 @@ extension JSONValue {
   /// The depth from which values are read as null. The decoder tells the type of a value only by errors for the wrong
   /// types, and the cost of an error grows with the square of its depth.
   private static let depthLimit: Int = 32
+  private static let rowKeysName: CodingUserInfoKey? = .init(rawValue: "rowKeys")
 
   /// Decodes a text. The keys of each object are sorted, and a repeated key keeps its first value.
   ///
   /// Throws `JSONLimitError`, `DecodingError`, or `CancellationError` as soon as the task is cancelled.
-  package init(_ bytes: [UInt8]) throws {
+  ///
+  /// - Parameter rowKeys: the keys to keep of objects inside an array, in lower case; nil for all. Rows often have many
+  ///   other fields, which take most of the time.
+  package init(_ bytes: [UInt8], rowKeys: Set<String>? = nil) throws {
     // Not with `allowsJSON5`: in Swift 6.3, the decoder then traps on `[0x0x]`.
-    self = try JSONDecoder().decode(Root.self, fromUntrusted: bytes).value
+    let decoder = JSONDecoder()
+    if let key = Self.rowKeysName { decoder.userInfo[key] = rowKeys }
+    self = try decoder.decode(Root.self, fromUntrusted: bytes).value
   }
 
   private struct Root: Decodable {
     let value: JSONValue
 
-    init(from decoder: any Decoder) throws { value = try JSONValue(from: decoder, depth: 0) }
+    init(from decoder: any Decoder) throws { value = try JSONValue(from: decoder, depth: 0, isInArray: false) }
   }
 
   /// Tries the most common types first.
-  private init(from decoder: any Decoder, depth: Int) throws {
+  private init(from decoder: any Decoder, depth: Int, isInArray: Bool) throws {
     try Task.checkCancellation()
     let single = try decoder.singleValueContainer()
     if depth > Self.depthLimit || single.decodeNil() {
@@ -31,15 +37,22 @@ extension JSONValue {
     } else if let object = try? decoder.container(keyedBy: StringKey.self) {
       var keys = object.allKeys
       try JSONLimits.check(count: keys.count)
+      if isInArray, let rowKeys = Self.rowKeysName.flatMap({ decoder.userInfo[$0] as? Set<String> }) {
+        keys.removeAll { !rowKeys.contains($0.stringValue.trimming(while: \.isWhitespace).lowercased()) }
+      }
       keys.sort { $0.stringValue < $1.stringValue }
-      self = .object(
-        try keys.map { ($0.stringValue, try JSONValue(from: object.superDecoder(forKey: $0), depth: depth + 1)) })
+      let values = try keys.map {
+        try JSONValue(from: object.superDecoder(forKey: $0), depth: depth + 1, isInArray: isInArray)
+      }
+      self = .object(zip(keys, values).map { ($0.stringValue, $1) })
     } else if let number = try? single.decode(Double.self) {
       self = .literal(Int(exactly: number)?.description ?? number.description)
     } else if var list = try? decoder.unkeyedContainer() {
       try JSONLimits.check(count: list.count ?? 0)
       var elements: [JSONValue] = []
-      while !list.isAtEnd { elements.append(try JSONValue(from: list.superDecoder(), depth: depth + 1)) }
+      while !list.isAtEnd {
+        elements.append(try JSONValue(from: list.superDecoder(), depth: depth + 1, isInArray: true))
+      }
       self = .array(elements)
     } else {
       self = .literal(String(try single.decode(Bool.self)))

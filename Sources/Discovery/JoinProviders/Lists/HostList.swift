@@ -184,7 +184,7 @@ extension HostList {
   /// Reads JSON without comments. `yamlBytes` is the same list if it may be YAML, of which JSON is a part.
   private func json(_ bytes: [UInt8], orYAML yamlBytes: [UInt8]?) throws(DiscoveryError) -> JSONValue {
     do {
-      return try JSONValue(bytes)
+      return try JSONValue(bytes, rowKeys: HostsInDocument.keys(for: path ?? []))
     } catch let limit as JSONLimitError {
       throw error("\(source) \(limit)", remedy: Self.sizeRemedy)
     } catch {

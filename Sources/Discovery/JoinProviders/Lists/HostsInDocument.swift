@@ -12,6 +12,13 @@ struct HostsInDocument: IteratorProtocol {
     pending = [(document, path[...])]
   }
 
+  /// Returns the keys that are read with a path, in lower case; nil if that may be any.
+  static func keys(for path: [String]) -> Set<String>? {
+    if path.contains("*") { return nil }
+    let pathKeys = path.map { $0.trimming(while: \.isWhitespace).lowercased() }
+    return Set(pathKeys + ["host", "address", "ip", "targets", "port", "name"])
+  }
+
   mutating func next() -> ListedHost? {
     while let (value, path) = pending.popLast() {
       let rest = path.dropFirst()
