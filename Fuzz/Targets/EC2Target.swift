@@ -1,5 +1,6 @@
 import JoinDiscovery
 import JoinTestKit
+import LocalSystem
 
 @testable import CloudHTTP
 @testable import JoinProviders

@@ -1,6 +1,7 @@
 import Dispatch
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 @testable import DNSProviders
 @testable import JoinProviders
