@@ -115,7 +115,9 @@ def plot(costs: Mapping[int, tuple[Cost, Cost]]) -> str:
     names = list(enumerate(["dkron", PEER]))
     cpu = {name: [(size, pair[side].cpu_ms) for size, pair in costs.items()] for side, name in names}
     memory = {name: [(size, pair[side].peak_mb) for size, pair in costs.items()] for side, name in names}
-    return log_log_plot("EC2 instances", [Panel("CPU of one lookup (ms)", cpu), Panel("Peak resident memory (MB)", memory)])
+    return log_log_plot(
+        "EC2 instances", [Panel("CPU of one lookup (ms)", cpu), Panel("Peak resident memory (MB)", memory)]
+    )
 
 
 def measure(settings: Settings) -> Report:
