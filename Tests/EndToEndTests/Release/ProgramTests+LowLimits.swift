@@ -20,8 +20,10 @@ extension ProgramTests {
       "It joins, gossips and stops with each limit from the minimum on", .serialized, arguments: ProcessLimit.allCases)
     func start(_ limit: ProcessLimit) async throws {
       try await withNetwork { network in
+        // Both agents use the same data-dir, so they need the same user.
+        let user = Int.random(in: 100_000..<2_000_000_000)
         for value in [limit.minimum * 2, limit.minimum] {
-          try await withAgent(in: network, under: limit.wrapper(value)) { agent in
+          try await withAgent(in: network, under: limit.wrapper(value, user: user)) { agent in
             try await agent.waitForLine(containing: "joined attempt=", within: Program.convergence)
             try await expectLife(of: agent, in: network, "\(value)")
             try await expectLookups(in: network)
