@@ -135,7 +135,8 @@ extension ProgramTests {
           try setup.write(Values(port: 7001))
           let flags = ["--node-name", "a", "--bind-addr", "\(address):7001", "--advertise-addr", "\(address):\(port)"]
           try await Program.with { program in
-            try await program.withAgent(["--membership", "gossip"] + flags, on: network["a"]) { _ in
+            try await program.withAgent(["--membership", "gossip"] + flags, on: network["a"]) { agent in
+              try await agent.waitForLine(containing: "gossip started")
               let remedy = "set its advertised address (advertise-addr) to \(address):7001"
               let test = ["--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "\(address):7001"]
               let problems = try await DoctorResult.of(test, in: files, on: network["a"]).problems
