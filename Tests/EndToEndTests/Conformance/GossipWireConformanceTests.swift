@@ -51,18 +51,21 @@ struct GossipWireConformanceTests {
     try await serf.run { _ in
       try await TestSocket.open { socket in
         let names = (10..<34).map { "f\($0)" }
-        let messages = names.map { name in
-          PacketMessage.alive(
-            Alive(incarnation: 1, node: name, address: socket.address, meta: MemberTags.none, versions: .serf)
-          ).encoded
+        var bytes: [UInt8] = []
+        // The agent may answer a ping before it has read the news, or after it has passed that on. So both repeat.
+        for round in UInt32(1)...1000 where Self.messages(bytes).count < 15 {
+          let news = names.map { name in
+            PacketMessage.alive(
+              Alive(incarnation: round, node: name, address: socket.address, meta: MemberTags.none, versions: .serf)
+            ).encoded
+          }
+          try await socket.send(Packet.encode(news, isCompressed: false, isChecksummed: false), to: serf.gossipPort)
+          try await socket.send(Self.ping(round, "serf"), to: serf.gossipPort)
+          bytes = try await socket.first("an ack") { bytes in
+            Self.messages(bytes).contains { if case .ack = $0 { true } else { false } }
+          }
         }
-        try await socket.send(Packet.encode(messages, isCompressed: false, isChecksummed: false), to: serf.gossipPort)
-        // The agent may send the first acks before it has read the alive messages.
-        for sequence in 1...20 { try await socket.send(Self.ping(UInt32(sequence), "serf"), to: serf.gossipPort) }
-        let bytes = try await socket.first("an ack with much gossip") { bytes in
-          let messages = Self.messages(bytes)
-          return messages.count >= 15 && messages.contains { if case .ack = $0 { true } else { false } }
-        }
+        #expect(Self.messages(bytes).count >= 15)
         let packet = Packet(decoding: bytes)
         #expect(packet.errors.isEmpty)
         #expect(bytes.starts(with: [MessageType.compressed.rawValue]))
