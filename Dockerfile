@@ -13,7 +13,8 @@ RUN scripts/swift package --scratch-path .build-release resolve
 
 FROM resolve AS build
 RUN apt-get update \
- && apt-get install -y --no-install-recommends libexpat1-dev libssl-dev libyaml-dev pkg-config \
+ && apt-get install -y --no-install-recommends \
+      libcurl4-openssl-dev libexpat1-dev libssl-dev libyaml-dev pkg-config zlib1g-dev \
  && rm -rf /var/lib/apt/lists/*
 COPY Sources Sources
 # The package manager needs the folders of all targets in the manifest, including the tests and the examples that they
@@ -31,7 +32,8 @@ LABEL org.opencontainers.image.title="dkron" \
       org.opencontainers.image.licenses="Apache-2.0"
 # The group root can write to the data folder, because OpenShift runs containers as any user of this group.
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates libexpat1 libssl3 libstdc++6 libyaml-0-2 zlib1g \
+ && apt-get install -y --no-install-recommends \
+      ca-certificates libcurl4 libexpat1 libssl3 libstdc++6 libyaml-0-2 zlib1g \
  && rm -rf /var/lib/apt/lists/* \
  && useradd --system --uid 10001 --user-group --home-dir /var/lib/dkron --shell /usr/sbin/nologin dkron \
  && install --directory --owner dkron --group root --mode 770 /var/lib/dkron

@@ -48,5 +48,5 @@ build_debian() {
   fi
   build_debian_image || return
   build_debian_root machine \
-    --include=systemd-sysv,dbus,iproute2,libexpat1,libssl3,libstdc++6,libyaml-0-2,zlib1g
+    --include=systemd-sysv,dbus,iproute2,libcurl4,libexpat1,libssl3,libstdc++6,libyaml-0-2,zlib1g
 }
