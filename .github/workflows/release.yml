@@ -97,10 +97,12 @@ jobs:
           docker run --rm --volume "$PWD/.build-package:/packages" debian:bookworm-slim \
             sh -c 'apt-get update && apt-get install --yes /packages/*.deb && dkron version && dkron-sidecar version'
       - name: Install the rpm packages
+        # The last command fails if the loader prints a warning.
         run: |
           for image in almalinux:9 amazonlinux:2023; do
             docker run --rm --volume "$PWD/.build-package:/packages" "$image" \
-              sh -c 'dnf install --assumeyes /packages/*.rpm && dkron version && dkron-sidecar version'
+              sh -c 'dnf install --assumeyes /packages/*.rpm && dkron version && dkron-sidecar version &&
+                ! dkron version 2>&1 >/dev/null | grep .'
           done
       - name: Build the image
         # The second build takes the program of the first from the cache.
