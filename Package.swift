@@ -28,13 +28,7 @@ let nioCore: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let nioHTTP2: Target.Dependency = .product(name: "NIOHTTP2", package: "swift-nio-http2", condition: clouds)
-let nioSSL: Target.Dependency = .product(name: "NIOSSL", package: "swift-nio-ssl", condition: clouds)
-let nioTLS: Target.Dependency = .product(name: "NIOTLS", package: "swift-nio")
 let nioHTTPTypes: Target.Dependency = .product(name: "NIOHTTPTypes", package: "swift-nio-extras", condition: clouds)
-let nioHTTPCompression: Target.Dependency = .product(
-  name: "NIOHTTPCompression", package: "swift-nio-extras", condition: clouds)
-let asyncHTTPClient: Target.Dependency = .product(
-  name: "AsyncHTTPClient", package: "async-http-client", condition: clouds)
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let lifecycle: Target.Dependency = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let unixSignals: Target.Dependency = .product(name: "UnixSignals", package: "swift-service-lifecycle")
@@ -48,6 +42,7 @@ let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-col
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let hashTree: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
 let expat: Target.Dependency = .target(name: "CExpat", condition: clouds)
+let libcurl: Target.Dependency = .target(name: "CCurl", condition: clouds)
 let libYAML: Target.Dependency = .target(name: "CLibYAML", condition: clouds)
 
 /// The places of the targets. docs/internals/architecture.md describes them.
@@ -81,15 +76,15 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], fixtures: Bool =
 
 let package = Package(
   name: "dkron",
+  // SwiftPM makes a product of the program anyway. If it were listed, users of the libraries would download its packages.
   products: [
-    .executable(name: "dkron", targets: ["dkron"]),
     .library(name: "PeerDiscovery", targets: ["PeerDiscovery"]),
     .library(name: "PeerGossip", targets: ["PeerGossip"]),
   ],
   traits: [
     .trait(
       name: "Clouds",
-      description: "All providers except dns, mdns and srv, and the HTTP client. Needs Expat and LibYAML."),
+      description: "All providers except dns, mdns and srv, and the HTTP client. Needs libcurl, Expat and LibYAML."),
     .default(enabledTraits: ["Clouds"]),
   ],
   dependencies: [
@@ -99,10 +94,8 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
     .package(url: "https://github.com/apple/swift-nio-extras", from: "1.26.0"),
     .package(url: "https://github.com/apple/swift-nio-http2", from: "1.36.0"),
-    .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
     .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
-    .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
     .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
   ],
@@ -133,8 +126,8 @@ let package = Package(
     Folder.agent.library(
       "AgentAPI",
       [
-        "AgentConfiguration", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
-        asyncHTTPClient, logging, nioCore, nioHTTP1,
+        "AgentConfiguration", "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
+        "LocalSystem", logging,
       ]),
     Folder.agent.library(
       "AgentConfiguration", ["JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree"]),
@@ -185,8 +178,8 @@ let package = Package(
     Folder.discovery.library(
       "CloudHTTP",
       [
-        expat, "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "NameResolution",
-        asyncHTTPClient, logging, nioCore, nioHTTP1, nioHTTPCompression, nioPosix, nioSSL, nioTLS,
+        "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "NameResolution", expat,
+        libcurl, logging, nioCore, nioPosix,
       ]
     ),
     Folder.discovery.library("CloudSigning", ["JoinCryptography", "JoinPrimitives"]),
@@ -227,6 +220,7 @@ let package = Package(
     Folder.support.library("YAMLTree", [libYAML, "JoinPrimitives"]),
     .systemLibrary(name: "CGlibc", path: "\(Folder.support.rawValue)/CGlibc"),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
+    Folder.support.systemLibrary("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
     Folder.support.systemLibrary("CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
     Folder.support.systemLibrary("CLibYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
 
@@ -263,8 +257,8 @@ let package = Package(
     tests(
       "CloudHTTP",
       [
-        "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem",
-        asyncHTTPClient, logging, nioCore,
+        "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", libcurl,
+        logging, nioCore,
       ]),
     tests("SSHAgent", ["JoinCryptography", "JoinTestKit", "SSHAgent", nioCore, nioPosix]),
     tests(

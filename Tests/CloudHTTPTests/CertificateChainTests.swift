@@ -13,7 +13,7 @@ struct CertificateChainTests {
   ) async throws -> String? {
     var request = CloudRequest(url: server.url)
     try change(&request.tls)
-    let error = await AsyncHTTPTransportTests.failure(of: request, environment: environment)
+    let error = await CurlTransportTests.failure(of: request, environment: environment)
     return error.map { "\(DiscoveryError($0, in: "test", hasTLSOptions: true))" }
   }
 

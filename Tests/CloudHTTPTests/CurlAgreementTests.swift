@@ -20,7 +20,7 @@ struct CurlAgreementTests {
           request.proxy = proxyURL.map { ProxyOverride(url: Secret($0), source: "proxy") }
           request.tls.serverName = proxyURL == nil ? setup.host : nil
           request.tls.rootsPEM = String(decoding: try LocalFileSystem().read(trusted, limit: 1 << 20), as: UTF8.self)
-          let error = await AsyncHTTPTransportTests.failure(of: request).map { "\(DiscoveryError($0, in: "test"))" }
+          let error = await CurlTransportTests.failure(of: request).map { "\(DiscoveryError($0, in: "test"))" }
           #expect(
             setup.refusal.map { error?.contains($0) == true } ?? (error == nil),
             "\(proxyURL ?? "directly"): \(error ?? "accepted")")
@@ -38,6 +38,21 @@ struct CurlAgreementTests {
   }
 
   @Test(
+    "Proxies, logins and client certificates work exactly if they work for curl", .needs("python3"),
+    arguments: RouteSetup.all)
+  func route(_ setup: RouteSetup) async throws {
+    try await setup.run { request, environment, curl in
+      let error = await CurlTransportTests.failure(of: request, environment: environment)
+        .map { "\(DiscoveryError($0, in: "test"))" }
+      #expect(setup.refusal.map { error?.contains($0) == true } ?? (error == nil), "\(error ?? "accepted")")
+      try await withChildProcess("/usr/bin/curl", arguments: curl) { process in
+        let isAccepted = try await process.waitForExit() == .code(0)
+        #expect(isAccepted == (setup.refusal == nil), "curl: \(process.errors)")
+      }
+    }
+  }
+
+  @Test(
     "An insecure request also accepts old and weak servers",
     arguments: TLSSetup.all.filter {
       $0.refusal != nil && $0.testDescription.contains(/-tls1|SHA-1|1024 bits: the s|MD5/)
@@ -46,7 +61,7 @@ struct CurlAgreementTests {
     try await setup.run { port, _ in
       var request = CloudRequest(url: "https://127.0.0.1:\(port)/", timeout: .seconds(60), connectTimeout: .seconds(60))
       request.tls.isInsecure = true
-      #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+      #expect(await CurlTransportTests.failure(of: request) == nil)
     }
   }
 }

@@ -14,7 +14,7 @@ struct HTTPProxyTests {
   ) async throws {
     try await withFakeHTTPServer(answering: { _ in answer }) { proxy in
       let address = "http://\(credentials)127.0.0.1:\(proxy.port)"
-      try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": address, "HTTPS_PROXY": address]) { transport in
+      try await CurlTransport.with(environment: ["HTTP_PROXY": address, "HTTPS_PROXY": address]) { transport in
         let result: Result<String, HTTPTransportError>
         do throws(HTTPTransportError) {
           let response = try await transport.send(CloudRequest(url: url, headers: [("X-Mine", "a")]))
@@ -123,7 +123,7 @@ struct HTTPProxyTests {
       let environment: Environment = [
         "HTTP_PROXY": "http://127.0.0.1:\(port)", "HTTPS_PROXY": "http://127.0.0.1:\(port)",
       ]
-      let error = await AsyncHTTPTransportTests.failure(
+      let error = await CurlTransportTests.failure(
         of: CloudRequest(url: "\(scheme)://cloud.example/"), environment: environment
       )
       #expect(error == HTTPTransportError(.proxy, "the proxy 127.0.0.1:\(port) refuses connections"))
@@ -150,7 +150,7 @@ struct HTTPProxyTests {
     try await withFakeHTTPServer(answering: { _ in .text(200, "from the proxy") }) { proxy in
       let address = "http://127.0.0.1:\(proxy.port)"
       try await withFakeHTTPServer(answering: { _ in .text(200, "from the server") }) { server in
-        try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": address]) { transport in
+        try await CurlTransport.with(environment: ["HTTP_PROXY": address]) { transport in
           let body = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100)
           #expect(body == Array("from the server".utf8))
           // Whether a server answers the other requests does not matter. They must not reach the proxy.

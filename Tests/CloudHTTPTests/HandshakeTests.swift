@@ -16,16 +16,16 @@ struct HandshakeTests {
     try await withTLSServer { server in
       var request = CloudRequest(url: server.url)
       (request.tls.rootsPEM, request.tls.serverName) = (try server.authority.text("ca.pem"), "other.example")
-      #expect(await AsyncHTTPTransportTests.failure(of: request)?.cause == .otherHostName)
+      #expect(await CurlTransportTests.failure(of: request)?.cause == .otherHostName)
       request.tls.serverName = nil
-      let page = try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      let page = try await CurlTransport.with(environment: [:]) { transport in
         String(decoding: try await transport.send(request).body.collect(limit: .max), as: UTF8.self)
       }
       #expect(page.contains(" 2 server accepts (") && page.contains(" 1 server accepts that finished"), "\(page)")
     }
   }
 
-  @Test("A connection is not used again for another name", .needs("python3"))
+  @Test("A connection is not used again for another name, or with other trusted certificates", .needs("python3"))
   func reuse() async throws {
     // `openssl s_server` closes each connection after one request.
     let script = """
@@ -42,12 +42,19 @@ struct HandshakeTests {
       let arguments = ["-c", script, authority.path("server.pem"), authority.path("server.key")]
       try await withChildProcess("/usr/bin/python3", arguments: arguments) { server in
         let port = try await server.waitForLine(containing: "port ").dropFirst(5)
-        try await AsyncHTTPTransport.with(environment: ["SSL_CERT_FILE": authority.path("ca.pem")]) { transport in
+        try await CurlTransport.with(environment: ["SSL_CERT_FILE": authority.path("ca.pem")]) { transport in
           var request = CloudRequest(url: "https://127.0.0.1:\(port)/")
           _ = try await transport.send(request).body.collect(limit: .max)
           request.tls.serverName = "other.example"
           let error = await #expect(throws: HTTPTransportError.self) { try await transport.send(request) }
           #expect(error?.cause == .otherHostName)
+          request.tls.serverName = nil
+          request.tls.isInsecure = true
+          _ = try await transport.send(request).body.collect(limit: .max)
+          request.tls.isInsecure = false
+          request.tls.rootsPEM = try await withTestAuthority { try $0.text("ca.pem") }
+          let refusal = await #expect(throws: HTTPTransportError.self) { try await transport.send(request) }
+          #expect(refusal?.cause == .untrustedIssuer)
         }
       }
     }
@@ -65,8 +72,21 @@ struct HandshakeTests {
     try await setup.run { port, trusted in
       var request = CloudRequest(url: "https://127.0.0.1:\(port)/")
       request.tls.serverName = host
-      let error = await AsyncHTTPTransportTests.failure(of: request, environment: ["SSL_CERT_FILE": trusted])
+      let error = await CurlTransportTests.failure(of: request, environment: ["SSL_CERT_FILE": trusted])
       #expect(error?.message.contains(name == host ? "lacks the alternative name DNS:" : "another host") == true)
+    }
+  }
+
+  /// curl accepts it.
+  @Test("An address as the common name does not count")
+  func addressAsCommonName() async throws {
+    let setup = TLSSetup("") {
+      ($0.server.commonName, $0.server.extensions) = ("127.0.0.1", ["keyUsage": "digitalSignature"])
+    }
+    try await setup.run { port, trusted in
+      let request = CloudRequest(url: "https://127.0.0.1:\(port)/")
+      let error = await CurlTransportTests.failure(of: request, environment: ["SSL_CERT_FILE": trusted])
+      #expect(error?.message.hasSuffix("lacks the alternative name IP:127.0.0.1") == true)
     }
   }
 
@@ -78,7 +98,7 @@ struct HandshakeTests {
       der[try #require(der.firstRange(of: [0x03, 0x42, 0x00, 0x04])).lowerBound] = 0x04
       var request = CloudRequest(url: server.url)
       request.tls.rootsPEM = "-----BEGIN CERTIFICATE-----\n\(Base64.encode(der))\n-----END CERTIFICATE-----\n"
-      #expect(await AsyncHTTPTransportTests.failure(of: request)?.cause == .damagedIssuer)
+      #expect(await CurlTransportTests.failure(of: request)?.cause == .damagedIssuer)
     }
   }
 
@@ -91,19 +111,21 @@ struct HandshakeTests {
       try await withTLSServer(arguments: arguments) { server in
         var request = CloudRequest(url: server.url)
         (request.tls.rootsPEM, request.tls.serverName) = (try second.text("ca.pem"), "second.example")
-        #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+        #expect(await CurlTransportTests.failure(of: request) == nil)
       }
     }
   }
 
   @Test(
     "A name that is no host matches no certificate",
-    arguments: ["", ".", ".example", "cloud.example\0", String(repeating: "a", count: 300)])
+    arguments: [
+      "", ".", ".example", "a@cloud.example", "cloud.example/", "cloud.example\0", String(repeating: "a", count: 300),
+    ])
   func invalidName(_ name: String) async throws {
     try await withTLSServer { server in
       var request = CloudRequest(url: server.url)
       (request.tls.rootsPEM, request.tls.serverName) = (try server.authority.text("ca.pem"), name)
-      #expect(await AsyncHTTPTransportTests.failure(of: request)?.cause == .otherHostName)
+      #expect(await CurlTransportTests.failure(of: request)?.cause == .otherHostName)
     }
   }
 
@@ -119,7 +141,7 @@ struct HandshakeTests {
       // A writer ends the reads that still wait.
       defer { for link in links { close(open("\(folder)/\(link)", O_WRONLY | O_NONBLOCK)) } }
       let request = CloudRequest(url: server.url, timeout: .seconds(600), connectTimeout: .seconds(4))
-      let error = await AsyncHTTPTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": folder])
+      let error = await CurlTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": folder])
       #expect(error?.message.hasPrefix("cannot read the trusted certificates: \(folder)/") == true, "\(error as Any)")
     }
   }
@@ -128,7 +150,7 @@ struct HandshakeTests {
   func addedIssuer() async throws {
     try await withTLSServer { server in
       try await withTestAuthority { other in
-        try await AsyncHTTPTransport.with(environment: ["SSL_CERT_FILE": other.path("ca.pem")]) { transport in
+        try await CurlTransport.with(environment: ["SSL_CERT_FILE": other.path("ca.pem")]) { transport in
           await #expect(throws: HTTPTransportError.self) { try await transport.send(CloudRequest(url: server.url)) }
           try (other.text("ca.pem") + server.authority.text("ca.pem"))
             .write(toFile: other.path("ca.pem"), atomically: true, encoding: .utf8)
@@ -143,7 +165,7 @@ struct HandshakeTests {
     try await withTLSServer(names: "DNS:cloud.example") { proxy in
       let environment = Environment(["HTTP_PROXY": proxy.url, "SSL_CERT_FILE": proxy.authority.path("ca.pem")])
       let request = CloudRequest(url: "http://cloud.example/")
-      let failure = try #require(await AsyncHTTPTransportTests.failure(of: request, environment: environment))
+      let failure = try #require(await CurlTransportTests.failure(of: request, environment: environment))
       #expect(
         failure.message == "the proxy 127.0.0.1:\(proxy.port) has a certificate for another host name: cloud.example")
       #expect(DiscoveryError(failure, in: "test", hasTLSOptions: true).remedy.hasPrefix("name the proxy as"))

@@ -21,7 +21,7 @@ struct KeptConnectionTests {
       }
       return await answer(number)
     } _: { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         try await body(CloudClient(.test(transport: transport), provider: "test", retries: .none), server)
       }
     }
@@ -30,10 +30,10 @@ struct KeptConnectionTests {
   @Test(
     "A long list needs no retry if the server closes each connection at its second request", arguments: ["GET", "POST"])
   func longList(method: String) async throws {
-    // The requests come in threes: on a new connection, on the kept one, and the repetition.
-    try await withClient(answering: { $0 % 3 == 2 ? .close : .text(200, "page") }) { client, server in
+    // Each page but the first is requested on the kept connection, and then on a new one.
+    try await withClient(answering: { $0 % 2 == 0 ? .close : .text(200, "page") }) { client, server in
       for _ in 1...30 { _ = try await client.text { CloudRequest(method: method, url: server.url("/")) } }
-      #expect(server.requests.count == 45)
+      #expect(server.requests.count == 59)
     }
   }
 
@@ -47,13 +47,13 @@ struct KeptConnectionTests {
     }
   }
 
-  @Test("The repetition gets a new connection, although another one is kept")
+  @Test("The request gets a new connection if the server closes all that are kept")
   func severalConnections() async throws {
     let hasSecondRequest = AwaitableValue(false)
     try await withClient { number in
       if number == 2 { hasSecondRequest.change { $0 = true } }
       try? await hasSecondRequest.waitUntil { $0 }
-      return number == 3 ? .close : .text()
+      return number == 3 || number == 4 ? .close : .text()
     } _: { client, server in
       let request = CloudRequest(url: server.url("/"))
       async let first = client.text { request }

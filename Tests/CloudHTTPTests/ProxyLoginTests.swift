@@ -30,7 +30,7 @@ struct ProxyLoginTests {
       return .text(403, headers: header.map { [($0, quote)] } ?? [], quote)
     } _: { proxy in
       let url = "http://canary-user:c%40nary-key@127.0.0.1:\(proxy.port)"
-      try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": url, "HTTPS_PROXY": url]) { transport in
+      try await CurlTransport.with(environment: ["HTTP_PROXY": url, "HTTPS_PROXY": url]) { transport in
         let log = LogCapture()
         let logging = LoggingTransport(transport, clock: ManualClock(), logger: log.logger)
         let client = CloudClient(.test(clock: ImmediateClock(), transport: logging), provider: "test")
@@ -48,7 +48,7 @@ struct ProxyLoginTests {
   @Test("A login with ordinary words leaves the URL and the remedy readable")
   func ordinaryWords() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(404, "no list") }) { proxy in
-      try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": "dkron:proxy@127.0.0.1:\(proxy.port)"]) {
+      try await CurlTransport.with(environment: ["HTTP_PROXY": "dkron:proxy@127.0.0.1:\(proxy.port)"]) {
         let client = CloudClient(.test(clock: ImmediateClock(), transport: $0), provider: "test")
         let error = try await #require(throws: DiscoveryError.self) {
           try await client.text { CloudRequest(url: "http://dkron.example/") }

@@ -16,7 +16,7 @@ struct ProxyOverrideTests {
     try await withFakeHTTPServer(answering: { _ in .text(200, "from its own proxy") }) { ownProxy in
       try await withFakeHTTPServer(answering: { _ in .text(200, "from HTTP_PROXY") }) { otherProxy in
         let environment: Environment = ["HTTP_PROXY": "http://127.0.0.1:\(otherProxy.port)", "NO_PROXY": "*"]
-        try await AsyncHTTPTransport.with(environment: environment) { transport in
+        try await CurlTransport.with(environment: environment) { transport in
           let proxy = proxyOverride("http://user:p%40ss@127.0.0.1:\(ownProxy.port)")
           for url in ["http://cloud.example/a", "http://127.0.0.1:1/b"] {
             var request = CloudRequest(url: url)
@@ -37,7 +37,7 @@ struct ProxyOverrideTests {
   func invalid() async throws {
     var request = CloudRequest(url: "https://cloud.example/")
     request.proxy = proxyOverride("ftp://user:canary@proxy.example")
-    let error = await AsyncHTTPTransportTests.failure(of: request)
+    let error = await CurlTransportTests.failure(of: request)
     #expect(error?.code == .misconfigured)
     #expect(error?.message.hasPrefix("proxy-url in config.yml is invalid") == true)
     #expect(error?.message.contains("canary") == false)

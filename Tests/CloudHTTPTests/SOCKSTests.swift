@@ -1,9 +1,8 @@
+import CloudHTTP
 import JoinDiscovery
 import JoinTestKit
 import LocalSystem
 import Testing
-
-@testable import CloudHTTP
 
 @Suite("Requests through a SOCKS proxy", .realTime)
 struct SOCKSTests {
@@ -16,7 +15,7 @@ struct SOCKSTests {
   func http() async throws {
     try await withFakeHTTPServer(answering: { .text(200, "the path is \($0.target)") }) { server in
       try await withTunnelProxy { proxy in
-        try await AsyncHTTPTransport.with(environment: Self.environment(proxy)) { transport in
+        try await CurlTransport.with(environment: Self.environment(proxy)) { transport in
           let url = "http://cloud.example:\(server.port)/list?a=b"
           let response = try await transport.send(CloudRequest(url: url))
           let body = try await response.body.collect(limit: 1000)
@@ -33,7 +32,7 @@ struct SOCKSTests {
     try await withTLSServer { server in
       try await withTunnelProxy { proxy in
         let environment = Self.environment(proxy, ["SSL_CERT_FILE": server.authority.path("ca.pem")])
-        try await AsyncHTTPTransport.with(environment: environment) { transport in
+        try await CurlTransport.with(environment: environment) { transport in
           let response = try await transport.send(CloudRequest(url: "https://cloud.example:\(server.port)/"))
           #expect(response.status == 200)
         }
@@ -53,7 +52,7 @@ struct SOCKSTests {
     ] as [(UInt8, String)])
   func refused(_ reply: UInt8, problem: String) async throws {
     try await withTunnelProxy(reply: reply) { proxy in
-      let error = await AsyncHTTPTransportTests.failure(
+      let error = await CurlTransportTests.failure(
         of: CloudRequest(url: "http://cloud.example/"), environment: Self.environment(proxy))
       let message = "the proxy 127.0.0.1:\(proxy.port) \(problem)"
       #expect(error == HTTPTransportError(.proxy, message))
@@ -63,7 +62,7 @@ struct SOCKSTests {
   @Test("An unreachable proxy is named in the error")
   func unreachable() async throws {
     let port = try FreePort.find()
-    let error = await AsyncHTTPTransportTests.failure(
+    let error = await CurlTransportTests.failure(
       of: CloudRequest(url: "http://cloud.example/"), environment: ["HTTP_PROXY": "socks5://127.0.0.1:\(port)"])
     #expect(error == HTTPTransportError(.proxy, "the proxy 127.0.0.1:\(port) refuses connections"))
   }
@@ -82,7 +81,7 @@ struct SOCKSTests {
         let url = "http://cloud.example:\(server.port)/"
         let proxyURL = "socks5h://\(given)127.0.0.1:\(proxy.port)"
         let request = CloudRequest(url: url, timeout: .seconds(60), connectTimeout: .seconds(60))
-        let error = await AsyncHTTPTransportTests.failure(of: request, environment: ["HTTP_PROXY": proxyURL])
+        let error = await CurlTransportTests.failure(of: request, environment: ["HTTP_PROXY": proxyURL])
         #expect(problem.map { error?.message.contains($0) == true } ?? (error == nil), "\(error?.message ?? "")")
         let status = try await withChildProcess("/usr/bin/curl", arguments: ["-q", "-s", "--proxy", proxyURL, url]) {
           try await $0.waitForExit()
@@ -96,22 +95,11 @@ struct SOCKSTests {
   @Test("Only a password that was sent may lock an account", arguments: [("ann:other@", true), ("", false)])
   func accountLock(login: String, mayLockAccount: Bool) async throws {
     try await withTunnelProxy(login: ["ann", "pw"]) { proxy in
-      let failure = await AsyncHTTPTransportTests.failure(
+      let failure = await CurlTransportTests.failure(
         of: CloudRequest(url: "http://cloud.example/"),
         environment: ["HTTP_PROXY": "socks5://\(login)127.0.0.1:\(proxy.port)"])
       let error = DiscoveryError(try #require(failure), in: "test")
       #expect(error.mayLockAccount == mayLockAccount)
     }
-  }
-
-  @Test(
-    "The tunnel opens with the last byte of the reply, whatever address that has",
-    arguments: [[1, 10, 0, 0, 1], [3, 0], [3, 2, 97, 98], Array(repeating: 4, count: 17)] as [[UInt8]])
-  func boundAddress(_ address: [UInt8]) throws {
-    var handshake = SOCKSHandshake(Tunnel(proxy: try ProxyServer("socks5://p", from: ""), host: "10.0.0.2", port: 443))
-    let answers: [UInt8] = [5, 0, 5, 0, 0] + address + [4, 56]
-    let steps = try answers.map { try handshake.receive($0) }
-    #expect(steps.filter { $0 != .wait } == [.send([5, 1, 0, 1, 10, 0, 0, 2, 1, 187]), .open])
-    #expect(steps.last == .open)
   }
 }

@@ -32,7 +32,7 @@ struct SlowConnectionTests {
           var request = CloudRequest(url: "https://\(host)/", timeout: .seconds(600))
           request.tls.rootsPEM = try server.authority.text("ca.pem")
           request.proxy = proxyScheme.map { ProxyOverride(url: Secret("\($0)://\(address)"), source: "") }
-          #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+          #expect(await CurlTransportTests.failure(of: request) == nil)
         }
       }
     }
@@ -50,7 +50,7 @@ struct SlowConnectionTests {
     let address = "127.0.0.1:\(listener.port)"
     var request = CloudRequest(url: "https://\(proxyScheme == nil ? address : "cloud.example")/", timeout: .seconds(4))
     request.proxy = proxyScheme.map { ProxyOverride(url: Secret("\($0)://\(address)"), source: "") }
-    let error = await AsyncHTTPTransportTests.failure(of: request)
+    let error = await CurlTransportTests.failure(of: request)
     #expect(error?.message == "\(problem.replacing("PEER", with: address)) within 4s")
   }
 }

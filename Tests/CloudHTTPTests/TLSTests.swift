@@ -9,7 +9,7 @@ struct TLSTests {
   @Test("Certificates in SSL_CERT_FILE are trusted")
   func certFile() async throws {
     try await withTLSServer { server in
-      let error = await AsyncHTTPTransportTests.failure(
+      let error = await CurlTransportTests.failure(
         of: CloudRequest(url: server.url), environment: ["SSL_CERT_FILE": server.authority.path("ca.pem")]
       )
       #expect(error == nil)
@@ -19,7 +19,7 @@ struct TLSTests {
   @Test("Certificates in the folders of SSL_CERT_DIR are trusted, and other files are ignored")
   func certDir() async throws {
     try await withTLSServer { server in
-      let error = await AsyncHTTPTransportTests.failure(
+      let error = await CurlTransportTests.failure(
         of: CloudRequest(url: server.url), environment: ["SSL_CERT_DIR": "/nonexistent:\(server.authority.folder)"]
       )
       #expect(error == nil)
@@ -32,7 +32,7 @@ struct TLSTests {
     try await withTLSServer { server in
       try await server.authority.index()
       // SSL_CERT_FILE is read only if the index does not contain the certificate.
-      let error = await AsyncHTTPTransportTests.failure(
+      let error = await CurlTransportTests.failure(
         of: CloudRequest(url: server.url),
         environment: ["SSL_CERT_DIR": server.authority.folder, "SSL_CERT_FILE": "/nonexistent/ca.pem"])
       #expect(error == nil)
@@ -47,15 +47,15 @@ struct TLSTests {
         let file = server.authority.path("ca.pem")
         var request = CloudRequest(url: server.url)
         #expect(
-          await AsyncHTTPTransportTests.failure(
+          await CurlTransportTests.failure(
             of: request, environment: ["SSL_CERT_DIR": other.folder, "SSL_CERT_FILE": file]) == nil)
         #expect(
-          await AsyncHTTPTransportTests.failure(
+          await CurlTransportTests.failure(
             of: request, environment: ["SSL_CERT_DIR": "\(other.folder):\(server.authority.folder)"]) == nil)
         #expect(
-          await AsyncHTTPTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": other.folder])?.code == .tls)
+          await CurlTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": other.folder])?.code == .tls)
         request.tls.additionalRootsPEM = try server.authority.text("ca.pem")
-        #expect(await AsyncHTTPTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": other.folder]) == nil)
+        #expect(await CurlTransportTests.failure(of: request, environment: ["SSL_CERT_DIR": other.folder]) == nil)
       }
     }
   }
@@ -65,9 +65,9 @@ struct TLSTests {
     try await withTLSServer { server in
       let request = CloudRequest(url: "http://cloud.example/")
       var environment = ["HTTP_PROXY": server.url, "SSL_CERT_FILE": server.authority.path("ca.pem")]
-      #expect(await AsyncHTTPTransportTests.failure(of: request, environment: Environment(environment)) == nil)
+      #expect(await CurlTransportTests.failure(of: request, environment: Environment(environment)) == nil)
       environment["SSL_CERT_FILE"] = nil
-      #expect(await AsyncHTTPTransportTests.failure(of: request, environment: Environment(environment))?.code == .tls)
+      #expect(await CurlTransportTests.failure(of: request, environment: Environment(environment))?.code == .tls)
     }
   }
 
@@ -76,7 +76,7 @@ struct TLSTests {
     try await withTLSServer { server in
       // If the client repeated a failed handshake, it would do so until one of these timeouts.
       let request = CloudRequest(url: server.url, timeout: .seconds(600), connectTimeout: .seconds(600))
-      let error = try await withDeadline(for: "the refusal") { await AsyncHTTPTransportTests.failure(of: request) }
+      let error = try await withDeadline(for: "the refusal") { await CurlTransportTests.failure(of: request) }
       #expect(error?.code == .tls)
       #expect(
         error?.message == """
@@ -91,7 +91,7 @@ struct TLSTests {
     let server = try LoopbackListener()
     let answer = Task.detached { server.respondOnce("HTTP/1.1 400 Bad Request\r\ncontent-length: 0\r\n\r\n") }
     let error = try #require(
-      await AsyncHTTPTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/")))
+      await CurlTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/")))
     #expect(error.code == .plaintext)
     #expect(error.message == "127.0.0.1:\(server.port) does not use TLS on this port")
     #expect(DiscoveryError(error, in: "x").remedy.hasPrefix("write http:// instead of https://"))
@@ -107,7 +107,7 @@ struct TLSTests {
       } else {
         request.tls.additionalRootsPEM = try server.authority.text("ca.pem")
       }
-      #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+      #expect(await CurlTransportTests.failure(of: request) == nil)
     }
   }
 
@@ -116,7 +116,7 @@ struct TLSTests {
     try await withTLSServer { server in
       var request = CloudRequest(url: server.url)
       request.tls.isInsecure = true
-      #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+      #expect(await CurlTransportTests.failure(of: request) == nil)
     }
   }
 
@@ -126,11 +126,11 @@ struct TLSTests {
       let roots = try server.authority.text("ca.pem")
       var request = CloudRequest(url: "https://localhost:\(server.port)/")
       request.tls.rootsPEM = roots
-      let error = await AsyncHTTPTransportTests.failure(of: request)
+      let error = await CurlTransportTests.failure(of: request)
       #expect(error?.code == .tls)
       #expect(error?.message == "localhost:\(server.port) has a certificate for another host name: cloud.example")
       request.tls.serverName = "cloud.example"
-      #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+      #expect(await CurlTransportTests.failure(of: request) == nil)
     }
   }
 
@@ -139,19 +139,19 @@ struct TLSTests {
     try await withTLSServer(requiresClientCertificate: true) { server in
       var request = CloudRequest(url: server.url)
       request.tls.rootsPEM = try server.authority.text("ca.pem")
-      let error = await AsyncHTTPTransportTests.failure(of: request)
+      let error = await CurlTransportTests.failure(of: request)
       #expect(error?.code == .tls)
       #expect(error?.message == "127.0.0.1:\(server.port) requires a client certificate")
       request.tls.certificatePEM = try server.authority.text("server.pem")
       request.tls.privateKeyPEM = try server.authority.text("server.key")
-      #expect(await AsyncHTTPTransportTests.failure(of: request) == nil)
+      #expect(await CurlTransportTests.failure(of: request) == nil)
     }
   }
 
   @Test("If a server cannot parse the TLS handshake and closes the connection, that may be temporary")
   func plaintextServer() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
-      let error = await AsyncHTTPTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/"))
+      let error = await CurlTransportTests.failure(of: CloudRequest(url: "https://127.0.0.1:\(server.port)/"))
       #expect(error?.code == .closed)
       #expect(error?.message.contains("127.0.0.1:\(server.port)") == true)
     }
@@ -166,7 +166,7 @@ struct TLSTests {
     ])
   func invalidVariables(_ environment: [String: String], _ message: String) async throws {
     let error = try await withTLSServer { server in
-      await AsyncHTTPTransportTests.failure(of: CloudRequest(url: server.url), environment: Environment(environment))
+      await CurlTransportTests.failure(of: CloudRequest(url: server.url), environment: Environment(environment))
     }
     #expect(error?.code == .misconfigured)
     #expect(error?.message.hasPrefix(message) == true, "\(error?.message ?? "no error")")

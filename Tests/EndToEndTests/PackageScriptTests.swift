@@ -70,7 +70,7 @@ private let commands = #"""
   our_rpm() {
     our_files $1
     local file
-    for file in lib/systemd/system/$1.service lib/sysusers.d/$1.conf share/{lintian/$1,man/man1/$1.1.gz} \
+    for file in lib/systemd/system/$1.service lib/sysusers.d/$1.conf share/man/man1/$1.1.gz \
       share/{bash-completion/completions/$1,fish/vendor_completions.d/$1.fish,zsh/site-functions/_$1} \
       share/doc/$1/{changelog.gz,copyright}; do put tree/usr/$file; done
     tar -czf archive.tar.gz -C tree usr

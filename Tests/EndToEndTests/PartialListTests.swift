@@ -15,7 +15,7 @@ struct PartialListTests {
     ] as [(String, String?)])
   func partial(response: String, cause: String?) async throws {
     try await withFakeHTTPServer(answering: { _ in .raw(Array("HTTP/1.1 200 OK\r\n\(response)".utf8)) }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let causes = AwaitableValue<[String]>([])
         let result = try await transport.lookUp("provider=http url=\(server.url("/"))", log: LogCapture()) { page in
           if page.isPartial { causes.change { $0.append(page.partialCause ?? "") } }

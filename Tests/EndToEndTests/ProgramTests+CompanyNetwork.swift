@@ -81,6 +81,21 @@ extension ProgramTests {
       }
     }
 
+    @Test("libcurl reads no variable by itself")
+    func curlVariables() async throws {
+      try await withSite { site in
+        let dead = "http://127.0.0.1:1"
+        try await site.expect(cloud, ["all_proxy": dead, "ALL_PROXY": dead])
+        try await site.expect(cloud, ["https_proxy": dead, "NO_PROXY": "cloud.example"])
+        try await site.expect(
+          cloud, ["HTTPS_PROXY": dead, "NO_PROXY": "other.example", "no_proxy": "*"], error: "the proxy 127.0.0.1:1")
+        try await site.expect(company, ["CURL_CA_BUNDLE": "company/root.pem"], error: "unknown issuer")
+        let keys = try site.program.write("", to: "keys.log")
+        try await site.expect(cloud, ["SSLKEYLOGFILE": keys])
+        #expect(try await runTool("cat", [keys]).isEmpty)
+      }
+    }
+
     @Test("An https URL works through an https proxy, and both certificates are verified")
     func httpsProxy() async throws {
       try await withSite { site in

@@ -12,7 +12,7 @@ import Testing
 struct TritonWithSSHAgentTests {
   private func lookUp(_ url: String, key: String, _ agent: SSHAgentProcess) async throws -> EntryReport {
     let environment = Environment(["SSH_AUTH_SOCK": agent.socket])
-    return try await AsyncHTTPTransport.with(environment: environment) { transport in
+    return try await CurlTransport.with(environment: environment) { transport in
       try await transport.lookUp(
         "provider=triton account=ops url=\(url) tag_key=role tag_value=server key_id=\"\(key)\"",
         environment: environment, log: LogCapture()

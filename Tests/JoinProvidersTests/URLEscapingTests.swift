@@ -15,7 +15,7 @@ struct URLEscapingTests {
   private static let letters = ["ó", "\u{1F600}", "\u{301}"]
 
   /// Returns the first lines with which a URL arrives as that of a list, and as the link to a next page.
-  private func targets(of url: String, at server: FakeHTTPServer, _ transport: AsyncHTTPTransport) async throws
+  private func targets(of url: String, at server: FakeHTTPServer, _ transport: CurlTransport) async throws
     -> [String]
   {
     _ = try await ProviderLookup().run("provider=http url='\(url)'", transport)
@@ -48,7 +48,7 @@ struct URLEscapingTests {
       try await withChildProcess("/usr/bin/curl", arguments: arguments) { _ = try await $0.waitForExit() }
       let ofCurl = server.requests.map(\.target)
       try #require(ofCurl.count == written.count)
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         for (target, expected) in zip(written, ofCurl) {
           for sent in try await targets(of: server.url(target), at: server, transport) {
             #expect(isValid ? sent == expected : meaning(of: sent) == meaning(of: expected), "\(target): \(sent)")
@@ -68,7 +68,7 @@ struct URLEscapingTests {
     ])
   func spaces(written: String, sent: String) async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "10.0.0.1") }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let targets = try await targets(of: server.url(written), at: server, transport)
         #expect(targets == [sent, sent])
       }
@@ -78,7 +78,7 @@ struct URLEscapingTests {
   @Test("The path of an endpoint keeps its escapes")
   func endpoint() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, #"{"servers":[]}"#) }) { server in
-      await AsyncHTTPTransport.with(environment: [:]) { transport in
+      await CurlTransport.with(environment: [:]) { transport in
         let entry = "provider=hcloud api_token=t endpoint='\(server.url("/a%2Fb [ó]/v1"))'"
         let error = await ProviderLookup().failure(entry, transport)
         #expect(server.requests.last?.path == "/a%2Fb%20%5B%C3%B3%5D/v1/servers", "\(error?.message ?? "")")

@@ -104,7 +104,7 @@ struct DiscoveryTests {
   func timeout() async throws {
     try await withFakeHTTPServer(answering: { _ in .silence }) { server in
       let results = await discovery.lookUp(["provider=example endpoint=\(server.url())"], timeout: .milliseconds(1))
-      #expect(results.first?.error?.message == "no answer within 1ms")
+      #expect(results.first?.error?.message.hasPrefix("no answer within 1ms") == true)
     }
   }
 

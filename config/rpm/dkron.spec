@@ -24,7 +24,7 @@ mkdir -p "%{buildroot}"
 cd "%{buildroot}"
 tar -xpzf "%{package_archive}"
 # These files are only for Debian.
-rm -r usr/share/lintian usr/share/doc/%{name}/changelog.gz usr/share/doc/%{name}/copyright
+rm -r usr/share/doc/%{name}/changelog.gz usr/share/doc/%{name}/copyright
 install -D usr/share/%{name}/%{name}.yml etc/%{name}/%{name}.yml
 
 %pre

@@ -1,11 +1,9 @@
-internal import AsyncHTTPClient
+internal import CloudHTTP
 internal import FoundationEssentials
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NIOCore
-internal import NIOHTTP1
 
 /// The agent on this machine, which commands reach through the socket in its data folder.
 package struct LocalAgent: Sendable {
@@ -24,9 +22,9 @@ package struct LocalAgent: Sendable {
     /// The body, which is usually JSON.
     package let body: [UInt8]
 
-    fileprivate init(_ response: HTTPClientResponse) async throws {
-      status = Int(response.status.code)
-      body = Array(try await response.body.collect(upTo: 64 << 20).readableBytesView)
+    fileprivate init(_ response: HTTPResponse) async throws {
+      status = response.status
+      body = try await response.body.collect(limit: 64 << 20)
     }
 
     fileprivate init(status: Int, body: [UInt8]) {
@@ -75,6 +73,9 @@ package struct LocalAgent: Sendable {
   /// The name of the socket file inside the data folder.
   package static let socketName = "dkron.sock"
 
+  /// The time limit of a request that the agent answers until it stops: a century.
+  private static let forever: Duration = .seconds(100 * 365 * 86_400)
+
   /// Creates a client for the agent with this data folder. `timeout` limits each request.
   package init(dataDirectory: String, timeout: Duration = .seconds(10), suggestions: SuggestedCommands = .unchanged) {
     self.suggestions = suggestions
@@ -95,13 +96,13 @@ package struct LocalAgent: Sendable {
   package func isRunning() async -> Bool {
     // Each start asks this, and the first HTTP request of a process takes milliseconds.
     guard await BlockingExecutor.run({ access(socket, F_OK) == 0 }) else { return false }
-    return (try? await send(.GET, "/health", to: socket)) != nil
+    return (try? await send("GET", "/health", to: socket)) != nil
   }
 
   /// Sends a GET request. This also works if the agent cannot write to its data folder.
   package func get(_ path: String) async throws(CommandFailure) -> Response {
     do {
-      return try await send(.GET, path, to: socket)
+      return try await send("GET", path, to: socket)
     } catch {
       guard let (other, owner) = await findAbstractSocket() else { throw await failure(for: error, after: timeout) }
       // Any user can listen at this name while the agent does not run.
@@ -110,7 +111,7 @@ package struct LocalAgent: Sendable {
           .unavailable, "the agent at \(socket) seems to run as user \(owner); run the command as that user")
       }
       do {
-        return try await send(.GET, path, to: other)
+        return try await send("GET", path, to: other)
       } catch {
         throw await failure(for: error, after: timeout)
       }
@@ -122,7 +123,7 @@ package struct LocalAgent: Sendable {
     _ path: String, body: [UInt8] = [], within limit: Duration = .zero
   ) async throws(CommandFailure) -> Response {
     do {
-      return try await send(.POST, path, body: body, to: socket, within: limit)
+      return try await send("POST", path, body: body, to: socket, within: limit)
     } catch {
       throw await commandFailure(for: error, after: timeout + limit)
     }
@@ -135,15 +136,15 @@ package struct LocalAgent: Sendable {
     let response: Response
     do {
       // This request has a time limit, so that the command ends if the agent hangs.
-      _ = try await send(.GET, "/health", to: socket)
-      response = try await send(.GET, path, to: socket, deadline: .distantFuture) { head in
-        guard head.status == .ok else { return try await Response(head) }
-        var rest = ByteBuffer()
+      _ = try await send("GET", "/health", to: socket)
+      response = try await send("GET", path, to: socket, timeout: Self.forever) { head in
+        guard head.status == 200 else { return try await Response(head) }
+        var rest: [UInt8] = []
         for try await part in head.body {
-          rest.writeImmutableBuffer(part)
-          guard let end = rest.readableBytesView.lastIndex(of: UInt8(ascii: "\n")) else { continue }
-          receive(suggestions.completing(rest.readString(length: end - rest.readerIndex + 1) ?? ""))
-          rest.discardReadBytes()
+          rest += part
+          guard let end = rest.lastIndex(of: UInt8(ascii: "\n")) else { continue }
+          receive(suggestions.completing(String(decoding: rest[...end], as: UTF8.self)))
+          rest.removeSubrange(...end)
         }
         return Response(status: 200, body: [])
       }
@@ -183,10 +184,10 @@ package struct LocalAgent: Sendable {
   }
 
   private func send(
-    _ method: HTTPMethod, _ path: String, body: [UInt8] = [], to socket: String, within limit: Duration = .zero
+    _ method: String, _ path: String, body: [UInt8] = [], to socket: String, within limit: Duration = .zero
   ) async throws -> Response {
     let response: Response = try await send(
-      method, path, body: body, to: socket, deadline: .now() + TimeAmount(timeout + limit), read: Response.init)
+      method, path, body: body, to: socket, timeout: timeout + limit, read: Response.init)
     // The members' tags are not our text.
     if path == "/v1/members", response.status == 200 { return response }
     let json: String = suggestions.completing(json: String(decoding: response.body, as: UTF8.self))
@@ -194,24 +195,14 @@ package struct LocalAgent: Sendable {
   }
 
   private func send(
-    _ method: HTTPMethod, _ path: String, body: [UInt8] = [], to socket: String, deadline: NIODeadline,
-    read: (HTTPClientResponse) async throws -> Response
+    _ method: String, _ path: String, body: [UInt8] = [], to socket: String, timeout: Duration,
+    read: (HTTPResponse) async throws -> Response
   ) async throws -> Response {
     if socket.utf8.count > AgentSocket.pathLimit { throw AgentSocketError.tooLong(bytes: socket.utf8.count) }
-    var configuration = HTTPClient.Configuration()
-    configuration.connectionPool.retryConnectionEstablishment = false
-    let client = HTTPClient(eventLoopGroupProvider: .singleton, configuration: configuration)
-    let result: Result<Response, any Error>
-    do {
-      var request = HTTPClientRequest(url: "http+unix://\(PercentEncoding.encode(socket))\(path)")
-      request.method = method
-      if !body.isEmpty { request.body = .bytes(body) }
-      result = .success(try await read(try await client.execute(request, deadline: deadline)))
-    } catch {
-      result = .failure(error)
-    }
-    try? await client.shutdown()
-    return try result.get()
+    var request = CloudRequest(
+      method: method, url: "http://localhost\(path)", body: body, timeout: timeout, responseLimit: .max)
+    request.socketPath = socket
+    return try await read(try await CurlTransport(environment: [:], files: LocalFileSystem()).send(request))
   }
 
   /// Returns the failure for a request that the abstract socket does not serve.
@@ -226,16 +217,18 @@ package struct LocalAgent: Sendable {
   private func failure(for error: any Error, after time: Duration) async -> CommandFailure {
     switch error {
     case let error as AgentSocketError: CommandFailure(.configuration, "data-dir '\(folder)': \(error)")
-    case _ where isTimeout(error):
+    case let error as HTTPTransportError where error.code == .timedOut:
       CommandFailure(
         .unavailable,
         "the agent at \(socket) did not answer within \(GoDuration.format(time))",
         remedy: "see its log, and restart it if its process hangs")
-    case let error as IOError where error.errnoCode == EACCES || error.errnoCode == EPERM:
+    case let error as HTTPTransportError where error.cause == .deniedSocket:
       CommandFailure(.unavailable, "permission denied for \(socket)", remedy: ProcessUser.commandRemedy)
-    case _ where isBrokenConnection(error):
+    case let error as HTTPTransportError where error.code == .closed:
       CommandFailure(
         .unavailable, "the agent at \(socket) closed the connection before it had answered", remedy: "see its log")
+    case let error as HTTPTransportError where error.cause != .socket:
+      CommandFailure(.unavailable, error.message, remedy: DiscoveryError(error, in: "").remedy)
     case _ where await isFolderInUse():
       CommandFailure(
         .unavailable, "the agent runs, but does not listen at \(socket) at the moment",
@@ -247,23 +240,6 @@ package struct LocalAgent: Sendable {
         .unavailable, "no agent answers at \(socket)",
         remedy:
           "start one with '\(ProgramName.current) agent' and this data-dir, or name another folder with --data-dir")
-    }
-  }
-
-  private func isBrokenConnection(_ error: any Error) -> Bool {
-    switch error {
-    case let error as HTTPClientError: error == .remoteConnectionClosed
-    case let error as IOError: error.errnoCode == ECONNRESET || error.errnoCode == EPIPE
-    default: error as? HTTPParserError == .invalidEOFState
-    }
-  }
-
-  private func isTimeout(_ error: any Error) -> Bool {
-    switch error {
-    case let error as HTTPClientError: [.deadlineExceeded, .readTimeout, .connectTimeout].contains(error)
-    // The queue of the socket is full, because the agent does not accept connections.
-    case let error as IOError: error.errnoCode == EAGAIN
-    default: false
     }
   }
 }

@@ -13,6 +13,10 @@ public struct CloudClient: Sendable {
   /// The maximum size of a response with metadata or a token, in bytes.
   package static let textLimit = 1 << 20
 
+  /// Whether the current task renews a value that is still valid. Then each attempt gets only a quarter of the lookup's
+  /// time, so that the lookup can go on with that value.
+  @TaskLocal static var hasFallback: Bool = false
+
   private enum Attempt<Value: Sendable>: Sendable {
     case success(Value)
     case failure(DiscoveryError, isTransient: Bool)
@@ -64,6 +68,7 @@ public struct CloudClient: Sendable {
       try prepared.checkHeaders(provider: provider)
       if let tls = context.tls, prepared.tls == TLSOptions() { prepared.tls = tls }
       prepared.socketPath = context.socketPath
+      if Self.hasFallback { prepared.timeout = min(prepared.timeout, context.timeLimit / 4) }
       try checkEncryption(of: prepared)
       context.secrets.add(prepared.secrets)
       if prepared.header("Authorization")?.hasPrefix("Basic ") == true, !prepared.hasBasicKey {

@@ -3,13 +3,13 @@ package import JoinDiscovery
 // Metadata services are on this machine or next to it, so they accept a connection at once, or never.
 extension CloudRequest {
   /// Creates a request for a metadata service that is known to exist. It may have to get credentials from elsewhere
-  /// first, so it has the usual time for a request.
+  /// first, so it has more time than a probe.
   package static func metadata(
     _ url: String, headers: [(name: String, value: String)] = [], in context: DiscoveryContext
   ) -> CloudRequest {
     var request = metadataProbe(url, headers: headers)
     // The request ends before the lookup, which can then name the cause, or use credentials that have not expired yet.
-    request.timeout = min(CloudRequest(url: url).timeout, context.timeLimit * 9 / 10)
+    request.timeout = min(.seconds(15), context.timeLimit * 9 / 10)
     return request
   }
 

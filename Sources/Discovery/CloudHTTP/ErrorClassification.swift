@@ -173,7 +173,7 @@ extension HTTPTransportError.Cause {
     case .clientCertificateRefused:
       "use a client certificate that has not expired, from an issuer that the server trusts, with its intermediate certificates"
     case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
-    case .incompatibleClient: "build the program with the versions of the libraries that its release lists"
+    case .incompatibleClient: "install a libcurl that uses this OpenSSL, such as libcurl4 of Debian"
     case .proxyProtocol:
       "check that the proxy can reach the host, and that its URL has the right scheme: http, https or socks5"
     case .proxyLoginMissing, .proxyLoginRefused:

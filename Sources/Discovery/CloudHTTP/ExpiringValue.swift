@@ -75,8 +75,12 @@ package final class ExpiringValue<Value: Sendable>: Sendable {
   private func performRefresh(
     now: Date, _ refresh: @Sendable () async throws(DiscoveryError) -> (Value, expires: Date?)
   ) async throws(DiscoveryError) -> Value {
-    do {
-      let (value, expires) = try await refresh()
+    let hasFallback: Bool = state.withLock { $0.current.map { $0.expires ?? .distantFuture > now } ?? false }
+    do throws(DiscoveryError) {
+      let (value, expires) = try await CloudClient.$hasFallback.withValue(hasFallback || CloudClient.hasFallback) {
+        () async -> Result<(Value, expires: Date?), DiscoveryError> in
+        do throws(DiscoveryError) { return .success(try await refresh()) } catch { return .failure(error) }
+      }.get()
       finishRefresh(.success(value)) { $0.current = (value, expires) }
       return value
     } catch {

@@ -47,7 +47,7 @@ package struct URLParts: Sendable, Hashable {
   }
 
   /// The host, with brackets if it is an IPv6 address.
-  package var bracketedHost: String { host.contains(":") ? "[\(host)]" : host }
+  package var bracketedHost: String { host.bracketed }
 
   /// The value of a `Host` header: the host, and the port if it is not the default of the scheme.
   package var authority: String {
@@ -92,6 +92,11 @@ extension URLComponents {
     guard let number = port.flatMap(UInt16.init(exactly:)), number > 0 else { return nil }
     return (name, number)
   }
+}
+
+extension String {
+  /// This host as it is written before a port: with brackets if it is an IPv6 address.
+  var bracketed: String { contains(":") ? "[\(self)]" : self }
 }
 
 extension UInt8 {

@@ -53,7 +53,7 @@ package struct ConsulAgent: Sendable {
       let context = try await Consul.tls.apply(options, to: context) { _ in }
       let agent = try Consul.agentAddress(options)
       let token = try Consul.token(options, in: context)
-      let request = try CloudRequest(method: method, url: agent.endpoint.url(path))
+      let request = try CloudRequest(method: method, url: agent.endpoint.url(path), timeout: .seconds(15))
         .authorized(by: token.map { .token($0, in: "X-Consul-Token") }, provider: name)
       return try await read(agent.client(context, provider: name, retries: .none), request)
     }

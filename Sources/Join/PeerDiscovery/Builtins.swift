@@ -11,10 +11,10 @@ import Logging
     static let registry: ProviderRegistry = BuiltinProviders.registry
 
     let http: any HTTPTransport
-    private let client: AsyncHTTPTransport
+    private let client: CurlTransport
 
     init(environment: Environment, logger: Logger) {
-      client = AsyncHTTPTransport(environment: environment, files: LocalFileSystem())
+      client = CurlTransport(environment: environment, files: LocalFileSystem())
       http = LoggingTransport(client, clock: ContinuousClock(), logger: logger)
     }
 

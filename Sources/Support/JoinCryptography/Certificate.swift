@@ -25,8 +25,12 @@ package struct Certificate: Sendable, Hashable {
     return certificates
   }
 
-  /// Creates a certificate from its DER encoding, without checking it.
-  package init(der: [UInt8]) {
+  /// Returns the certificates of a PEM text, including those with trust settings, without parsing them.
+  package static func unchecked(in pem: String) -> [Certificate] {
+    PEMBlock.all(in: pem).filter { $0.label.hasSuffix("CERTIFICATE") }.compactMap(\.bytes).map(Certificate.init(der:))
+  }
+
+  private init(der: [UInt8]) {
     self.der = der
   }
 

@@ -18,7 +18,7 @@ package struct ChainError: Error, Sendable, Equatable {
     case weak
     /// A certificate is damaged, or used for something that it does not allow.
     case invalid
-    /// The trusted certificate that the chain needs cannot be parsed.
+    /// The issuer is unknown, and one of the trusted certificates cannot be parsed.
     case damagedIssuer
   }
 
@@ -32,8 +32,12 @@ package struct ChainError: Error, Sendable, Equatable {
     self.problem = problem
   }
 
-  /// Describes the error of a verification, which concerns one of the certificates.
-  init(of context: OpaquePointer?, culprit: ParsedCertificate, trusted: [ParsedCertificate]) {
+  /// Describes the error of a verification.
+  init(of context: OpaquePointer?) {
+    guard let culprit = ParsedCertificate(sharing: X509_STORE_CTX_get_current_cert(context)) else {
+      self.init(.invalid, "that cannot be verified: \(Libcrypto.takeError())")
+      return
+    }
     let error: Int32 = X509_STORE_CTX_get_error(context)
     let isOfServer: Bool = X509_STORE_CTX_get_error_depth(context) == 0
     let subject: String = isOfServer ? "that" : "from the issuer '\(Self.list(culprit.subject))', whose certificate"
@@ -42,8 +46,10 @@ package struct ChainError: Error, Sendable, Equatable {
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY, X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT,
       X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE, X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT,
       X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN, X509_V_ERR_CERT_SIGNATURE_FAILURE:
+      let namesake = X509_STORE_CTX_get_obj_by_subject(context, X509_LU_X509, X509_get_issuer_name(culprit.pointer))
+      defer { X509_OBJECT_free(namesake) }
       let hint: String =
-        if trusted.contains(where: { $0.subject == culprit.issuer }) {
+        if namesake != nil {
           ", and the trusted certificate of this name is another one"
         } else if error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT {
           ", which is the server itself"

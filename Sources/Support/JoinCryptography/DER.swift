@@ -33,23 +33,6 @@ enum DER {
     return isFirstBitSet ? [0] + significantBytes : Array(significantBytes)
   }
 
-  /// Returns the elements that follow each other in some bytes, up to the first invalid one.
-  static func elements(in bytes: ArraySlice<UInt8>) -> [(whole: ArraySlice<UInt8>, content: ArraySlice<UInt8>)] {
-    var elements: [(whole: ArraySlice<UInt8>, content: ArraySlice<UInt8>)] = []
-    // The fields of a certificate.
-    elements.reserveCapacity(8)
-    var rest: ArraySlice<UInt8> = bytes
-    while case let start = rest.startIndex, rest.popFirst() != nil, let first = rest.popFirst() {
-      let lengthSize: Int = first < 0x80 ? 0 : Int(first & 0x7F)
-      let length: Int = first < 0x80 ? Int(first) : rest.prefix(min(lengthSize, 4)).reduce(0) { $0 << 8 | Int($1) }
-      rest = rest.dropFirst(lengthSize)
-      guard lengthSize <= 4, length <= rest.count else { break }
-      elements.append((bytes[start..<rest.startIndex + length], rest.prefix(length)))
-      rest = rest.dropFirst(length)
-    }
-    return elements
-  }
-
   private static func element(tag: UInt8, _ content: [UInt8]) -> [UInt8] {
     if content.count < 0x80 { return [tag, UInt8(content.count)] + content }
     // Before a length of 128 or more, DER writes the number of bytes that the length needs.

@@ -12,6 +12,12 @@ final class ParsedCertificate {
     self.pointer = pointer
   }
 
+  /// Refers to a certificate that libcrypto already has; nil for a null pointer.
+  init?(sharing pointer: OpaquePointer?) {
+    guard let pointer, X509_up_ref(pointer) == 1 else { return nil }
+    self.pointer = pointer
+  }
+
   deinit {
     X509_free(pointer)
   }

@@ -173,7 +173,8 @@ struct AgeingAgent: Sendable {
 
   /// Reloads and lets the retry loop look up all entries, at least five times and until it has made `end` lookups.
   private func lookUp(until end: Int, copies: Int) async throws {
-    let entries = (1...copies).flatMap { number in BusyNetwork.entries.map { "\($0) max=\(number)" } }
+    let kinds = BusyNetwork.entries + BusyNetwork.hangingEntries
+    let entries = (1...copies).flatMap { number in kinds.map { "\($0) max=\(number)" } }
     for step in 1... {
       let start = try await lookups().total
       if step > 5, start >= end { return }

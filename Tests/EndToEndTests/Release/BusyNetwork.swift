@@ -14,18 +14,28 @@ struct BusyNetwork: Sendable {
     "provider=hcloud api_token=@file:./token endpoint=https://127.0.0.1:8443", "provider=file file=./missing",
     "provider=dns name=missing.invalid", "provider=http url=https://127.0.0.1:8443/hosts tls_server_name=other.test",
   ].map { "\($0) timeout=3s" }
+  /// Entries whose deadline cancels them: in the handshake, before the response, and in the middle of it.
+  static let hangingEntries = ["8444/", "8443/silent", "8443/endless"].map {
+    "provider=http url=https://127.0.0.1:\($0) timeout=300ms"
+  }
   /// Serves the folder `www` over TLS, and asks for a client certificate.
   private static let server = """
-    import functools, http.server, ssl, sys
+    import functools, http.server, socketserver, ssl, sys, threading
     class Files(http.server.SimpleHTTPRequestHandler):
-        def do_GET(self): self.send_error(403) if self.path == "/denied" else super().do_GET()
+        def do_GET(self):
+            if self.path == "/endless": self.wfile.write(b"HTTP/1.1 200 OK\\r\\nContent-Length: 9\\r\\n\\r\\n10.")
+            if self.path in ("/silent", "/endless"): return self.rfile.read()
+            self.send_error(403) if self.path == "/denied" else super().do_GET()
         def log_message(self, *arguments): pass
-    http.server.ThreadingHTTPServer.request_queue_size = 256
+    socketserver.TCPServer.request_queue_size = 256
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 8443), functools.partial(Files, directory=sys.argv[1]))
     tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=sys.argv[2] + "/ca.pem")
     tls.verify_mode = ssl.CERT_OPTIONAL
     tls.load_cert_chain(sys.argv[2] + "/server.pem", sys.argv[2] + "/server.key")
     server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    silent = socketserver.ThreadingTCPServer(("127.0.0.1", 8444), lambda client, *_: client.makefile("rb").read())
+    threading.Thread(target=silent.serve_forever).start()
+    server.handle_error = silent.handle_error = lambda *_: None
     print("serving", flush=True)
     server.serve_forever()
     """

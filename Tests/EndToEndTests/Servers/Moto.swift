@@ -30,7 +30,7 @@ struct Moto: Sendable {
   }
 
   let url: String
-  let transport: AsyncHTTPTransport
+  let transport: CurlTransport
 
   /// Creates a user with these permissions and an access key. Takes 3 calls, or 2 without permissions.
   func makeUser(_ name: String, allowing actions: [String] = []) async throws -> Key {
@@ -168,7 +168,7 @@ func withMoto<Result: Sendable>(setupCalls: Int, _ body: (Moto) async throws -> 
   return try await withProcess(Moto.python, arguments, environment: environment) { process in
     let line = try await process.waitForLine(containing: "Running on")
     let port = try #require(line.firstMatch(of: /127\.0\.0\.1:(\d+)/)).1
-    return try await AsyncHTTPTransport.with(environment: [:]) { transport in
+    return try await CurlTransport.with(environment: [:]) { transport in
       try await body(Moto(url: "http://127.0.0.1:\(port)/", transport: transport))
     }
   }

@@ -14,11 +14,11 @@ struct RealKeystone: Sendable {
   /// The URL without a version.
   let url: String
   let expiredToken: String
-  private let transport: AsyncHTTPTransport
+  private let transport: CurlTransport
   private var token = ""
 
   /// Signs in as the administrator.
-  fileprivate init(url: String, expiredToken: String, transport: AsyncHTTPTransport) async throws {
+  fileprivate init(url: String, expiredToken: String, transport: CurlTransport) async throws {
     self.url = url
     self.expiredToken = expiredToken
     self.transport = transport
@@ -73,7 +73,7 @@ struct RealKeystone: Sendable {
 
 /// Runs a Keystone for as long as `body` runs, and passes it to `body` with a transport for lookups.
 func withRealKeystone<Result: Sendable>(
-  _ body: (RealKeystone, AsyncHTTPTransport) async throws -> Result
+  _ body: (RealKeystone, CurlTransport) async throws -> Result
 ) async throws -> Result {
   try await withTemporaryFolder { folder in
     let arguments = [BuiltTool.source("keystone/serve.py"), folder, RealKeystone.password]
@@ -81,7 +81,7 @@ func withRealKeystone<Result: Sendable>(
       // The first start is slow because Python compiles all modules.
       let line = try await process.waitForLine(containing: "listening on ", within: .seconds(180))
       let expired = try await process.waitForLine(containing: "expired ")
-      return try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      return try await CurlTransport.with(environment: [:]) { transport in
         let keystone = try await RealKeystone(
           url: String(line.trimmingPrefix("listening on ")), expiredToken: String(expired.trimmingPrefix("expired ")),
           transport: transport)

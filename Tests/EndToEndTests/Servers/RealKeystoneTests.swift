@@ -14,7 +14,7 @@ struct RealKeystoneTests {
   /// A Keystone with two domains, and a compute service with two regions. One fake Nova serves all endpoints.
   private struct Cloud: Sendable {
     let keystone: RealKeystone
-    let transport: AsyncHTTPTransport
+    let transport: CurlTransport
     let nova: FakeHTTPServer
     /// A user of the domain Corp who has a role only in the project `jobs`.
     let readerID: String
@@ -22,7 +22,7 @@ struct RealKeystoneTests {
     /// An application credential of the administrator.
     let credentialID: String
 
-    init(_ keystone: RealKeystone, _ transport: AsyncHTTPTransport, _ nova: FakeHTTPServer) async throws {
+    init(_ keystone: RealKeystone, _ transport: CurlTransport, _ nova: FakeHTTPServer) async throws {
       self.keystone = keystone
       self.transport = transport
       self.nova = nova

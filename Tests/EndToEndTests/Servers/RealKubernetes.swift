@@ -18,7 +18,7 @@ struct RealKubernetes: Sendable {
 
   let port: UInt16
   let authority: TestAuthority
-  fileprivate let transport: AsyncHTTPTransport
+  fileprivate let transport: CurlTransport
 
   private var url: String { "https://127.0.0.1:\(port)" }
 
@@ -128,7 +128,7 @@ struct RealKubernetes: Sendable {
 
 /// Runs an API server for as long as `body` runs, and passes it to `body` with a transport for lookups.
 func withRealKubernetes<Result: Sendable>(
-  _ body: (RealKubernetes, AsyncHTTPTransport) async throws -> Result
+  _ body: (RealKubernetes, CurlTransport) async throws -> Result
 ) async throws -> Result {
   try await withTestAuthority(names: "IP:127.0.0.1") { authority in
     try await withEtcd(in: authority.path("etcd")) { etcd in
@@ -156,7 +156,7 @@ func withRealKubernetes<Result: Sendable>(
         RealKubernetes.program, arguments, environment: ["HOME": authority.folder]
       ) { process in
         try await process.waitForLine(containing: "Serving securely on", within: .seconds(180))
-        return try await AsyncHTTPTransport.with(environment: [:]) { transport in
+        return try await CurlTransport.with(environment: [:]) { transport in
           let server = RealKubernetes(port: port, authority: authority, transport: transport)
           try await eventually("a ready API server", within: .seconds(180), seen: { process.errors }) {
             try await server.isReady

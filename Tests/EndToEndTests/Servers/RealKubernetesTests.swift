@@ -15,7 +15,7 @@ struct RealKubernetesTests {
 
   private struct Cluster: Sendable {
     let server: RealKubernetes
-    let transport: AsyncHTTPTransport
+    let transport: CurlTransport
     let log: LogCapture
 
     func lookUp(

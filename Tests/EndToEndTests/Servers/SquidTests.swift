@@ -14,7 +14,7 @@ struct SquidTests {
   ) async -> Result<(status: Int, body: String), HTTPTransportError> {
     let proxy = "http://\(credentials)127.0.0.1:\(proxyPort)"
     let environment = variables.merging(["HTTP_PROXY": proxy, "HTTPS_PROXY": proxy]) { $1 }
-    return await AsyncHTTPTransport.with(environment: Environment(environment)) { transport in
+    return await CurlTransport.with(environment: Environment(environment)) { transport in
       do throws(HTTPTransportError) {
         let response = try await transport.send(CloudRequest(url: url))
         let body = (try? await response.body.collect(limit: 1 << 20)) ?? []
@@ -121,7 +121,7 @@ private enum Squid {
       return try await withProcess(program, ["-n", name, "-N", "-d", "1", "-f", "\(folder)/squid.conf"]) { process in
         try await process.waitForLine(containing: "Accepting HTTP Socket connections")
         // Squid writes this line a moment before it accepts connections.
-        try await AsyncHTTPTransport.with(environment: [:]) { transport in
+        try await CurlTransport.with(environment: [:]) { transport in
           try await eventually("squid accepts connections") {
             do throws(HTTPTransportError) {
               _ = try await transport.send(CloudRequest(url: "http://127.0.0.1:\(port)/"))

@@ -33,7 +33,7 @@ struct VSphereAgainstVCSimTests {
 
   /// Looks up machines by tag. Returns the report, the addresses with their machines in order, and the API calls.
   private func lookUp(
-    at center: VCSim, _ transport: AsyncHTTPTransport, category: String = "dkron-role", tag: String = "dkron-server",
+    at center: VCSim, _ transport: CurlTransport, category: String = "dkron-role", tag: String = "dkron-server",
     password: String? = nil, options: String = "insecure_ssl=true", log: LogCapture
   ) async throws -> (report: EntryReport, found: [String], calls: [String]) {
     let entry =
@@ -51,7 +51,7 @@ struct VSphereAgainstVCSimTests {
   func machines() async throws {
     let log = LogCapture()
     try await withVCSim(Self.inventory) { center in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let all = try await lookUp(at: center, transport, log: log)
         #expect(all.report.error == nil)
         #expect(
@@ -95,7 +95,7 @@ struct VSphereAgainstVCSimTests {
   func mistakes() async throws {
     let log = LogCapture()
     try await withVCSim(Self.inventory) { center in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let untrusted = try await lookUp(at: center, transport, options: "", log: log)
         #expect(untrusted.report.error?.code == .unreachable)
         #expect(untrusted.report.error?.message.contains("certificate") == true)
@@ -132,7 +132,7 @@ struct VSphereAgainstVCSimTests {
 
       // With the root certificate in a file, the lookup needs no insecure_ssl and does not mention it.
       let roots = Environment(["SSL_CERT_FILE": center.authority.path("ca.pem")])
-      try await AsyncHTTPTransport.with(environment: roots) { transport in
+      try await CurlTransport.with(environment: roots) { transport in
         let trusted = try await lookUp(at: center, transport, options: "", log: log)
         #expect(trusted.found.count == 5)
         #expect(!trusted.report.warnings.contains { $0.contains("insecure_ssl") })
@@ -148,7 +148,7 @@ struct VSphereAgainstVCSimTests {
     }
     let categories = [VCSim.Category(name: "dkron-role", tags: ["dkron-server"])]
     try await withVCSim(VCSim.Inventory(categories: categories, machines: machines)) { center in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let all = try await lookUp(at: center, transport, log: LogCapture())
         #expect(all.report.error == nil)
         #expect(all.report.found == 1000)

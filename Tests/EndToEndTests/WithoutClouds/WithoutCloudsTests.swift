@@ -13,15 +13,15 @@ private let folder = ProcessInfo.processInfo.environment["DKRON_WITHOUT_CLOUDS"]
 struct WithoutCloudsTests {
   private func program() throws -> String { "\(try #require(folder))/WithoutClouds" }
 
-  @Test("The build compiles no HTTP client and no BoringSSL, and the program needs neither Expat nor LibYAML")
+  @Test("The build compiles no HTTP client, and the program needs neither libcurl, Expat nor LibYAML")
   func leftOut() async throws {
     let objects = try await runTool("find", [try #require(folder) + "/", "-name", "*.o"])
     #expect(objects.contains("/DNSProviders.build/"))
-    for module in ["AsyncHTTPClient", "CNIOBoringSSL", "NIOHTTP1", "CloudHTTP", "JoinProviders", "YAMLTree"] {
+    for module in ["NIOHTTP1", "CloudHTTP", "JoinProviders", "YAMLTree"] {
       #expect(!objects.contains("/\(module).build/"), "\(module)")
     }
     let libraries = try await runTool("ldd", [try program()])
-    #expect(libraries.contains("libcrypto") && !libraries.contains(/libexpat|libyaml/), "\(libraries)")
+    #expect(libraries.contains("libcrypto") && !libraries.contains(/libcurl|libssl|libexpat|libyaml/), "\(libraries)")
   }
 
   @Test(

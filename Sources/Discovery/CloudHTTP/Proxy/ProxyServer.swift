@@ -71,7 +71,7 @@ package struct ProxyServer: Sendable, Hashable {
   }
 
   /// The host and port.
-  package var address: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  package var address: String { "\(host.bracketed):\(port)" }
 
   /// The credentials for the header `Proxy-Authorization: Basic`, in base64; nil without a user name.
   package var basicCredentials: Secret? {

@@ -1,9 +1,8 @@
 import FoundationEssentials
-import JoinCryptography
 import JoinDiscovery
 package import LocalSystem
 
-/// A folder with certificates. In an indexed one, `openssl rehash` has created links such as `5ed36f99.0`.
+/// A folder with certificates.
 package struct CertificateFolder {
   /// Lists a folder as if it were a file with a NUL after each name, so that a caller can stop waiting for it.
   private struct Listing: FileSystem {
@@ -22,18 +21,6 @@ package struct CertificateFolder {
   /// Refers to the folder at a path. It does not have to exist.
   package init(_ path: String) {
     self.path = path
-  }
-
-  /// Returns the content of the links for a subject, whose numbers begin at 0.
-  func pem(of subject: CertificateIndex.NameHash, in files: any FileSystem) -> String {
-    var pem: [UInt8] = []
-    for number in 0..<Self.countLimit where pem.count < Self.sizeLimit {
-      guard let bytes = try? files.readUTF8("\(path)/\(subject).\(number)", limit: Self.sizeLimit - pem.count) else {
-        break
-      }
-      pem += bytes + [UInt8(ascii: "\n")]
-    }
-    return String(decoding: pem, as: UTF8.self)
   }
 
   /// Returns the content of all readable files with certificates.

@@ -7,8 +7,8 @@ import Synchronization
 
 /// Chooses the address at which a server or proxy with a host name is reached.
 ///
-/// AsyncHTTPClient gets only addresses. It would resolve one name at a time, so a name without an answer would delay
-/// all other requests.
+/// libcurl gets only one address. It would try those of one family in turn, so a dead one would use up half of the
+/// time for the connection and its handshakes.
 final class ServerAddresses: Sendable {
   struct Server: Hashable, Sendable {
     let host: String
@@ -47,7 +47,7 @@ final class ServerAddresses: Sendable {
       }
     chosen.withLock { chosen in
       if chosen.count >= Self.limit { chosen = [:] }
-      chosen[server] = (address, .now() + ClientSettings.idleTimeout)
+      chosen[server] = (address, .now() + TimeAmount(TransferLoop.idleTimeout))
     }
     return (address, address == last?.address)
   }

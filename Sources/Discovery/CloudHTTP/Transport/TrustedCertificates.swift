@@ -6,12 +6,21 @@ import Synchronization
 /// The root certificates of this machine: as in Go, those of one file and of some folders. `SSL_CERT_FILE` replaces
 /// only the file of the system, and `SSL_CERT_DIR` only its folders.
 ///
+/// Parsing all certificates of a system takes as long as a lookup. So at first, only those that a variable adds are
+/// read, and OpenSSL finds the others through the index of the system's folders. It gets no other folder, since one that
+/// hangs would stop all requests.
+///
 /// The methods read files, so call them on a `BlockingExecutor`.
 final class TrustedCertificates: Sendable {
-  /// What is read if the index of the folders lacks an issuer, the cheaper one first.
-  enum Source: CaseIterable {
-    case file, folders
+  private struct State {
+    /// The certificates of the machine that have been read; nil before the first use.
+    var machine: [Certificate]?
+    /// The stores of the latest requests, by the digests of their options.
+    var stores: [(digest: [UInt8], store: TrustStore)] = []
   }
+
+  /// The maximum number of stores that are kept.
+  private static let limit: Int = 16
 
   private static let systemFolders: [String] = ["/etc/ssl/certs", "/etc/pki/tls/certs"]
   /// The bundles of Debian, Fedora, SUSE, OpenELEC, RHEL and Alpine. The first one that exists counts.
@@ -23,8 +32,7 @@ final class TrustedCertificates: Sendable {
   private let file: String?
   private let folders: [String]
   private let fileSystem: any FileSystem
-  /// The results of `read`.
-  private let known: Mutex<[Source: CertificateIndex]> = Mutex([:])
+  private let state = Mutex(State())
 
   /// Reads the environment variables, but not the files.
   init(_ environment: Environment, files: any FileSystem) {
@@ -33,59 +41,88 @@ final class TrustedCertificates: Sendable {
     fileSystem = files
   }
 
-  /// Returns the certificates with these subjects that a folder has in its index. Most systems have such an index, so
-  /// that nothing else has to be read.
-  func indexedCertificates(of subjects: [CertificateIndex.NameHash]) throws(HTTPTransportError) -> [Certificate] {
-    let files = TimedFileSystem(fileSystem)
-    let pem: [String] = folders.flatMap { folder in subjects.map { CertificateFolder(folder).pem(of: $0, in: files) } }
-    try Self.checkReads(of: files)
-    return CertificateIndex(pem: pem.joined()).certificates(of: subjects)
-  }
-
-  /// Returns the certificates with these subjects that `read` has found.
-  func knownCertificates(of subjects: [CertificateIndex.NameHash]) -> [Certificate] {
-    known.withLock { known in Source.allCases.flatMap { known[$0]?.certificates(of: subjects) ?? [] } }
-  }
-
-  /// Reads all certificates of a source. Throws if some may be missing, or if a variable names none. If it finds none,
-  /// those of the last call stay in use.
-  func read(_ source: Source) throws(HTTPTransportError) {
-    let files = TimedFileSystem(fileSystem)
-    let certificates = CertificateIndex(
-      pem: source == .file ? try bundle(in: files) : folders.map { CertificateFolder($0).pem(in: files) }.joined())
-    if !certificates.isEmpty { known.withLock { $0[source] = certificates } }
-    try Self.checkReads(of: files)
-    guard certificates.isEmpty else { return }
-    if source == .file, let file {
-      throw Self.invalid("SSL_CERT_FILE: no PEM certificate in \(FileError.shownPath(file))")
+  /// Returns the certificates that a peer may rely on. Throws if its options should have some, but have none.
+  func store(for peer: TLSPeer) throws(HTTPTransportError) -> TrustStore {
+    if peer.usesMachineRoots, state.withLock({ $0.machine == nil }) {
+      let added: [Certificate] = read(withSystem: false).certificates
+      state.withLock { $0.machine = $0.machine ?? added }
     }
+    // The lock is held while parsing, so that the requests to many regions share the work.
+    return try state.withLock { state throws(HTTPTransportError) in
+      if let known = state.stores.first(where: { $0.digest == peer.digest }) { return known.store }
+      let own: [Certificate] = Certificate.unchecked(in: peer.options.rootsPEM ?? peer.options.additionalRootsPEM ?? "")
+      if own.isEmpty, !peer.usesMachineRoots {
+        throw Self.invalid("cannot read the root certificates, as in cacert: the PEM data is invalid")
+      }
+      let store =
+        peer.usesMachineRoots
+        ? TrustStore(own + (state.machine ?? []), indexedFolders: folders.filter(Self.systemFolders.contains))
+        : TrustStore(own, indexedFolders: [])
+      state.stores = state.stores.suffix(Self.limit - 1) + [(peer.digest, store)]
+      return store
+    }
+  }
+
+  /// Reads all certificates of the machine. If they have changed, each peer gets a new store.
+  ///
+  /// Returns an error if some may be missing, or if a variable names none. Then the known ones stay in use too.
+  func readAll() -> HTTPTransportError? {
+    let (found, fault) = read(withSystem: true)
+    state.withLock { state in
+      let all: [Certificate] = fault == nil ? found : Self.withoutRepeats((state.machine ?? []) + found)
+      if all != state.machine { state = State(machine: all) }
+    }
+    return fault
+  }
+
+  private func read(withSystem: Bool) -> (certificates: [Certificate], fault: HTTPTransportError?) {
+    let files = TimedFileSystem(fileSystem)
+    var fault: HTTPTransportError?
+    var inFile: [Certificate] = []
+    if withSystem || file.map(Self.systemBundles.contains) == false {
+      do { inFile = try bundle(in: files) } catch { fault = error }
+    }
+    let inFolders: [Certificate] = folders.filter { withSystem || !Self.systemFolders.contains($0) }
+      .flatMap { Certificate.unchecked(in: CertificateFolder($0).pem(in: files)) }
+    fault = fault ?? Self.temporaryFault(of: files)
     // Beside a file, an empty folder is the way to trust nothing else.
-    if source == .folders, file == nil, folders != Self.systemFolders {
+    if inFolders.isEmpty, file == nil, folders != Self.systemFolders {
       let paths: String = folders.map(FileError.shownPath).joined(separator: " and ")
-      throw Self.invalid("SSL_CERT_DIR: no PEM certificate in \(paths)")
+      fault = fault ?? Self.invalid("SSL_CERT_DIR: no PEM certificate in \(paths)")
     }
+    return (Self.withoutRepeats(inFile + inFolders), fault)
   }
 
-  private func bundle(in files: TimedFileSystem) throws(HTTPTransportError) -> String {
+  private func bundle(in files: TimedFileSystem) throws(HTTPTransportError) -> [Certificate] {
     for path in file.map({ [$0] }) ?? Self.systemBundles {
+      let pem: [UInt8]
       do {
-        return String(decoding: try files.readUTF8(path, limit: CertificateFolder.sizeLimit), as: UTF8.self)
+        pem = try files.readUTF8(path, limit: CertificateFolder.sizeLimit)
       } catch {
         if file == nil || error.shortage != nil { continue }
         let shown = FileError(path: FileError.shownPath(path), reason: error.reason)
         throw Self.invalid("SSL_CERT_FILE: \(shown)", cause: .unreadableFile(error.reason))
       }
+      let certificates: [Certificate] = Certificate.unchecked(in: String(decoding: pem, as: UTF8.self))
+      guard certificates.isEmpty, file != nil else { return certificates }
+      throw Self.invalid("SSL_CERT_FILE: no PEM certificate in \(FileError.shownPath(path))")
     }
-    return ""
+    return []
   }
 
-  /// Throws if a file is missing only because it could not be read now. Its certificates would seem untrusted.
-  private static func checkReads(of files: TimedFileSystem) throws(HTTPTransportError) {
-    guard let error = files.temporaryFailure else { return }
+  /// Returns an error if a file is missing only because it could not be read now. Its certificates seem untrusted.
+  private static func temporaryFault(of files: TimedFileSystem) -> HTTPTransportError? {
+    guard let error = files.temporaryFailure else { return nil }
     if let shortage = error.shortage {
-      throw invalid("cannot read the trusted certificates: \(shortage.cause)", cause: .shortage(shortage))
+      return invalid("cannot read the trusted certificates: \(shortage.cause)", cause: .shortage(shortage))
     }
-    throw invalid("cannot read the trusted certificates: \(error)", cause: .unreadableFile(.timedOut))
+    return invalid("cannot read the trusted certificates: \(error)", cause: .unreadableFile(.timedOut))
+  }
+
+  /// A system has each certificate in its file, in its folder, and in the index there.
+  private static func withoutRepeats(_ certificates: [Certificate]) -> [Certificate] {
+    var seen: Set<Certificate> = []
+    return certificates.filter { seen.insert($0).inserted }
   }
 
   private static func invalid(_ message: String, cause: HTTPTransportError.Cause? = nil) -> HTTPTransportError {

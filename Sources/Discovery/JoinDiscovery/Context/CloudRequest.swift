@@ -12,9 +12,11 @@ public struct CloudRequest: HTTPMessage, Sendable {
   public var body: [UInt8]
   /// The secrets in the URL, headers and body. They are masked in error messages, because a server may repeat them.
   public var secrets: [Secret]
-  /// How long the whole exchange may take, until the last byte of the response.
+  /// How long the whole exchange may take, until the last byte of the response. The lookup may end it earlier.
   public var timeout: Duration
-  /// How long it may take until the server or proxy accepts the connection. Only `timeout` limits a tunnel and TLS.
+  /// How long it may take until the server or proxy accepts the connection.
+  ///
+  /// Together with its tunnel and TLS, a connection has 15 s, or this time if it is longer.
   public var connectTimeout: Duration
   /// The maximum size of the response body after decompression, in bytes.
   public var responseLimit: Int
@@ -33,10 +35,11 @@ public struct CloudRequest: HTTPMessage, Sendable {
 
   /// Creates a request.
   ///
-  /// By default, it may take 15 s in total and 3 s to connect, and the body of the response is limited to 64 MiB.
+  /// By default, it has 3 s to connect, and may then take as long as the lookup, up to a day. The body of the response is
+  /// limited to 64 MiB.
   public init(
     method: String = "GET", url: String, headers: [(name: String, value: String)] = [], body: [UInt8] = [],
-    secrets: [Secret] = [], timeout: Duration = .seconds(15), connectTimeout: Duration = .seconds(3),
+    secrets: [Secret] = [], timeout: Duration = .seconds(86_400), connectTimeout: Duration = .seconds(3),
     responseLimit: Int = 64 << 20, bypassesProxy: Bool = false, tls: TLSOptions = TLSOptions()
   ) {
     self.method = method

@@ -120,7 +120,7 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
     case damagedIssuer
     /// A file with trusted certificates cannot be read.
     case unreadableFile(FileError.Reason)
-    /// The process lacks a descriptor or thread to read such a file.
+    /// The process lacks a descriptor or a thread.
     case shortage(Shortage)
     /// The certificate of the server does not name the host.
     case otherHostName
@@ -130,7 +130,7 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
     case clientCertificateRefused
     /// The server and this machine have no version or cipher in common.
     case incompatibleTLS
-    /// The HTTP library has not let this program prepare a connection.
+    /// The libcurl of this machine does not use the same OpenSSL as this program.
     case incompatibleClient
     /// The proxy does not answer as its scheme requires.
     case proxyProtocol

@@ -102,13 +102,18 @@ package struct DiscoverySession: Sendable {
     report: @escaping @Sendable (SeedPage) async throws -> Void
   ) async -> DiscoveryError? {
     let names = PendingNames()
+    let requests = PendingRequests()
     do {
       let result: DiscoveryError?? = try await withTimeLimit(timeLimit, clock: context.clock) {
         await PendingNames.$current.withValue(names) {
-          await run(lookup, timeLimit: timeLimit, collector: collector, report: report)
+          await PendingRequests.$current.withValue(requests) {
+            await run(lookup, timeLimit: timeLimit, collector: collector, report: report)
+          }
         }
       } onTimeout: {
-        collector.stop(lookup.timeoutError(after: timeLimit, pages: collector.results.pages), waitingFor: names.first)
+        let request: String? = names.first == nil ? requests.first : nil
+        let error = lookup.timeoutError(after: timeLimit, pages: collector.results.pages, request: request)
+        collector.stop(error, waitingFor: names.first)
       }
       // After a timeout, `collector` contains the error.
       guard case let error?? = result else { return nil }

@@ -25,15 +25,19 @@ struct Lookup: Sendable {
   /// How to give the lookup more time; nil for hosts and templates, which have no options.
   var moreTimeRemedy: String? { rowNoun == nil ? nil : "allow more time with timeout=" }
 
-  func timeoutError(after timeLimit: Duration, pages: Int) -> DiscoveryError {
+  /// Returns the error at the deadline. `request` is what an HTTP request is waiting for then.
+  func timeoutError(after timeLimit: Duration, pages: Int, request: String?) -> DiscoveryError {
     let duration = GoDuration.format(timeLimit)
     if let (name, remedy) = waitingFor() {
       return DiscoveryError(
         .timedOut, in: source, "timed out after \(duration) while waiting for \(name)", remedy: remedy)
     }
     let progress = pages == 0 ? "no answer" : "only \(pages) \(pages == 1 ? "page" : "pages") of results"
-    let remedy = moreTimeRemedy.map { pages == 0 ? "check that the service can be reached, or \($0)" : $0 } ?? ""
-    return DiscoveryError(.timedOut, in: source, "\(progress) within \(duration)", remedy: remedy)
+    let check: String =
+      request == nil ? "check that the service can be reached" : "check the service and the path to it"
+    let remedy = moreTimeRemedy.map { pages == 0 ? "\(check), or \($0)" : $0 } ?? ""
+    let step: String = request.map { ", while waiting for \($0)" } ?? ""
+    return DiscoveryError(.timedOut, in: source, "\(progress) within \(duration)\(step)", remedy: remedy)
   }
 
   var cancellationError: DiscoveryError {

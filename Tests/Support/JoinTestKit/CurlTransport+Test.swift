@@ -11,12 +11,12 @@ private struct WithoutSystemRoots: FileSystem {
   }
 }
 
-extension AsyncHTTPTransport {
+extension CurlTransport {
   /// Runs `body` with a transport that uses the network and has no system roots, and then shuts the transport down.
   package static func with<Value>(
-    environment: Environment, _ body: (AsyncHTTPTransport) async throws -> Value
+    environment: Environment, _ body: (CurlTransport) async throws -> Value
   ) async rethrows -> Value {
-    let transport = AsyncHTTPTransport(environment: environment, files: WithoutSystemRoots())
+    let transport = CurlTransport(environment: environment, files: WithoutSystemRoots())
     do {
       let value = try await body(transport)
       await transport.shutdown()

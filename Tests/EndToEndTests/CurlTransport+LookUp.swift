@@ -5,7 +5,7 @@ import JoinProviders
 import JoinTestKit
 import LocalSystem
 
-extension AsyncHTTPTransport {
+extension CurlTransport {
   /// Looks up an entry over this transport. Returns the report and all seeds.
   func lookUp(
     _ entry: String, environment: Environment = [:], files: [String: String] = [:],

@@ -1,4 +1,3 @@
-import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
@@ -6,13 +5,15 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import CloudHTTP
+
 @Suite("HTTP requests to a local server", .realTime)
-struct AsyncHTTPTransportTests {
+struct CurlTransportTests {
   /// Sends a request and reads its response. Returns the error, or nil if there is none.
   static func failure(
     of request: CloudRequest, environment: Environment = [:]
   ) async -> HTTPTransportError? {
-    await AsyncHTTPTransport.with(environment: environment) { transport in
+    await CurlTransport.with(environment: environment) { transport in
       do {
         _ = try await transport.send(request).body.collect(limit: .max)
         return nil
@@ -31,10 +32,9 @@ struct AsyncHTTPTransportTests {
       configure(&request)
       let error = try await withDeadline(for: "a response or an error") { [request] in await failure(of: request) }
       if let error {
-        // Messages name the server, but neither the query, which may be secret, nor the error type of the HTTP library.
+        // Messages name the server, but not the query, which may be secret.
         #expect(error.message.contains("127.0.0.1:\(server.port)"), "\(error)")
         #expect(!error.message.contains("canary"))
-        #expect(!error.message.contains("HTTPClientError"))
       }
       try await withDeadline(for: "the end of all connections") { try await server.waitForDisconnection() }
       return error
@@ -44,7 +44,7 @@ struct AsyncHTTPTransportTests {
   @Test("A request arrives unchanged, with the headers that the transport adds")
   func request() async throws {
     try await withFakeHTTPServer(answering: { .text(201, headers: [("X-Seen", "a")], $0.text) }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let request = CloudRequest(
           method: "POST", url: server.url("/a%20b/c?x=1%2B2&y=~z"), headers: [("X-Mine", "one")],
           body: Array("hello".utf8)
@@ -67,7 +67,7 @@ struct AsyncHTTPTransportTests {
   @Test("Connections are reused")
   func reuse() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         for _ in 0..<5 { _ = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100) }
       }
       #expect(server.requests.count == 5)
@@ -75,23 +75,29 @@ struct AsyncHTTPTransportTests {
     }
   }
 
-  @Test("Connections stay open only to a limited number of servers")
+  @Test("Only a limited number of connections stay open")
   func keptConnections() async throws {
-    try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { proxy in
-      try await AsyncHTTPTransport.with(environment: ["HTTP_PROXY": proxy.url("")]) { transport in
-        for number in Array(0...128) + [0] {
-          _ = try await transport.send(CloudRequest(url: "http://server-\(number).test/")).body.collect(limit: 100)
+    try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
+      try await withTunnelProxy { proxy in
+        try await CurlTransport.with(environment: ["HTTP_PROXY": "socks5://127.0.0.1:\(proxy.port)"]) { transport in
+          let limit = TransferLoop.connectionLimit
+          for number in 0..<limit + 2 {
+            let request = CloudRequest(url: "http://server-\(number).test:\(server.port)/")
+            _ = try await transport.send(request).body.collect(limit: 100)
+          }
+          #expect(server.connectionCount == limit + 2)
+          try await withDeadline(.seconds(20), for: "the end of the oldest connections") {
+            try await server.waitForDisconnection(except: limit)
+          }
         }
       }
-      let closes = proxy.requests.map { $0.header("connection") == "close" }
-      #expect(closes.first == false && closes.suffix(2) == [true, false])
     }
   }
 
   @Test("A redirect is not followed, but returned as a response")
   func redirect() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(302, headers: [("Location", "/other")]) }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let status = try await transport.send(CloudRequest(url: server.url("/"))).status
         #expect(status == 302)
       }
@@ -127,7 +133,7 @@ struct AsyncHTTPTransportTests {
   @Test("A large body arrives completely")
   func largeBody() async throws {
     try await withFakeHTTPServer(answering: { _ in .chunked(byteCount: 3_000_000) }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         var count = 0
         for try await piece in try await transport.send(CloudRequest(url: server.url("/"))).body {
           count += piece.count
@@ -144,7 +150,7 @@ struct AsyncHTTPTransportTests {
       guard request.header("accept-encoding") == "gzip" else { return .text(400) }
       return .complete(status: 200, headers: [("Content-Encoding", "gzip")], body: compressed)
     }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let body = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100)
         #expect(String(decoding: body, as: UTF8.self) == "hello, hello, hello")
       }
@@ -223,7 +229,7 @@ struct AsyncHTTPTransportTests {
     try await withFakeHTTPServer(answering: { _ in answer }) { server in
       let hasBodyStarted = AwaitableValue(false)
       try await withDeadline(for: "the end of a cancelled response") {
-        try await AsyncHTTPTransport.with(environment: [:]) { transport in
+        try await CurlTransport.with(environment: [:]) { transport in
           let response = try await transport.send(CloudRequest(url: server.url("/"), timeout: .seconds(600)))
           await withTaskGroup(of: Void.self) { group in
             group.addTask {
@@ -243,7 +249,7 @@ struct AsyncHTTPTransportTests {
   @Test("The connection is closed if the body of a response is never read")
   func unreadBody() async throws {
     try await withFakeHTTPServer(answering: { _ in .chunked(byteCount: 50_000_000) }) { server in
-      try await AsyncHTTPTransport.with(environment: [:]) { transport in
+      try await CurlTransport.with(environment: [:]) { transport in
         let status = try await transport.send(CloudRequest(url: server.url("/"))).status
         #expect(status == 200)
         try await withDeadline(for: "the end of the connection") { try await server.waitForDisconnection() }
@@ -255,7 +261,7 @@ struct AsyncHTTPTransportTests {
   func noShutdown() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
       do {
-        let transport = AsyncHTTPTransport(environment: [:], files: LocalFileSystem())
+        let transport = CurlTransport(environment: [:], files: LocalFileSystem())
         _ = try await transport.send(CloudRequest(url: server.url("/"))).body.collect(limit: 100)
       }
       try await withDeadline(for: "the end of all connections") { try await server.waitForDisconnection() }
@@ -265,7 +271,7 @@ struct AsyncHTTPTransportTests {
   @Test("After a shutdown, all requests fail, and another shutdown has no effect")
   func shutdown() async throws {
     try await withFakeHTTPServer(answering: { _ in .text(200, "ok") }) { server in
-      let transport = AsyncHTTPTransport(environment: [:], files: LocalFileSystem())
+      let transport = CurlTransport(environment: [:], files: LocalFileSystem())
       _ = try await transport.send(CloudRequest(url: server.url("/")))
       await transport.shutdown()
       await transport.shutdown()
