@@ -76,7 +76,7 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], fixtures: Bool =
 
 let package = Package(
   name: "dkron",
-  // SwiftPM makes a product of the program anyway. If it were listed, users of the libraries would download its packages.
+  // SwiftPM makes a product of the program anyway. If it were listed, library users would download its packages.
   products: [
     .library(name: "PeerDiscovery", targets: ["PeerDiscovery"]),
     .library(name: "PeerGossip", targets: ["PeerGossip"]),
