@@ -9,6 +9,12 @@ import Testing
 
 @Suite("HTTP requests to a local server", .realTime)
 struct CurlTransportTests {
+  private struct ChangingResolver: NameResolver {
+    let answer = AwaitableValue<[IPAddress]>([.loopbackV4])
+
+    func addresses(of name: String, family: IPAddress.Family?, timeout: Duration) -> [IPAddress] { answer.current }
+  }
+
   /// Sends a request and reads its response. Returns the error, or nil if there is none.
   static func failure(
     of request: CloudRequest, environment: Environment = [:]
@@ -219,6 +225,24 @@ struct CurlTransportTests {
         #expect(error?.code == .cancelled)
         try await server.waitForDisconnection()
       }
+    }
+  }
+
+  @Test("After a request has hung until its cancellation, the name is resolved again")
+  func hangingAddress() async throws {
+    try await withFakeHTTPServer(answering: { $0.path == "/hang" ? .silence : .text() }) { server in
+      let resolver = ChangingResolver()
+      let transport = CurlTransport(environment: [:], files: InMemoryFiles(), resolver: resolver)
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        group.addTask { _ = try? await transport.send(CloudRequest(url: "http://api.test:\(server.port)/hang")) }
+        _ = try await server.waitForRequests(count: 1)
+        group.cancelAll()
+      }
+      resolver.answer.change { $0 = [] }
+      let error = await #expect(throws: HTTPTransportError.self) {
+        try await transport.send(CloudRequest(url: "http://api.test:\(server.port)/"))
+      }
+      #expect(error?.code == .unresolvable)
     }
   }
 

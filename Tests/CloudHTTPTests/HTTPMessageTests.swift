@@ -65,6 +65,28 @@ struct HTTPMessageTests {
     #expect(try await CurlTransportTests.failure(ifServerSends: answer)?.code == code)
   }
 
+  @Test(
+    "A response is refused if it is unclear where its body ends",
+    arguments: [
+      "Content-Length: 9\r\nContent-Length: 2", "Content-Length: 2, 9", "Content-Length: 2x", "Content-Length : 9",
+      "Content-Length: 99999999999999999999", "Transfer-Encoding: identity\r\nContent-Length: 9", "no header",
+    ])
+  func unclearLength(header: String) async throws {
+    let answer = FakeResponse.raw(Array("HTTP/1.1 200 OK\r\n\(header)\r\n\r\n10.0".utf8))
+    #expect(try await CurlTransportTests.failure(ifServerSends: answer)?.code == .malformed)
+  }
+
+  @Test("A header may continue on the next line")
+  func foldedHeader() async throws {
+    let answer = FakeResponse.text(headers: [("Link", "</2>;\r\n rel=next")])
+    try await withFakeHTTPServer(answering: { _ in answer }) { server in
+      let response = try await CurlTransport.with(environment: [:]) {
+        try await $0.send(CloudRequest(url: server.url("/")))
+      }
+      #expect(response.header("Link") == "</2>; rel=next")
+    }
+  }
+
   @Test("A compressed body may have several parts, but must not break off")
   func compressed() async throws {
     let part = try await CurlTransportTests.gzip("seq 100000")

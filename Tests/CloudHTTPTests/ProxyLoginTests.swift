@@ -21,6 +21,12 @@ struct ProxyLoginTests {
     }
   }
 
+  @Test("A line break in a login is named as the cause")
+  func lineBreak() {
+    let error = #expect(throws: HTTPTransportError.self) { try ProxyServer("ann:pw%0A@p:1", from: "HTTP_PROXY") }
+    #expect(error?.message.hasPrefix("HTTP_PROXY is invalid: its user name or password contains a line break") == true)
+  }
+
   @Test(
     "An error page or a header of the proxy quotes the request",
     arguments: [nil, "X-Squid-Error", "Proxy-Status"], ["http", "https"])

@@ -96,12 +96,12 @@ extension ProgramTests {
     @Test("Idle connections to many servers do not use up the descriptors")
     func idleConnections() async throws {
       let script = """
-        import http.server, os
+        import http.server
         class Hosts(http.server.BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
             def do_GET(self):
-                os.write(1, f"{self.headers['Connection']}\\n".encode())
                 self.wfile.write(b"HTTP/1.1 200 OK\\r\\nContent-Length: 8\\r\\n\\r\\n10.0.0.1")
+        http.server.ThreadingHTTPServer.request_queue_size = 256
         server = http.server.ThreadingHTTPServer(("", 80), Hosts)
         print("serving", flush=True)
         server.serve_forever()
@@ -109,15 +109,13 @@ extension ProgramTests {
       try await NetworkNamespaces.with("me") { network in
         try await withProcess("python3", ["-c", script], on: network["me"]) { server in
           try await server.waitForLine(containing: "serving")
-          let entries = (1...40).map { "provider=http url=http://127.0.0.\($0)/" }
+          let count = ProcessLimit.descriptors.minimum + 40
+          let entries = (0..<count).map { "provider=http url=http://127.0.\($0 / 200).\($0 % 200 + 1)/" }
           let limit = ProcessLimit.descriptors.wrapper(ProcessLimit.descriptors.minimum)
           let result = try await Program.with {
             try await $0.run(["discover"] + entries, under: limit, on: network["me"])
           }
           #expect(result.status == .code(0) && !result.errors.contains("failed"), "\(result)")
-          try await eventually("nearly all are closed", seen: { server.output }) {
-            server.output.split(separator: "\n").count { $0 == "close" } >= 36
-          }
         }
       }
     }

@@ -46,16 +46,13 @@ package struct URLParts: Sendable, Hashable {
     text.contains(where: "@/?#".contains) ? nil : URLComponents(string: "//\(text)")?.server
   }
 
-  /// The host, with brackets if it is an IPv6 address.
-  package var bracketedHost: String { host.bracketed }
-
   /// The value of a `Host` header: the host, and the port if it is not the default of the scheme.
   package var authority: String {
-    port == (scheme == "https" ? 443 : 80) ? bracketedHost : "\(bracketedHost):\(port)"
+    port == (scheme == "https" ? 443 : 80) ? host.bracketed : "\(host.bracketed):\(port)"
   }
 
   /// The host and port, for messages.
-  package var hostAndPort: String { "\(bracketedHost):\(port)" }
+  package var hostAndPort: String { "\(host.bracketed):\(port)" }
 
   /// The scheme, host and port.
   package var origin: String {

@@ -5,6 +5,7 @@
 #include <curl/curl.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <sys/eventfd.h>
 #include <zlib.h>
 
 // Swift can call neither variadic functions nor macros.

@@ -1,27 +1,38 @@
 internal import COpenSSL
 internal import JoinPrimitives
+internal import Synchronization
 
 /// The certificates at which the chain of a TLS server may end, in the memory of libcrypto.
 package final class TrustStore: Sendable {
-  /// The `X509_STORE`, which has a lock of its own.
-  package nonisolated(unsafe) let pointer: OpaquePointer?
+  private let store: Mutex<OpaquePointer?>
   private let hasDamagedCertificate: Bool
 
   /// Parses certificates. In `indexedFolders`, libcrypto reads only the links that a chain needs, such as `5ed36f99.0`.
   package init(_ certificates: [Certificate], indexedFolders: [String]) {
-    let parsed: [ParsedCertificate] = certificates.compactMap(ParsedCertificate.init)
-    hasDamagedCertificate = parsed.count < certificates.count
-    pointer = X509_STORE_new()
-    for certificate in parsed { X509_STORE_add_cert(pointer, certificate.pointer) }
+    let pointer: OpaquePointer? = X509_STORE_new()
+    var hasDamaged: Bool = false
+    for certificate in certificates {
+      guard let parsed = ParsedCertificate(certificate) else {
+        hasDamaged = true
+        continue
+      }
+      withExtendedLifetime(parsed) { _ = X509_STORE_add_cert(pointer, parsed.pointer) }
+    }
     for folder in indexedFolders { X509_STORE_load_path(pointer, folder) }
     // As for curl, any certificate of a chain can be the trusted one.
     X509_STORE_set_flags(pointer, UInt(X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_TRUSTED_FIRST))
     ERR_clear_error()
+    hasDamagedCertificate = hasDamaged
+    store = Mutex(pointer)
   }
 
   deinit {
-    X509_STORE_free(pointer)
+    store.withLock { X509_STORE_free($0) }
   }
+
+  /// Passes the `X509_STORE` to a function that gives it to a TLS connection, and returns whether that has succeeded.
+  /// OpenSSL counts the references to a store, and locks it by itself.
+  package func share(with body: (OpaquePointer?) -> Bool) -> Bool { store.withLock { body($0) } }
 
   /// Throws unless a chain is trusted, and valid for a host name or IP address.
   ///

@@ -65,6 +65,9 @@ package struct ProxyServer: Sendable, Hashable {
     guard parts.count == encodedParts.count else {
       throw Self.failure(source, "a percent sign in its user name or password must be written as %25")
     }
+    guard !parts.joined().utf8.contains(where: \.isControlASCII) else {
+      throw Self.failure(source, "its user name or password contains a line break or another control character")
+    }
     user = parts.first
     password = parts.count == 2 ? Secret(parts[1]) : nil
     self.source = source

@@ -54,7 +54,8 @@ package final class CurlTransport: HTTPTransport {
       do {
         return try await send(on: route)
       } catch {
-        if error.code != .cancelled { addresses.forget(server) }
+        // Also after a cancellation, since that is how a request to an address that hangs ends.
+        addresses.forget(server)
         // The server may have another address by now. Without a connection nothing was sent, so a second try is safe.
         guard choice.isReused, failure == nil, error.isBeforeConnection else { throw error }
         failure = error
@@ -117,6 +118,6 @@ extension HTTPResponse {
   /// Whether this is a success whose body ends only with the connection (RFC 9112, section 6.3).
   fileprivate var isEndedByClose: Bool {
     (200..<300).contains(status) && status != 204 && header("Content-Length") == nil
-      && header("Transfer-Encoding")?.lowercased().hasSuffix("chunked") != true
+      && header("Transfer-Encoding") == nil
   }
 }

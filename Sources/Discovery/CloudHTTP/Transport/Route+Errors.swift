@@ -120,6 +120,9 @@ extension Route {
     switch fault.step {
     case .handshake(let peer):
       return HTTPTransportError(.closed, "\(peer) closed the connection during the TLS handshake")
+    case .body where fault.code == CURLE_RECV_ERROR && fault.errno == 0:
+      return HTTPTransportError(
+        .closed, "\(host) sent invalid data, or closed the connection in the middle of its response")
     case .body: return HTTPTransportError(.closed, "\(host) closed the connection in the middle of its response")
     default:
       return forwarder?.closedError ?? HTTPTransportError(.closed, "\(host) closed the connection before it answered")

@@ -50,15 +50,11 @@ struct Route: Sendable {
 extension CloudRequest {
   /// What RFC 9110 forbids in the request. The text has no value, since that may be secret.
   fileprivate var fault: String? {
-    guard Self.isToken(method) else { return "invalid method" }
-    guard headers.allSatisfy({ Self.isToken($0.name) }) else { return "invalid header field names" }
+    guard method.isHTTPToken else { return "invalid method" }
+    guard headers.allSatisfy(\.name.isHTTPToken) else { return "invalid header field names" }
     let hasControls: Bool = headers.contains { header in
       header.value.utf8.contains { $0.isControlASCII && $0 != UInt8(ascii: "\t") }
     }
     return hasControls ? "invalid header field values" : nil
-  }
-
-  private static func isToken(_ text: String) -> Bool {
-    !text.isEmpty && text.utf8.allSatisfy { $0.isVisibleASCII && !#""(),/:;<=>?@[\]{}"#.utf8.contains($0) }
   }
 }

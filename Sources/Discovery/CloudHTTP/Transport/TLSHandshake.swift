@@ -41,7 +41,7 @@ final class TLSHandshake {
     ignore_missing_close_notify(context)
     if peer.options.isInsecure { set_signatures(context, Self.insecureSignatures) }
     guard let roots = peer.roots else { return }
-    guard set_verify_store(context, roots.pointer) == 1 else { return nil }
+    guard roots.share(with: { set_verify_store(context, $0) == 1 }) else { return nil }
     SSL_CTX_set_security_level(context, max(Self.securityLevel, SSL_CTX_get_security_level(context)))
     SSL_CTX_set_cert_verify_callback(
       context, { chain, object in TLSHandshake.at(object)?.accepts(chain) == true ? 1 : 0 }, object)

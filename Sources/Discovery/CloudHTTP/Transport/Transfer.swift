@@ -15,9 +15,6 @@ final class Transfer {
     case body
   }
 
-  /// The maximum size of all headers in bytes, including those of a proxy. libcurl 7 limits only a single one.
-  private static let headLimit: Int = 100 << 10
-
   let easy = EasyHandle()
   private(set) var hasEnded: Bool = false
   private let exchange: Exchange
@@ -28,8 +25,7 @@ final class Transfer {
   /// The bytes that were sent before the latest connection was opened; nil on a kept connection.
   private var earlierBytes: Int?
   private var handshakes: [TLSHandshake] = []
-  private var headers: [(name: String, value: String)] = []
-  private var headSize: Int = 0
+  private var head = HeadParser()
   private var hasHead: Bool = false
   private var isPaused: Bool = false
   /// The error of the system if no socket could be opened.
@@ -93,7 +89,7 @@ final class Transfer {
     if result == CURLE_OK, hasHead { return end(with: nil) }
     if result != CURLE_COULDNT_CONNECT, result != CURLE_OPERATION_TIMEDOUT { connecting = nil }
     let fault = TransferFault(
-      code: result, step: step, errno: socketError ?? Int32(easy[CURLINFO_OS_ERRNO]), hasReceivedHeaders: headSize > 0,
+      code: result, step: step, errno: socketError ?? Int32(easy[CURLINFO_OS_ERRNO]), hasReceivedHeaders: head.size > 0,
       tunnelStatus: easy[CURLINFO_HTTP_CONNECTCODE], socksCode: CURLproxycode(UInt32(easy[CURLINFO_PROXY_ERROR])))
     end(with: handshakes.last?.error(for: fault) ?? route.error(for: fault))
   }
@@ -131,19 +127,13 @@ final class Transfer {
 
   /// Reads one line. Returns its size, or 0 to end the transfer.
   private func receiveHeader(_ bytes: UnsafeRawBufferPointer) -> Int {
-    headSize += bytes.count
-    guard headSize <= Self.headLimit else { return 0 }
-    let line = String(decoding: bytes.trimming { $0 <= UInt8(ascii: " ") }, as: UTF8.self)
-    if line.hasPrefix("HTTP/") {
-      headers = []
-    } else if let colon = line.utf8.firstIndex(of: UInt8(ascii: ":")) {
-      let value = line.utf8[colon...].dropFirst().drop { $0 <= UInt8(ascii: " ") }
-      headers.append((String(line[..<colon]), String(decoding: value, as: UTF8.self)))
-    } else if line.isEmpty, !hasHead, easy[CURLINFO_RESPONSE_CODE] >= 200 {
-      // Neither an interim response nor the answer to CONNECT has such a status.
-      hasHead = true
-      exchange.send(.head(status: easy[CURLINFO_RESPONSE_CODE], headers: headers))
-    }
+    let isEnd: Bool = head.read(bytes)
+    if head.isTooLarge { return 0 }
+    // Neither an interim response nor the answer to CONNECT has such a status.
+    guard isEnd, !hasHead, easy[CURLINFO_RESPONSE_CODE] >= 200 else { return bytes.count }
+    guard head.isUnambiguous else { return 0 }
+    hasHead = true
+    exchange.send(.head(status: easy[CURLINFO_RESPONSE_CODE], headers: head.headers))
     return bytes.count
   }
 

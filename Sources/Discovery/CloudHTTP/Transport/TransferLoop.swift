@@ -10,17 +10,11 @@ import Synchronization
 /// It has a thread of its own, because a handshake computes for milliseconds and reads the system's certificates.
 /// The thread starts with a request. It closes all connections and ends when there has been none for a while.
 final class TransferLoop: Sendable {
-  private struct Multi: Sendable {
-    /// Other threads only wake it, which libcurl allows.
-    nonisolated(unsafe) let pointer: UnsafeMutableRawPointer?
-  }
-
   private struct State {
     var waiting: [Exchange] = []
-    var multi: Multi?
+    /// The `eventfd` that wakes the thread; nil if there is no thread, or if it is closing its connections.
+    var alarm: Int32?
     var threadCount: Int = 0
-    /// Whether a thread will take the exchanges that wait. One that is closing its connections does not.
-    var isServed: Bool = false
     var isStopped: Bool = false
     var endHandlers: [@Sendable () -> Void] = []
   }
@@ -53,14 +47,13 @@ final class TransferLoop: Sendable {
   func start(_ exchange: Exchange) throws(HTTPTransportError) {
     try state.withLock { state throws(HTTPTransportError) in
       if state.isStopped { throw .stopped }
-      if !state.isServed {
+      if state.alarm == nil {
         do throws(Shortage) {
-          try DetachedThread.start { self.run() }
+          state.alarm = try startThread()
         } catch {
           error.note()
           throw exchange.route.shortageError(error)
         }
-        state.isServed = true
         state.threadCount += 1
       }
       state.waiting.append(exchange)
@@ -70,7 +63,7 @@ final class TransferLoop: Sendable {
 
   /// Makes the thread look at all exchanges again.
   @Sendable func wake() {
-    state.withLock { if let multi = $0.multi { curl_multi_wakeup(multi.pointer) } }
+    state.withLock { if let alarm = $0.alarm { eventfd_write(alarm, 1) } }
   }
 
   /// Ends all transfers, and refuses further ones. Calls `handler` once the connections are closed.
@@ -83,13 +76,27 @@ final class TransferLoop: Sendable {
     if hasEnded { handler() } else { wake() }
   }
 
-  private func run() {
+  /// Starts a thread, and returns the descriptor that wakes it. `curl_multi_wakeup` can get lost in libcurl 8.21.
+  private func startThread() throws(Shortage) -> Int32 {
+    let alarm: Int32 = eventfd(0, Int32(EFD_CLOEXEC | EFD_NONBLOCK))
+    guard alarm >= 0 else { throw .descriptors }
+    do {
+      try DetachedThread.start { self.run(alarm: alarm) }
+    } catch {
+      close(alarm)
+      throw error
+    }
+    return alarm
+  }
+
+  private func run(alarm: Int32) {
     // libcurl 7.76 lets OpenSSL write to the socket, which would end a program that does not ignore this signal.
     var signals = sigset_t()
     sigaddset(&signals, SIGPIPE)
     pthread_sigmask(SIG_BLOCK, &signals, nil)
     Self.openSSL.wait()
-    serve()
+    serve(alarm: alarm)
+    close(alarm)
     OPENSSL_thread_stop()
     Self.openSSL.signal()
     let handlers: [@Sendable () -> Void] = state.withLock { state in
@@ -99,32 +106,35 @@ final class TransferLoop: Sendable {
     for handler in handlers { handler() }
   }
 
-  private func serve() {
+  private func serve(alarm: Int32) {
     if let error = Self.setupError { return retire { _ in error } }
-    let multi = Multi(pointer: curl_multi_init())
-    defer { curl_multi_cleanup(multi.pointer) }
-    // Without the descriptors to wake it, the handle exists all the same.
-    guard curl_multi_wakeup(multi.pointer) == CURLM_OK else { return retire { $0.shortageError(.descriptors) } }
-    limit_connections(multi.pointer, Self.connectionLimit)
-    state.withLock { $0.multi = multi }
+    guard let multi = curl_multi_init() else { return retire { $0.shortageError(.descriptors) } }
+    defer { curl_multi_cleanup(multi) }
+    limit_connections(multi, Self.connectionLimit)
     var transfers: [Transfer] = []
     var idleEnd: ContinuousClock.Instant = .now + Self.idleTimeout
     while let exchanges = takeExchanges(orRetire: transfers.isEmpty && idleEnd <= .now) {
-      transfers += exchanges.map { Transfer($0, in: multi.pointer) }
+      transfers += exchanges.map { Transfer($0, in: multi) }
       if !transfers.isEmpty { idleEnd = .now + Self.idleTimeout }
       perform(&transfers, in: multi)
-      let wait: Duration = transfers.map(\.deadline).reduce(idleEnd, min) - .now
-      Self.openSSL.signal()
-      curl_multi_poll(multi.pointer, nil, 0, Int32(max(0, wait / .milliseconds(1)).rounded(.up)), nil)
-      Self.openSSL.wait()
+      wait(for: multi, or: alarm, until: transfers.map(\.deadline).reduce(idleEnd, min))
     }
     for transfer in transfers { transfer.end(with: .stopped) }
   }
 
-  private func perform(_ transfers: inout [Transfer], in multi: Multi) {
+  private func wait(for multi: UnsafeMutableRawPointer, or alarm: Int32, until end: ContinuousClock.Instant) {
+    Self.openSSL.signal()
+    defer { Self.openSSL.wait() }
+    var extra = curl_waitfd(fd: alarm, events: Int16(CURL_WAIT_POLLIN), revents: 0)
+    curl_multi_poll(multi, &extra, 1, Int32(max(0, (end - .now).milliseconds + 1)), nil)
+    var count: eventfd_t = 0
+    if extra.revents != 0 { eventfd_read(alarm, &count) }
+  }
+
+  private func perform(_ transfers: inout [Transfer], in multi: UnsafeMutableRawPointer) {
     var count: Int32 = 0
-    curl_multi_perform(multi.pointer, &count)
-    while let message = curl_multi_info_read(multi.pointer, &count)?.pointee {
+    curl_multi_perform(multi, &count)
+    while let message = curl_multi_info_read(multi, &count)?.pointee {
       transfers.first { $0.easy.pointer == message.easy_handle }?.end(with: message.data.result)
     }
     for transfer in transfers where !transfer.hasEnded { transfer.check() }
@@ -135,7 +145,7 @@ final class TransferLoop: Sendable {
   private func takeExchanges(orRetire isIdle: Bool) -> [Exchange]? {
     let (exchanges, isLast) = state.withLock { state in
       let isLast: Bool = state.isStopped || isIdle && state.waiting.isEmpty
-      if isLast { (state.multi, state.isServed) = (nil, false) }
+      if isLast { state.alarm = nil }
       return (exchange(&state.waiting, with: []), isLast)
     }
     guard isLast else { return exchanges }
@@ -146,7 +156,7 @@ final class TransferLoop: Sendable {
   /// Fails the exchanges that wait, because this thread cannot serve any.
   private func retire(with error: (Route) -> HTTPTransportError) {
     let exchanges: [Exchange] = state.withLock { state in
-      state.isServed = false
+      state.alarm = nil
       return exchange(&state.waiting, with: [])
     }
     for exchange in exchanges { exchange.send(.end(error(exchange.route))) }
