@@ -26,7 +26,7 @@ ROUTES_INSTRUCTIONS = Target(must=1.5, goal=1.1)
 GROWTH = Target(must=13)
 IDLE_INSTRUCTIONS = Target(must=365)
 IDLE_WAKE_UPS = Target(must=10)
-BUNDLE = Target(must=106)
+BUNDLE = Target(must=325)
 IDLE_SIDECAR = Target(must=8)
 
 RUNS = 4

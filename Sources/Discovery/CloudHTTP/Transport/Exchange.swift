@@ -16,11 +16,14 @@ final class Exchange: Sendable {
     var turn: Turns.Turn?
     var step: Transfer.Step = .connection
     var unreadBytes: Int = 0
+    var isFull: Bool = false
     var isAbandoned: Bool = false
   }
 
   /// The number of unread bytes at which the transfer pauses.
-  private static let bufferLimit: Int = 256 << 10
+  private static let highWatermark: Int = 512 << 10
+  /// The number of unread bytes at which it goes on. The distance saves switches between the threads.
+  private static let lowWatermark: Int = 128 << 10
 
   let route: Route
   private let events: AsyncStream<Event>.Continuation
@@ -53,7 +56,7 @@ final class Exchange: Sendable {
 
   var isAbandoned: Bool { state.withLock { $0.isAbandoned } }
 
-  var isFull: Bool { state.withLock { $0.unreadBytes >= Self.bufferLimit } }
+  var isFull: Bool { state.withLock { $0.isFull } }
 
   /// What the request is waiting for; nil after the end.
   var awaited: String? { state.withLock { $0.turn == nil ? nil : $0.step }.map(route.name) }
@@ -63,7 +66,11 @@ final class Exchange: Sendable {
   func send(_ event: Event) {
     switch event {
     case .head: break
-    case .body(let bytes): state.withLock { $0.unreadBytes += bytes.count }
+    case .body(let bytes):
+      state.withLock { state in
+        state.unreadBytes += bytes.count
+        if state.unreadBytes >= Self.highWatermark { state.isFull = true }
+      }
     case .end: _ = state.withLock { $0.turn.take() }
     }
     events.yield(event)
@@ -74,7 +81,9 @@ final class Exchange: Sendable {
   func noteRead(_ count: Int) {
     let hasMadeRoom: Bool = state.withLock { state in
       state.unreadBytes -= count
-      return state.unreadBytes < Self.bufferLimit && state.unreadBytes + count >= Self.bufferLimit
+      guard state.isFull, state.unreadBytes <= Self.lowWatermark else { return false }
+      state.isFull = false
+      return true
     }
     if hasMadeRoom { wake() }
   }

@@ -80,7 +80,8 @@ final class TLSHandshake {
   func error(for fault: TransferFault) -> HTTPTransportError? {
     if let refusal { return error("has a certificate \(refusal.problem)", cause(of: refusal)) }
     if reason == nil, fault.code == CURLE_PEER_FAILED_VERIFICATION {
-      return error("has a certificate for another host name", peer.isProxy ? .otherProxyName : .otherHostName)
+      // The name has passed our check. Since version 8.24, libcurl no longer matches the common name.
+      return error("has a certificate that lacks the alternative name DNS:\(peer.name)", .invalidCertificate)
     }
     // A server that refuses a client may reset the connection before its alert is read.
     if reason == nil, isCertificateRequested, fault.code == CURLE_SEND_ERROR { return clientCertificateError }
