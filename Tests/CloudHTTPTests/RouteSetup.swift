@@ -67,7 +67,8 @@ struct RouteSetup: Sendable, CustomTestStringConvertible {
 
   private func request(to port: Substring, through proxyURL: String?, in folder: String) throws -> CloudRequest {
     func text(_ name: String) throws -> String { try String(contentsOfFile: "\(folder)/\(name)", encoding: .utf8) }
-    var request = CloudRequest(url: "\(scheme)://127.0.0.1:\(port)/", timeout: .seconds(60), connectTimeout: .seconds(60))
+    var request = CloudRequest(
+      url: "\(scheme)://127.0.0.1:\(port)/", timeout: .seconds(60), connectTimeout: .seconds(60))
     request.proxy = proxyURL.map { ProxyOverride(url: Secret($0), source: "proxy-url") }
     request.tls.rootsPEM = try cacert.map { try text("\($0).pem") }
     request.tls.isInsecure = isInsecure

@@ -38,7 +38,9 @@ static inline CURLcode set_callbacks(CURL *easy, void *owner, curl_opensocket_ca
   return curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, begin_handshake);
 }
 
-static inline void limit_connections(CURLM *multi, long count) { curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, count); }
+static inline void limit_connections(CURLM *multi, long count) {
+  curl_multi_setopt(multi, CURLMOPT_MAXCONNECTS, count);
+}
 
 static inline long set_verify_store(SSL_CTX *context, X509_STORE *store) {
   return SSL_CTX_set1_verify_cert_store(context, store);

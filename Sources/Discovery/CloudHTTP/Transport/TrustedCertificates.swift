@@ -7,8 +7,8 @@ import Synchronization
 /// only the file of the system, and `SSL_CERT_DIR` only its folders.
 ///
 /// Parsing all certificates of a system takes as long as a lookup. So at first, only those that a variable adds are
-/// read, and OpenSSL finds the others through the index of the system's folders. It gets no other folder, since one that
-/// hangs would stop all requests.
+/// read, and OpenSSL finds the others through the index of the system's folders. It gets no other folder, since one
+/// that hangs would stop all requests.
 ///
 /// The methods read files, so call them on a `BlockingExecutor`.
 final class TrustedCertificates: Sendable {

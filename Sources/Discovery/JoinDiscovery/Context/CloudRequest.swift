@@ -35,8 +35,8 @@ public struct CloudRequest: HTTPMessage, Sendable {
 
   /// Creates a request.
   ///
-  /// By default, it has 3 s to connect, and may then take as long as the lookup, up to a day. The body of the response is
-  /// limited to 64 MiB.
+  /// By default, it has 3 s to connect, and may then take as long as the lookup, up to a day. The body of the response
+  /// is limited to 64 MiB.
   public init(
     method: String = "GET", url: String, headers: [(name: String, value: String)] = [], body: [UInt8] = [],
     secrets: [Secret] = [], timeout: Duration = .seconds(86_400), connectTimeout: Duration = .seconds(3),

@@ -116,7 +116,7 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
     case untrustedProxy
     /// The certificate of an https proxy does not name it.
     case otherProxyName
-    /// The trusted certificate of the issuer cannot be parsed.
+    /// The issuer is unknown, and one of the trusted certificates cannot be parsed.
     case damagedIssuer
     /// A file with trusted certificates cannot be read.
     case unreadableFile(FileError.Reason)
