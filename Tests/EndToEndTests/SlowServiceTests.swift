@@ -42,10 +42,15 @@ struct SlowServiceTests {
         let entry = try JoinEntry.parse("provider=http url=https://\(host)/ timeout=90s")
         let clock = ManualClock()
         let deadline = try await CurlTransport.with(environment: ["SSL_CERT_FILE": authority.path("ca.pem")]) {
+          transport in
           let session = DiscoverySession(
-            registry: BuiltinProviders.registry, context: .test(clock: clock, transport: $0))
+            registry: BuiltinProviders.registry, context: .test(clock: clock, transport: transport))
           async let report = session.lookUp(entry) { _ in }
           try await server.waitForLine(containing: "asked")
+          // Once a later request has ended, the thread of libcurl has also recorded the step of the first one.
+          var later = CloudRequest(url: "http://localhost/")
+          later.socketPath = authority.path("missing")
+          _ = try? await transport.send(later)
           try await clock.advanceToNextDeadline()
           let deadline = ContinuousClock.now
           #expect(await report.error?.message == "no answer within 1m30s, while waiting for the response of \(host)")
