@@ -134,6 +134,7 @@ extension DiscoveryError {
     self.init(
       code, in: provider, error.message, remedy: (error.isLocal ? nil : remedy) ?? exactRemedy ?? usualRemedy)
     mayLockAccount = error.cause == .proxyLoginRefused
+    isBeforeConnection = error.isBeforeConnection
   }
 }
 

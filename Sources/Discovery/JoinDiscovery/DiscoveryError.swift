@@ -57,6 +57,8 @@ public struct DiscoveryError: Error, Sendable, Equatable, CustomStringConvertibl
   package var followsLogin: Bool = false
   /// Whether a DNS name does not exist or has no address.
   package var isMissingName = false
+  /// Whether no connection to the service was established, so that it has got nothing.
+  package var isBeforeConnection: Bool = false
   /// The value that a header cannot carry. The lookup names the option or variable that it comes from, and removes it.
   package var invalidHeaderValue: Secret?
 

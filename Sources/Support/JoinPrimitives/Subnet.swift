@@ -3,7 +3,7 @@ package struct Subnet: Hashable, Sendable {
   /// Any address of the subnet.
   private let address: IPAddress
   /// The number of first bits that all addresses share.
-  private let prefixLength: Int
+  package let prefixLength: Int
 
   /// Parses a subnet in CIDR notation. An address without a prefix length is a subnet of its own.
   package init?(_ text: some StringProtocol) {
