@@ -63,7 +63,7 @@ struct CurlTransportTests {
         #expect(received.method == "POST")
         #expect(received.target == "/a%20b/c?x=1%2B2&y=~z")
         #expect(received.header("host") == "127.0.0.1:\(server.port)")
-        #expect(received.header("user-agent") == "dkron/\(Version.current)")
+        #expect(received.header("user-agent") == "dkron/\(Version.current) (gzip)")
         #expect(received.header("x-mine") == "one")
         #expect(received.header("content-length") == "5")
       }

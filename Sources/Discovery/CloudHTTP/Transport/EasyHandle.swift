@@ -83,7 +83,8 @@ final class EasyHandle {
     }
     let unwanted: [String] = ["Accept:", "Content-Type:", "Expect:"]
     set(CURLOPT_HTTPHEADER, ["Host: \(route.url.authority)", "Accept-Encoding: gzip"] + lines + unwanted)
-    set(CURLOPT_USERAGENT, "dkron/\(Version.current)")
+    // Google's APIs compress a response only if the user agent contains "gzip".
+    set(CURLOPT_USERAGENT, "dkron/\(Version.current) (gzip)")
     if !request.body.isEmpty || !Self.methodsWithoutBody.contains(request.method) {
       set(CURLOPT_POSTFIELDSIZE, request.body.count)
       // The further byte keeps an empty body from becoming a null pointer.
