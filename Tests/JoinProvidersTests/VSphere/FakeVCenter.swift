@@ -80,14 +80,18 @@ enum FakeVCenter {
         + "</RetrievePropertiesExResponse>")
   }
 
-  /// Returns the properties of a machine.
-  static func machine(_ id: String, adapters: String, powerState: String = "poweredOn") -> String {
-    """
-    <objects><obj type="VirtualMachine">\(id)</obj><propSet><name>name</name><val xsi:type="xsd:string">n-\(id)</val>
-    </propSet><propSet><name>guest.net</name><val xsi:type="ArrayOfGuestNicInfo">
-      \(adapters)
-    </val></propSet><propSet><name>runtime.powerState</name><val>\(powerState)</val></propSet></objects>
-    """
+  /// Returns the properties of a machine. A vCenter leaves out the primary address if it knows none.
+  static func machine(
+    _ id: String, adapters: String, primaryAddress: String? = nil, powerState: String = "poweredOn"
+  ) -> String {
+    let primary = primaryAddress.map { "<propSet><name>guest.ipAddress</name><val>\($0)</val></propSet>" } ?? ""
+    return """
+      <objects><obj type="VirtualMachine">\(id)</obj>\(primary)
+      <propSet><name>name</name><val xsi:type="xsd:string">n-\(id)</val>
+      </propSet><propSet><name>guest.net</name><val xsi:type="ArrayOfGuestNicInfo">
+        \(adapters)
+      </val></propSet><propSet><name>runtime.powerState</name><val>\(powerState)</val></propSet></objects>
+      """
   }
 
   /// Returns a machine whose properties are missing because of an error.

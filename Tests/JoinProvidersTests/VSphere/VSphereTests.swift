@@ -56,9 +56,6 @@ import Testing
         FakeVCenter.adapter("172.17.0.1", isGuestOnly: true) + FakeVCenter.adapter("203.0.113.5"),
         "203.0.113.5"),
       AddressExample(
-        "an adapter of the guest OS is used if there is no other",
-        FakeVCenter.adapter("10.0.0.5", isGuestOnly: true), "10.0.0.5"),
-      AddressExample(
         "a connected adapter takes precedence",
         FakeVCenter.adapter("10.0.0.4", isConnected: false) + FakeVCenter.adapter("10.0.0.5"), "10.0.0.5"),
       AddressExample(

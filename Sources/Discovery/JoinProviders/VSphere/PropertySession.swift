@@ -69,7 +69,8 @@ struct PropertySession: Sendable {
       request = try self.request(
         "ContinueRetrievePropertiesEx", "\(Self.propertyCollector)<token>\(XMLText.escape(token) ?? "")</token>")
     } else {
-      let properties = ["name", "guest.net", "runtime.powerState"].map { "<pathSet>\($0)</pathSet>" }.joined()
+      let properties = ["name", "guest.ipAddress", "guest.net", "runtime.powerState"]
+        .map { "<pathSet>\($0)</pathSet>" }.joined()
       let objects = ids.compactMap(XMLText.escape).map {
         #"<objectSet><obj type="VirtualMachine">\#($0)</obj><skip>false</skip></objectSet>"#
       }.joined()

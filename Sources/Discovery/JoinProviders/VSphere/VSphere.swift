@@ -18,6 +18,7 @@ enum VSphere: DiscoveryProvider {
       .ifSkipped(otherObject, "assign the tag to the virtual machines themselves")
       .ifSkipped(VSphereMachine.forbidden, "give the user the role Read-only on them")
       .ifSkipped(VSphereMachine.withoutNetwork, "check that VMware Tools runs in them, and that they have an adapter")
+      .ifSkipped(VSphereMachine.onlyInGuest, "choose the network of the members with subnet=")
   }
 
   private static let otherObject: String = "not a virtual machine"
@@ -71,13 +72,20 @@ enum VSphere: DiscoveryProvider {
     var unreadIDs = Set(machineIDs)
     try await PropertySession.readMachines(machineIDs, at: center) { machines throws(DiscoveryError) in
       var page = SeedPage(rowCount: machines.count, origin: center.origin)
+      var seedsInDoubt: [Seed] = []
       for machine in machines {
         // Only machines with the tag were requested. Any other machine in the response is skipped.
         let isExpected = unreadIDs.remove(machine.id) != nil
-        page.add(isExpected ? machine.result(for: filter) : .skipped(SkipReason.withoutTag))
+        let result: RowResult = isExpected ? machine.result(for: filter) : .skipped(SkipReason.withoutTag)
+        page.add(result)
+        if case .seed(let seed) = result, machine.isInDoubt(seed.address, subnets: filter.subnets) {
+          seedsInDoubt.append(seed)
+        }
       }
-      page.markPartial(ifSkipped: VSphereMachine.forbidden, VSphereMachine.unreadable, VSphereMachine.withoutNetwork)
-      page.warnings = filter.warnings(forPublicAddressesIn: page, keeping: "any")
+      page.markPartial(
+        ifSkipped: VSphereMachine.forbidden, VSphereMachine.unreadable, VSphereMachine.withoutNetwork,
+        VSphereMachine.onlyInGuest)
+      page.warnings = filter.warnings(forPublicAddressesIn: page, keeping: "any") + warnings(for: seedsInDoubt)
       try await report(page)
     }
     if !unreadIDs.isEmpty {
@@ -87,5 +95,15 @@ enum VSphere: DiscoveryProvider {
           + "give this user the role Read-only on them")
       try await report(page)
     }
+  }
+
+  /// Returns a warning if there are seeds whose addresses may be those of bridges for containers.
+  private static func warnings(for seedsInDoubt: [Seed]) -> [String] {
+    guard let seed = seedsInDoubt.first else { return [] }
+    let others = seedsInDoubt.count > 1 ? " and \(seedsInDoubt.count - 1) more" : ""
+    return [
+      "the vCenter lists no virtual adapter for \(seed.address) of \(UntrustedText.excerpt(seed.name ?? ""))\(others), "
+        + "so it may be a bridge for containers; set subnet= to the exact network of the members"
+    ]
   }
 }
