@@ -33,6 +33,7 @@ enum DigitalOcean: DiscoveryProvider {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let region: String? = options[region]?.lowercased()
     let tag = options[tagName]
+    let lowercaseTag = tag?.lowercased()
     let filter = try MachineFilter(options, addressType: addressType)
     let endpoint = try options.require(endpoint)
     // The API can filter by one tag, but not by region.
@@ -45,14 +46,13 @@ enum DigitalOcean: DiscoveryProvider {
     ) { page throws(DiscoveryError) in
       let origin = "\(region.map { "region \($0)" } ?? "all regions"), token from \(options.origin(of: apiToken))"
       let seedPage = SeedPage(page.content.droplets, origin: origin) { droplet in
-        guard tag.map(droplet.hasTag) ?? true, filter.accepts(anyCaseOfTags: droplet.tags) else {
+        guard lowercaseTag.map(droplet.tags.contains) ?? true, filter.accepts(anyCaseOfTags: droplet.tags) else {
           return .skipped(SkipReason.withoutTag)
         }
-        if let region, droplet.region?.slug != region { return .skipped(SkipReason.otherRegion) }
+        if let region, droplet.region != region { return .skipped(SkipReason.otherRegion) }
         guard droplet.status == "active" else { return .skipped(SkipReason.notRunning) }
         return filter.result(
-          name: droplet.name, privateAddresses: droplet.addresses(ofType: "private"),
-          publicAddresses: droplet.addresses(ofType: "public"))
+          name: droplet.name, privateAddresses: droplet.privateAddresses, publicAddresses: droplet.publicAddresses)
       }
       try await report(seedPage)
       // The link itself leads to api.digitalocean.com, even if `endpoint` is a proxy.
@@ -95,40 +95,35 @@ extension DigitalOcean {
   }
 
   private struct Droplet: Decodable, Sendable {
-    struct Region: Decodable, Sendable {
-      let slug: String?
-    }
-
-    struct Networks: Decodable, Sendable {
-      let v4: [Network]?
-      let v6: [Network]?
-    }
-
-    struct Network: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case address = "ip_address"
-        case type
-      }
-
-      let address: String?
-      let type: String?
+    /// The keys of the droplet and of the objects in it.
+    private enum Key: String, CodingKey {
+      case name, status, region, slug, tags, networks, v4, v6, type
+      case address = "ip_address"
     }
 
     let name: String?
     let status: String?
-    let region: Region?
-    let tags: [String]?
-    let networks: Networks?
+    let region: String?
+    /// The tags in lower case, because their case does not matter.
+    let tags: [String]
+    private(set) var privateAddresses: [IPAddress] = []
+    private(set) var publicAddresses: [IPAddress] = []
 
-    /// Returns whether the droplet has a tag. Letter case does not matter.
-    func hasTag(_ tag: String) -> Bool {
-      tags?.contains { $0.lowercased() == tag.lowercased() } ?? false
-    }
-
-    /// Returns the addresses of a type, `public` or `private`.
-    func addresses(ofType type: String) -> [IPAddress] {
-      let networks = (networks?.v4 ?? []) + (networks?.v6 ?? [])
-      return IPAddress.all(in: networks.filter { $0.type == type }.map(\.address))
+    init(from decoder: any Decoder) throws {
+      let fields = try decoder.container(keyedBy: Key.self)
+      name = try fields.string(.name)
+      status = try fields.string(.status)
+      region = try fields.object(.region)?.string(.slug)
+      tags = try fields.strings(.tags).map { $0.lowercased() }
+      guard let networks = try fields.object(.networks) else { return }
+      for network in try networks.objects(.v4) + networks.objects(.v6) {
+        let addresses = IPAddress.all(in: [try network.string(.address)])
+        switch try network.string(.type) {
+        case "private": privateAddresses += addresses
+        case "public": publicAddresses += addresses
+        default: break
+        }
+      }
     }
   }
 }
