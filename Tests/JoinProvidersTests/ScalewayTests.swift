@@ -1,6 +1,7 @@
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import JoinProviders
@@ -121,18 +122,44 @@ import Testing
 
   @Test("Unknown zones are skipped, but a region without any known zone is an error")
   func unknownZones() async throws {
-    let unknown = #"{"type":"unknown_resource","message":"no such zone"}"#
+    let unknown = #"{"message":"Unknown zone in path"}"#
     let transport = try scaleway { request in
-      request.url.contains("zones/de-ber-1/") || request.url.contains("/ipam/") ? nil : .text(404, unknown)
+      request.url.contains("zones/de-ber-1/") || request.url.contains("/ipam/") ? nil : .text(400, unknown)
     }
     #expect(
       try await ProviderLookup().run("\(Self.entry) region=de-ber", transport).addresses == ["172.16.4.2", "10.1.2.3"])
 
     let error = await ProviderLookup().failure(
-      "\(Self.entry) region=de-ber", ScriptedTransport { _ in .text(404, unknown) })
+      "\(Self.entry) region=de-ber", ScriptedTransport { _ in .text(400, unknown) })
     #expect(error?.code == .configuration)
-    #expect(error?.message.hasPrefix("the service has no zone of region=de-ber: ") == true)
-    #expect(error?.message.hasSuffix("answered 404: unknown_resource: no such zone") == true)
+    #expect(error?.message.hasPrefix("the service does not know region de-ber: ") == true)
+    #expect(error?.message.hasSuffix("answered 400: Unknown zone in path") == true)
+    #expect(error?.remedy.contains("region=") == true)
+  }
+
+  @Test("Another invalid argument is not taken for an unknown zone")
+  func invalidArgument() async throws {
+    let transport = ScriptedTransport { _ in .text(400, #"{"type":"invalid_arguments","message":"invalid project"}"#) }
+    #expect(
+      await ProviderLookup().failure("\(Self.entry) region=fr-par", transport)?.remedy.contains("project=") == true)
+    #expect(transport.requests.count == 1)
+  }
+
+  @Test(
+    "SCW_COMPUTE_API replaces the zone of a former region name, or else causes a warning",
+    arguments: [
+      ("region=par1", "https://a.example/instance/v1/zones/pl-waw-2", "a.example", "pl-waw-2", false),
+      ("region=ams1 url=b.example", "https://a.example/instance/v1/zones/nl-ams-2/", "b.example", "nl-ams-2", false),
+      ("region=fr-par-3", "https://a.example/instance/v1/zones/pl-waw-2", "api.scaleway.com", "fr-par-3", false),
+      ("region=par1", "https://cp-par1.scaleway.com", "api.scaleway.com", "fr-par-1", true),
+    ])
+  func zoneVariable(options: String, value: String, host: String, zone: String, warns: Bool) async throws {
+    let transport = try scaleway()
+    let pages = try await ProviderLookup(environment: Environment(["SCW_COMPUTE_API": value]))
+      .run("\(Self.entry) \(options)", transport)
+    #expect(transport.requests.first?.url.hasPrefix("https://\(host)/instance/v1/zones/\(zone)/servers?") == true)
+    #expect(pages.flatMap(\.warnings).isEmpty != warns)
+    #expect(pages.last?.origin?.contains("\(zone) from SCW_COMPUTE_API") == value.contains(zone))
   }
 
   @Test("If only the second page of a zone is missing, the lookup fails")
@@ -179,14 +206,22 @@ import Testing
 
   // MARK: - Errors
 
-  @Test("The error for a forbidden request names the missing permission")
+  @Test("If an address is missing, IPAM is asked for the project, so that it reports a missing permission")
   func permission() async throws {
-    let transport = try scaleway { request in
-      request.url.contains("/ipam/") ? .text(403, #"{"type":"permissions_denied","message":"insufficient"}"#) : nil
+    let servers = ["p-1", "p-2"].map {
+      #"{"state":"running","tags":["dkron"],"project":"\#($0)","private_nics":[{"id":"n-\#($0)"}]}"#
+    }
+    // The key may read the addresses of p-1. Without a project, IPAM only leaves out the others.
+    let transport = ScriptedTransport { request in
+      guard request.url.contains("/ipam/") else { return .text(200, #"{"servers":[\#(servers[0]),\#(servers[1])]}"#) }
+      return request.query["project_id"] == "p-2"
+        ? .text(403, #"{"type":"permissions_denied","message":"insufficient permissions","details":[]}"#)
+        : .text(200, #"{"total_count":1,"ips":[{"address":"10.0.0.1/22","resource":{"id":"n-p-1"}}]}"#)
     }
     let error = try #require(await ProviderLookup().failure("\(Self.entry) region=fr-par-1", transport))
     #expect(error.code == .denied)
-    #expect(error.remedy.contains("IPAMReadOnly"))
+    #expect(error.remedy.contains("IPAMReadOnly for the project p-2"))
+    #expect(transport.requests.dropFirst().map { $0.query["project_id"] } == [nil, "p-2"])
   }
 
   @Test(

@@ -2,6 +2,7 @@ import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds Instances, the virtual machines of Scaleway, by region and tag.
 ///
@@ -41,9 +42,13 @@ enum Scaleway: DiscoveryProvider {
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
-    let region = try options.require(region)
+    let location = try ScalewayLocation(options, environment: context.environment)
+    if !location.warnings.isEmpty { try await report(SeedPage(warnings: location.warnings)) }
+    let region = location.region
+    let origin = "\(location.description), token from \(options.origin(of: token))"
     let filter = try MachineFilter(options, addressType: addressType)
-    let api = try ScalewayAPI(options, addressFamily: filter.addressType?.family, in: context)
+    let api = try ScalewayAPI(
+      options, endpoint: location.endpoint, addressFamily: filter.addressType?.family, in: context)
     let query = serverQuery(options)
     var unknownZones: [DiscoveryError] = []
     for zone in region.zones {
@@ -51,19 +56,18 @@ enum Scaleway: DiscoveryProvider {
       do {
         try await api.servers(in: zone, query: query) { servers throws(DiscoveryError) in
           zoneExists = true
-          try await report(try await seeds(of: servers, in: zone, options, filter, api))
+          try await report(try await seeds(of: servers, in: zone, origin: origin, options, filter, api))
         }
       } catch {
-        // Status 404 on the first page: the zone does not exist. Either `ScalewayRegion` assumes too many zones, or
-        // region= is wrong.
-        guard error.response?.status == 404, !zoneExists else { throw error }
+        // Either `ScalewayRegion` assumes too many zones, or region= is wrong.
+        guard !zoneExists, let response = error.response, ScalewayAPI.isUnknownZone(response) else { throw error }
         unknownZones.append(error)
       }
     }
     if unknownZones.count == region.zones.count, let first = unknownZones.first {
       throw error(
-        .configuration, "the service has no zone of region=\(region.text): \(first.message)",
-        remedy: "use a region such as fr-par or a zone such as fr-par-1, and check url=")
+        .configuration, "the service does not know \(location.description): \(first.message)",
+        remedy: "set region= to a region such as fr-par or a zone such as fr-par-1, and check url=")
     }
   }
 
@@ -76,58 +80,25 @@ enum Scaleway: DiscoveryProvider {
   }
 
   private static func seeds(
-    of servers: LossyArray<ScalewayServer>, in zone: String, _ options: ResolvedOptions, _ filter: MachineFilter,
-    _ api: ScalewayAPI
+    of servers: LossyArray<ScalewayServer>, in zone: String, origin: String, _ options: ResolvedOptions,
+    _ filter: MachineFilter, _ api: ScalewayAPI
   ) async throws(DiscoveryError) -> SeedPage {
     let tag = options[tagName]
     func hasTags(_ server: ScalewayServer) -> Bool {
-      tag.map { server.tags?.contains($0) == true } ?? true && filter.accepts(tags: server.tags)
+      tag.map(server.tags.contains) ?? true && filter.accepts(tags: server.tags)
     }
     let matching = servers.elements.filter { $0.state == "running" && hasTags($0) }
     let addresses = try await api.addresses(
       of: matching.flatMap { $0.interfacesToQuery(for: filter) }, in: ScalewayRegion.region(of: zone))
 
-    let origin = "region \(try options.require(region).text), token from \(options.origin(of: token))"
     return SeedPage(servers, origin: origin) { server in
       guard hasTags(server) else { return .skipped(SkipReason.withoutTag) }
       guard server.state == "running" else { return .skipped(SkipReason.notRunning) }
       // DNS may not know the name of the Instance, so an empty host name prevents its use.
+      let hostName = filter.addressType == .hostname ? server.interfaces.first?.hostName : nil
       return filter.result(
-        name: server.name, hostName: server.interfaces.first?.hostName ?? "",
+        name: server.name, hostName: hostName ?? "",
         privateAddresses: server.privateAddresses(from: addresses), publicAddresses: server.publicAddresses)
     }
-  }
-}
-
-/// The value of `region=`.
-struct ScalewayRegion: Sendable, Equatable {
-  /// The value in lower case.
-  let text: String
-  /// The zones to search, for example `fr-par-1`.
-  let zones: [String]
-
-  /// Parses a region, a zone, `all`, or one of the zone names of the first Scaleway API, `par1` and `ams1`.
-  init?(_ text: String) {
-    let text: String = text.lowercased()
-    self.text = text
-    switch text {
-    case "all": zones = ["fr-par", "nl-ams", "pl-waw", "it-mil"].flatMap(Self.zones)
-    case "par1": zones = ["fr-par-1"]
-    case "ams1": zones = ["nl-ams-1"]
-    default:
-      guard let match = text.wholeMatch(of: /[a-z]{2}-[a-z]{3,7}(-[0-9]{1,2})?/) else { return nil }
-      zones = match.1 == nil ? Self.zones(of: text) : [text]
-    }
-  }
-
-  /// Returns the region of a zone, for example `fr-par` for `fr-par-1`.
-  static func region(of zone: String) -> String {
-    zone.split(separator: "-").prefix(2).joined(separator: "-")
-  }
-
-  /// Returns the zones of a region. New regions are assumed to have three, but the lookup also works with fewer.
-  private static func zones(of region: String) -> [String] {
-    let count = region == "it-mil" ? 1 : 3
-    return (1...count).map { "\(region)-\($0)" }
   }
 }

@@ -17,9 +17,10 @@ struct ScalewayAPI {
 
   /// Creates a client. `addressFamily` is the family of the private addresses to request; nil for both.
   init(
-    _ options: ResolvedOptions, addressFamily: IPAddress.Family?, in context: DiscoveryContext
+    _ options: ResolvedOptions, endpoint: ServiceEndpoint, addressFamily: IPAddress.Family?,
+    in context: DiscoveryContext
   ) throws(DiscoveryError) {
-    endpoint = try options.require(Scaleway.url)
+    self.endpoint = endpoint
     authorization = .token(try options.require(Scaleway.token), in: "X-Auth-Token")
     project = options[Scaleway.project]
     self.addressFamily = addressFamily
@@ -54,15 +55,28 @@ struct ScalewayAPI {
   func addresses(
     of interfaces: [ScalewayServer.Interface], in region: String
   ) async throws(DiscoveryError) -> [String: [IPAddress]] {
+    var addresses = try await self.addresses(of: interfaces, in: region, project: project)
+    // Without a project, IPAM does not refuse a key that lacks the permission, but leaves out the addresses.
+    let missing = interfaces.filter { $0.project != project && $0.ids.allSatisfy { addresses[$0] == nil } }
+    for project in Set(missing.compactMap(\.project)).sorted() {
+      let members = missing.filter { $0.project == project }
+      addresses.merge(try await self.addresses(of: members, in: region, project: project), uniquingKeysWith: +)
+    }
+    return addresses
+  }
+
+  /// Requests the addresses of interfaces in one project; nil for all projects.
+  private func addresses(
+    of interfaces: [ScalewayServer.Interface], in region: String, project: String?
+  ) async throws(DiscoveryError) -> [String: [IPAddress]] {
     var addresses: [String: [IPAddress]] = [:]
-    // An interface is looked up by its own ID, or by those of its addresses. A request cannot contain both kinds of
-    // IDs. To keep its URL short, it asks for the addresses of at most 100 interfaces.
-    for parameter in ["resource_ids", "ip_ids"] {
-      var remaining = interfaces.filter { $0.addressQuery.first?.0 == parameter }[...]
+    // A request cannot contain both kinds of IDs. To keep its URL short, it asks for at most 100 interfaces.
+    for parameter in ScalewayServer.Interface.Parameter.allCases {
+      var remaining = interfaces.filter { $0.parameter == parameter && !$0.ids.isEmpty }[...]
       while !remaining.isEmpty {
         let chunk = Array(remaining.prefix(Self.pageSize))
         remaining = remaining.dropFirst(chunk.count)
-        addresses.merge(try await self.addresses(ofChunk: chunk, in: region), uniquingKeysWith: +)
+        addresses.merge(try await self.addresses(ofChunk: chunk, in: region, project: project), uniquingKeysWith: +)
       }
     }
     return addresses
@@ -70,10 +84,10 @@ struct ScalewayAPI {
 
   /// Requests the addresses of at most 100 interfaces.
   private func addresses(
-    ofChunk interfaces: [ScalewayServer.Interface], in region: String
+    ofChunk interfaces: [ScalewayServer.Interface], in region: String, project: String?
   ) async throws(DiscoveryError) -> [String: [IPAddress]] {
     do {
-      return try await requestAddresses(of: interfaces, in: region, network: nil)
+      return try await requestAddresses(of: interfaces, in: region, project: project, network: nil)
     } catch {
       // The documentation does not say whether a request must name a private network. If the API refuses a request
       // without one, send a request for each network.
@@ -83,20 +97,20 @@ struct ScalewayAPI {
       for network in networks.sorted() {
         let members = interfaces.filter { $0.network == network }
         addresses.merge(
-          try await requestAddresses(of: members, in: region, network: network), uniquingKeysWith: +)
+          try await requestAddresses(of: members, in: region, project: project, network: network), uniquingKeysWith: +)
       }
       return addresses
     }
   }
 
   private func requestAddresses(
-    of interfaces: [ScalewayServer.Interface], in region: String, network: String?
+    of interfaces: [ScalewayServer.Interface], in region: String, project: String?, network: String?
   ) async throws(DiscoveryError) -> [String: [IPAddress]] {
-    let query: [(String, String?)] =
-      [
-        ("resource_type", "instance_private_nic"), ("attached", "true"),
-        ("is_ipv6", addressFamily.map { "\($0 == .v6)" }), ("project_id", project), ("private_network_id", network),
-      ] + interfaces.flatMap(\.addressQuery)
+    var query: [(String, String?)] = [
+      ("resource_type", "instance_private_nic"), ("attached", "true"),
+      ("is_ipv6", addressFamily.map { "\($0 == .v6)" }), ("project_id", project), ("private_network_id", network),
+    ]
+    for interface in interfaces { query += interface.ids.map { (interface.parameter.rawValue, $0) } }
     func pageURL(_ number: Int) -> String {
       endpoint.url(
         "ipam/v1/regions/\(region)/ips", query: query + [("page_size", "\(Self.pageSize)"), ("page", "\(number)")])
@@ -105,13 +119,11 @@ struct ScalewayAPI {
     var counter = RowCounter(pageSize: Self.pageSize)
     try await client.pages(
       of: AddressPage.self, from: pageURL(1), authorizedBy: authorization,
-      classify: { Self.classify($0, permission: "IPAMReadOnly") }
+      classify: { Self.classify($0, permission: "IPAMReadOnly", project: project) }
     ) { page throws(DiscoveryError) in
       let rows = page.content.ips
       for row in rows.elements {
-        for id in [row.id, row.resource?.id].compactMap(\.self) {
-          addresses[id, default: []] += IPAddress.all(in: [row.address])
-        }
+        for id in row.ids { addresses[id, default: []] += row.addresses }
       }
       return counter.hasMore(afterAdding: rows.countIncludingInvalid, of: page.content.total)
         ? pageURL(page.number + 1) : nil
@@ -126,15 +138,20 @@ struct ScalewayAPI {
     }
 
     struct Address: Decodable, Sendable {
-      struct Resource: Decodable, Sendable {
-        let id: String
+      private enum Key: String, CodingKey {
+        case id, address, resource
       }
 
-      let id: String?
-      /// The address with its prefix length: `172.16.4.2/22`.
-      let address: String
-      /// The network interface.
-      let resource: Resource?
+      /// The IDs of the address and of its network interface.
+      let ids: [String]
+      /// The address; empty if it is invalid.
+      let addresses: [IPAddress]
+
+      init(from decoder: any Decoder) throws {
+        let fields = try decoder.container(keyedBy: Key.self)
+        ids = try [fields.string(.id), fields.object(.resource)?.string(.id)].compactMap { $0 }
+        addresses = IPAddress.all(in: [try fields.decode(String.self, forKey: .address)])
+      }
     }
 
     let ips: LossyArray<Address>
@@ -143,8 +160,14 @@ struct ScalewayAPI {
 
   // MARK: - Errors
 
+  /// Returns whether the response to the first page of a zone means that the zone does not exist. The API's gateway
+  /// sends the status 400 with "Unknown zone in path".
+  static func isUnknownZone(_ response: ErrorResponse) -> Bool {
+    response.status == 404 || response.status == 400 && response.excerpt?.lowercased().contains("zone") == true
+  }
+
   /// Classifies the error response to a request that needs `permission`; returns nil if its body is not a JSON object.
-  static func classify(_ response: ErrorResponse, permission: String) -> ErrorClassification? {
+  static func classify(_ response: ErrorResponse, permission: String, project: String? = nil) -> ErrorClassification? {
     struct Body: Decodable {
       let message: String?
       let type: String?
@@ -155,7 +178,8 @@ struct ScalewayAPI {
     switch (response.status, body.type) {
     case (_, "permissions_denied"):
       classification.code = .denied
-      classification.remedy = "give the API key a policy with \(permission) for the project"
+      let id = project.map { " \(UntrustedText.excerpt($0, limit: 40))" } ?? ""
+      classification.remedy = "give the API key a policy with \(permission) for the project\(id)"
     case (401, _), (403, _), (_, "invalid_auth"), (_, "denied_authentication"):
       classification.code = .denied
       classification.remedy =

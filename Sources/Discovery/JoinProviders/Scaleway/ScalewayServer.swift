@@ -14,56 +14,65 @@ struct ScalewayServer: Decodable, Sendable {
     let total: Int?
   }
 
-  private enum CodingKeys: String, CodingKey {
-    case name, state, tags, ipv6
+  /// The keys of the Instance and of the objects in it.
+  private enum Key: String, CodingKey {
+    case id, name, state, tags, project, ipv6, address
     case privateIP = "private_ip"
     case publicIP = "public_ip"
     case publicIPs = "public_ips"
-    case privateNICs = "private_nics"
-  }
-
-  struct Address: Decodable, Sendable {
-    let address: String?
+    case interfaces = "private_nics"
+    case network = "private_network_id"
+    case addressIDs = "ipam_ip_ids"
   }
 
   /// The connection of an Instance to a private network.
-  struct Interface: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case id
-      case network = "private_network_id"
-      case addressIDs = "ipam_ip_ids"
+  struct Interface: Sendable {
+    /// The parameters of an IPAM query that select addresses by the ID of their interface, or by their own IDs.
+    enum Parameter: String, CaseIterable {
+      case interfaceIDs = "resource_ids"
+      case addressIDs = "ip_ids"
     }
 
-    private let id: String?
+    /// The parameter that selects the addresses of this interface, and its values.
+    let parameter: Parameter
+    let ids: [String]
     let network: String?
-    private let addressIDs: [String]?
+    /// The project of the Instance.
+    let project: String?
 
     /// The name in the internal DNS: https://www.scaleway.com/en/docs/vpc/reference-content/dns/
-    var hostName: String? { id.flatMap { id in network.map { "\(id).\($0).internal" } } }
-
-    /// The IDs of the interface and its addresses.
-    var ids: [String] { [id].compactMap(\.self) + (addressIDs ?? []) }
-
-    /// The part of an IPAM query that selects the addresses of this interface: by the interface's ID, or by the
-    /// addresses' own IDs if the interface has no ID.
-    var addressQuery: [(String, String?)] {
-      if let id { return [("resource_ids", id)] }
-      return (addressIDs ?? []).map { ("ip_ids", $0) }
+    var hostName: String? {
+      guard parameter == .interfaceIDs, let id = ids.first, let network else { return nil }
+      return "\(id).\(network).internal"
     }
   }
 
   let name: String?
   let state: String?
-  let tags: [String]?
+  let tags: [String]
+  /// The connections to private networks.
+  let interfaces: [Interface]
+  let publicAddresses: [IPAddress]
   /// The private address of an old Instance. Newer Instances have private addresses on their network interfaces.
   private let privateIP: String?
-  private let publicIP: Address?
-  private let publicIPs: [Address]?
-  private let ipv6: Address?
-  private let privateNICs: [Interface]?
 
-  /// The connections to private networks.
-  var interfaces: [Interface] { privateNICs ?? [] }
+  init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: Key.self)
+    name = try fields.string(.name)
+    state = try fields.string(.state)
+    tags = try fields.strings(.tags)
+    privateIP = try fields.string(.privateIP)
+    let project = try fields.string(.project)
+    interfaces = try fields.objects(.interfaces).map { interface in
+      let id = try interface.string(.id)
+      return Interface(
+        parameter: id == nil ? .addressIDs : .interfaceIDs, ids: try id.map { [$0] } ?? interface.strings(.addressIDs),
+        network: try interface.string(.network), project: project)
+    }
+    let listed = try fields.objects(.publicIPs).map { try $0.string(.address) }
+    let older = try [Key.publicIP, .ipv6].map { try fields.object($0)?.string(.address) }
+    publicAddresses = IPAddress.all(in: listed + older)
+  }
 
   /// Returns the interfaces whose addresses must be requested from IPAM to choose an address.
   func interfacesToQuery(for filter: MachineFilter) -> [Interface] {
@@ -72,10 +81,6 @@ struct ScalewayServer: Decodable, Sendable {
     case .privateV4, .privateV6, nil: interfaces
     case .publicV4, .publicV6, .hostname: []
     }
-  }
-
-  var publicAddresses: [IPAddress] {
-    IPAddress.all(in: (publicIPs ?? []).map(\.address) + [publicIP?.address, ipv6?.address])
   }
 
   /// Returns the private addresses. `addresses` is the result of `ScalewayAPI.addresses(of:in:)`.
