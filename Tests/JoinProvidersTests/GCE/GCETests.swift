@@ -34,6 +34,17 @@ struct GCETests {
     #expect(request.header("Authorization") == "Bearer canary-instance-token")
   }
 
+  @Test(
+    "The request asks for compact JSON, and for labels only if the entry names one",
+    arguments: [("", false), ("tag.role=server", true), ("label_key=role label_value=server", true)])
+  func fields(options: String, hasLabels: Bool) async throws {
+    let transport = FakeGoogle.transport()
+    _ = try await ProviderLookup().run("\(Self.entry) \(options)", transport)
+    let query = try #require(transport.requests.last?.query)
+    #expect(query["prettyPrint"] == "false")
+    #expect(query["fields"]?.contains("labels") == hasLabels)
+  }
+
   @Test("Only running instances with exactly the given tag are found, and the others are counted")
   func selection() async throws {
     let page = try #require(try await ProviderLookup().run(Self.entry, Self.projectTransport()).first)
@@ -186,7 +197,7 @@ struct GCETests {
     #expect(
       transport.requests[3].url
         == "https://compute.googleapis.com/compute/v1/projects/example-project/zones?filter=name%20eq%20us-central1-"
-        + "%5CpL&maxResults=500&fields=nextPageToken%2Citems%2Fname")
+        + "%5CpL&maxResults=500&fields=nextPageToken%2Citems%2Fname&prettyPrint=false")
   }
 
   @Test("The service also evaluates a pattern with a repeated group, which could backtrack for minutes")

@@ -18,6 +18,8 @@ struct ComputeMetadata: Sendable {
   /// Otherwise, a probe comes before the first request.
   let isLikelyAvailable: Bool
   private let host: String
+  /// The IPv4 and the IPv6 address of the server, if the firmware is Google's. An instance may have only one family.
+  private let addresses: AlternativeHosts?
   private let context: DiscoveryContext
   private let cachedToken: ExpiringValue<Secret?>
   private let cachedProjectID: ExpiringValue<String>
@@ -26,6 +28,7 @@ struct ComputeMetadata: Sendable {
     let variable = context.environment["GCE_METADATA_HOST"]
     host = variable ?? "169.254.169.254"
     isLikelyAvailable = variable != nil || ["Google", "Google Compute Engine"].contains(context.files.productName)
+    addresses = isLikelyAvailable && variable == nil ? .of(host, or: "[fd20:ce::254]", in: context) : nil
     self.context = context
     cachedToken = context.cache.value("gce.metadata.token.\(host)") { ExpiringValue(provider: Self.provider) }
     cachedProjectID = context.cache.value("gce.metadata.project.\(host)") { ExpiringValue(provider: Self.provider) }
@@ -72,18 +75,10 @@ struct ComputeMetadata: Sendable {
 
   /// Returns the value at a path, or nil if the path does not exist (404).
   private func text(at path: String) async throws(DiscoveryError) -> String? {
-    let url = base + path
     do throws(DiscoveryError) {
       if !isLikelyAvailable { try await probe() }
-      return try await CloudClient(context, provider: Self.provider, retries: .metadata).perform {
-        .metadata(url, headers: Self.headers, in: context)
-      } read: { response in
-        // Other clouds have a metadata service at the same address.
-        guard Self.isFromGoogle(response) else {
-          throw HTTPTransportError(.malformed, "another service answered \(url)")
-        }
-        return String(decoding: try await response.body.collect(limit: CloudClient.textLimit), as: UTF8.self)
-      }
+      guard let addresses else { return try await text(from: Self.base(host) + path) }
+      return try await addresses.trying { host throws(DiscoveryError) in try await text(from: Self.base(host) + path) }
     } catch {
       let isFromGoogle = error.response.map(Self.isFromGoogle) ?? false
       // Emulators of the server do not know the path of the domain, which is read only after a token.
@@ -94,13 +89,25 @@ struct ComputeMetadata: Sendable {
     }
   }
 
+  private func text(from url: String) async throws(DiscoveryError) -> String {
+    try await CloudClient(context, provider: Self.provider, retries: .metadata).perform {
+      .metadata(url, headers: Self.headers, in: context)
+    } read: { response in
+      // Other clouds have a metadata service at the same address.
+      guard Self.isFromGoogle(response) else {
+        throw HTTPTransportError(.malformed, "another service answered \(url)")
+      }
+      return String(decoding: try await response.body.collect(limit: CloudClient.textLimit), as: UTF8.self)
+    }
+  }
+
   /// Throws if no server answers. A token can take long, so the request for one cannot show that quickly.
   private func probe() async throws(DiscoveryError) {
     let hasAnswered = context.cache.value("gce.metadata.probe.\(host)") { ExpiringValue<Bool>(provider: Self.provider) }
     let client = CloudClient(context, provider: Self.provider, retries: .none)
     _ = try await hasAnswered.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
       do throws(DiscoveryError) {
-        _ = try await client.text { .metadataProbe(base, headers: Self.headers) }
+        _ = try await client.text { .metadataProbe(Self.base(host), headers: Self.headers) }
       } catch {
         if error.response == nil { throw error }
       }
@@ -108,7 +115,7 @@ struct ComputeMetadata: Sendable {
     }
   }
 
-  private var base: String { "http://\(host)/computeMetadata/v1/" }
+  private static func base(_ host: String) -> String { "http://\(host)/computeMetadata/v1/" }
 
   private static func isFromGoogle(_ response: some HTTPMessage) -> Bool {
     response.header("Metadata-Flavor") == "Google"

@@ -44,8 +44,9 @@ struct GCEPage: Decodable, Sendable {
     for (path, zone) in (items ?? [:]).sorted(by: { $0.key < $1.key }) {
       let name = Self.zoneName(path)
       let isIncluded = includesZone(name)
+      let zoneDomain = "\(name).c.\(domain)"
       let zonePage = SeedPage(zone.instances ?? LossyArray([]), origin: origin) { instance in
-        instance.result(for: selection, domain: "\(name).c.\(domain)", isInZone: isIncluded)
+        instance.result(for: selection, domain: zoneDomain, isInZone: isIncluded)
       }
       page.seeds += zonePage.seeds
       page.hosts += zonePage.hosts
@@ -78,47 +79,49 @@ struct GCEPage: Decodable, Sendable {
 }
 
 struct GCEInstance: Decodable, Sendable {
-  struct Tags: Decodable, Sendable {
-    let items: [String]?
-  }
-
-  struct Interface: Decodable, Sendable {
-    struct AccessConfig: Decodable, Sendable {
-      let natIP: String?
-      let externalIpv6: String?
-    }
-
-    let networkIP: String?
-    let ipv6Address: String?
-    let accessConfigs: [AccessConfig]?
-    let ipv6AccessConfigs: [AccessConfig]?
+  /// The keys of the instance and of the objects in it.
+  private enum Key: String, CodingKey {
+    case name, status, tags, items, labels
+    case networkInterfaces, networkIP, ipv6Address, accessConfigs, natIP, ipv6AccessConfigs, externalIpv6
   }
 
   // The reasons to skip an instance that have a remedy.
   static let inOtherZone: String = "in another zone"
   static let withoutPrivateAddress: String = "without a private address"
 
-  let name: String?
-  let status: String?
-  let tags: Tags?
-  let labels: [String: String]?
-  let networkInterfaces: [Interface]?
+  private let name: String?
+  private let status: String?
+  private let tags: [String]
+  private let labels: [String: String]?
+  private let privateAddresses: [IPAddress]
+  private let publicAddresses: [IPAddress]
+
+  init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: Key.self)
+    name = try fields.string(.name)
+    status = try fields.string(.status)
+    tags = try fields.object(.tags)?.strings(.items) ?? []
+    labels = try fields.decodeIfPresent([String: String].self, forKey: .labels)
+    let interfaces = try fields.objects(.networkInterfaces)
+    let privateIPv4 = try interfaces.map { try $0.string(.networkIP) }
+    let privateIPv6 = try interfaces.map { try $0.string(.ipv6Address) }
+    privateAddresses = IPAddress.all(in: privateIPv4 + privateIPv6)
+    let publicIPv4 = try interfaces.flatMap { try $0.objects(.accessConfigs) }.map { try $0.string(.natIP) }
+    let publicIPv6 = try interfaces.flatMap { try $0.objects(.ipv6AccessConfigs) }.map { try $0.string(.externalIpv6) }
+    publicAddresses = IPAddress.all(in: publicIPv4 + publicIPv6)
+  }
 
   /// Returns the seed of the instance, or the reason to skip it. `domain` is that of its zone in the internal DNS.
   /// `isInZone` is whether `zone_pattern` accepts that zone.
   func result(for selection: GCESelection, domain: String, isInZone: Bool) -> RowResult {
-    if let tag = selection.tag, tags?.items?.contains(tag) != true { return .skipped(SkipReason.withoutTag) }
+    if let tag = selection.tag, !tags.contains(tag) { return .skipped(SkipReason.withoutTag) }
     guard selection.filter.accepts(tags: labels) else { return .skipped(SkipReason.withoutLabel) }
     guard isInZone else { return .skipped(Self.inOtherZone) }
     if status == "PROVISIONING" || status == "STAGING" { return .skipped("still starting") }
     guard status == "RUNNING" else { return .skipped(SkipReason.notRunning) }
-    let interfaces = networkInterfaces ?? []
-    let privateAddresses: [IPAddress] = IPAddress.all(in: interfaces.map(\.networkIP) + interfaces.map(\.ipv6Address))
     if selection.filter.usesDefaultAddress, privateAddresses.isEmpty { return .skipped(Self.withoutPrivateAddress) }
+    let hostName = selection.filter.addressType == .hostname ? name.map { "\($0).\(domain)" } : nil
     return selection.filter.result(
-      name: name, hostName: name.map { "\($0).\(domain)" }, privateAddresses: privateAddresses,
-      publicAddresses: IPAddress.all(
-        in: interfaces.flatMap { $0.accessConfigs ?? [] }.map(\.natIP)
-          + interfaces.flatMap { $0.ipv6AccessConfigs ?? [] }.map(\.externalIpv6)))
+      name: name, hostName: hostName, privateAddresses: privateAddresses, publicAddresses: publicAddresses)
   }
 }

@@ -26,11 +26,6 @@ struct GCESearch {
   private static let pageSize = "500"
   /// The maximum length of a name in Compute Engine. It limits the time that `zone_pattern` takes.
   private static let zoneNameLimit: Int = 63
-  /// The fields to return. With all fields, a page is about ten times as large.
-  private static let fields =
-    "nextPageToken,warning(code,message),unreachables,items/*/warning(code,message),"
-    + "items/*/instances(name,status,tags/items,labels,networkInterfaces(networkIP,ipv6Address,"
-    + "accessConfigs/natIP,ipv6AccessConfigs/externalIpv6))"
 
   let selection: GCESelection
   let project: String
@@ -69,7 +64,7 @@ struct GCESearch {
     while true {
       // The filter only makes the response smaller. `GCEInstance` compares the tags and labels again.
       let filter = selection.alternativeFilters.first { !refused.contains($0) }
-      let fields = refused.contains(Self.fields) ? nil : Self.fields
+      let fields = refused.contains(selection.fields) ? nil : selection.fields
       var query = [("maxResults", Self.pageSize), ("returnPartialSuccess", "true")]
       if let filter { query.append(("filter", filter)) }
       if let fields { query.append(("fields", fields)) }
@@ -131,6 +126,7 @@ struct GCESearch {
   private func get<Content: Decodable & Sendable>(
     _ path: String, query: [(String, String)], resource: String
   ) async throws(DiscoveryError) -> Content {
+    let query = query + [("prettyPrint", "false")]
     let url = endpoint.url("compute/v1/projects/\(PercentEncoding.encode(project))/\(path)", query: query)
     let errors = ErrorTable.computeEngine(
       project: project, credentialsOrigin: credentialsOrigin,
@@ -172,6 +168,14 @@ struct GCESelection: Sendable {
         "tag.\(UntrustedText.excerpt(key, limit: 80)) is not a valid label",
         remedy: "use at most 63 letters, digits, hyphens and underscores for its key, and for each value")
     }
+  }
+
+  /// The fields that the entry needs. With all fields, a page is at least ten times as large.
+  var fields: String {
+    let labels = filter.tags.isEmpty ? "" : "labels,"
+    return "nextPageToken,warning(code,message),unreachables,items/*/warning(code,message),"
+      + "items/*/instances(name,status,tags/items,\(labels)networkInterfaces(networkIP,ipv6Address,"
+      + "accessConfigs/natIP,ipv6AccessConfigs/externalIpv6))"
   }
 
   /// A request uses the first of these filters that the endpoint has not refused. The filter for a tag can also match
