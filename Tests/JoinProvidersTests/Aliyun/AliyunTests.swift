@@ -78,13 +78,6 @@ struct AliyunTests {
     #expect(Set(transport.requests.map { $0.header("x-acs-signature-nonce") }).count == 4)
   }
 
-  @Test("If no instances are found, the result names the permission that may be missing")
-  func emptyList() async throws {
-    let transport = ScriptedTransport(.text(200, FakeAliyun.page([])))
-    let report = try await ProviderLookup().report(Self.entryWithKey, transport)
-    #expect(report.found == 0 && report.summary.contains("ecs:DescribeInstances"))
-  }
-
   @Test("The option endpoint replaces the endpoint of the region")
   func endpoint() async throws {
     let transport = ScriptedTransport(.text(200, FakeAliyun.page(["10.0.0.1"])))
@@ -208,6 +201,12 @@ struct AliyunTests {
   private static let errors = [
     ErrorExample(404, "InvalidAccessKeyId.NotFound", .denied, "exists and is active"),
     ErrorExample(403, "InvalidAccessKeyId.Inactive", .denied, "exists and is active"),
+    ErrorExample(403, "Forbidden.AccessKeyDisabled", .denied, "exists and is active"),
+    ErrorExample(403, "InvalidAccessKeyId.AccessPolicyDenied", .denied, "network policy"),
+    ErrorExample(403, "InvalidAccessKeyId.SomethingNew", .denied, "in the RAM console"),
+    ErrorExample(403, "Forbidden.SubUser", .denied, "ecs:DescribeInstances"),
+    ErrorExample(403, "Forbidden.RiskControl", .denied, "support"),
+    ErrorExample(403, "Forbidden.SomethingNew", .denied, "the access key, its permissions and the state"),
     ErrorExample(400, "SignatureDoesNotMatch", .denied, "the secret of the access key"),
     ErrorExample(400, "IncompleteSignature", .denied, "the secret of the access key"),
     ErrorExample(400, "InvalidTimeStamp.Expired", .denied, "set the clock"),

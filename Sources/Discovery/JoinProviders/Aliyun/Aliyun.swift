@@ -20,11 +20,7 @@ enum Aliyun: DiscoveryProvider {
     example: "provider=aliyun region=cn-hangzhou tag_key=dkron tag_value=server access_key_id=LTAI0123456789 "
       + "access_key_secret=@env:ALIYUN_SECRET",
     rowNoun: "instance"
-  ).whenEmpty { _ in
-    .machines(
-      "check the spelling and case of the tag, and the region; the list is also empty without the permission "
-        + "ecs:DescribeInstances")
-  }
+  ).whenEmpty { _ in .machines("check the spelling and case of the tag, and the region") }
 
   static let region = ProviderOption.region("The region, for example cn-hangzhou.", example: "cn-hangzhou")
     .required.environment("ALIBABA_CLOUD_REGION_ID")
@@ -44,7 +40,8 @@ enum Aliyun: DiscoveryProvider {
   ).environment("ALIBABA_CLOUD_ECS_METADATA")
   static let addressType = ProviderOption<AddressType>.addressType
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
-    "endpoint", "The base URL of the ECS API. Default: that of the region.")
+    "endpoint", "The base URL of the ECS API. Default: the public one of the region, or else its private one."
+  ).environment("ECS_ENDPOINT")
   static let tls: TLSSettings = .init()
 
   static func discover(

@@ -6,7 +6,7 @@ import JoinPrimitives
 /// A client for the Elastic Compute Service (ECS) of one region.
 struct AliyunClient {
   /// The finance and government regions that have no host of their own, as in the SDK.
-  private static let hosts: [String: String] = [
+  private static let sharedHosts: [String: String] = [
     "cn-shanghai-finance-1": "ecs-cn-hangzhou", "cn-shenzhen-finance-1": "ecs-cn-hangzhou",
     "cn-hangzhou-finance": "ecs",
     "cn-north-2-gov-1": "ecs", "cn-beijing-gov-1": "ecs",
@@ -15,12 +15,15 @@ struct AliyunClient {
   let clockSkew: ClockSkew
   private let region: String
   private let endpoint: ServiceEndpoint?
+  /// The hosts for entries without an endpoint. An instance without a path to the internet reaches only `ecs-vpc`.
+  private let hosts: AlternativeHosts
   private let http: CloudClient
   private var credentials: AliyunCredentials
 
   init(_ options: ResolvedOptions, in context: DiscoveryContext) async throws(DiscoveryError) {
     region = try options.require(Aliyun.region)
     endpoint = options[Aliyun.endpoint]
+    hosts = .of(Self.sharedHosts[region] ?? "ecs.\(region)", or: "ecs-vpc.\(region)", in: context)
     http = CloudClient(context, provider: Aliyun.declaration.name)
     clockSkew = .of(Aliyun.declaration.name, service: "Alibaba Cloud", in: context)
     credentials = try await AliyunCredentials(options, in: context)
@@ -43,11 +46,13 @@ struct AliyunClient {
     }
     query.append(("MaxResults", "100"))
     if let token { query.append(("NextToken", token)) }
-    let url =
-      "\(endpoint?.base ?? "https://\(Self.hosts[region] ?? "ecs.\(region)").aliyuncs.com/")?\(PercentEncoding.query(query))"
+    let encodedQuery = PercentEncoding.query(query)
 
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
-      try await describeInstances(url)
+      if let endpoint { return try await describeInstances("\(endpoint.base)?\(encodedQuery)") }
+      return try await hosts.trying { host throws(DiscoveryError) in
+        try await describeInstances("https://\(host).aliyuncs.com/?\(encodedQuery)")
+      }
     } recover: { error throws(DiscoveryError) in
       if clockSkew.adjust(after: error) { return true }
       return try await credentials.renew()
@@ -113,11 +118,22 @@ extension AliyunClient {
           ["SignatureDoesNotMatch", "IncompleteSignature", "InvalidSignature", "InvalidAccessKeySecret"],
           remedy: "check the secret of the access key, which does not belong to its ID"),
         .invalidCredentials(
-          ["InvalidAccessKeyId", "MissingAccessKeyId", "InvalidAccessKey"],
-          remedy: "check that the access key exists and is active"),
+          [
+            "InvalidAccessKeyId.NotFound", "InvalidAccessKeyId.Inactive", "Forbidden.AccessKeyDisabled",
+            "Forbidden.AccessKey", "MissingAccessKeyId", "InvalidAccessKey",
+          ], remedy: "check that the access key exists and is active"),
         .missingPermission(
-          ["Forbidden", "NoPermission", "UnauthorizedOperation"],
+          ["InvalidAccessKeyId.AccessPolicyDenied"],
+          remedy: "allow this machine's address or VPC in the network policy of the access key or its account"),
+        .missingPermission(
+          ["Forbidden.RAM", "Forbidden.SubUser", "Forbidden.Unauthorized", "NoPermission", "UnauthorizedOperation"],
           remedy: "allow ecs:DescribeInstances in a RAM policy of the access key's user or role"),
+        .missingPermission(
+          ["Forbidden.RiskControl", "RealNameAuthenticationError"],
+          remedy: "check the state of the account in the console, or ask Alibaba Cloud's support"),
+        // These codes have many meanings, which depend on the part after the dot.
+        .invalidCredentials(["InvalidAccessKeyId"], remedy: "check the access key in the RAM console"),
+        .missingPermission(["Forbidden"], remedy: "check the access key, its permissions and the state of its account"),
         .custom(
           ["InvalidRegionId", "InvalidRegion", "UnsupportedRegion"], .configuration, "region \(region) does not exist",
           remedy: "correct region=, for example to cn-hangzhou"),

@@ -1,7 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
-import LocalSystem
 
 /// A page of the response to DescribeInstances.
 struct AliyunPage: Decodable, Sendable {
@@ -26,113 +25,73 @@ struct AliyunPage: Decodable, Sendable {
 
 /// An instance in the response to DescribeInstances.
 struct AliyunInstance: Decodable, Sendable {
-  /// A list, which this API always wraps in an object with one field: `{"Tag": […]}`.
-  private struct WrappedList<Element: Decodable & Sendable>: Decodable {
-    let elements: [Element]
-
-    init(from decoder: any Decoder) throws {
-      let object = try decoder.singleValueContainer().decode([String: [Element]?].self)
-      elements = object.values.lazy.compactMap(\.self).first ?? []
-    }
-  }
-
-  private struct Tag: Decodable {
-    enum CodingKeys: String, CodingKey {
-      case key = "TagKey"
-      case value = "TagValue"
-    }
-
-    let key: String
-    let value: String?
-  }
-
-  private struct VPCAttributes: Decodable {
-    enum CodingKeys: String, CodingKey {
-      case privateAddresses = "PrivateIpAddress"
-    }
-
-    let privateAddresses: WrappedList<String>?
-  }
-
-  private struct ElasticAddress: Decodable {
-    enum CodingKeys: String, CodingKey {
-      case address = "IpAddress"
-    }
-
-    let address: String?
-  }
-
-  private struct NetworkInterface: Decodable {
-    enum CodingKeys: String, CodingKey {
-      case type = "Type"
-      case primaryAddress = "PrimaryIpAddress"
-      case ipv6Addresses = "Ipv6Sets"
-    }
-
-    let type: String?
-    let primaryAddress: String?
-    let ipv6Addresses: WrappedList<IPv6Address>?
-  }
-
-  private struct IPv6Address: Decodable {
-    enum CodingKeys: String, CodingKey {
-      case address = "Ipv6Address"
-    }
-
-    let address: String?
-  }
-
-  private enum CodingKeys: String, CodingKey {
+  /// The keys of the instance and of the objects in it. Each list is wrapped in an object: `"Tags": {"Tag": […]}`.
+  private enum Key: String, CodingKey {
     case id = "InstanceId"
     case instanceName = "InstanceName"
     case hostName = "HostName"
     case status = "Status"
     case tags = "Tags"
+    case tag = "Tag"
+    case tagKey = "TagKey"
+    case tagValue = "TagValue"
     case vpcAttributes = "VpcAttributes"
+    case vpcAddresses = "PrivateIpAddress"
     case classicAddresses = "InnerIpAddress"
     case staticPublicAddresses = "PublicIpAddress"
     case elasticAddress = "EipAddress"
-    case networkInterfaces = "NetworkInterfaces"
+    case address = "IpAddress"
+    case interfaces = "NetworkInterfaces"
+    case interface = "NetworkInterface"
+    case type = "Type"
+    case primaryAddress = "PrimaryIpAddress"
+    case ipv6Sets = "Ipv6Sets"
+    case ipv6Set = "Ipv6Set"
+    case ipv6Address = "Ipv6Address"
   }
-
-  let status: String?
-  let hostName: String?
-  private let id: String
-  private let instanceName: String?
-  private let tags: WrappedList<Tag>?
-  private let vpcAttributes: VPCAttributes?
-  /// The private addresses of an instance in the classic network.
-  private let classicAddresses: WrappedList<String>?
-  private let staticPublicAddresses: WrappedList<String>?
-  private let elasticAddress: ElasticAddress?
-  private let networkInterfaces: WrappedList<NetworkInterface>?
 
   /// The name of the instance, or its ID if it has no name.
-  var name: String { instanceName.flatMap { $0.isEmpty ? nil : $0 } ?? id }
-
+  let name: String
+  let status: String?
+  let hostName: String?
   /// The values of the tags by key.
-  var tagValues: [String: String] {
-    Dictionary((tags?.elements ?? []).map { ($0.key, $0.value ?? "") }) { first, _ in first }
-  }
-
-  var privateAddresses: [IPAddress] {
-    let addresses = (vpcAttributes?.privateAddresses?.elements ?? []) + (classicAddresses?.elements ?? [])
-    return IPAddress.all(in: addresses + interfaces.map(\.primaryAddress)) + ipv6Addresses.filter(\.isPrivate)
-  }
-
+  private(set) var tagValues: [String: String] = [:]
+  /// The private addresses. Those of the primary network interface are the first.
+  let privateAddresses: [IPAddress]
   /// The public addresses. The elastic IP address is the first.
-  var publicAddresses: [IPAddress] {
-    IPAddress.all(in: [elasticAddress?.address] + (staticPublicAddresses?.elements ?? []))
-      + ipv6Addresses.filter(\.isPublic)
+  let publicAddresses: [IPAddress]
+
+  init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: Key.self)
+    let id = try fields.decode(String.self, forKey: .id)
+    let instanceName = try fields.string(.instanceName) ?? ""
+    name = instanceName.isEmpty ? id : instanceName
+    status = try fields.string(.status)
+    hostName = try fields.string(.hostName)
+
+    var privateIPv4: [String?] = try fields.object(.vpcAttributes)?.object(.vpcAddresses)?.strings(.address) ?? []
+    privateIPv4 += try fields.object(.classicAddresses)?.strings(.address) ?? []
+    var publicIPv4: [String?] = [try fields.object(.elasticAddress)?.string(.address)]
+    publicIPv4 += try fields.object(.staticPublicAddresses)?.strings(.address) ?? []
+    var ipv6: [IPAddress] = []
+    for interface in try Self.interfaces(in: fields) {
+      privateIPv4.append(try interface.string(.primaryAddress))
+      ipv6 += IPAddress.all(in: try interface.object(.ipv6Sets)?.objects(.ipv6Set).map { try $0.string(.ipv6Address) })
+    }
+    privateAddresses = IPAddress.all(in: privateIPv4) + ipv6.filter(\.isPrivate)
+    publicAddresses = IPAddress.all(in: publicIPv4) + ipv6.filter(\.isPublic)
+
+    for tag in try fields.object(.tags)?.objects(.tag) ?? [] {
+      tagValues[try tag.decode(String.self, forKey: .tagKey)] = try tag.string(.tagValue) ?? ""
+    }
   }
 
-  private var ipv6Addresses: [IPAddress] {
-    IPAddress.all(in: interfaces.flatMap { $0.ipv6Addresses?.elements ?? [] }.map(\.address))
-  }
-
-  /// The network interfaces. The primary one is the first.
-  private var interfaces: [NetworkInterface] {
-    let interfaces = networkInterfaces?.elements ?? []
-    return interfaces.filter { $0.type == "Primary" } + interfaces.filter { $0.type != "Primary" }
+  /// Returns the network interfaces. The primary one is the first.
+  private static func interfaces(in fields: KeyedDecodingContainer<Key>) throws -> [KeyedDecodingContainer<Key>] {
+    var interfaces = try fields.object(.interfaces)?.objects(.interface) ?? []
+    if let index = try interfaces.firstIndex(where: { try $0.string(.type) == "Primary" }) {
+      interfaces.insert(interfaces.remove(at: index), at: 0)
+    }
+    return interfaces
   }
 }
