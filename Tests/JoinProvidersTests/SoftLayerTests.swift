@@ -57,6 +57,15 @@ import Testing
     #expect(request.header("Authorization") == "Basic b3BzOmNhbmFyeS1rZXk=")
   }
 
+  @Test(
+    "IPv6 addresses are requested only if the entry may use them",
+    arguments: [("", false), ("addr_type=public_v4", false), ("addr_type=public_v6", true), ("subnet=::/0", true)])
+  func mask(options: String, hasIPv6: Bool) async throws {
+    let transport = try serversTransport()
+    _ = try await ProviderLookup().run("\(Self.entry) \(options)", transport)
+    #expect(parameter("objectMask", of: transport.requests.first)?.contains("Version6") == hasIPv6)
+  }
+
   @Test("The first character of a tag cannot become an operator", arguments: ["~dkron", "*", "!=x", "^d"])
   func operators(tag: String) async throws {
     let transport = ScriptedTransport(.text(200, "[]"))
@@ -66,16 +75,16 @@ import Testing
   }
 
   @Test(
-    "Another page is requested after a full page, or if the total in a header is not reached yet", arguments: [100, 1])
+    "Another page is requested after a full page, or if the total in a header is not reached yet", arguments: [500, 1])
   func pages(firstPageSize: Int) async throws {
-    let headers = firstPageSize == 100 ? [] : [(name: "SoftLayer-Total-Items", value: "2")]
+    let headers = firstPageSize == 500 ? [] : [(name: "SoftLayer-Total-Items", value: "2")]
     let page = { (size: Int) -> HTTPResponse in
       let servers = Array(repeating: #"{"hostname":"v"}"#, count: size)
       return .text(200, headers: headers, "[\(servers.joined(separator: ","))]")
     }
     let transport = ScriptedTransport(page(firstPageSize), page(1))
     _ = try await ProviderLookup().run(Self.entry, transport)
-    #expect(transport.requests.map { parameter("resultLimit", of: $0) } == ["0,100", "\(firstPageSize),100"])
+    #expect(transport.requests.map { parameter("resultLimit", of: $0) } == ["0,500", "\(firstPageSize),500"])
   }
 
   // MARK: - Responses
@@ -104,6 +113,13 @@ import Testing
     #expect(error.code == code)
     // Only temporary errors are retried. Three attempts are the maximum.
     #expect(transport.requests.count == ([.throttled, .serverFault].contains(code) ? 3 : 1))
+  }
+
+  @Test("A user without a valid IBMid is no outage, although the status is 500")
+  func invalidIBMid() throws {
+    let example = ErrorExample(
+      500, #"{"error":"Failed to exchange token","code":"SoftLayer_Exception"}"#, .denied, "IBMid")
+    try example.check(SoftLayer.classify(example.response), says: "Failed to exchange token")
   }
 
   @Test("An error message does not show the key", arguments: [401, 200])

@@ -37,18 +37,17 @@ enum SoftLayer: DiscoveryProvider {
   static let tls: TLSSettings = .init()
 
   private static let otherDataCenter: String = "in another data center"
-  private static let pageSize = 100
-  /// The properties of a virtual server that the response must contain.
-  private static let objectMask =
-    "mask[id,hostname,primaryBackendIpAddress,primaryIpAddress,"
-    + "primaryNetworkComponent[primaryVersion6IpAddressRecord[ipAddress]],"
-    + "powerState[keyName],datacenter[name],tagReferences[tag[name]]]"
+  /// The service has no maximum, but it needs more time for a larger page.
+  private static let pageSize = 500
 
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
-    try await options.require(endpoint).trying(apiPath: "rest/v3.1") { endpoint throws(DiscoveryError) in
+    // SoftLayer's own tools can also use XML-RPC, which each of its hosts offers beside REST.
+    let given = try options.require(endpoint)
+    let rest = ServiceEndpoint(given.base.replacing("/xmlrpc/", with: "/rest/")) ?? given
+    try await rest.trying(apiPath: "rest/v3.1") { endpoint throws(DiscoveryError) in
       try await search(options, at: endpoint, in: context, report: report)
     }
   }
@@ -60,6 +59,7 @@ enum SoftLayer: DiscoveryProvider {
     let datacenter: String? = options[datacenter]
     let tag = options[tagValue]
     let filter = try MachineFilter(options, addressType: addressType)
+    let objectMask = SoftLayerServer.objectMask(withIPv6: filter.addressType?.family != .v4)
     let objectFilter = try objectFilter(datacenter: datacenter, tag: tag)
     func pageURL(offset: Int) -> String {
       endpoint.url(
@@ -67,6 +67,9 @@ enum SoftLayer: DiscoveryProvider {
         query: [("objectMask", objectMask), ("objectFilter", objectFilter), ("resultLimit", "\(offset),\(pageSize)")])
     }
 
+    // Letter case does not matter, because the service may change it.
+    let lowercaseTag = tag?.lowercased()
+    let lowercaseDatacenter = datacenter?.lowercased()
     var counter = RowCounter(pageSize: pageSize)
     try await CloudClient(context, provider: declaration.name).pages(
       of: Page.self, from: pageURL(offset: 0),
@@ -77,17 +80,13 @@ enum SoftLayer: DiscoveryProvider {
       let origin =
         "\(datacenter.map { "data center \($0)" } ?? "all data centers"), key from \(options.origin(of: apiKey))"
       let seedPage = SeedPage(servers, origin: origin) { server in
-        guard tag.map(server.hasTag) ?? true, filter.accepts(anyCaseOfTags: server.tags) else {
+        guard lowercaseTag.map(server.tags.contains) ?? true, filter.accepts(anyCaseOfTags: server.tags) else {
           return .skipped(SkipReason.withoutTag)
         }
-        if let datacenter, server.datacenter?.name?.lowercased() != datacenter.lowercased() {
-          return .skipped(otherDataCenter)
-        }
-        guard server.powerState?.keyName == "RUNNING" else { return .skipped(SkipReason.notRunning) }
-        let ipv6Address = server.primaryNetworkComponent?.primaryVersion6IpAddressRecord?.ipAddress
+        if let lowercaseDatacenter, server.datacenter != lowercaseDatacenter { return .skipped(otherDataCenter) }
+        guard server.isRunning else { return .skipped(SkipReason.notRunning) }
         return filter.result(
-          name: server.hostname, privateAddresses: IPAddress.all(in: [server.primaryBackendIpAddress]),
-          publicAddresses: IPAddress.all(in: [server.primaryIpAddress, ipv6Address]))
+          name: server.hostname, privateAddresses: server.privateAddresses, publicAddresses: server.publicAddresses)
       }
       try await report(seedPage)
       let total = page.header("SoftLayer-Total-Items").flatMap { Int($0) }
@@ -122,6 +121,10 @@ extension SoftLayer {
     rows: [
       .throttled(["SoftLayer_Exception_WebService_RateLimitExceeded"]),
       .invalidCredentials(["SoftLayer_Exception_InvalidLegacyToken"], remedy: credentialsRemedy),
+      // https://sldn.softlayer.com/article/FailedToExchangeToken/
+      .invalidCredentials(
+        ["Failed to exchange token"],
+        remedy: "link the user to a valid IBMid in the user's profile, or use the key of another user"),
     ])
 
   private struct ErrorBody: Decodable {
@@ -130,7 +133,8 @@ extension SoftLayer {
 
     var message: String { UntrustedText.excerpt(code: code, message: error) }
     var classification: ErrorClassification? {
-      errors.classification(of: [code].compactMap(\.self), serviceMessage: message)
+      // Some errors have only the general code `SoftLayer_Exception`, so their text identifies them.
+      errors.classification(of: [code ?? "", error], serviceMessage: message)
     }
   }
 
@@ -148,7 +152,7 @@ extension SoftLayer {
 
 extension SoftLayer {
   private struct Page: Decodable, Sendable {
-    let servers: LossyArray<Server>
+    let servers: LossyArray<SoftLayerServer>
 
     init(from decoder: any Decoder) throws {
       let body = try decoder.singleValueContainer()
@@ -162,47 +166,11 @@ extension SoftLayer {
         throw SoftLayer.error(classification.code, classification.message, remedy: classification.remedy)
       }
       // For a single result, the service may return the server instead of a list.
-      if let server = try? body.decode(Server.self), server.id != nil {
+      if let server = try? body.decode(SoftLayerServer.self), server.id != nil {
         servers = LossyArray([server])
       } else {
-        servers = try body.decode(LossyArray<Server>.self)
+        servers = try body.decode(LossyArray<SoftLayerServer>.self)
       }
     }
-  }
-
-  private struct Server: Decodable, Sendable {
-    struct PowerState: Decodable, Sendable {
-      let keyName: String?
-    }
-
-    struct Named: Decodable, Sendable {
-      let name: String?
-    }
-
-    struct TagReference: Decodable, Sendable {
-      let tag: Named?
-    }
-
-    struct NetworkComponent: Decodable, Sendable {
-      let primaryVersion6IpAddressRecord: AddressRecord?
-    }
-
-    struct AddressRecord: Decodable, Sendable {
-      let ipAddress: String?
-    }
-
-    let id: Int?
-    let hostname: String?
-    let primaryBackendIpAddress: String?
-    let primaryIpAddress: String?
-    let primaryNetworkComponent: NetworkComponent?
-    let powerState: PowerState?
-    let datacenter: Named?
-    let tagReferences: [TagReference]?
-
-    var tags: [String] { (tagReferences ?? []).compactMap(\.tag?.name) }
-
-    /// Returns whether the server has a tag. Letter case does not matter, because the service may change it.
-    func hasTag(_ tag: String) -> Bool { tags.contains { $0.lowercased() == tag.lowercased() } }
   }
 }
