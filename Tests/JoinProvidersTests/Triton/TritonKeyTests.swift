@@ -12,6 +12,7 @@ import Testing
 @Suite struct TritonKeyTests {
   private static let rsaFingerprint = FakeTriton.keyID
   private static let ed25519Fingerprint = "SHA256:aJPPdUrpUvPi1J0ZaLqR1CioFrO5SMQn0dYQZe9q2Uc"
+  private static let p384Fingerprint = "SHA256:vc9n10ST6w/GpAHCyk/PXpa15qJBHQbgC+ap64kQno0"
 
   /// Finds the key for an entry, and signs a request with it. Returns the origin of the key and the signed request.
   private func sign(
@@ -69,6 +70,24 @@ import Testing
     // The clock of `ProviderLookup` starts at this time.
     #expect(request.header("Date") == "Mon, 23 Nov 2026 10:00:00 GMT")
     #expect(agent.signatureCount == 1)
+  }
+
+  @Test("A P-384 key signs with SHA-512, because CloudAPI does not support SHA-384")
+  func p384() async throws {
+    let pem = try Fixture.text("triton/p384.pem")
+    let (_, request) = try await sign("key_id=\(Self.p384Fingerprint) key_file=/key.pem", files: ["/key.pem": pem])
+    let authorization = try #require(request.header("Authorization"))
+    let match = try #require(authorization.firstMatch(of: /algorithm="ecdsa-sha512",.*signature="(.*)"/))
+    let signature = try #require(Base64.decode(String(match.1)))
+    let message = Array("date: \(request.header("Date") ?? "")".utf8)
+    #expect(SignatureVerifier.accepts(signature, of: message, digest: .sha512, privateKeyPEM: pem))
+  }
+
+  @Test("If CloudAPI refuses the SHA-384 signature of an SSH agent, the remedy names the curve")
+  func p384InAgent() throws {
+    let body = #"{"code":"InvalidHeader","message":"Authorization header invalid: ecdsa-sha384 is not supported"}"#
+    let example = ErrorExample(400, body, .denied, "P-384 key: set key_file=")
+    try example.check(Triton.classify(example.response, signer: "account ops"))
   }
 
   @Test("If the key is not found, the error gives the reason for each source")

@@ -45,7 +45,9 @@ enum Triton: DiscoveryProvider {
   static let keyMaterial = ProviderOption.secret("key_material", "The private key itself, as PEM.")
     .environment("TRITON_KEY_MATERIAL")
   static let tls: TLSSettings = TLSSettings {
-    $0.insecure.spec.environment = ["TRITON_TLS_INSECURE", "SDC_TLS_INSECURE", "TRITON_SKIP_TLS_VERIFY"]
+    $0.insecure.spec.environment = [
+      "TRITON_TLS_INSECURE", "SDC_TLS_INSECURE", "TRITON_SKIP_TLS_VERIFY", "SDC_SKIP_TLS_VERIFY",
+    ]
   }
 
   /// Creates an option for a login name. The `Authorization` header contains it without encoding, so some characters
@@ -139,14 +141,17 @@ enum Triton: DiscoveryProvider {
     // CloudAPI uses the status 420 for too many requests. Such a response may have no body.
     guard body != nil || response.status == 420 else { return nil }
     let accountRemedy = "check account: it is the login name, not the email address"
+    // An SSH agent always uses SHA-384 for a key on the curve P-384.
+    let signatureRemedy =
+      body?.message?.lowercased().contains("sha384") == true
+      ? "an SSH agent cannot sign for this service with a P-384 key: set key_file= to its file, or use another key"
+      : "check that key_id is a key of \(signer), and that account and url belong together" + response.clockRemedy
     let errors = ErrorTable(
       service: "the service", credentials: signer, action: "list machines",
       rows: [
         .throttled(["RequestThrottled", "420"]),
         .invalidCredentials(
-          ["InvalidCredentials", "InvalidSignature", "InvalidHeader", "401"],
-          remedy: "check that key_id is a key of \(signer), and that account and url belong together"
-            + response.clockRemedy),
+          ["InvalidCredentials", "InvalidSignature", "InvalidHeader", "401"], remedy: signatureRemedy),
         .missingPermission(
           ["NotAuthorized", "403"],
           remedy: isSubUser

@@ -56,8 +56,10 @@ enum TritonKey: Sendable {
   func signature(of message: [UInt8]) async throws -> KeySignature {
     switch self {
     case .privateKey(let key):
-      KeySignature(algorithm: key.defaultAlgorithm, bytes: try key.signature(of: message, by: key.defaultAlgorithm))
-    case .agent(let agent, let key): try await agent.signature(of: message, by: key)
+      // CloudAPI does not support SHA-384, but accepts SHA-512 with the same curve.
+      let algorithm: SignatureAlgorithm = key.kind == .ecdsa(.p384) ? .ecdsa(.sha512) : key.defaultAlgorithm
+      return KeySignature(algorithm: algorithm, bytes: try key.signature(of: message, by: algorithm))
+    case .agent(let agent, let key): return try await agent.signature(of: message, by: key)
     }
   }
 }
