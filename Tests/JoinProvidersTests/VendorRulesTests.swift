@@ -25,6 +25,13 @@ import Testing
         "https://ecs.cn-beijing.aliyuncs.com/"
       ),
       ("provider=linode api_token=canary", ["LINODE_URL": "api.test.example"], "https://api.test.example/v4/"),
+      ("provider=linode api_token=canary", ["LINODE_API_VERSION": "v4beta"], "https://api.linode.com/v4beta/linode/"),
+      ("\(aliyun)a region=cn-beijing", ["ECS_ENDPOINT": "https://ecs.test.example"], "https://ecs.test.example/?"),
+      (
+        "provider=softlayer tag_value=a username=a api_key=canary",
+        ["SL_ENDPOINT_URL": "https://api.service.softlayer.com/xmlrpc/v3.1"],
+        "https://api.service.softlayer.com/rest/v3.1/SoftLayer_Account/"
+      ),
       ("provider=digitalocean tag_name=a api_token=canary", [:], "https://api.digitalocean.com/v2/"),
       (
         "provider=scaleway region=FR-PAR-1 tag_name=a token=canary", [:],

@@ -1,6 +1,7 @@
 import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
+import LocalSystem
 
 /// Finds Linodes, the virtual machines of Linode (now Akamai Cloud), by region and tag.
 ///
@@ -57,12 +58,12 @@ enum Linode: DiscoveryProvider {
     let usesOnlyVPCs: Bool = options[ProviderOption(addressType.spec) { $0 == vpcAddressType }] == true
     var vpcAddresses: [Int: [String]] = [:]
     if try options.require(vpc) || usesOnlyVPCs {
-      try await readList(of: VPCAddress.self, at: "v4/vpcs/ips", options, in: context) { rows in
+      try await readList(of: VPCAddress.self, at: "vpcs/ips", options, in: context) { rows in
         for row in rows.elements where row.active { vpcAddresses[row.linodeID, default: []].append(row.address) }
       }
     }
     let conditions = ["region": region, "tags": tag].compactMapValues(\.self)
-    try await readList(of: Instance.self, at: "v4/linode/instances", where: conditions, options, in: context) {
+    try await readList(of: Instance.self, at: "linode/instances", where: conditions, options, in: context) {
       linodes throws(DiscoveryError) in
       let page = SeedPage(linodes, origin: "token from \(options.origin(of: apiToken))") { linode in
         guard tag.map(linode.tags.contains) ?? true, filter.accepts(tags: linode.tags) else {
@@ -88,8 +89,9 @@ enum Linode: DiscoveryProvider {
     in context: DiscoveryContext, read: (LossyArray<Row>) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let endpoint = try options.require(endpoint)
+    let version = PercentEncoding.encode(context.environment["LINODE_API_VERSION"] ?? "v4")
     func pageURL(_ number: Int) -> String {
-      endpoint.url(path, query: [("page_size", "500"), ("page", "\(number)")])
+      endpoint.url("\(version)/\(path)", query: [("page_size", "500"), ("page", "\(number)")])
     }
     let filter = String(decoding: try CloudJSON.encode(conditions, provider: declaration.name), as: UTF8.self)
     try await CloudClient(context, provider: declaration.name).pages(
