@@ -107,16 +107,18 @@ struct TencentClient: Sendable {
       classify($0)
     } read: { response in
       let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
-      // The service reports most errors with the HTTP status 200.
+      let page = try CloudJSON.decode(
+        ResponseBody<TencentPage>.self, from: bytes, provider: TencentCloud.declaration.name
+      ).response
+      if page.instances != nil { return page }
+      // The service reports most errors with the HTTP status 200, and without a list.
       let errorResponse = ErrorResponse(
         status: response.status, headers: response.headers, body: bytes, url: url,
         receivedAt: http.context.wallClock.now)
       if let classification = classify(errorResponse) {
         throw DiscoveryError(classification, for: errorResponse, in: TencentCloud.declaration.name)
       }
-      return try CloudJSON.decode(
-        ResponseBody<TencentPage>.self, from: bytes, provider: TencentCloud.declaration.name
-      ).response
+      return page
     }
   }
 
