@@ -9,7 +9,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -26,7 +26,7 @@ CREDENTIALS = {"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": "exa
 class Certificates:
     """The private CA, the server's certificate, and the files and folders through which a program can trust them."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, hosts: Sequence[str]) -> None:
         self.ca = folder / "ca.pem"
         self.server = folder / "server.pem"
         self.server_key = folder / "server.key"
@@ -34,9 +34,9 @@ class Certificates:
         run(*create, "-subj", "/CN=Benchmark CA", "-keyout", folder / "ca.key", "-out", self.ca)
         run(
             *create,
-            *("-subj", f"/CN={HOSTS[0]}", "-keyout", self.server_key, "-out", self.server),
+            *("-subj", f"/CN={hosts[0]}", "-keyout", self.server_key, "-out", self.server),
             *("-CA", self.ca, "-CAkey", folder / "ca.key", "-addext", "basicConstraints=CA:FALSE"),
-            *("-addext", "subjectAltName=" + ",".join(f"DNS:{host}" for host in HOSTS)),
+            *("-addext", "subjectAltName=" + ",".join(f"DNS:{host}" for host in hosts)),
         )
 
         self.roots = Path(SYSTEM_FOLDER, SYSTEM_BUNDLE)
@@ -62,11 +62,15 @@ class Certificates:
 
 
 @contextmanager
-def local_cloud(folder: Path) -> Iterator[Certificates]:
-    """Runs the server, and lets the names of the clouds lead to it."""
-    certificates = Certificates(folder)
+def local_cloud(folder: Path, other_hosts: Mapping[str, str] | None = None) -> Iterator[Certificates]:
+    """Runs the server, and lets the names of the clouds lead to it.
+
+    `other_hosts` has the addresses of further names, for which the certificate is valid too.
+    """
+    addresses = dict.fromkeys(HOSTS, "127.0.0.1") | dict(other_hosts or {})
+    certificates = Certificates(folder, list(addresses))
     hosts, log = folder / "hosts", folder / SERVER_LOG
-    hosts.write_text("".join(f"127.0.0.1 {host}\n" for host in ("localhost", *HOSTS)))
+    hosts.write_text("127.0.0.1 localhost\n" + "".join(f"{address} {host}\n" for host, address in addresses.items()))
     command = [sys.executable, "-B", str(SOURCES / "server.py"), str(certificates.server), str(certificates.server_key)]
     with (
         mounted(hosts, "/etc/hosts"),

@@ -9,11 +9,11 @@ def private_address(index: int) -> str:
     return str(IPv4Address("10.16.0.4") + index)
 
 
-def _public_address(index: int) -> str:
+def public_address(index: int) -> str:
     return str(IPv4Address("198.18.0.4") + index)
 
 
-def _digits(index: int) -> str:
+def machine_digits(index: int) -> str:
     """Returns 64 hexadecimal digits for the IDs of a machine."""
     return hashlib.sha256(str(index).encode()).hexdigest()
 
@@ -113,7 +113,7 @@ _RESERVATION = re.sub(
 
 def ec2_reservation(index: int, cluster: str) -> str:
     """Returns an item of the response to DescribeInstances, with one instance."""
-    private, public, digits = private_address(index), _public_address(index), _digits(index)
+    private, public, digits = private_address(index), public_address(index), machine_digits(index)
     return _RESERVATION.format(
         index=index,
         cluster=cluster,
@@ -128,9 +128,9 @@ def ec2_reservation(index: int, cluster: str) -> str:
 
 
 _CREATED = "2025-03-04T09:15:27Z"
-_METRO = {"id": _uuid(_digits(-1)), "name": "Amsterdam", "code": "am", "country": "NL"}
+_METRO = {"id": _uuid(machine_digits(-1)), "name": "Amsterdam", "code": "am", "country": "NL"}
 _FACILITY = {
-    "id": _uuid(_digits(-2)),
+    "id": _uuid(machine_digits(-2)),
     "name": "Amsterdam, NL",
     "code": "am6",
     "features": ["baremetal", "backend_transfer", "layer_2", "global_ipv4", "ibx"],
@@ -138,7 +138,7 @@ _FACILITY = {
     "ip_ranges": [],
 }
 _SYSTEM = {
-    "id": _uuid(_digits(-3)),
+    "id": _uuid(machine_digits(-3)),
     "slug": "debian_12",
     "name": "Debian 12",
     "distro": "debian",
@@ -148,7 +148,7 @@ _SYSTEM = {
     "licensed": False,
 }
 _PLAN = {
-    "id": _uuid(_digits(-4)),
+    "id": _uuid(machine_digits(-4)),
     "slug": "c3.small.x86",
     "name": "c3.small.x86",
     "description": "A small server for general purposes, with eight cores and two solid-state drives.",
@@ -162,7 +162,9 @@ _PLAN = {
         "features": {"raid": False, "txt": True},
     },
     "deployment_types": ["on_demand", "spot_market"],
-    "available_in": [{"href": f"/facilities/{_uuid(_digits(-5 - n))}", "price": {"hour": 0.75}} for n in range(8)],
+    "available_in": [
+        {"href": f"/facilities/{_uuid(machine_digits(-5 - n))}", "price": {"hour": 0.75}} for n in range(8)
+    ],
     "pricing": {"hour": 0.75},
 }
 
@@ -190,7 +192,7 @@ def _assignment(address: str, device: str, is_public: bool) -> dict[str, object]
 
 def packet_device(index: int, project: str) -> dict[str, object]:
     """Returns an item of a project's list of devices."""
-    device = _uuid(_digits(index))
+    device = _uuid(machine_digits(index))
     port = {"id": device, "virtual_networks": [], "href": f"/ports/{device}"}
     member = {"type": "NetworkPort", "data": {"bonded": True, "mac": "b8:59:9f:31:7a:90"}, **port}
     return {
@@ -215,7 +217,7 @@ def packet_device(index: int, project: str) -> dict[str, object]:
         "ssh_keys": [{"href": f"/ssh-keys/{project}"}],
         "volumes": [],
         "ip_addresses": [
-            _assignment(_public_address(index), device, is_public=True),
+            _assignment(public_address(index), device, is_public=True),
             _assignment(f"2001:db8:{index >> 16:x}:{index & 0xFFFF:x}::1", device, is_public=True),
             _assignment(private_address(index), device, is_public=False),
         ],

@@ -15,7 +15,8 @@ from urllib.parse import parse_qsl, urlsplit
 
 from fleets import ec2_reservation, packet_device
 
-LARGEST_PAGE = 1000
+EC2_LARGEST_PAGE = 1000
+PACKET_LARGEST_PAGE = 100
 PACKET_DEFAULT_PAGE = 10
 SLOW_PAGE_SECONDS = 1
 
@@ -36,7 +37,7 @@ def describe_instances(form: dict[str, str]) -> Iterator[str]:
     if cluster.startswith("slow-"):
         sys.stderr.write(f"page of lookup {lookup}\n")
         time.sleep(SLOW_PAGE_SECONDS)
-    end = min(size, start + min(int(form["MaxResults"]), LARGEST_PAGE)) if "MaxResults" in form else size
+    end = min(size, start + min(int(form["MaxResults"]), EC2_LARGEST_PAGE)) if "MaxResults" in form else size
     yield (
         '<?xml version="1.0" encoding="UTF-8"?>\n'
         '<DescribeInstancesResponse xmlns="http://ec2.amazonaws.com/doc/2016-11-15/">'
@@ -51,7 +52,8 @@ def describe_instances(form: dict[str, str]) -> Iterator[str]:
 def list_devices(path: str, query: dict[str, str]) -> str:
     project = path.split("/")[-2]
     size = fleet_size(project)
-    page, length = int(query.get("page", 1)), min(int(query.get("per_page", PACKET_DEFAULT_PAGE)), LARGEST_PAGE)
+    page = int(query.get("page", 1))
+    length = min(int(query.get("per_page", PACKET_DEFAULT_PAGE)), PACKET_LARGEST_PAGE)
     last = -(-size // length)
     devices = [packet_device(index, project) for index in range((page - 1) * length, min(page * length, size))]
     link = {"href": f"{path}?page={page + 1}&per_page={length}"} if page < last else None
