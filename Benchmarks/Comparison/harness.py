@@ -13,6 +13,8 @@ from results import BenchmarkError
 
 SOURCES = Path(__file__).resolve().parent
 REPOSITORY = SOURCES.parent.parent
+# Where scripts/install puts the programs that are no system packages.
+TOOLS = REPOSITORY / ".build-tools"
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,6 @@ from results import BenchmarkError, Guard, Report, Row, Target
 
 PEER = "go-discover"
 EC2_QUERY = "provider=aws region=us-east-1 tag_key=cluster tag_value=fleet-{}"
-PACKET_QUERY = "provider=packet url=https://metal.example.com/ project=4a2c1e3d-0000-4000-8000-{:012}"
 
 # The runs of dkron and of the peer, by the size of the fleet. The shortest lookups vary most, so they need many.
 RUNS = {10: (101, 101), 100: (5, 5), 1_000: (3, 3), 10_000: (5, 5), 100_000: (3, 1)}
@@ -31,8 +30,6 @@ PEAK_MEMORY = {
     100_000: Target(must=45, goal=30),
 }
 PRIVATE_MEMORY = Target(must=12)
-PACKET_CPU_TO_DEBIAN = Target(must=0.3, goal=0.1, is_ratio=True)
-PACKET_CPU_TO_CURRENT = Target(must=0.4, goal=0.1, is_ratio=True)
 BUNDLE_CPU = Guard("counts/bundle")
 
 
@@ -44,8 +41,9 @@ class Cost:
 
 
 def check_machines(program: str, addresses: list[str], size: int) -> None:
-    """Fails unless the addresses are those of the fleet, each of them once."""
-    found, expected = Counter(addresses), Counter(map(private_address, range(size)))
+    """Fails unless the addresses are those of the fleet, each of them once, with no port or that of Dkron."""
+    found = Counter(address.removesuffix(":8946") for address in addresses)
+    expected = Counter(map(private_address, range(size)))
     if found != expected:
         missing, surplus = list(expected - found), list(found - expected)
         raise BenchmarkError(
@@ -122,8 +120,7 @@ def plot(costs: Mapping[int, tuple[Cost, Cost]]) -> str:
 
 def measure(settings: Settings) -> Report:
     query = EC2_QUERY.format("SIZE")
-    commands = [f"query='{query}'", f"query='{PACKET_QUERY.replace('{:012}', 'SIZE')}'"]
-    report = Report(PEER, [*commands, 'dkron discover "$query"', "discover -q addrs $query"])
+    report = Report(PEER, [f"query='{query}'", 'dkron discover "$query"', "discover -q addrs $query"])
     for size, counts in RUNS.items():
         own, peer = (settings.runs or count for count in counts)
         report.runs.append(f"{own} for {size:,} machines" + ("" if own == peer else f" (go-discover: {peer})"))
@@ -137,10 +134,6 @@ def measure(settings: Settings) -> Report:
             report.rows += [row for size in sizes for row in ec2_rows(settings, size, costs[size])]
             if len(sizes) == len(RUNS):
                 report.plots["performance-lookups.svg"] = plot(costs)
-            if settings.includes("lookups/packet"):
-                devices = compare(settings, PACKET_QUERY, 10_000, {})
-                target = PACKET_CPU_TO_DEBIAN if settings.has_debian_discover else PACKET_CPU_TO_CURRENT
-                report.rows.append(cpu_row("10,000 Packet devices", devices, target))
 
         if settings.includes("lookups/bundle"):
             # With AWS_CA_BUNDLE, go-discover ignores SSL_CERT_FILE, so it can make only the first lookup.

@@ -10,6 +10,7 @@ from pathlib import Path
 import builtin_join
 import calls
 import clean_clone
+import clouds
 import cluster
 import counts
 import healing
@@ -24,6 +25,7 @@ from results import BenchmarkError, aligned
 
 GROUPS = {
     "lookups": lookups.measure,
+    "clouds": clouds.measure,
     "cluster": cluster.measure,
     "counts": counts.measure,
     "joins": joins.measure,

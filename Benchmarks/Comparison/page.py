@@ -39,6 +39,8 @@ def method(report: Report) -> str:
         facts.append(f"Peer: Serf, package version {run('dpkg-query', '-W', '-f=${Version}', 'serf')}.")
     elif report.peer_version:
         facts.append(f"Peer: {report.peer} {report.peer_version}.")
+    elif report.peers:
+        facts.append(f"Peers: {'; '.join(report.peers)}.")
     items = (textwrap.fill(f"- {fact}", 120, subsequent_indent="  ", break_on_hyphens=False) for fact in facts)
     return "\n".join(["```sh", *report.commands, "```", "", *items])
 

@@ -88,6 +88,8 @@ class Report:
     grid_rows: list[Row] = field(default_factory=list)
     # The version of a peer that is no Debian package.
     peer_version: str = ""
+    # The names and versions of the peers, if a group has several.
+    peers: list[str] = field(default_factory=list)
     # Why rows are missing. Such a report is only printed.
     errors: list[str] = field(default_factory=list)
 

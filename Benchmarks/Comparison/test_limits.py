@@ -5,9 +5,12 @@ import unittest
 from pathlib import Path
 
 from builtin_join import Results, grid, verdicts
+from cloud_figures import Figures, Usage
+from cloud_table import SOURCES, Peer, Source
 from harness import Settings
+from host_names import names_row
 from lookups import Cost, ec2_rows
-from results import Report, Row, Target
+from results import BenchmarkError, Report, Row, Target
 from scenario_table import SCENARIOS, Scenario
 
 
@@ -21,6 +24,15 @@ def fails(figures: Results) -> bool:
 
 def scenario_named(part: str) -> Scenario:
     return next(scenario for scenario in SCENARIOS if scenario.part == part)
+
+
+def usages(cpu_ms: tuple[float, float], growth_mb: float = 0) -> dict[int, Usage]:
+    """`cpu_ms` is for 10 and for 1,000 machines, and `growth_mb` what 10,000 machines add to the peak memory."""
+    return {10: Usage(cpu_ms[0], 30), 1_000: Usage(cpu_ms[1], 30), 10_000: Usage(9_000, 30 + growth_mb)}
+
+
+def source_with(peer: Peer) -> Source:
+    return next(source for source in SOURCES if source.peer is peer)
 
 
 class LimitTests(unittest.TestCase):
@@ -67,3 +79,39 @@ class LimitTests(unittest.TestCase):
             with self.subTest(figure=figure):
                 row = Row("work", "s", figure, 2, target=Target(must=1.5, goal=0.5, is_ratio=True))
                 self.assertEqual((row.cells()[-2], row.is_failure), (verdict, is_failure))
+
+
+class CloudLimitTests(unittest.TestCase):
+    def test_each_cloud_of_the_manual_has_a_go_discover(self) -> None:
+        clouds = "aws azure gce softlayer aliyun digitalocean os scaleway triton vsphere packet k8s"
+        self.assertCountEqual([source.provider for source in SOURCES if source.peer is not Peer.PARSER], clouds.split())
+
+    def test_each_source_fails_just_beyond_its_cpu_limit(self) -> None:
+        for source in SOURCES:
+            limit = 400 if source.peer is Peer.PARSER else 100
+            for cpu_ms in (limit, limit + 1):
+                with self.subTest(source=source.title, cpu_ms=cpu_ms):
+                    row = Figures(source, usages((0, cpu_ms)), usages((0, 100))).cpu_row()
+                    self.assertEqual(row.is_failure, cpu_ms > limit)
+
+    def test_the_start_counts_only_if_the_peer_has_one(self) -> None:
+        slow_start, peer = usages((90, 110)), usages((10, 100))
+        self.assertTrue(Figures(source_with(Peer.DEBIAN), slow_start, peer).cpu_row().is_failure)
+        self.assertFalse(Figures(source_with(Peer.CONSUL), slow_start, peer).cpu_row().is_failure)
+
+    def test_noise_that_hides_the_added_cpu_is_an_error(self) -> None:
+        for own, peer in [((50, 49), (10, 100)), ((10, 100), (50, 49))]:
+            with self.subTest(own=own), self.assertRaises(BenchmarkError):
+                Figures(source_with(Peer.CONSUL), usages(own), usages(peer)).cpu_row()
+
+    def test_memory_may_grow_by_15_mb_or_by_four_replies(self) -> None:
+        for source in SOURCES:
+            reply_mb, limit = (20, 80) if source.whole_reply else (None, 15)
+            for growth_mb in (limit, limit + 0.5):
+                with self.subTest(source=source.title, growth_mb=growth_mb):
+                    row = Figures(source, usages((1, 2), growth_mb), usages((1, 2)), reply_mb).memory_row()
+                    self.assertEqual(row.is_failure, growth_mb > limit)
+
+    def test_names_in_a_list_fail_beyond_their_limit(self) -> None:
+        self.assertFalse(names_row(in_list_ms=250, as_entries_ms=100).is_failure)
+        self.assertTrue(names_row(in_list_ms=251, as_entries_ms=100).is_failure)
