@@ -12,4 +12,10 @@ struct MemberTagsTests {
     }
     #expect(error?.bytes == 513)
   }
+
+  @Test("A byte that is not UTF-8 costs one character, and no tag")
+  func latin1() throws {
+    let meta = try MemberTags.encode(["role": "web", "site": "M?nchen"]).map { $0 == UInt8(ascii: "?") ? 0xFC : $0 }
+    #expect(MemberTags.decode(meta) == ["role": "web", "site": "M\u{FFFD}nchen"])
+  }
 }

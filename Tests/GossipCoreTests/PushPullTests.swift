@@ -27,7 +27,7 @@ struct PushPullTests {
   }
 
   static let invalidFields: [(String, MessagePackValue)] = [
-    ("Name", .string(String(repeating: "n", count: 513))), ("Name", .raw([0xFF])),
+    ("Name", .string(String(repeating: "n", count: 513))), ("Name", .unsigned(1)),
     ("Meta", .raw([UInt8](repeating: 0, count: 513))), ("State", .unsigned(9)), ("Addr", .raw([10, 0, 0])),
   ]
 
@@ -46,9 +46,25 @@ struct PushPullTests {
     #expect(test.node.statistics.malformed == 1)
   }
 
-  @Test("Names in Serf's state that are not UTF-8 are skipped")
+  @Test("Members whose names are not UTF-8 are listed, and are passed on with the same bytes")
+  func latin1Names() throws {
+    let names: [[UInt8]] = [[0x4D, 0xE4], [0x4D, 0xFC], [UInt8](repeating: 0xFC, count: 512)]
+    var bytes = PushPull.Header(nodeCount: 3, userStateLength: 0, isJoin: true).encoded(MessageType.pushPull.rawValue)
+    for (index, name) in names.enumerated() {
+      let pairs = try #require(TestNode.record(UInt8(index + 2)).body.pairs).filter { $0.key != .string("Name") }
+      MessagePackValue.map(pairs + [.init(key: .string("Name"), value: .raw(name))]).encode(into: &bytes)
+    }
+
+    var test = TestNode()
+    _ = try test.receiveOnStream(try #require(try StreamMessage.decode(bytes)))
+    #expect(test.node.members.count == 4)
+    let reply = try #require(try test.receiveOnStream(.pushPull(PushPull(isJoin: false, nodes: [])))?.pushPull)
+    #expect(Set(reply.nodes.compactMap { $0.body["Name"]?.bytes }) == Set(names + [Array("local".utf8)]))
+  }
+
+  @Test("Names in Serf's state that are too long are skipped")
   func invalidNameInSerfState() throws {
-    let invalid = MessagePackValue.raw([0xFF])
+    let invalid = MessagePackValue.raw([UInt8](repeating: 0x61, count: 513))
     let value = MessagePackValue.fields([
       "LeftMembers": .array([invalid, .string("n2")]),
       "StatusLTimes": .map([.init(key: invalid, value: .unsigned(1)), .init(key: .string("n2"), value: .unsigned(2))]),
@@ -66,7 +82,7 @@ struct PushPullTests {
     let value = MessagePackValue.fields([
       "LTime": .unsigned(50), "LeftMembers": .array([.string("n2")]),
       "Events": .array([
-        .fields(["LTime": .unsigned(3), "Events": .array([event(.raw([0xFF])), event(.string("deploy"))])]),
+        .fields(["LTime": .unsigned(3), "Events": .array([event(.unsigned(1)), event(.string("deploy"))])]),
         .string("invalid"), .null,
       ]),
     ])

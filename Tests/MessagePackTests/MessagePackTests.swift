@@ -140,14 +140,25 @@ struct MessagePackTests {
     #expect(MessagePackValue.double(1).integer(Int.self) == nil)
   }
 
-  @Test("Nil counts as empty, strings must be UTF-8, and the last of repeated keys counts")
+  @Test("Nil counts as empty, and the last of repeated keys counts")
   func access() {
     #expect(MessagePackValue.null.string == "")
     #expect(MessagePackValue.null.array == [])
     #expect(MessagePackValue.null.stringMap == [:])
-    #expect(MessagePackValue.raw([0xFF]).string == nil)
     #expect(MessagePackValue.fields(["a": .unsigned(1), "a": .unsigned(2)])["a"] == .unsigned(2))
     #expect(MessagePackValue.fields(["a": .string("x")]).stringMap == ["a": "x"])
+  }
+
+  @Test(
+    "A byte that is not UTF-8 becomes one character, and is encoded as it came",
+    arguments: [
+      ([0x4D, 0xFC, 0x6E], 3), ([0xFF], 1), ([0x80], 1), ([0xC3, 0xBC, 0xC3], 2), ([0xE2, 0x82, 0x41], 3),
+      ([0xED, 0xA0, 0x80], 3), ([0xF0, 0x9F, 0x98, 0x80], 1), ([0xF4, 0x8F, 0xBB, 0xBC], 4),
+    ] as [([UInt8], Int)])
+  func invalidUTF8(bytes: [UInt8], count: Int) throws {
+    let string = try #require(MessagePackValue.raw(bytes).string)
+    #expect(string.unicodeScalars.count == count)
+    #expect(MessagePackValue.string(string) == .raw(bytes))
   }
 
   @Test("A stream returns raw bytes between two objects when all have arrived")

@@ -33,7 +33,7 @@ package enum MessagePackValue: Sendable, Hashable {
   }
 
   /// Creates a string in one of the str formats.
-  package static func string(_ string: String) -> MessagePackValue { .raw(Array(string.utf8)) }
+  package static func string(_ string: String) -> MessagePackValue { .raw(string.wireBytes) }
 
   package static func integer(_ number: some FixedWidthInteger & SignedInteger) -> MessagePackValue {
     number < 0 ? .negative(Int64(number)) : .unsigned(UInt64(number))
@@ -66,13 +66,8 @@ extension MessagePackValue {
     }
   }
 
-  /// The string, if it is UTF-8; empty for `null`.
-  package var string: String? {
-    guard let bytes else { return nil }
-    // Validation is slow, and a large cluster's state has thousands of ASCII names.
-    let isASCII = bytes.allSatisfy { $0 < 0x80 }
-    return isASCII ? String(decoding: bytes, as: UTF8.self) : String(validating: bytes, as: UTF8.self)
-  }
+  /// The string; empty for `null`. A byte that is not UTF-8 becomes one character, which `string(_:)` turns back.
+  package var string: String? { bytes.map(String.init(wireBytes:)) }
 
   /// The elements of an array; empty for `null`.
   package var array: [MessagePackValue]? {
@@ -98,13 +93,13 @@ extension MessagePackValue {
     return pairs.last { pair in pair.key.isString(key) }?.value
   }
 
-  /// The keys and values of a map, if all are strings.
+  /// The keys and values of a map, if all are strings. As in Go's JSON, bytes that are not UTF-8 become U+FFFD.
   package var stringMap: [String: String]? {
     guard let pairs else { return nil }
     var strings: [String: String] = [:]
     for pair in pairs {
-      guard let key = pair.key.string, let value = pair.value.string else { return nil }
-      strings[key] = value
+      guard let key = pair.key.bytes, let value = pair.value.bytes else { return nil }
+      strings[String(decoding: key, as: UTF8.self)] = String(decoding: value, as: UTF8.self)
     }
     return strings
   }

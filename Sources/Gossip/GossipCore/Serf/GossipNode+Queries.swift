@@ -1,4 +1,5 @@
 internal import JoinPrimitives
+internal import MessagePack
 
 extension GossipNode {
   /// Sends a query to all members and to this node, which accepts responses until `timer` fires. Returns its ID.
@@ -33,7 +34,7 @@ extension GossipNode {
     guard query.selects(configuration.name) else { return }
     if query.flags & QueryMessage.ackFlag != 0 { respond(to: query, with: [], flags: QueryResponse.ackFlag) }
     if query.name == Self.conflictQuery {
-      if let name = String(validating: query.payload, as: UTF8.self) { respondWithOwner(of: name, to: query) }
+      if let name = MessagePackValue.raw(query.payload).string { respondWithOwner(of: name, to: query) }
     } else if let request = KeyRingRequest(query) {
       guard let id = queries.addKeyRingQuery(query) else {
         counters.dropped += 1

@@ -35,20 +35,19 @@ extension SerfState: WireMessage {
     statusTimes.reserveCapacity(min(times.count, WireLimits.nodes))
     for pair in times {
       guard let time = pair.value.integer(UInt64.self) else { throw .badField("StatusLTimes") }
-      // A name that is not UTF-8 is usually counted in the list of nodes already.
-      if let name = pair.key.string, accepts(name) { statusTimes[name] = time }
+      if let name = acceptedName(pair.key) { statusTimes[name] = time }
     }
-    for name in try fields.list("LeftMembers").compactMap(\.string) where accepts(name) { leftMembers.append(name) }
+    leftMembers = try fields.list("LeftMembers").compactMap { acceptedName($0) }
     for value in try fields.list("Events") where value != .null {
       if let slot = Events(value, malformedEntries: &malformedEntries) { events.append(slot) }
     }
   }
 
-  /// Returns whether a name is short enough. A longer one counts as malformed.
-  private mutating func accepts(_ name: String) -> Bool {
-    if name.utf8.count <= WireLimits.name { return true }
+  /// Returns a name if it is short enough. A longer one counts as malformed.
+  private mutating func acceptedName(_ value: MessagePackValue) -> String? {
+    if value.bytes?.count ?? 0 <= WireLimits.name { return value.string }
     malformedEntries += 1
-    return false
+    return nil
   }
 
   var body: MessagePackValue {

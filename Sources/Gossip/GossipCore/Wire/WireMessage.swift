@@ -71,7 +71,7 @@ struct WireFields {
 
   func string(_ name: String, limit: Int = WireLimits.name) throws(WireError) -> String {
     guard let field = self[name] else { return "" }
-    guard let string = field.string, string.utf8.count <= limit else { throw .badField(name) }
+    guard let size = field.bytes?.count, size <= limit, let string = field.string else { throw .badField(name) }
     return string
   }
 
