@@ -32,7 +32,8 @@ struct EntryListTests {
     "In a flag, a host after a query is a separate entry unless the last option of the query takes a list or a secret",
     arguments: [
       ("provider=dummy tag_key=a,10.0.0.1, c.example:1", ["provider=dummy tag_key=a", "10.0.0.1", "c.example:1"]),
-      ("provider=dummy tag_key=a,b,10.0.0.1", ["provider=dummy tag_key=a", "b", "10.0.0.1"]),
+      ("provider=dummy tag_key=a,b:8946,c", ["provider=dummy tag_key=a", "b:8946", "c"]),
+      ("provider=dummy tag_key=a,[fd00::1]", ["provider=dummy tag_key=a", "[fd00::1]"]),
       ("provider=dummy,c.example", ["provider=dummy", "c.example"]),
       (#"provider=dummy tag_key="a=b",dkron-1, dkron-2"#, [#"provider=dummy tag_key="a=b""#, "dkron-1", "dkron-2"]),
       (#"provider=dummy tag_key="a",b"#, [#"provider=dummy tag_key="a""#, "b"]),
@@ -46,6 +47,21 @@ struct EntryListTests {
     ])
   func flags(value: String, entries: [String]) throws {
     #expect(try EntryList.parse(value, using: .test, splitsTrailingHosts: true) == entries)
+  }
+
+  @Test(
+    "In a flag, text after a comma that may continue the last value is refused, with both spellings",
+    arguments: [
+      ("us-central1-a", "us-central1-b"), ("a.example", "b.example"), ("a", "b,10.0.0.1"), ("10.0.0.1", "10.0.0.2"),
+      ("a:1", "b:2"),
+    ])
+  func ambiguousComma(value: String, rest: String) throws {
+    func parse(_ text: String) throws -> [String] { try EntryList.parse(text, using: .test, splitsTrailingHosts: true) }
+    let error = try #require(throws: EntryError.self) { try parse("provider=dummy tag_key=\(value),\(rest)") }
+    let quoted = "tag_key=\"\(value),\(rest)\""
+    #expect(error.remedy.contains(quoted) && error.remedy.contains("\(rest),provider="))
+    #expect(try parse("provider=dummy \(quoted)").count == 1)
+    #expect(try parse("\(rest),provider=dummy tag_key=\(value)").last == "provider=dummy tag_key=\(value)")
   }
 
   @Test(

@@ -7,7 +7,8 @@ package enum EntryList {
   ///
   /// A comma inside a query or template does not end the entry. With `splitsTrailingHosts`, hosts after a query are
   /// separate entries, as in Dkron's flags and variables: `provider=aws region=eu-west-1,10.0.0.5` is two entries. If
-  /// the last value of the query is a list or a secret, which may contain commas, the hosts belong to it.
+  /// the last value of the query is a list or a secret, which may contain commas, the hosts belong to it. Throws if
+  /// the text after the comma can be either.
   ///
   /// Empty entries are kept, so that the caller can warn about them. Errors show only values that are not secret
   /// according to `registry`.
@@ -25,7 +26,7 @@ package enum EntryList {
       lines.count > 1 && lines.allSatisfy { !EntrySyntax.looksLikeQuery($0) || EntrySyntax.hasProviderKey($0) }
     var entries: [String] = []
     for group in (hasEntryPerLine ? lines : [text]).flatMap(groups) {
-      let hosts = splitsTrailingHosts ? trailingHosts(in: group, using: registry) : []
+      let hosts = splitsTrailingHosts ? try trailingHosts(in: group, using: registry) : []
       entries.append(EntrySyntax.trimmed(group.dropLast(hosts.count).joined(separator: ",")))
       entries += hosts
     }
@@ -50,22 +51,33 @@ package enum EntryList {
   }
 
   /// Returns the hosts and empty entries at the end of a group that are not a part of the last value of its query.
-  private static func trailingHosts(in group: [Substring], using registry: ProviderRegistry) -> [String] {
+  private static func trailingHosts(
+    in group: [Substring], using registry: ProviderRegistry
+  ) throws(EntryError) -> [String] {
     let words = group.dropFirst().map(EntrySyntax.trimmed)
     let possibleHosts = Array(words.reversed().prefix { $0.isEmpty || isHost($0) }.reversed())
     let query = group.dropLast(possibleHosts.count).joined(separator: ",")
-    // After an unquoted value, plain words such as `b` in `tag_value=a,b` are probably a part of the value. But if any
-    // word is empty or has a dot, colon or hyphen, all of them are probably hosts.
+    // After an unquoted value, plain words such as `b` in `tag_value=a,b` are a part of the value, with a warning.
     let isQuoted = query.hasSuffix("\"") || query.hasSuffix("'")
-    let hasObviousHost = possibleHosts.contains { host in host.isEmpty || host.contains { ".:-".contains($0) } }
-    guard isQuoted || hasObviousHost, let entry = try? JoinEntry.parse(query), let name = entry["provider"],
-      let key = entry.pairs.last?.key
+    let resemblesHosts = possibleHosts.contains { host in host.isEmpty || host.contains { ".:-".contains($0) } }
+    guard isQuoted || resemblesHosts, let entry = try? JoinEntry.parse(query), let name = entry["provider"],
+      let last = entry.pairs.last
     else { return [] }
-    if key == "provider" { return possibleHosts }
+    if last.key == "provider" { return possibleHosts }
     // A command without quotes ends with the entry.
     if query.hasPrefix(EntrySyntax.commandPrefix) { return [] }
-    guard let option = registry.provider(named: name)?.declaration.option(for: key) else { return [] }
-    return option.isList || option.isSecret ? [] : possibleHosts
+    guard let option = registry.provider(named: name)?.declaration.option(for: last.key), !option.isList,
+      !option.isSecret
+    else { return [] }
+    guard !isQuoted, let first = possibleHosts.first(where: { !$0.isEmpty }) else { return possibleHosts }
+    // Zones, regions and tags have hyphens and dots, too. Only an address or a port sets a host apart from a value.
+    if hasAddressOrPort(first), !hasAddressOrPort(last.value), !last.value.contains(":") { return possibleHosts }
+    throw commaError(after: last, before: possibleHosts, mask: EntryMask(registry, pairs: entry.pairs))
+  }
+
+  private static func hasAddressOrPort(_ text: String) -> Bool {
+    (try? HostPort(parsing: text)).map { $0.port != nil } == true
+      || IPAddress(text.trimming { "[]".contains($0) }) != nil
   }
 
   private static func isHost(_ text: String) -> Bool { (try? HostPort(parsing: text)) != nil }
@@ -82,6 +94,20 @@ package enum EntryList {
   }
 
   // MARK: - Errors
+
+  /// Returns the error for words after the last value of a query, with the spelling for each of their meanings.
+  private static func commaError(after pair: EntryPair, before words: [String], mask: EntryMask) -> EntryError {
+    let key = mask.redactedKey(pair.key)
+    let rest = words.filter { !$0.isEmpty }.joined(separator: ",")
+    let whole = EntryPair(key: pair.key, value: "\(pair.value),\(rest)")
+    let isShown = mask.redacted(whole).value == whole.value && whole.value.count <= 100
+    let hosts = isShown ? rest : "HOST"
+    let value = EntrySyntax.quoted(isShown ? whole.value : EntryMask.ellipsis)
+    return EntryError(
+      .malformed, "the comma after \(key) may continue its value, or begin a host",
+      remedy: "write a host before the query (\(hosts),provider=\(EntryMask.ellipsis)), one value in quotes "
+        + "(\(key)=\(value)), or one query for each of several values")
+  }
 
   private static func arrayError(_ text: String, using registry: ProviderRegistry) -> EntryError {
     var text = text
