@@ -67,7 +67,8 @@ struct ProblemTests {
     ),
     (
       FlagValue("tags", ["“role=web”"]),
-      "--tag: the tag name '“role' begins with a quote; write name=value"
+      "--tag: the name or value of a tag begins or ends with the typographic quote “; remove it; "
+        + #"if it belongs to the value, write name="value""#
     ),
     (
       FlagValue("http-addr", ["8080"]),
@@ -79,7 +80,8 @@ struct ProblemTests {
     ),
     (
       FlagValue("node-name", ["../etc"]),
-      "--node-name: a node name has at most 128 letters, digits, '-', '.' and '_'; use a name like web-1.example"
+      "--node-name: a node name has at most 128 letters, digits, '-', '.' and '_', but this one contains '/'; "
+        + "use a name like web-1.example"
     ),
     (
       FlagValue("serf-rpc-auth", ["@file:/gone"]),

@@ -73,7 +73,7 @@ struct YAMLReaderTests {
     (Array("a: b\nc: é".utf8) + [0xE9], "the file is not UTF-8 text", 2, 5),
     (Array("a: b\nc\0".utf8), "a NUL byte", 2, 2), ([0], "a NUL byte", 1, 1),
     (Array("a\0:\0".utf8), "UTF-16 without a byte order mark", 1, 2),
-    (Array("a: b\u{1}\n".utf8), "control characters are not allowed", 1, 5),
+    (Array("a: b\u{1}\n".utf8), "does not allow the invisible character U+0001", 1, 5),
   ]
 
   @Test("The error for an invalid character contains its position", arguments: invalidBytes)

@@ -91,7 +91,7 @@ public struct HostPort: Hashable, Sendable {
   private static func isValidLabel(_ label: Substring) -> Bool {
     (1...63).contains(label.utf8.count) && !label.hasPrefix("-") && !label.hasSuffix("-")
       && label.unicodeScalars.allSatisfy {
-        ("a"..."z") ~= $0 || ("0"..."9") ~= $0 || $0 == "-" || $0 == "_" || $0.properties.isAlphabetic
+        ("a"..."z") ~= $0 || ("0"..."9") ~= $0 || $0 == "-" || $0 == "_" || $0.isLetter
       }
   }
 }
@@ -107,6 +107,11 @@ extension HostPort: CustomStringConvertible {
     case (.name(let name), nil): name
     }
   }
+}
+
+extension Unicode.Scalar {
+  /// Whether this is a letter. The fillers of Hangul count as alphabetic, but are invisible.
+  fileprivate var isLetter: Bool { properties.isAlphabetic && !properties.isDefaultIgnorableCodePoint }
 }
 
 extension StringProtocol {
@@ -136,16 +141,22 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
     switch self {
     case .empty: "the host is empty"
     case .missingBracket: "the closing bracket of the IPv6 address is missing"
-    case .badAddress(let text): "'\(Self.masked(text))' is not a valid IP address"
+    case .badAddress(let text): Self.reason(text, "is not a valid IP address")
     case .badPort(""): "the port after the colon is missing"
-    case .badPort(let text): "'\(Self.masked(text))' is not a port from 1 to 65535"
-    case .badName(let text): "'\(Self.masked(text))' is not a valid host name"
+    case .badPort(let text): Self.reason(text, "is not a port from 1 to 65535")
+    case .badName(let text): Self.reason(text, "is not a valid host name")
     case .unexpectedSuffix(let text): "unexpected '\(Self.masked(text))' after the address"
     }
   }
 
+  /// Returns a sentence about a text. It names a character that is easily taken for another one, or overlooked.
+  private static func reason(_ text: String, _ predicate: String) -> String {
+    let unusual = Secret.withoutUserAndQuery(text).unicodeScalars.first { $0.isHidden || !$0.isASCII && !$0.isLetter }
+    return "'\(masked(text))' \(predicate)" + (unusual.map { ": it contains \($0.nameInMessages)" } ?? "")
+  }
+
   private static func masked(_ text: String) -> String {
-    Secret.withoutGossipKeys(Secret.withoutUserAndQuery(text))
+    Secret.withoutGossipKeys(Secret.withoutUserAndQuery(text)).escapingHiddenCharacters
   }
 }
 

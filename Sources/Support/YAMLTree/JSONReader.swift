@@ -114,6 +114,7 @@ package struct JSONReader {
       try tree.add(YAMLNode(.scalar(text), at: position), keyText: nil)
     } else {
       throw Self.knownMistake(in: bytes[start...], at: position)
+        ?? text.unicodeScalars.first(where: \.isHidden).map { Self.error(about: $0, at: position) }
         ?? YAMLError(
           text.isEmpty ? "missing value" : "invalid value", at: position,
           remedy: "write a string in double quotes, a number, true, false, null, a list or an object")
@@ -180,9 +181,15 @@ package struct JSONReader {
     if rest.starts(with: "`".utf8) {
       return YAMLError("JSON does not allow '`'", at: position, remedy: "remove a code fence, or use double quotes")
     }
-    guard let quote = ["'", "“", "”", "„", "‘"].first(where: { rest.starts(with: $0.utf8) }) else { return nil }
+    guard let first = String(decoding: rest.prefix(4), as: UTF8.self).unicodeScalars.first else { return nil }
+    if first.isHidden { return error(about: first, at: position) }
+    guard first == "'" || first.isTypographicQuote else { return nil }
     return YAMLError(
-      "JSON does not allow \(quote == "'" ? "single" : "typographic") quotes", at: position,
+      "JSON does not allow \(first == "'" ? "single" : "typographic") quotes", at: position,
       remedy: "use double quotes: \"")
+  }
+
+  private static func error(about scalar: Unicode.Scalar, at position: FilePosition) -> YAMLError {
+    YAMLError("JSON does not allow \(scalar.nameInMessages) here", at: position, remedy: "remove it")
   }
 }

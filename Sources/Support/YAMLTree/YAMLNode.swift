@@ -70,9 +70,11 @@ package struct YAMLField: Sendable, Hashable {
     let maximumLength = 60
     let name = key.prefix(maximumLength).prefix { $0.isLetter || $0.isNumber || "-_.".contains($0) }
     // The unusual character itself helps to find the mistake.
-    let unusualCharacter = key.dropFirst(name.count).prefix(1).filter { $0.isPunctuation || $0.isSymbol }
+    let unusualCharacter = key.dropFirst(name.count).prefix(1).filter {
+      $0.isPunctuation || $0.isSymbol || $0.unicodeScalars.contains(where: \.isHidden)
+    }
     let excerpt = String(name + unusualCharacter)
-    return excerpt == key ? key : "\(excerpt)…"
+    return excerpt.escapingHiddenCharacters + (excerpt == key ? "" : "…")
   }
 }
 

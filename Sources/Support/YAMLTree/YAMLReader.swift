@@ -126,12 +126,26 @@ extension YAMLError {
     } else {
       position = FilePosition(parser.problem_mark)
     }
-    switch position.character(in: input) {
+    let line = position.text(in: input)
+    let quoteRemedy = "put the whole value in single quotes"
+    switch line.unicodeScalars.dropFirst(position.column - 1).first {
     case "\t": self.init("YAML does not allow a tab here", at: position, remedy: "indent with spaces only")
     case "`":
       self.init("in YAML, a value cannot begin with '`'", at: position, remedy: "remove a code fence, or add quotes")
-    case "@": self.init("in YAML, a value cannot begin with '@'", at: position, remedy: "put the value in quotes")
-    default: self.init("invalid YAML: \(problem)", at: position, remedy: remedy)
+    case let first? where first == "@" || first == "%":
+      self.init("in YAML, a value cannot begin with '\(first)'", at: position, remedy: "put the value in quotes")
+    case let scalar? where scalar.isHidden:
+      self.init("YAML does not allow \(scalar.nameInMessages) here", at: position, remedy: remedy)
+    case _ where line.contains(/(?:^\s*-|:)\s+\[[^\s\[\]]+\]:\d|[\[,]\s*\[[^\s\[\]]+\]:\d/):
+      self.init("YAML reads the '[' of an address as the start of a list", at: position, remedy: quoteRemedy)
+    case _ where line.contains(/(?:^\s*-|:)\s+\{\{/):
+      self.init("YAML reads the '{' of a template as the start of a mapping", at: position, remedy: quoteRemedy)
+    case ":" where line.unicodeScalars.prefix(position.column - 1).contains("="):
+      self.init("YAML reads the text before ': ' as a key", at: position, remedy: quoteRemedy)
+    default:
+      let suspect = line.unicodeScalars.first { $0.isHidden || $0.isTypographicQuote }
+      let note = suspect.map { ", in a line with \($0.nameInMessages)" } ?? ""
+      self.init("invalid YAML: \(problem)\(note)", at: position, remedy: remedy)
     }
   }
 }
@@ -150,10 +164,10 @@ extension FilePosition {
     self.init(line: text.count { $0 == UInt8(ascii: "\n") } + 1, column: lastLine.unicodeScalars.count + 1)
   }
 
-  fileprivate func character(in input: UnsafeBufferPointer<UInt8>) -> Unicode.Scalar? {
+  /// Returns the start of the line of this position.
+  fileprivate func text(in input: UnsafeBufferPointer<UInt8>) -> String {
     var rest = input[...]
     for _ in 1..<line { rest = rest.drop { $0 != UInt8(ascii: "\n") }.dropFirst() }
-    let text = String(decoding: rest.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-    return text.unicodeScalars.dropFirst(column - 1).first
+    return String(decoding: rest.prefix(4096).prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
   }
 }

@@ -148,11 +148,11 @@ struct EntryErrorTests {
       "provider=dummy tag_key=“a b”", "“ is a typographic quote", excerpt: "provider=dummy tag_key=… …", column: 24,
       corrected: #"provider=dummy tag_key="a b""#),
     Mistake(
-      "provider=dummy\u{A0}tag_key=a", "the entry contains a special space character", excerpt: "provider=…",
+      "provider=dummy\u{A0}tag_key=a", "the entry contains the special space U+00A0", excerpt: "provider=…",
       column: 10, corrected: "provider=dummy tag_key=a"),
     Mistake("‘10.0.0.5’", "‘ is a typographic quote", column: 1, corrected: "10.0.0.5"),
     Mistake(
-      "10.0.0.5\u{200B}", "the entry contains an invisible character", excerpt: "10.0.0.5·", column: 9,
+      "10.0.0.5\u{200B}", "the entry contains the invisible character U+200B", excerpt: "10.0.0.5·", column: 9,
       corrected: "10.0.0.5"),
   ]
 

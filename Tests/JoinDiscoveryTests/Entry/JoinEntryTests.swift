@@ -127,8 +127,7 @@ struct JoinEntryTests {
         if keys.insert(key).inserted { pairs.append(EntryPair(key: key, value: randomString(length: 0...12))) }
       }
       pairs.shuffle(using: &generator)
-      let entry = try JoinEntry(mapping: pairs.map { (key: $0.key, value: .text($0.value)) })
-      #expect(scalars(entry.pairs) == scalars(pairs), "round \(round)")
+      let entry = JoinEntry(.query(provider: "a", pairs: pairs))
       #expect(scalars(try JoinEntry.parse(entry.revealedText).pairs) == scalars(pairs), "round \(round)")
     }
   }

@@ -147,6 +147,12 @@ struct ConfigFile {
     return lines.lazy.map { Settings.canonical(String($0)) }.contains { !$0.hasPrefix("#") && $0.contains(name) }
   }
 
+  /// The lines as the reader of YAML counts them.
+  var lines: [Substring] {
+    String(decoding: SavedText.document(bytes), as: UTF8.self)
+      .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+  }
+
   var isJSON: Bool { path.lowercased().hasSuffix(".json") }
 
   /// Returns the root of the file; nil if the file contains only comments and whitespace. With `uniqueKeys`, all other

@@ -46,6 +46,9 @@ struct EntryReader {
     guard count <= Self.maximumCount else { return }
     switch node.content {
     case .null: emptyCount += 1
+    case .sequence where node.isAddressInBrackets:
+      count += 1
+      context.problems.append(ConfigurationProblem(node.bracketError, at: node.origin, key: key))
     case .sequence:
       count += 1
       report(node, "expected an entry, found a list", remedy: "write each entry as a string or a mapping")

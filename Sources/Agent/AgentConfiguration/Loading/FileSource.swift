@@ -12,7 +12,7 @@ enum FileSource {
         context.warn("\(file.path) contains no settings")
         return nil
       }
-      return fields.isEmpty ? nil : values(of: fields, in: file.path, &context)
+      return fields.isEmpty ? nil : values(of: fields, in: file, &context)
     } catch {
       context.problems.append(error)
       return [:]
@@ -32,11 +32,12 @@ enum FileSource {
   }
 
   private static func values(
-    of fields: [ConfigField], in path: String, _ context: inout ConfigurationContext
+    of fields: [ConfigField], in file: ConfigFile, _ context: inout ConfigurationContext
   ) -> [String: ConfigNode] {
     var nodes: [String: ConfigNode] = [:]
     var unused: [String] = []
     var fieldsByName: [String: ConfigField] = [:]
+    let cutValue = CutValue(in: file)
     for field in fields where !field.isForOtherTools {
       guard let setting = Settings.named(field.key) else {
         if !field.value.isNull, let suggestion = Settings.suggestion(for: field.key) {
@@ -53,6 +54,10 @@ enum FileSource {
       if field.value.isEmpty && setting.emptyValue == .unset || field.value.isNull && setting.emptyValue == .off {
         continue
       }
+      if let error = cutValue.error(in: field.value) {
+        context.problems.append(ConfigurationProblem(error, at: field.keyOrigin, key: setting.key))
+        continue
+      }
       let name = Settings.canonical(field.key)
       let isAlias = name != Settings.canonical(setting.key)
       if let earlier = fieldsByName.updateValue(field, forKey: name) {
@@ -65,7 +70,7 @@ enum FileSource {
         nodes[setting.key] = field.value
       }
     }
-    context.warn(ignored: unused, in: path)
+    context.warn(ignored: unused, in: file.path)
     return nodes
   }
 }

@@ -18,10 +18,11 @@ enum VariableSource {
       if let setting = Settings.named(key), setting.names.contains(key.lowercased().replacing("_", with: "-")) {
         nodes[setting.key] = ConfigNode([text], of: setting, at: .variable(name)) ?? nodes[setting.key]
       } else if let hint = hint(for: key) {
-        context.warn("unknown variable \(UntrustedText.excerpt(name, limit: 60))", remedy: hint)
+        context.warn(
+          "unknown variable \(UntrustedText.excerpt(name.escapingHiddenCharacters, limit: 60))", remedy: hint)
       } else {
         if let key = SchedulerSettings.named(key) { nodes[key] = ConfigNode(.scalar(text), at: .variable(name)) }
-        unused.append(UntrustedText.excerpt(name, limit: 60))
+        unused.append(UntrustedText.excerpt(name.escapingHiddenCharacters, limit: 60))
       }
     }
     context.warn(ignored: unused.reversed())

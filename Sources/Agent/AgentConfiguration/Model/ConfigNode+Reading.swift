@@ -4,10 +4,14 @@ import JoinPrimitives
 extension ConfigNode {
   /// Returns a single value without the whitespace around it, which the output of a command often has.
   ///
-  /// Throws if a gossip key has slipped into the value, which the agent might log or send unencrypted.
-  func string() throws(ValueError) -> String {
+  /// Throws if a gossip key has slipped into the value, which the agent might log or send unencrypted. Also throws
+  /// if it begins or ends with a typographic quote or an invisible character.
+  func string(strayCharacterRemedy: String = "remove it") throws(ValueError) -> String {
     let text = try uncheckedString()
     if Secret.hasStrayGossipKey(text) { throw strayKeyError }
+    if let stray = text.strayCharacter {
+      throw error("the value begins or ends with \(stray.nameInMessages)", remedy: strayCharacterRemedy)
+    }
     return text
   }
 
@@ -16,10 +20,23 @@ extension ConfigNode {
     error("the value seems to contain a gossip key", remedy: "make that key the value of encrypt, or remove it")
   }
 
+  /// Whether the value is an IPv6 address such as `[::]`, which YAML has read as a list.
+  var isAddressInBrackets: Bool {
+    guard case .sequence(let items) = content, items.count == 1, case .scalar(let text) = items[0].content else {
+      return false
+    }
+    return IPAddress(text)?.family == .v6
+  }
+
+  var bracketError: ValueError {
+    error("the brackets make a list of the address", remedy: "put them inside quotes, or remove them")
+  }
+
   /// Like `string`, for a caller that looks for secrets itself.
   func uncheckedString() throws(ValueError) -> String {
     guard case .scalar(let text) = content else {
       let remedy = hasYAMLTag ? "put it in quotes, or write the value that it stands for" : "write a single value"
+      if isAddressInBrackets { throw bracketError }
       throw error("expected a single value, found \(kind)", remedy: remedy)
     }
     return text.trimmed
@@ -97,6 +114,9 @@ extension String {
   /// The string without whitespace around it.
   var trimmed: String { String(trimming(while: \.isWhitespace)) }
 
-  /// The first 60 characters for a message, on one line, in single quotes and without gossip keys.
-  var quotedExcerpt: String { "'\(UntrustedText.excerpt(Secret.withoutGossipKeys(self), limit: 60))'" }
+  /// The first 60 characters for a message, on one line, in single quotes and without gossip keys. Invisible
+  /// characters are escaped.
+  var quotedExcerpt: String {
+    "'\(UntrustedText.excerpt(Secret.withoutGossipKeys(self).escapingHiddenCharacters, limit: 60))'"
+  }
 }

@@ -10,10 +10,11 @@ extension ConfigNode {
     var tags: [String: String] = [:]
     for (name, value, origin) in try tagList() {
       if name.isEmpty { throw ValueError("the tag has no name", remedy: "write name=value", at: origin) }
-      if let first = name.first, "\"'“”„‘’".contains(first) {
+      if let first = name.first, first == "\"" || first == "'" {
         throw ValueError(
           "the tag name \(name.quotedExcerpt) begins with a quote", remedy: "write name=value", at: origin)
       }
+      if let stray = name.strayCharacter { throw Self.tagError(about: stray, at: origin) }
       tags[name] = value
     }
     return tags
@@ -36,7 +37,9 @@ extension ConfigNode {
             "\(field.shownKey) is inside the tags, and a tag cannot be a list",
             remedy: "move it to the top level of the file", at: field.keyOrigin)
         }
-        tags.append((field.key, field.value.isNull ? "" : try field.value.uncheckedString(), field.keyOrigin))
+        let value = field.value.isNull ? "" : try field.value.uncheckedString()
+        if let stray = value.strayCharacter { throw Self.tagError(about: stray, at: field.keyOrigin) }
+        tags.append((field.key, value, field.keyOrigin))
       }
     }
     return tags
@@ -62,9 +65,20 @@ extension ConfigNode {
         let shown = part.firstIndex(of: ":").map { "\(part[...$0])…" } ?? String(part)
         throw error("the tag \(shown.quotedExcerpt) has no '='", remedy: "write name=value")
       }
+      // Straight quotes around the value say that all of it is meant.
+      if let stray = String(sides[0]).trimmed.strayCharacter ?? String(sides[1]).trimmed.strayCharacter {
+        throw Self.tagError(about: stray, at: origin)
+      }
       tags.append((String(sides[0]).trimmed, QuotedText.string(in: String(sides[1])) ?? "", origin))
     }
     return tags
+  }
+
+  /// Returns the error for a character around a name or value. It shows neither, since a tag may be a misplaced secret.
+  private static func tagError(about stray: Unicode.Scalar, at origin: SettingOrigin) -> ValueError {
+    ValueError(
+      "the name or value of a tag begins or ends with \(stray.nameInMessages)",
+      remedy: #"remove it; if it belongs to the value, write name="value""#, at: origin)
   }
 
   private func tagList(json text: String) throws(ValueError) -> [Tag] {

@@ -9,7 +9,7 @@ extension Setting where Value == Secret? {
   static func secret(_ key: String, _ summary: String) -> Self {
     Self(key, summary, kind: .secret, default: nil) { node, context throws(ValueError) in
       guard let node, !node.isNull else { return (nil, .string(nil)) }
-      let text = try node.string()
+      let text = try node.string(strayCharacterRemedy: "remove it; if it belongs to the secret, use @file:/path")
       let isRead = try context.resolve(text, at: node.origin) != nil
       return (isRead ? Secret(text) : nil, .string(ValueReference.redacted(text)))
     }

@@ -5,18 +5,17 @@ enum ValueValidator {
   /// Checks the name of a node. File names and log lines contain it, so only characters that are safe there are
   /// allowed.
   static func checkNodeName(_ text: String) throws(ValueError) {
-    let isValid =
-      text.utf8.count <= 128 && text != "." && text != ".."
-      && text.unicodeScalars.allSatisfy {
-        $0.isASCII && ($0.properties.isAlphabetic || ("0"..."9") ~= $0 || "-._".unicodeScalars.contains($0))
-      }
-    if isValid { return }
+    let invalid = text.unicodeScalars.first {
+      !$0.isASCII || !($0.properties.isAlphabetic || ("0"..."9") ~= $0 || "-._".unicodeScalars.contains($0))
+    }
+    if invalid == nil, text.utf8.count <= 128, text != ".", text != ".." { return }
     if text.contains("{{") || hasPlaceholder(text) {
       throw ValueError(
         "a placeholder was not replaced", remedy: "write the name, or remove the setting to use the host name")
     }
+    let cause = invalid.map { ", but this one contains \($0.nameInMessages)" } ?? ""
     throw ValueError(
-      "a node name has at most 128 letters, digits, '-', '.' and '_'", remedy: "use a name like web-1.example")
+      "a node name has at most 128 letters, digits, '-', '.' and '_'\(cause)", remedy: "use a name like web-1.example")
   }
 
   /// Checks a cluster label. Its length is sent as one byte.

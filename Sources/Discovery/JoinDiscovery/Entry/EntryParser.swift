@@ -91,8 +91,8 @@ extension EntryParser {
     let scalar = scalars[firstIndex]
     let (message, remedy) =
       switch Self.replacement(for: scalar) {
-      case " ": ("the entry contains a special space character", "replace it with an ordinary space")
-      case "": ("the entry contains an invisible character", "type the entry again")
+      case " ": ("the entry contains \(scalar.nameInMessages)", "replace it with an ordinary space")
+      case "": ("the entry contains \(scalar.nameInMessages)", "type the entry again")
       default:
         (
           "\(scalar) is a typographic quote",
@@ -126,8 +126,8 @@ extension EntryParser {
     case "\u{2018}"..."\u{201B}": "'"
     // No-break spaces and spaces of a special width
     case "\u{A0}", "\u{2000}"..."\u{200A}", "\u{202F}", "\u{205F}", "\u{3000}": " "
-    // Zero-width characters, direction marks, the byte order mark and the soft hyphen
-    case "\u{200B}"..."\u{200F}", "\u{2060}", "\u{FEFF}", "\u{AD}": ""
+    // For example zero-width characters, direction marks, the byte order mark and the soft hyphen
+    case _ where scalar.isHidden: ""
     default: nil
     }
   }

@@ -95,12 +95,4 @@ extension Unicode.Scalar {
 
   /// Whether the scalar is a single or double quote.
   var isQuote: Bool { self == "\"" || self == "'" }
-
-  /// Whether the scalar is visible in a terminal, unlike white space and control characters.
-  var isVisible: Bool {
-    switch properties.generalCategory {
-    case .control, .format, .spaceSeparator, .lineSeparator, .paragraphSeparator, .surrogate, .unassigned: false
-    default: true
-    }
-  }
 }

@@ -1,3 +1,5 @@
+import JoinPrimitives
+
 /// A value in a mapping that describes a cloud query, for example `{provider: aws, tag_key: role}`.
 ///
 /// Its description does not contain the value.
@@ -30,6 +32,13 @@ extension JoinEntry {
     }
     // `EntryValidator` reports unknown keys, so they may contain lists here.
     let pairs = try Self.pairs(in: fields, prefix: "", depth: 0) { declaration?.option(for: $0)?.isList ?? true }
+    for pair in pairs {
+      guard let stray = pair.key.strayCharacter ?? pair.value.strayCharacter else { continue }
+      let key = EntryMask(registry, pairs: pairs).redactedKey(pair.key)
+      throw EntryError(
+        .malformed, "\(key) begins or ends with \(stray.nameInMessages)",
+        remedy: "remove it; if it belongs to the value, write the entry as text, with \" around that value")
+    }
     let text = pairs.map(\.queryText).joined(separator: " ")
     self = try EntryParser(text: text, registry: registry).parseQuery()
   }

@@ -147,7 +147,7 @@ struct QueryValidation {
   private mutating func checkVariables(for declaration: ProviderDeclaration) {
     for option in declaration.options {
       guard let name = variable(for: option.key), let value = values[option.key]?.text,
-        let mistake = mistake(in: value, of: option)
+        let mistake = value.isInTypographicQuotes ? "is in typographic quotes" : mistake(in: value, of: option)
       else { continue }
       report(
         .badValue, "\(option.key) from the variable \(name) \(mistake)",
@@ -203,7 +203,9 @@ struct QueryValidation {
   private func mistake(in value: String, of option: OptionSpec) -> String? {
     if value.isEmpty { return nil }
     if !option.isSecret, !option.isPath, Secret.hasPrivateKey(value) { return "contains a private key" }
-    return option.accepts(value) ? nil : "is not \(option.expectation)"
+    if option.accepts(value) { return nil }
+    let unusual = value.unicodeScalars.first { $0.isHidden || $0.isTypographicQuote }
+    return "is not \(option.expectation)" + (unusual.map { ": it contains \($0.nameInMessages)" } ?? "")
   }
 
   // MARK: - Errors

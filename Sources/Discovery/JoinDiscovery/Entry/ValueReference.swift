@@ -77,14 +77,20 @@ package enum ValueReference: Sendable, Hashable {
         throw ReferenceError(
           "the variable \(name) is unset or empty", remedy: "set it, or correct the reference", isMissing: true)
       }
-      return Self.trimmed(value, isPassword: isPassword)
+      return try Self.checked(Self.trimmed(value, isPassword: isPassword), from: "the variable \(name)")
     case .file(let path):
       let value = Self.trimmed(try Self.read(path, files: files), isPassword: isPassword)
       if value.isEmpty {
         throw ReferenceError("the file \(path) is empty", remedy: "write the value into it", isMissing: true)
       }
-      return value
+      return try Self.checked(value, from: "the file \(path)")
     }
+  }
+
+  /// Returns the value of a variable or file, unless it is in typographic quotes.
+  private static func checked(_ value: String, from source: String) throws(ReferenceError) -> String {
+    guard value.isInTypographicQuotes else { return value }
+    throw ReferenceError("the value of \(source) is in typographic quotes", remedy: "remove them")
   }
 
   private static func read(_ path: String, files: any FileSystem) throws(ReferenceError) -> String {
