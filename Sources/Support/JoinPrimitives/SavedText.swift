@@ -30,7 +30,8 @@ package enum SavedText {
   /// to `*/`. Double quotes protect these characters.
   ///
   /// In plain text, which has values without quotes, a comment begins only after white space. The rest of a line after
-  /// `#`, and a line that begins with `;`, stay as they are: their meaning depends on the format.
+  /// `#`, and a line that begins with `;`, stay as they are: their meaning depends on the format. The quotes of a
+  /// cell in CSV may enclose line breaks.
   package static func withoutComments(_ bytes: [UInt8], isPlainText: Bool = false) -> [UInt8] {
     let bytes: [UInt8] = document(bytes)
     guard contains(UInt8(ascii: "/"), or: UInt8(ascii: "#"), in: bytes) else { return bytes }
@@ -42,7 +43,8 @@ package enum SavedText {
       var isComment: Bool = false
       let previous: UInt8 = result.last ?? UInt8(ascii: "\n")
       if first == UInt8(ascii: "\"") {
-        end = endOfString(rest)
+        let beginsCell: Bool = isPlainText && "\n\r\t,;\"".utf8.contains(previous)
+        end = (beginsCell ? rest.dropFirst().firstIndex(of: first).map { $0 + 1 } : nil) ?? endOfString(rest)
       } else if first == UInt8(ascii: "#") || first == UInt8(ascii: ";") && isPlainText && endsLine(previous) {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, !isPlainText)
       } else if first != UInt8(ascii: "/") || isPlainText && previous > space {

@@ -5,16 +5,17 @@ import YAMLTree
 
 /// A list of hosts from a program, a web server or a file.
 ///
-/// It is plain text (`HostsInText`), an inventory of Ansible, JSON or YAML. In the last two, a host is a string, or an
-/// object with `host` or `address`, and perhaps `port` and `name`. The format of Prometheus
+/// It is plain text (`HostsInText`), a table (`HostTable`), an inventory of Ansible, JSON or YAML. In the last two, a
+/// host is a string, or an object with `host` or `address`, and perhaps `port` and `name`. The format of Prometheus
 /// (https://prometheus.io/docs/prometheus/latest/http_sd/) is also valid.
 struct HostList: Sendable {
-  /// The option for the position of the hosts in JSON or YAML.
+  /// The option for the position of the hosts in JSON, YAML or a table.
   static let path = ProviderOption<[String]>(
     OptionSpec(
       key: "path",
       summary:
-        "The keys that lead to the hosts in JSON or YAML, for example data.nodes.address, or a group of Ansible.",
+        "The keys that lead to the hosts in JSON or YAML, such as data.nodes.address, a table's column, or a group of "
+        + "Ansible.",
       placeholder: "KEYS", expecting: "a list of keys with dots between them, such as data.nodes.address")
   ) { text in
     let keys = text.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
@@ -25,6 +26,7 @@ struct HostList: Sendable {
   static let hostLimit = JSONLimits.elements
   /// The number of hosts after which the lookup can end, because of its deadline or its option `max`.
   private static let pageSize = 10_000
+  private static let columnRemedy: String = "set path= to the title or the number of the column with the hosts"
   private static let sizeRemedy = "list only the members of one cluster"
 
   private let source: String
@@ -34,6 +36,7 @@ struct HostList: Sendable {
 
   private enum Content {
     case text(String)
+    case table(HostTable)
     case document(JSONValue)
     case hosts([ListedHost])
   }
@@ -53,6 +56,10 @@ struct HostList: Sendable {
     self.provider = provider
     self.path = path
     let bytes: [UInt8] = SavedText.utf8(bytes)
+    content = try read(text: bytes, isYAML: isYAML)
+  }
+
+  private func read(text bytes: [UInt8], isYAML: Bool) throws(DiscoveryError) -> Content {
     if bytes.contains(0) {
       throw error(
         "\(source) contains a NUL byte, as UTF-16 without a byte order mark does", remedy: "save it as UTF-8 text")
@@ -75,25 +82,31 @@ struct HostList: Sendable {
         "\(source) is a group without hosts, or a list without quotes",
         remedy: "put a host in double quotes, or write []")
     }
-    var document: JSONValue?
     if Self.beginsWithBracket(start) {
       let plain: [UInt8] = SavedText.withoutComments(bytes)
       // Without double quotes, it can only be YAML, or what Python prints.
-      document = try json(plain, orYAML: isYAML || !plain.contains(UInt8(ascii: "\"")) ? bytes : nil)
-    } else if !isYAML, let inventory = AnsibleInventory(ini: String(decoding: SavedText.document(bytes), as: UTF8.self))
-    {
-      content = try hosts(of: inventory, group: path?.joined(separator: "."))
-    } else if isYAML || path != nil || Self.looksLikeYAML(start) {
-      document = try yaml(bytes)
-    } else {
-      content = .text(text)
+      return try read(json(plain, orYAML: isYAML || !plain.contains(UInt8(ascii: "\"")) ? bytes : nil))
     }
-    guard let document else { return }
-    content = .document(document)
+    let name: String? = path?.joined(separator: ".")
+    if !isYAML, let inventory = AnsibleInventory(ini: String(decoding: SavedText.document(bytes), as: UTF8.self)) {
+      return try hosts(of: inventory, group: name)
+    }
+    if isYAML || Self.looksLikeYAML(start) { return try read(yaml(bytes)) }
+    let layout = TableLayout.find(in: text, path: name)
+    if let table = layout.flatMap({ HostTable($0, path: name) }) { return .table(table) }
+    let hasKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false
+    if path != nil, hasKey || layout == nil { return try read(yaml(bytes)) }
+    if layout == nil { return .text(text) }
+    let column: String = name.map { "'\(UntrustedText.excerpt($0))'" } ?? "of hosts"
+    throw error("the table in \(source) has no column \(column)", remedy: Self.columnRemedy)
+  }
+
+  private func read(_ document: JSONValue) throws(DiscoveryError) -> Content {
     // A path can name a group, or lead to values as in any other document.
-    if path?.count ?? 1 == 1, let inventory = AnsibleInventory(document), inventory.hasGroup(path?.first) {
-      content = try hosts(of: inventory, group: path?.first)
+    guard path?.count ?? 1 == 1, let inventory = AnsibleInventory(document), inventory.hasGroup(path?.first) else {
+      return .document(document)
     }
+    return try hosts(of: inventory, group: path?.first)
   }
 
   /// Reports the valid hosts, page by page. Then throws an error if a host is invalid, or if all hosts lack an address.
@@ -104,6 +117,9 @@ struct HostList: Sendable {
     case .text(let text):
       let reader = HostsInText(text)
       (hosts, page.warnings) = (reader, reader.warnings.map { "\(source), \($0)" })
+    case .table(let table):
+      hosts = table
+      page.warnings = table.warning.map { ["\(source): \($0)"] } ?? []
     case .document(let value): hosts = HostsInDocument(value, path: path ?? [])
     case .hosts(let list): hosts = list.makeIterator()
     }
@@ -132,7 +148,7 @@ struct HostList: Sendable {
     try await report(page)
     if let mistake { throw mistake }
     if count > 0, !hasAddress {
-      // Only JSON and YAML have keys.
+      if case .table = content { throw error("\(source) contains no address", remedy: Self.columnRemedy) }
       guard case .document = content else { throw error("\(source) contains no address", remedy: "") }
       let place = path.map { " at path=\(UntrustedText.excerpt($0.joined(separator: ".")))" } ?? ""
       throw error(

@@ -1,115 +1,77 @@
 import JoinPrimitives
 
-/// The columns of a table of hosts, as a spreadsheet or a command such as `kubectl get` writes it.
-struct HostTable: Sendable {
-  /// What is between the cells.
-  private enum Separator: Equatable {
-    case character(Character)
-    /// Two spaces or more, so that a cell can have several words.
-    case gap
-    case space
-  }
+/// Reads the hosts in a table, as a spreadsheet or a command such as `kubectl get` writes it, one at a time.
+struct HostTable: IteratorProtocol, Sendable {
+  /// Why the hosts may be in another column; nil if nothing suggests it.
+  let warning: String?
 
-  /// The names of columns with a host, the best first, in lower case and without punctuation.
-  private static let hostColumns: [String] = [
-    "address", "ipaddress", "ip", "privateip", "internalip", "privateipaddress", "privateipv4", "ipv4address", "ipv4",
-    "addr", "ipv6address", "ipv6", "publicip", "publicipv4", "externalip", "host", "hostname",
-  ]
-  /// The names of columns with the name of a machine, which is its host if there is no other.
-  private static let nameColumns: [String] = ["name", "hostname", "host", "nodename", "servername", "node", "server"]
-  private static let portColumns: [String] = ["gossipport", "serfport", "port", "portnumber"]
-  /// The maximum length of a row, in bytes.
-  private static let rowLimit: Int = 64 << 10
-
-  private let separator: Separator
-  /// The position of each column in the header, in characters.
-  private let offsets: [Int]
-  private let host: Int
+  private let layout: TableLayout
+  private let host: TableColumn
+  /// Whether a word in the column of hosts is a remark, such as `DHCP`, and not a name.
+  private let expectsAddresses: Bool
   private let port: Int?
   private let name: Int?
+  private var lines: TextLine.Reader
+  /// The remaining hosts of the current row, the next one last.
+  private var pending: [ListedHost] = []
 
-  var hasSemicolons: Bool { separator == .character(";") }
-
-  /// Reads the first line of a table; nil if it does not name two columns or more, among them one for hosts.
-  init?(header line: TextLine, hasRows: Bool) {
-    guard line.whole.utf8.count <= 4096 else { return nil }
-    let character: Character? = ["\t", ";", ",", "|"].first { line.content.contains($0) }
-    let separators: [Separator] = character.map { [.character($0)] } ?? [.gap, .space]
-    guard let table = separators.lazy.compactMap({ Self(header: line, separator: $0, hasRows: hasRows) }).first else {
-      return nil
+  /// Finds the column of hosts, or the one that `path` names; nil if there is none.
+  init?(_ layout: TableLayout, path: String?) {
+    let columns = layout.columns(in: layout.rows(limit: HostsInText.sampleSize))
+    let choice = if let path { HostColumn(named: path, in: columns) } else { HostColumn(among: columns) }
+    guard let choice else { return nil }
+    let others = columns.filter { $0.index != choice.column.index }
+    func best(by rank: (ColumnTitle) -> Int?) -> Int? {
+      others.compactMap { column in rank(column.title).map { ($0, column.index) } }.min { $0 < $1 }?.1
     }
-    self = table
+    self.layout = layout
+    warning = choice.doubt
+    host = choice.column
+    expectsAddresses =
+      choice.column.title.key.contains("ip") || choice.column.hasAddresses && !choice.column.title.isKnown
+    port = best { $0.portRank }
+    name = best { $0.nameRank }
+    lines = layout.lines
   }
 
-  private init?(header line: TextLine, separator: Separator, hasRows: Bool) {
-    let cells: [Substring] = Self.cells(of: line.whole.prefix { $0 != "#" }, separator: separator)
-    let names: [String] = cells.map { $0.lowercased().filter { $0.isLetter || $0.isNumber } }
-    func column(_ candidates: [String]) -> Int? { candidates.lazy.compactMap(names.firstIndex).first }
-    let knownCount: Int = names.count(where: (Self.hostColumns + Self.nameColumns + Self.portColumns).contains)
-    guard names.count > 1, !cells.contains(where: { TextLine.isAddress(String($0)) }),
-      let host = column(Self.hostColumns + Self.nameColumns)
-    else { return nil }
-    // A line such as `server,agent` or `host, node2` is a list, and `IP address` or `Our host list` is a title.
-    let mayBeList: Bool = knownCount == 1 && (!hasRows || ["node", "server"].contains(cells[host]))
-    let mayBeTitle: Bool =
-      separator == .space && !line.content.contains("  ")
-      && (knownCount < names.count || Self.hostColumns.contains(names.joined()))
-    if mayBeList || mayBeTitle { return nil }
-    self.separator = separator
-    self.host = host
-    port = column(Self.portColumns)
-    name = column(Self.nameColumns.filter { $0 != names[host] })
-    offsets = cells.map { line.whole.distance(from: line.whole.startIndex, to: $0.startIndex) }
-  }
-
-  /// Returns the host in a row.
-  func host(in line: TextLine) -> ListedHost {
-    let row: Substring = line.whole.utf8.count <= Self.rowLimit ? line.whole : ""
-    let cells: [Substring] = Self.cells(of: row, separator: separator)
-    var isComplete: Bool = true
-    func cell(_ index: Int) -> String? {
-      let cell: Substring? =
-        if case .character = separator {
-          cells.dropFirst(index).first
-        } else {
-          // An empty cell, or one with spaces, moves the following ones. Then only the position helps.
-          cells.count == offsets.count ? cells[index] : Self.word(at: offsets[index], in: row)
-        }
-      if cell == nil, index != name { isComplete = false }
-      return cell.map { $0 == "<none>" ? "" : String($0.prefix { $0 != "#" }) }
+  mutating func next() -> ListedHost? {
+    while pending.isEmpty, let line = lines.next() {
+      let row = layout.syntax.row(from: line, rest: &lines)
+      // Exports that are joined together repeat the titles.
+      if !host.title.key.isEmpty, row[host.index] == host.title.text { continue }
+      pending = hosts(in: row).reversed()
     }
-    var result = ListedHost(
-      host: cell(host), port: port.flatMap(cell), name: name.flatMap(cell), line: line.number)
-    if !isComplete {
-      result.mistake = ListedHost.Mistake(
-        message: "the row does not fit the columns of the table", remedy: "correct the row, or write # before it")
+    return pending.popLast()
+  }
+
+  private func hosts(in row: TableSyntax.Row) -> [ListedHost] {
+    func invalid(_ message: String, remedy: String) -> [ListedHost] {
+      var result = ListedHost(host: nil, line: row.line)
+      result.mistake = ListedHost.Mistake(message: message, remedy: remedy)
+      return [result]
     }
-    return result
-  }
-
-  /// Returns the word that begins at a position: empty among spaces, and nil within a word or after the end.
-  private static func word(at offset: Int, in row: Substring) -> Substring? {
-    guard row.count > offset, offset == 0 || row.dropFirst(offset - 1).first?.isWhitespace == true else { return nil }
-    return row.dropFirst(offset).prefix { !$0.isWhitespace }
-  }
-
-  private static func cells(of row: Substring, separator: Separator) -> [Substring] {
-    let parts: [Substring] =
-      switch separator {
-      case .character(let character): row.splitOutsideQuotes { $0 == character }
-      case .gap: splitAtGaps(row)
-      case .space: row.split(whereSeparator: \.separatesWords)
-      }
-    let cells: [Substring] = parts.map { $0.trimming { $0.separatesWords || $0 == "\"" } }
-    return separator == .gap ? cells.filter { !$0.isEmpty } : cells
-  }
-
-  /// Splits a row at each space that follows another one. A search for two spaces takes several times as long.
-  private static func splitAtGaps(_ row: Substring) -> [Substring] {
-    var previous: Character?
-    return row.split { character in
-      defer { previous = character }
-      return character == " " && previous == " "
+    func value(_ index: Int?) -> String? { index.flatMap { row[$0] }.map(TableColumn.value) }
+    if row.hasUnclosedQuote {
+      return invalid("a quote is not closed at the end of its cell", remedy: "close it, and write \"\" inside a cell")
     }
+    guard let text = value(host.index), port == nil || value(port) != nil, !isShifted(row) else {
+      return invalid("the row does not fit the columns of the table", remedy: "correct the row, or write # before it")
+    }
+    let addresses = TableColumn.addresses(in: text)
+    if expectsAddresses, !text.isEmpty, text.allSatisfy({ $0.isLetter || $0 == " " || $0 == "-" }) {
+      return invalid("'\(text.prefix(60))' is not an IP address", remedy: "write the address, or leave the cell empty")
+    }
+    // Each network card has a link-local address too, which only its own link can reach.
+    let routable = addresses.count > 1 ? addresses.filter { IPAddress($0)?.isLinkLocal != true } : addresses
+    return (routable.isEmpty ? [text] : routable).map {
+      ListedHost(host: $0, port: value(port), name: value(name), line: row.line)
+    }
+  }
+
+  /// Returns whether a separator without quotes may have moved the host to the right.
+  private func isShifted(_ row: TableSyntax.Row) -> Bool {
+    guard host.index > 0, layout.hasExtraCells(row), row[host.index]?.contains("#") == false else { return false }
+    let areAddresses = row.cells[host.index...].map { !TableColumn.addresses(in: $0 ?? "").isEmpty }
+    return areAddresses.first == false || areAddresses.dropFirst().contains(true)
   }
 }

@@ -1,19 +1,18 @@
 import JoinPrimitives
 
-/// Reads the hosts in plain text without comments, one at a time. The text is a list of hosts, a hosts file or a table,
+/// Reads the hosts in plain text without comments, one at a time. The text is a list of hosts or a hosts file,
 /// each with or without a title.
 struct HostsInText: IteratorProtocol {
   private enum Layout {
     case list
     /// Each line has one address and its names, as in `/etc/hosts`.
     case hostsFile
-    case table(HostTable)
   }
 
   /// The number of lines that decide the layout.
   static let sampleSize: Int = 1000
   /// The maximum number of lines above the hosts.
-  private static let titleLimit: Int = 5
+  static let titleLimit: Int = 5
   private static let titleWords: Set<String> = [
     "address", "addresses", "cluster", "host", "hostname", "hostnames", "hosts", "inventory", "ip", "ips", "list",
     "machines", "members", "nodes", "peers", "seeds", "servers",
@@ -30,22 +29,16 @@ struct HostsInText: IteratorProtocol {
     lines = TextLine.Reader(text)
     let sample: [TextLine] = Array(lines.prefix(Self.sampleSize))
     let top: ArraySlice<TextLine> = sample.prefix(Self.titleLimit + 1).prefix { !Self.hasAddress($0) }
-    var skipped: Int = 0
-    if let (index, table) = top.enumerated().lazy.compactMap({ i, line in
-      HostTable(header: line, hasRows: i + 1 < sample.count).map { (i, $0) }
-    })
-    .first {
-      (layout, skipped) = (.table(table), index + 1)
-    } else {
-      skipped = Self.titleCount(in: top, before: sample)
-      if skipped > 0 {
-        let lines: String = "the text before line \(sample[skipped].number)"
-        warnings.append("\(lines) is read as a title; write # before it, or move it down if it names hosts")
-      }
-      detectHostsFile(sample.dropFirst(skipped))
+    let skipped: Int = Self.titleCount(in: top, before: sample)
+    if skipped > 0 {
+      let lines: String = "the text before line \(sample[skipped].number)"
+      warnings.append("\(lines) is read as a title; write # before it, or move it down if it names hosts")
     }
+    if let header = sample.dropFirst(skipped).first(where: Self.hasColumnTitles) {
+      warnings.append("line \(header.number) looks like the titles of a table; write # before the lines above it")
+    }
+    detectHostsFile(sample.dropFirst(skipped))
     for _ in 0..<skipped { _ = lines.next() }
-    if case .table(let table) = layout { lines.hasSemicolonColumns = table.hasSemicolons }
   }
 
   mutating func next() -> ListedHost? {
@@ -58,15 +51,20 @@ struct HostsInText: IteratorProtocol {
         pending = line.words.lazy.map { ListedHost(host: $0, line: line.number) }.makeIterator()
       case .list: pending = Self.hosts(in: line).makeIterator()
       case .hostsFile: pending = Self.host(inHostsFile: line).makeIterator()
-      case .table(let table): return table.host(in: line)
       }
     }
   }
 
   // MARK: - Layout
 
-  private static func hasAddress(_ line: TextLine) -> Bool {
+  static func hasAddress(_ line: TextLine) -> Bool {
     line.firstWords.contains(where: TextLine.isAddress)
+  }
+
+  private static func hasColumnTitles(_ line: TextLine) -> Bool {
+    let words: [String] = line.firstWords
+    return words.count > 1 && !hasAddress(line)
+      && words.contains { $0.allSatisfy(\.isLetter) && ColumnTitle($0).namesAddresses }
   }
 
   /// Returns the number of title lines. A line after them must begin with something that is hardly a word.
@@ -77,25 +75,34 @@ struct HostsInText: IteratorProtocol {
       return isCapitalized || line.content.hasSuffix(":") || words.contains { titleWords.contains($0.lowercased()) }
     }
     let next: String = sample.dropFirst(titles.count).first?.firstWords.first ?? ""
-    return next.contains { $0.isNumber || $0 == "." || $0 == ":" } ? titles.count : 0
+    if next.contains(where: { $0.isNumber || $0 == "." || $0 == ":" }) { return titles.count }
+    // The titles of columns, such as `NAME` or `Rechner;Rolle`.
+    guard sample.count > 1, let words = top.first?.firstWords,
+      words.allSatisfy({ $0.first?.isUppercase == true && $0.allSatisfy(\.isLetter) })
+    else { return 0 }
+    return words.count > 1 || ColumnTitle(words.joined()).isKnown ? 1 : 0
+  }
+
+  /// Returns whether each line has one address, and otherwise only names.
+  static func isHostsFile(_ lines: some Sequence<TextLine>) -> Bool {
+    lines.allSatisfy { line in
+      addressAndNames(line.firstWords) != nil && !line.content.contains { ",;|".contains($0) }
+    }
   }
 
   private mutating func detectHostsFile(_ lines: ArraySlice<TextLine>) {
-    var linesWithNames: [TextLine] = []
-    for line in lines {
+    let mixed: TextLine? = lines.first { line in
       let words: [String] = line.firstWords
-      guard Self.addressAndNames(words) != nil, !line.content.contains(where: { $0 == "," || $0 == ";" }) else {
-        return
-      }
-      if words.count > 1 { linesWithNames.append(line) }
+      return words.count > 1 && words.contains(where: TextLine.isAddress) && !words.allSatisfy(TextLine.isAddress)
+        && !line.content.contains { $0 == "," || $0 == ";" }
     }
-    guard let first = linesWithNames.first else { return }
-    if lines.count > 1 || first.content.contains("\t") || first.content.contains("  ") {
+    guard let mixed else { return }
+    if Self.isHostsFile(lines), lines.count > 1 || mixed.content.contains("\t") || mixed.content.contains("  ") {
       layout = .hostsFile
     } else {
-      // Programs print lists like this.
+      // Programs print lists like this, but the other words may also describe the address.
       warnings.append(
-        "line \(first.number) is read as several hosts; to confirm this, separate them with commas; if the names "
+        "line \(mixed.number) is read as several hosts; to confirm this, separate them with commas; if the names "
           + "belong to the address, as in a hosts file, write a tab after it")
     }
   }

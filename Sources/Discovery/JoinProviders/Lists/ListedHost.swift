@@ -33,6 +33,9 @@ extension ListedHost {
     var remedy: String = "correct the host, or remove it from the list"
   }
 
+  /// The IP address; nil for a name, and if the host is invalid or skipped.
+  var address: IPAddress? { if case .seed(let seed)? = try? result() { seed.address } else { nil } }
+
   /// Returns the seed or the host name, or why the host is skipped.
   func result() throws(Mistake) -> RowResult {
     if let mistake { throw mistake }
@@ -56,6 +59,8 @@ extension ListedHost {
     }
     switch parsed.host {
     case .address(let address) where address.isUnassignable: return .skipped("without an address")
+    case .address(let address) where address.family == .v4 && address.bytes.first == 255:
+      throw Mistake(message: "'\(address)' is a netmask, not a host")
     case .address(let address): return .seed(Seed(address, port: parsed.port, name: name))
     case .name: return .host(parsed)
     }

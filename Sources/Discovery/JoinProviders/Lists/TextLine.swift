@@ -4,7 +4,17 @@ import JoinPrimitives
 struct TextLine: Sendable {
   /// Reads the lines of a text. Leaves out empty ones, those that begin with `#` or `;`, and rules such as `---`.
   /// Ends early if the task is cancelled, so the caller must check for that.
-  struct Reader: Sequence, IteratorProtocol {
+  struct Reader: Sequence, IteratorProtocol, Sendable {
+    private enum Kind { case content, comment, rule }
+
+    /// The number of `comments` that are kept.
+    private static let commentLimit: Int = 5
+
+    /// Whether semicolons separate the cells of a table.
+    var hasSemicolonColumns: Bool = false
+    /// The last comments between the line that `next` has returned and the one before it.
+    private(set) var comments: [TextLine] = []
+
     private let text: String
     /// The text after `offset`. An iterator is many times faster than slices.
     private var rest: String.UnicodeScalarView.Iterator
@@ -19,32 +29,43 @@ struct TextLine: Sendable {
     }
 
     mutating func next() -> TextLine? {
-      if Task.isCancelled { return nil }
-      while offset < text.utf8.count {
-        let start = offset
-        var (isBlank, isComment, isRule) = (true, false, true)
-        var scalar = rest.next()
-        while let current = scalar, !current.endsLine {
-          if isRule, !current.separatesWords {
-            // A row of a table may begin with an empty cell.
-            if isBlank { isComment = current == "#" || current == ";" && !(hasSemicolonColumns && offset == start) }
-            (isBlank, isRule) = (false, current.isInRule)
-          }
-          offset += UTF8.width(current)
-          scalar = rest.next()
-        }
-        let end = offset
-        if let scalar { offset += UTF8.width(scalar) }
-        if !(start == end && lastLineBreak == "\r" && scalar == "\n") { number += 1 }
-        lastLineBreak = scalar
-        if isComment || isRule { continue }
-        return TextLine(number: number, whole: String(Substring(text.utf8.prefix(end).dropFirst(start)))[...])
+      comments = []
+      while !Task.isCancelled, let (range, kind) = readLine() {
+        if kind == .content { return TextLine(number: number, whole: line(in: range)) }
+        guard kind == .comment else { continue }
+        if comments.count == Self.commentLimit { comments.removeFirst() }
+        comments.append(TextLine(number: number, whole: line(in: range)))
       }
       return nil
     }
 
-    /// Whether semicolons separate the cells of a table.
-    var hasSemicolonColumns: Bool = false
+    /// Returns the next line, even if it is empty or looks like a comment.
+    mutating func nextOfAnyKind() -> Substring? { readLine().map { line(in: $0.range) } }
+
+    private func line(in range: Range<Int>) -> Substring {
+      String(Substring(text.utf8.prefix(range.upperBound).dropFirst(range.lowerBound)))[...]
+    }
+
+    private mutating func readLine() -> (range: Range<Int>, kind: Kind)? {
+      guard offset < text.utf8.count else { return nil }
+      let start = offset
+      var (isBlank, isComment, isRule) = (true, false, true)
+      var scalar = rest.next()
+      while let current = scalar, !current.endsLine {
+        if isRule, !current.separatesWords {
+          // A row of a table may begin with an empty cell.
+          if isBlank { isComment = current == "#" || current == ";" && !(hasSemicolonColumns && offset == start) }
+          (isBlank, isRule) = (false, current.isInRule)
+        }
+        offset += UTF8.width(current)
+        scalar = rest.next()
+      }
+      let end = offset
+      if let scalar { offset += UTF8.width(scalar) }
+      if !(start == end && lastLineBreak == "\r" && scalar == "\n") { number += 1 }
+      lastLineBreak = scalar
+      return (start..<end, isRule ? .rule : isComment ? .comment : .content)
+    }
   }
 
   /// The number of words in `firstWords`.
@@ -96,7 +117,11 @@ extension Unicode.Scalar {
     ("\n"..."\r").contains(self) || self == "\u{85}" || self == "\u{2028}" || self == "\u{2029}"
   }
 
+  /// Whether this can be a part of an empty row, or of a line between rows. That may be drawn with boxes.
   fileprivate var isInRule: Bool {
-    self == "-" || self == "=" || self == "," || self == ";" || self == "|" || self == "+" || self == "\""
+    switch self {
+    case "-", "=", ",", ";", "|", "+", "\"", ":", "─"..."╿": true
+    default: false
+    }
   }
 }

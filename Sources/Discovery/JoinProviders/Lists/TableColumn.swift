@@ -1,0 +1,148 @@
+import JoinDiscovery
+import JoinPrimitives
+
+/// A column in a table of hosts, with what its first cells contain.
+struct TableColumn: Sendable {
+  /// What people and programs write instead of a missing address, in lower case.
+  private static let placeholders: Set<String> = [
+    "", "-", "--", "–", "—", "n/a", "na", "none", "null", "<none>", "<pending>", "<unknown>", "{}", "[]",
+  ]
+
+  let index: Int
+  let title: ColumnTitle
+  /// The values of the cells; empty for a missing one.
+  private let values: [String]
+  /// The addresses in each cell that a machine can have.
+  private let addresses: [[IPAddress]]
+
+  init(_ index: Int, title: ColumnTitle, rows: [TableSyntax.Row]) {
+    self.index = index
+    self.title = title
+    values = rows.map { Self.value(of: $0[index] ?? "") }
+    addresses = values.map { Self.addresses(in: $0).compactMap { ListedHost(host: $0).address } }
+  }
+
+  /// The number of cells with an address.
+  var addressCount: Int { addresses.count { !$0.isEmpty } }
+
+  /// Whether this is a column of addresses, and not one of notes with an address here and there.
+  var hasAddresses: Bool {
+    addressCount > 0 && (title.isKnown || addressCount * 2 >= values.count { !$0.isEmpty })
+  }
+
+  /// Whether a cell has an address among its words.
+  var mentionsAddress: Bool {
+    values.contains { TextLine(number: 0, whole: $0[...]).firstWords.contains(where: TextLine.isAddress) }
+  }
+
+  /// Whether all cells have different addresses, as in a list with several hosts on each line.
+  var hasOnlyDistinctAddresses: Bool { Set(addresses.joined()).count == values.count { !$0.isEmpty } }
+
+  /// Whether all cells are names with a domain.
+  var hasDomainNames: Bool {
+    let names = values.filter { !$0.isEmpty }
+    return !names.isEmpty
+      && names.allSatisfy { name in
+        guard case .name(let name)? = (try? HostPort(parsing: name))?.host else { return false }
+        return name.split(separator: ".").dropFirst().last?.allSatisfy(\.isLetter) == true
+      }
+  }
+
+  /// How well a column of addresses suits as the hosts. Earlier numbers count more.
+  var suitability: [Int] {
+    let qualities = [isPrivate, title.namesAddresses, title.isKnown, family == .v4, title.isPreferred]
+    // The address of a gateway or a server is the same in many rows.
+    return qualities.map { $0 ? 1 : 0 } + [Set(addresses.joined()).count]
+  }
+
+  /// Returns whether this column has other addresses than the chosen one that are as good, or that fill its gaps.
+  func competes(with chosen: TableColumn) -> Bool {
+    let isSameKind = isPrivate == chosen.isPrivate && family == chosen.family
+    return zip(addresses, chosen.addresses).contains { own, other in
+      (isSameKind || other.isEmpty) && !own.allSatisfy(other.contains)
+    }
+  }
+
+  /// The column in messages.
+  var name: String { title.key.isEmpty ? "\(index + 1)" : "'\(UntrustedText.excerpt(title.text, limit: 40))'" }
+
+  /// The option that chooses the column.
+  var option: String { "path=\(title.key.isEmpty || title.key.count > 40 ? "\(index + 1)" : title.key)" }
+
+  var isPrivate: Bool { addresses.joined().contains { $0.isPrivate || $0.isLoopback } }
+
+  private var family: IPAddress.Family? { addresses.joined().first?.family }
+
+  // MARK: - Cells
+
+  /// Returns a cell without a comment and the marks of Markdown; empty if it stands for a missing value.
+  static func value(of cell: String) -> String {
+    let text = Substring(cell.unicodeScalars.prefix { $0 != "#" })
+    let value = String(Substring(text.unicodeScalars.trimming { $0.separatesWords || $0 == "`" || $0 == "*" }))
+    return value.utf8.count <= 10 && placeholders.contains(value.lowercased()) ? "" : value
+  }
+
+  /// Returns the addresses in a value such as `10.0.0.5/24`, `{10.0.0.5, fd00::5}`, `lan=10.0.0.5` or
+  /// `10.0.0.5 (eth0)`; empty if it contains anything else.
+  static func addresses(in value: String) -> [String] {
+    guard value.utf8.count <= 1000, value.utf8.contains(where: { $0 == 0x2E || $0 == 0x3A }) else { return [] }  // . :
+    var addresses: [String] = []
+    for word in TextLine(number: 0, whole: value[...]).words where !word.hasPrefix("(") {
+      let text = word.split(separator: "=").last?.trimming { "{}'\"".contains($0) } ?? ""
+      let spellings = [text, text.trimming { "[]'\"".contains($0) }]
+      guard let address = spellings.lazy.map({ String($0) }).first(where: TextLine.isAddress) else { return [] }
+      addresses.append(address)
+    }
+    return addresses
+  }
+}
+
+/// The column of a table that has the hosts.
+struct HostColumn: Sendable {
+  let column: TableColumn
+  /// Why this may be the wrong column; nil if nothing suggests it.
+  let doubt: String?
+
+  /// Takes the column that `path=` names by its title or number; nil if there is none.
+  init?(named path: String, in columns: [TableColumn]) {
+    let key = ColumnTitle(path).key
+    let named = columns.first { !key.isEmpty && $0.title.key == key } ?? columns.first { $0.index + 1 == Int(path) }
+    guard let named else { return nil }
+    column = named
+    doubt = nil
+  }
+
+  /// Chooses a column of addresses by its content, or else a column by its title; nil if none can have the hosts.
+  init?(among columns: [TableColumn]) {
+    let candidates = columns.filter { $0.hasAddresses && !$0.title.isForeign }
+    let names = columns.filter { $0.title.nameRank != nil }
+    let rival: TableColumn?
+    if let best = candidates.max(by: { $0.suitability.lexicographicallyPrecedes($1.suitability) }) {
+      column = best
+      rival = candidates.first { $0.competes(with: best) }
+    } else if let titled = columns.first(where: \.title.namesAddresses) {
+      column = titled
+      rival = nil
+    } else if let best = names.min(by: { $0.title.nameRank ?? 0 < $1.title.nameRank ?? 0 }) {
+      column = best
+      // In a list of virtual machines, `Host` is the hypervisor.
+      rival = columns.first { other in
+        let isOtherName = best.title.key == "host" && other.title.nameRank != nil
+        return other.index != best.index
+          && (isOtherName || other.mentionsAddress || other.hasDomainNames && !best.hasDomainNames)
+      }
+    } else {
+      return nil
+    }
+    if let rival {
+      doubt =
+        "the hosts are read from column \(column.name), but column \(rival.name) may have them too; "
+        + "choose one with \(column.option) or \(rival.option)"
+    } else if !column.title.isKnown {
+      doubt =
+        "the hosts are read from column \(column.name), which has no known title; confirm it with \(column.option)"
+    } else {
+      doubt = nil
+    }
+  }
+}

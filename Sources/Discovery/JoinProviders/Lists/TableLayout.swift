@@ -1,0 +1,155 @@
+import JoinPrimitives
+
+/// One way to read a text as a table: where its rows begin, what separates their cells, and the titles.
+struct TableLayout: Sendable {
+  /// The number of rows that decide between layouts.
+  private static let sampleSize: Int = 20
+  /// The maximum length of the line with the titles, in bytes.
+  private static let headerLimit: Int = 4096
+
+  let syntax: TableSyntax
+  /// The titles, which are all empty if the table has none.
+  let titles: [ColumnTitle]
+  /// The text below the titles.
+  let lines: TextLine.Reader
+
+  /// Returns the layout that explains a text best; nil if it is no table. `path` counts as a known title.
+  static func find(in text: String, path: String?) -> TableLayout? {
+    var lines = TextLine.Reader(text)
+    var scored: [(layout: TableLayout, score: [Int])] = []
+    for _ in 0...HostsInText.titleLimit {
+      let start = lines
+      guard let line = lines.next() else { break }
+      let isRow = HostsInText.hasAddress(line)
+      // A line such as `#,Name,IP` looks like a comment.
+      let headers = (isRow ? [] : [(line, lines)]) + lines.comments.map { ($0, start) }
+      for (header, rest) in headers where header.whole.utf8.count <= headerLimit {
+        for layout in layouts(header: header, rest: rest) {
+          if let score = layout.score(header: header, path: path) { scored.append((layout, score)) }
+        }
+      }
+      if isRow { break }
+    }
+    return scored.max { $0.score.lexicographicallyPrecedes($1.score) }?.layout ?? withoutTitles(text)
+  }
+
+  /// Returns the first rows.
+  func rows(limit: Int) -> [TableSyntax.Row] {
+    var lines = lines
+    var rows: [TableSyntax.Row] = []
+    while rows.count < limit, let line = lines.next() { rows.append(syntax.row(from: line, rest: &lines)) }
+    return rows
+  }
+
+  func columns(in rows: [TableSyntax.Row]) -> [TableColumn] {
+    titles.enumerated().map { TableColumn($0.offset, title: $0.element, rows: rows) }
+  }
+
+  /// Returns whether a row has text to the right of the last column.
+  func hasExtraCells(_ row: TableSyntax.Row) -> Bool { row.cells.dropFirst(titles.count).contains { $0 != "" } }
+
+  private init(syntax: TableSyntax, titles: [String], lines: TextLine.Reader) {
+    self.syntax = syntax
+    self.titles = titles.map(ColumnTitle.init)
+    var lines = lines
+    lines.hasSemicolonColumns = syntax.separator == .character(";")
+    self.lines = lines
+  }
+
+  // MARK: - Tables with titles
+
+  /// Returns a layout for each separator. A `#` may belong to a title, or begin a comment.
+  private static func layouts(header: TextLine, rest: TextLine.Reader) -> [TableLayout] {
+    let withoutComment = TextLine(number: header.number, whole: header.whole.prefix { $0 != "#" })
+    let readings = header.whole == withoutComment.whole ? [header] : [withoutComment, header]
+    return readings.flatMap { line in
+      TableSyntax.Separator.all.map { separator in
+        var rest = rest
+        let syntax = TableSyntax(separator, titles: line.whole)
+        let titles = syntax.row(from: line, rest: &rest).cells.map { $0 ?? "" }
+        return TableLayout(syntax: syntax, titles: titles, lines: rest)
+      }
+    }
+  }
+
+  /// Returns how well the layout explains the first rows, where earlier numbers count more; nil if it does not.
+  private func score(header: TextLine, path: String?) -> [Int]? {
+    let pathKey = path.map { ColumnTitle($0).key }
+    let knownCount = titles.count { $0.isKnown || $0.key == pathKey }
+    let isNamed = titles.contains { $0.key == pathKey }
+    // A line such as `Name : web1` is a key with its value.
+    guard titles.count > 1 || isNamed,
+      !titles.contains(where: { $0.text.hasPrefix(":") || !TableColumn.addresses(in: $0.text).isEmpty })
+    else { return nil }
+    let rows = rows(limit: Self.sampleSize)
+    let columns = columns(in: rows)
+    let addresses = columns.filter(\.hasAddresses)
+    let hasTitledAddresses = addresses.contains { $0.title.isKnown }
+    let misfits = rows.count { $0.cells.count < titles.count || $0.cells.contains(nil) || hasExtraCells($0) }
+    let isRegular = !rows.isEmpty && misfits * 2 < rows.count
+    if titles.contains(where: { $0.text.contains("#") }) {
+      guard isRegular, knownCount > 0, !header.content.isEmpty || isHeaderNotComment(rows) else { return nil }
+    }
+    if syntax.separator == .space, titles.count > 1, !header.whole.contains("  "), !header.whole.contains("\t") {
+      // `IP address` and `Our host list` are titles of the whole text.
+      let hasTitledIP = addresses.contains { $0.title.namesAddresses } && misfits == 0
+      guard knownCount == titles.count || hasTitledIP, !ColumnTitle(String(header.content)).namesAddresses else {
+        return nil
+      }
+    }
+    guard isNamed || hasHostTitle(hasRows: !rows.isEmpty) || isRegular && hasAddressesAndWords(columns) else {
+      return nil
+    }
+    // A spreadsheet fills the row of a heading with empty cells.
+    let blankCount = titles.count { $0.text.isEmpty }
+    return [addresses.isEmpty ? 0 : 1, hasTitledAddresses ? 1 : 0, -misfits, knownCount, -blankCount]
+  }
+
+  /// Returns whether a line that begins with `#` has titles: those of numbered rows, or of CSV with addresses.
+  private func isHeaderNotComment(_ rows: [TableSyntax.Row]) -> Bool {
+    let isNumbered = rows.allSatisfy { row in row[0]?.allSatisfy { $0.isNumber } == true }
+    if titles[0].key.isEmpty { return isNumbered || syntax.separator != .space && syntax.separator != .gap }
+    guard case .character(let separator) = syntax.separator, separator != "\t" else { return false }
+    // A comment such as `# server, agent` may describe a list.
+    return titles.indices.contains { index in
+      titles[index].namesAddresses && !TableColumn.addresses(in: rows[0][index] ?? "").isEmpty
+    }
+  }
+
+  /// Returns whether a title names hosts. A line such as `server,agent` or `host, node2` is a list.
+  private func hasHostTitle(hasRows: Bool) -> Bool {
+    guard let title = titles.first(where: { $0.namesAddresses || $0.nameRank != nil }) else { return false }
+    return titles.count(where: \.isKnown) > 1 || hasRows && title.text != "node" && title.text != "server"
+  }
+
+  /// Returns whether the rows are those of a table, and the titles are words rather than the names of hosts.
+  private func hasAddressesAndWords(_ columns: [TableColumn]) -> Bool {
+    columns.contains { $0.hasAddresses && !$0.title.key.isEmpty }
+      && titles.contains { title in !title.key.isEmpty && !title.text.contains { $0.isNumber || $0 == "." } }
+  }
+
+  // MARK: - Tables without titles
+
+  /// Returns the layout of rows that have an address in the same place, and are neither a list nor a hosts file.
+  private static func withoutTitles(_ text: String) -> TableLayout? {
+    var lines = TextLine.Reader(text)
+    let start = lines
+    guard let first = lines.next(), first.whole.utf8.count <= headerLimit,
+      !HostsInText.isHostsFile(start.prefix(sampleSize))
+    else { return nil }
+    let content = TextLine(number: first.number, whole: first.content)
+    return TableSyntax.Separator.all.lazy.compactMap { separator -> TableLayout? in
+      var rest = lines
+      let syntax = TableSyntax(separator)
+      let cells = syntax.row(from: content, rest: &rest).cells
+      guard cells.count(where: { $0 != "" }) > 1 else { return nil }
+      let layout = TableLayout(syntax: syntax, titles: cells.map { _ in "" }, lines: start)
+      let rows = layout.rows(limit: HostsInText.sampleSize)
+      let columns = layout.columns(in: rows)
+      let isTable =
+        rows.count > 1 && rows.allSatisfy { $0.cells.count > 1 } && columns.contains { $0.addressCount == rows.count }
+      let isList = columns.allSatisfy { $0.hasOnlyDistinctAddresses && $0.isPrivate == columns[0].isPrivate }
+      return isTable && !isList ? layout : nil
+    }.first
+  }
+}
