@@ -56,7 +56,9 @@ struct HostList: Sendable {
     self.provider = provider
     self.path = path
     let bytes: [UInt8] = SavedText.utf8(bytes)
-    content = try read(text: bytes, isYAML: isYAML)
+    // Large lists are nearly always valid JSON, which needs none of the copies that other text does.
+    content =
+      if let document = strictJSON(bytes) { try read(document) } else { try read(text: bytes, isYAML: isYAML) }
   }
 
   private func read(text bytes: [UInt8], isYAML: Bool) throws(DiscoveryError) -> Content {
@@ -195,6 +197,14 @@ extension HostList {
     throw error(
       "\(source) has no group '\(UntrustedText.excerpt(group ?? ""))'",
       remedy: "correct path=")
+  }
+
+  /// Returns a list or object with strings that is JSON as it stands; nil for any other text.
+  private func strictJSON(_ bytes: [UInt8]) -> JSONValue? {
+    guard let first = bytes.first(where: { $0 > UInt8(ascii: " ") }), "[{".utf8.contains(first),
+      bytes.contains(UInt8(ascii: "\""))
+    else { return nil }
+    return try? JSONValue(bytes, rowKeys: HostsInDocument.keys(for: path ?? []))
   }
 
   /// Reads JSON without comments. `yamlBytes` is the same list if it may be YAML, of which JSON is a part.
