@@ -21,7 +21,14 @@ struct VSphereGuestDeviceTests {
   /// The adapters, the primary address, the options of the entry, and the outcome. All networks are /24.
   private static let examples: [(String, String?, String, Outcome)] = [
     ("", "10.0.0.5", "", .foundWithWarning("10.0.0.5")),
-    ("", "10.0.0.5", "subnet=10.0.0.0/16", .found("10.0.0.5")),
+    ("", "10.0.0.5", "subnet=10.0.0.0/24", .found("10.0.0.5")),
+    ("", "10.244.0.1", "subnet=10.0.0.0/8", .foundWithWarning("10.244.0.1")),
+    ("", "172.17.0.1", "subnet=172.16.0.0/12", .skipped("without an address in the subnet")),
+    (
+      docker + FakeVCenter.adapter("10.0.0.6"), nil, "subnet=172.16.0.0/12",
+      .skipped("without an address in the subnet")
+    ),
+    (FakeVCenter.adapter("10.0.0.100", "10.0.0.5", isGuestOnly: true), "10.0.0.5", "", .foundWithWarning("10.0.0.5")),
     ("", "fe80::5", "", .skipped("without an address")),
     ("", "172.17.0.1", "", onlyInGuest),
     (port + docker + pods + bond, "10.0.0.5", "", .foundWithWarning("10.0.0.5")),

@@ -67,11 +67,11 @@ struct VSphereMachine: Sendable {
 
     var addresses = Self.ordered(hardwareAddresses)
     if !filter.subnets.isEmpty {
-      addresses += Self.ordered(guestAdapters.flatMap(\.routableAddresses))
+      addresses += Self.ordered(guestAdapters.flatMap(usableAddresses))
     } else if addresses.isEmpty, filter.addressType != .hostname {
       let candidates = guestAdapters.filter { !$0.routableAddresses.isEmpty }
       if let adapter = candidates.first(where: isPrimary) {
-        addresses = Self.ordered(adapter.routableAddresses)
+        addresses = Self.ordered(usableAddresses(of: adapter))
       } else if !candidates.isEmpty {
         return .skipped(Self.onlyInGuest)
       }
@@ -82,11 +82,13 @@ struct VSphereMachine: Sendable {
   /// Returns whether an address of this machine may be that of a bridge for containers.
   ///
   /// A subnet removes the doubt only if it is no wider than the network of the address. One such as 10.0.0.0/8 also
-  /// contains the networks of containers.
+  /// contains the networks of containers. A network of unknown size counts as a /24, or a /64.
   func isInDoubt(_ address: IPAddress, subnets: [Subnet]) -> Bool {
     if adapters.contains(where: { $0.isVirtualHardware && $0.has(address) }) { return false }
     let prefixLength = adapters.flatMap(\.configurations).first { IPAddress($0.address) == address }?.prefixLength
-    return !subnets.contains { $0.contains(address) && $0.prefixLength >= prefixLength ?? 0 }
+    return !subnets.contains {
+      $0.contains(address) && $0.prefixLength >= prefixLength ?? (address.family == .v4 ? 24 : 64)
+    }
   }
 
   /// The addresses of the virtual adapters, or only of the connected ones if there are any.
@@ -103,6 +105,13 @@ struct VSphereMachine: Sendable {
       devices.append(Adapter(addresses: [primaryAddress]))
     }
     return devices.filter(isPrimary) + devices.filter { !isPrimary($0) }
+  }
+
+  /// Returns the addresses of a device of the guest OS. The primary one is first, before any virtual IP address.
+  private func usableAddresses(of device: Adapter) -> [IPAddress] {
+    if device.routableAddresses.contains(where: { Self.localBridgeAddresses.contains("\($0)") }) { return [] }
+    let primary: IPAddress? = IPAddress(primaryAddress)
+    return device.routableAddresses.filter { $0 == primary } + device.routableAddresses.filter { $0 != primary }
   }
 
   /// Returns whether an adapter has the primary address, unless that is known to be a local one.
