@@ -29,6 +29,13 @@ import Testing
     #expect(page.warnings.isEmpty)
   }
 
+  @Test("Consul is asked only for the instances with the tags")
+  func tagsInRequest() async throws {
+    let transport = ScriptedTransport(.text(200, "[]"))
+    _ = try await ProviderLookup().run(#"provider=consul service=dkron tag="server,a&b c""#, transport)
+    #expect(transport.requests.first?.url.hasSuffix("?stale=&tag=server&tag=a%26b%20c") == true)
+  }
+
   @Test("With passing=true, instances with a failed health check are skipped")
   func passing() async throws {
     let transport = ScriptedTransport(.text(200, Self.instances))

@@ -29,9 +29,9 @@ enum Consul: DiscoveryProvider {
     "passing", "Whether to skip instances with a failed health check. By default, they are tried last.")
   static let dataCenter = ProviderOption.text("dc", "The data center. Default: that of the agent.")
   static let namespace = ProviderOption.text("namespace", "The namespace (Consul Enterprise).")
-    .environment("CONSUL_NAMESPACE")
+    .environment("CONSUL_NAMESPACE").narrowing
   static let partition = ProviderOption.text("partition", "The admin partition (Consul Enterprise).")
-    .environment("CONSUL_PARTITION")
+    .environment("CONSUL_PARTITION").narrowing
   static let url = AgentAddress.option(
     "The URL of a Consul agent, or unix:// with the path of its socket.", default: "http://127.0.0.1:8500"
   ).environment("CONSUL_HTTP_ADDR")
@@ -49,12 +49,13 @@ enum Consul: DiscoveryProvider {
     let tags = options[tags] ?? []
     let requiresPassing = try options.require(passing)
     let token = try token(options, in: context)
-    // With `stale`, any server can answer, even while there is no leader.
+    // With `stale`, any server can answer, even while there is no leader. Unlike `filter`, `tag` ignores letter case.
+    // It is deprecated, so the tags of the instances are still checked.
     let list = agent.endpoint.url(
       "v1/health/service/\(PercentEncoding.encode(try options.require(service)))",
       query: [
         ("dc", options[dataCenter]), ("ns", options[namespace]), ("partition", options[partition]), ("stale", ""),
-      ])
+      ] + tags.map { ("tag", $0) })
 
     try await agent.client(context, provider: declaration.name).pages(
       of: LossyArray<Instance>.self, from: list,
