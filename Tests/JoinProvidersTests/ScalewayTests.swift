@@ -218,9 +218,9 @@ import Testing
         ? .text(403, #"{"type":"permissions_denied","message":"insufficient permissions","details":[]}"#)
         : .text(200, #"{"total_count":1,"ips":[{"address":"10.0.0.1/22","resource":{"id":"n-p-1"}}]}"#)
     }
-    let error = try #require(await ProviderLookup().failure("\(Self.entry) region=fr-par-1", transport))
-    #expect(error.code == .denied)
-    #expect(error.remedy.contains("IPAMReadOnly for the project p-2"))
+    let report = try await ProviderLookup().report("\(Self.entry) region=fr-par-1", transport)
+    #expect(report.found == 1 && report.isIncomplete)
+    #expect(report.warnings.first?.hasSuffix("IPAMReadOnly for the project p-2") == true)
     #expect(transport.requests.dropFirst().map { $0.query["project_id"] } == [nil, "p-2"])
   }
 

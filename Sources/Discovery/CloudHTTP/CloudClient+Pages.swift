@@ -45,7 +45,7 @@ extension CloudClient {
         classify($0)
       } read: { response in
         let bytes = try await response.body.collect(limit: Self.pageLimit)
-        let content = try CloudJSON.decode(type, from: bytes, provider: provider)
+        let content = try CloudJSON.decode(type, from: bytes, provider: provider, rowFilter: context.rowFilter)
         return ListPage(content: content, number: number, headers: response.headers)
       }
       next = try pages.advance(toURL: try await read(page), sameOriginAs: firstURL)

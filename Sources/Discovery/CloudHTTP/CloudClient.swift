@@ -101,7 +101,8 @@ public struct CloudClient: Sendable {
     remedy: (HTTPTransportError) -> String? = { _ in nil }
   ) async throws(DiscoveryError) -> Value {
     try await perform(request, classify: classify, remedy: remedy) { response in
-      try CloudJSON.decode(type, from: try await response.body.collect(limit: Self.pageLimit), provider: provider)
+      let bytes: [UInt8] = try await response.body.collect(limit: Self.pageLimit)
+      return try CloudJSON.decode(type, from: bytes, provider: provider, rowFilter: context.rowFilter)
     }
   }
 
@@ -138,7 +139,9 @@ public struct CloudClient: Sendable {
 
   /// Throws if a request would send credentials without TLS only because an option has no scheme.
   private func checkEncryption(of request: CloudRequest) throws(DiscoveryError) {
-    guard !request.secrets.isEmpty, let url = URLParts(request.url), url.isReadableOnNetwork else { return }
+    guard !request.secrets.isEmpty, !context.urlsWithoutScheme.isEmpty, let url = URLParts(request.url),
+      url.isReadableOnNetwork
+    else { return }
     for (option, text) in context.urlsWithoutScheme where URLParts("http://\(text)")?.origin == url.origin {
       throw DiscoveryError(
         .configuration, in: provider, "cannot send the credentials to \(url.authority): \(option) has no scheme",

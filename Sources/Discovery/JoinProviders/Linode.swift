@@ -18,10 +18,6 @@ enum Linode: DiscoveryProvider {
     .machines(withPlainTags: $0, "check the spelling and case of the tag, and the region; a Linode's label is no tag")
       .ifSkipped(SkipReason.otherRegion, outside: region.spec)
       .ifSkipped(outsideVPCs, "attach the members to a VPC and reboot them, or choose another addr_type")
-      .ifSkipped(
-        AddressType.privateV4.skipReason,
-        "give the members a private address, or choose another addr_type"
-          + ($0[vpc] == true ? "" : "; an address in a VPC needs vpc=true"))
   }
 
   static let region = ProviderOption.text("region", "The ID of the region, for example us-east. Default: all.")
@@ -78,6 +74,11 @@ enum Linode: DiscoveryProvider {
           name: linode.label,
           privateAddresses: IPAddress.all(in: vpcAddresses[linode.id]) + addresses.filter(\.isPrivate),
           publicAddresses: addresses.filter(\.isPublic))
+      }
+      if page.skipped[AddressType.privateV4.skipReason] != nil, !options.isPresent(vpc), !usesOnlyVPCs {
+        options.defaults.add(
+          UsedDefault(vpc.spec, "addresses in VPCs are not read", explains: [.noOtherNode, .noAnswer]), but: "vpc=true",
+          gives: "them")
       }
       try await report(page)
     }

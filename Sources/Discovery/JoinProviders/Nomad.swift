@@ -21,9 +21,9 @@ enum Nomad: DiscoveryProvider {
   static let service = ProviderOption.text("service", "The name of the service.").required
   static let tags = ProviderOption<[String]>.list("tag", "The tags that the instances must have. Default: any.")
   static let namespace = ProviderOption.text("namespace", "The namespace of the job. Default: default.")
-    .environment("NOMAD_NAMESPACE")
+    .environment("NOMAD_NAMESPACE").narrowing
   static let region = ProviderOption.text("region", "The region. Default: that of the agent.")
-    .environment("NOMAD_REGION")
+    .environment("NOMAD_REGION").narrowing
   static let url = AgentAddress.option(
     "The URL of a Nomad agent, or unix:// with the path of a socket. In a task with a token, the default is "
       + "NOMAD_UNIX_ADDR.", default: "http://127.0.0.1:4646"

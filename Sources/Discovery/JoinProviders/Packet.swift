@@ -23,7 +23,7 @@ enum Packet: DiscoveryProvider {
   }
 
   static let project = ProviderOption.text("project", "The UUID of the project.")
-    .required.environment("PACKET_PROJECT", "METAL_PROJECT_ID")
+    .required.environment("PACKET_PROJECT", "METAL_PROJECT_ID").narrowing
   static let authToken = ProviderOption.secret("auth_token", "An API token that may read the project.")
     .required.environment("PACKET_AUTH_TOKEN", "METAL_AUTH_TOKEN")
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", default: "https://api.equinix.com/metal/v1/")

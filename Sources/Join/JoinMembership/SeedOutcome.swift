@@ -39,8 +39,19 @@ extension SeedOutcome.Result {
   /// The `reason` of a `failed` result for the error `EHOSTUNREACH`, which has no case of its own. A connection that
   /// firewalld rejects fails with this error.
   package static let noRouteReason: String = "no route to the host"
+  /// The beginning of the `reason` for the error `ENETUNREACH`, as for an IPv6 address on a machine without IPv6.
+  package static let noNetworkReason: String = "the network is unreachable"
 
   package var isJoined: Bool { if case .joined = self { true } else { false } }
+
+  /// Whether the seed is down or out of reach.
+  package var isWithoutAnswer: Bool {
+    switch self {
+    case .refused, .timedOut: true
+    case .failed(let reason): [Self.noRouteReason, Self.noNetworkReason].contains(where: reason.hasPrefix)
+    case .joined, .thisNode, .notNeeded, .otherCluster: false
+    }
+  }
 
   /// The standard remedy for a failure whose own text includes no remedy; nil for other results.
   package var remedy: String? {

@@ -54,7 +54,7 @@ package enum SocketFailure {
     case ECONNREFUSED: "connection refused"
     case ETIMEDOUT: "no answer in time"
     case EHOSTUNREACH: SeedOutcome.Result.noRouteReason
-    case ENETUNREACH: "the network is unreachable"
+    case ENETUNREACH: SeedOutcome.Result.noNetworkReason
     case ECONNRESET: "the connection was reset"
     case EPIPE: "the connection was closed"
     case EMFILE: "no file descriptor is free"

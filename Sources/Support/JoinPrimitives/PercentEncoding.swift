@@ -19,7 +19,7 @@ package enum PercentEncoding {
   /// Encodes the bytes that a path or query must not contain. Escapes stay, so a second call changes nothing.
   package static func complete(_ target: some StringProtocol) -> String {
     var bytes: [UInt8] = []
-    var rest = target.utf8[...]
+    var rest: ArraySlice<UInt8> = Array(target.utf8)[...]
     while let byte = rest.popFirst() {
       let beginsEscape: Bool = byte == UInt8(ascii: "%") && rest.prefix(2).compactMap(digitValue).count == 2
       if beginsEscape || isUnreserved(byte) || "!$&'()*+,/:;=?@".utf8.contains(byte) {

@@ -10,8 +10,6 @@ public struct Seed: Hashable, Sendable {
   public let name: String?
   /// Whether the provider reports the machine or pod as ready. Ready seeds are dialed first.
   public let isReady: Bool
-  /// Whether the machine has further addresses that the entry would accept.
-  package var hasOtherAddresses: Bool = false
 
   /// Creates a seed from the values of its properties.
   public init(_ address: IPAddress, port: UInt16? = nil, name: String? = nil, isReady: Bool = true) {
@@ -19,19 +17,6 @@ public struct Seed: Hashable, Sendable {
     self.port = port
     self.name = name
     self.isReady = isReady
-  }
-
-  /// Returns whether the public properties of two seeds are equal.
-  public static func == (left: Seed, right: Seed) -> Bool {
-    left.address == right.address && left.port == right.port && left.name == right.name && left.isReady == right.isReady
-  }
-
-  /// Hashes the properties that `==` compares.
-  public func hash(into hasher: inout Hasher) {
-    hasher.combine(address)
-    hasher.combine(port)
-    hasher.combine(name)
-    hasher.combine(isReady)
   }
 
   /// Returns a copy of the seed with this port.

@@ -12,6 +12,8 @@ import RetryJoin
 struct Scene {
   enum Lookup {
     case hosts([UInt8])
+    /// Hosts that the defaults of `addr_type` and `region` have selected.
+    case hostsByDefault([UInt8])
     case noMachine
     case failure(DiscoveryError)
   }
@@ -191,13 +193,14 @@ struct Scene {
     case .noMachine:
       EntryReport(
         entry: entry, found: 0, rowCount: 0, explanation: "check the spelling of the tag", listsMachines: true)
+    case .hostsByDefault(let hosts): .withDefaults(found: hosts.count, entry: entry)
     case .hosts, nil: EntryReport(entry: entry, found: hosts(of: entry).count)
     }
   }
 
   private func hosts(of entry: String) -> [UInt8] {
     switch lookups[entry] {
-    case .hosts(let hosts): hosts
+    case .hosts(let hosts), .hostsByDefault(let hosts): hosts
     case .noMachine, .failure: []
     case nil: entry.split(separator: ".").suffix(1).compactMap { UInt8($0) }
     }

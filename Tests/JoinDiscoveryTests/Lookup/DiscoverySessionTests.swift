@@ -261,14 +261,6 @@ struct DiscoverySessionTests {
     #expect(report.elapsed == .seconds(elapsed))
   }
 
-  @Test("The result says that a machine has other addresses")
-  func otherAddresses() async throws {
-    var seeds = [try seed("10.0.0.5"), try seed("10.0.0.6")]
-    seeds[0].hasOtherAddresses = true
-    let report = try await lookUp(query, in: session(.pages([SeedPage(seeds: seeds, rowCount: 2)])))
-    #expect(report.summary == "2 found (2 machines read; 1 with other addresses, which subnet= selects)")
-  }
-
   @Test("If host names are not resolved in time, the error names the name servers")
   func slowNameServers() async throws {
     var page = SeedPage(rowCount: 1)

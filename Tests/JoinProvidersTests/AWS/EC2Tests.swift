@@ -8,8 +8,8 @@ import Testing
 
 @Suite("EC2 instances")
 struct EC2Tests {
-  private static let entry =
-    "provider=aws tag_key=dkron tag_value=server access_key_id=AKIDEXAMPLE secret_access_key=canary-secret"
+  private static let key = "access_key_id=AKIDEXAMPLE secret_access_key=canary-secret"
+  private static let entry = "provider=aws tag_key=dkron tag_value=server \(key)"
 
   // MARK: - Requests
 
@@ -93,7 +93,7 @@ struct EC2Tests {
   @Test(
     "The instance's own address is used, and a second network interface is noticed",
     arguments: [(["10.0.0.5"], false), (["10.0.1.5", "10.0.0.5"], true)])
-  func secondInterface(addresses: [String], hasOthers: Bool) throws {
+  func secondInterface(addresses: [String], hasOthers: Bool) async throws {
     let interfaces = addresses.map { "<item><privateIpAddress>\($0)</privateIpAddress></item>" }
     let response = """
       <DescribeInstancesResponse><reservationSet><item><instancesSet><item><instanceState><name>running</name>
@@ -101,9 +101,10 @@ struct EC2Tests {
       <privateIpAddress>10.0.0.5</privateIpAddress></item></instancesSet></item></reservationSet>
       </DescribeInstancesResponse>
       """
-    let page = try read([Array(response.utf8)], filter("")).page
-    #expect([page].addresses == ["10.0.0.5"])
-    #expect(page.seeds.map(\.hasOtherAddresses) == [hasOthers])
+    #expect([try read([Array(response.utf8)], filter("")).page].addresses == ["10.0.0.5"])
+    let transport = ScriptedTransport(.text(200, response))
+    let report = try await ProviderLookup().report("provider=aws region=eu-west-1 filter.a=b \(Self.key)", transport)
+    #expect(report.defaults.advice(for: .noAnswer).hasSuffix("another, such as 10.0.1.5") == hasOthers)
   }
 
   /// Returns the XML of a network interface with IPv6 addresses. An asterisk marks the primary address.

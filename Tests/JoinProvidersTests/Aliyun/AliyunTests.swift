@@ -23,6 +23,30 @@ struct AliyunTests {
     #expect(pages.contains { $0.isPartial && !$0.isOnlyInDoubt } == (count == 1000))
   }
 
+  @Test(
+    "Every row is read as far as the entry needs it",
+    arguments: [
+      ("", "10.0.0."), ("tag.team=a,b", "10.0.0."), ("subnet=10.9.0.0/16", "10.9.0."),
+      ("addr_type=private_v4 subnet=10.9.0.0/16", "10.9.0."), ("addr_type=public_v4", "203.0.113."),
+    ])
+  func laterRows(options: String, network: String) async throws {
+    let rows = (1...3).map { host in
+      """
+      {"InstanceId":"i","Status":"Running","VpcAttributes":{"PrivateIpAddress":{"IpAddress":["10.0.0.\(host)"]}},
+      "NetworkInterfaces":{"NetworkInterface":[{"PrimaryIpAddress":"10.9.0.\(host)"}]},
+      "EipAddress":{"IpAddress":"203.0.113.\(host)"},"Tags":{"Tag":[{"TagKey":"x","TagValue":"y"},
+      {"TagKey":"dkron","TagValue":"server"},{"TagKey":"team","TagValue":"b"}]}}
+      """
+    }
+    let transport = ScriptedTransport { _ in
+      .text(200, #"{"Instances":{"Instance":[\#(rows.joined(separator: ","))]}}"#)
+    }
+    let entry = "\(Self.entryWithKey) \(options)"
+    #expect(try await ProviderLookup().run(entry, transport).addresses == (1...3).map { "\(network)\($0)" })
+    let advice = try await ProviderLookup().report(entry, transport).defaults.advice(for: .noAnswer)
+    #expect(advice.contains("addr_type=public_v4 gives 203.0.113.1") == (network == "10.0.0."))
+  }
+
   @Test("A lookup sends a signed request to the endpoint of the region")
   func request() async throws {
     let transport = ScriptedTransport(.text(200, FakeAliyun.page(["10.0.0.1"])))

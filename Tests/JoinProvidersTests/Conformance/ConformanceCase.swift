@@ -78,6 +78,8 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
   var concurrentRequests = 1
   /// Returns whether a request is a logout, which the provider sends even after an error, and whose result it ignores.
   var isLogout: @Sendable (CloudRequest) -> Bool = { _ in false }
+  /// Returns whether the lookup can do without the response to a request.
+  var isOptional: @Sendable (CloudRequest) -> Bool = { _ in false }
 
   /// The provider's name.
   var provider: String {

@@ -81,7 +81,8 @@ import Testing
   @Test("A lookup fails if any of its requests fails", arguments: ConformanceCase.all)
   func anyRequest(_ testCase: ConformanceCase) async throws {
     let requests = try await ConformanceLookup(FakeService(testCase)).requests
-    for position in requests.indices where !testCase.isLogout(requests[position]) {
+    for position in requests.indices
+    where !testCase.isLogout(requests[position]) && !testCase.isOptional(requests[position]) {
       for failure in Self.failures {
         let service = FakeService(testCase, afterRequests: position) { failure.response($0, testCase) }
         let lookup = try await ConformanceLookup(service)

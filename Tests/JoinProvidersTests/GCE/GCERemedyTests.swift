@@ -16,7 +16,10 @@ struct GCERemedyTests {
         "zone_pattern=eu.*", instance.replacing("dkron-server", with: "web"), "without the tag",
         "check the spelling and the project"
       ),
-      ("", instance.replacing("networkIP", with: "name"), "without a private address", "add addr_type=public_v6"),
+      (
+        "", instance.replacing(#""networkIP""#, with: #""ipv6AccessConfigs":[{"externalIpv6":"2001:db8::1"}],"name""#),
+        "without a private address", "addr_type=public_v6 gives 2001:db8::1"
+      ),
       ("", instance.replacing("RUNNING", with: "TERMINATED"), "not running", "start those that are not running"),
       ("", instance.replacing("RUNNING", with: "STAGING"), "still starting", "the instance's service account"),
       ("", instance.replacing("RUNNING", with: "PROVISIONING"), "still starting", "the instance's service account"),

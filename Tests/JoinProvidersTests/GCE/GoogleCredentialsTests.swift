@@ -69,7 +69,8 @@ struct GoogleCredentialsTests {
     let lookup = lookup(example.variables, files: example.files)
     let transport = FakeGoogle.transport()
     let pages = try await lookup.run("provider=gce tag_value=dkron-server \(example.options)", transport)
-    #expect(pages.first?.origin == "project \(example.project), credentials from \(example.origin)")
+    let variable = example.project == "named" ? " from GOOGLE_CLOUD_PROJECT" : ""
+    #expect(pages.first?.origin == "project \(example.project)\(variable), credentials from \(example.origin)")
     #expect(transport.requests.last?.url.contains("/projects/\(example.project)/") == true)
     #expect(!lookup.log.text.contains("canary"))
   }

@@ -124,18 +124,18 @@ import Testing
   @Test(
     "The options become the path and query of a request",
     arguments: [
-      ("", "pods?limit=500"), ("namespace=jobs", "namespaces/jobs/pods?limit=500"),
+      ("", "pods?limit=200"), ("namespace=jobs", "namespaces/jobs/pods?limit=200"),
       (
         #"label_selector="app in (dkron,consul),component=server""#,
-        "pods?labelSelector=app%20in%20%28dkron%2Cconsul%29%2Ccomponent%3Dserver&limit=500"
+        "pods?labelSelector=app%20in%20%28dkron%2Cconsul%29%2Ccomponent%3Dserver&limit=200"
       ),
       (
         #"namespace=a label_selector=b field_selector="status.phase!=Pending""#,
-        "namespaces/a/pods?labelSelector=b&fieldSelector=status.phase%21%3DPending&limit=500"
+        "namespaces/a/pods?labelSelector=b&fieldSelector=status.phase%21%3DPending&limit=200"
       ),
       (
         "label_selector=a tag.tier=b,c tag.example.com/role=d",
-        "pods?labelSelector=a%2Cexample.com%2Frole%20in%20%28d%29%2Ctier%20in%20%28b%2Cc%29&limit=500"
+        "pods?labelSelector=a%2Cexample.com%2Frole%20in%20%28d%29%2Ctier%20in%20%28b%2Cc%29&limit=200"
       ),
     ])
   func request(options: String, target: String) async throws {
@@ -154,7 +154,7 @@ import Testing
     let pages = try await FakeKubernetes.lookupInPod.run(entry, transport)
     #expect(pages.addresses == ["10.0.0.1", "10.0.0.1", "10.0.0.1", "10.0.0.2"])
     let list = "https://10.96.0.1:443/api/v1/namespaces/jobs/pods?labelSelector=app%3Ddkron"
-    let urls = ["\(list)&limit=500", "\(list)&limit=500&continue=two"]
+    let urls = ["\(list)&limit=200", "\(list)&limit=200&continue=two"]
     #expect(transport.requests.map(\.url) == urls + urls + [list])
 
     let alwaysExpired = ScriptedTransport { request throws(HTTPTransportError) in

@@ -159,7 +159,7 @@ import Testing
     arguments: [
       ResponseError(401, .denied, "does not accept the token", "whose catalog names this endpoint"),
       ResponseError(403, .denied, "to list servers", "reader or member"),
-      ResponseError(404, .badResponse, "does not exist", "compute endpoint"),
+      ResponseError(404, .badResponse, "does not exist", ""),
       ResponseError(413, .throttled, "service message", "if this persists"),
       ResponseError(498, .throttled, "service message", "if this persists"),
       ResponseError(400, .badResponse, "service message", "check the options"),

@@ -1,4 +1,5 @@
 import JoinDiscovery
+import JoinPrimitives
 import JoinTestKit
 import Testing
 
@@ -26,7 +27,7 @@ import Testing
       ),
       ("linode api_token=canary region=us-west", linode, "correct region="),
       ("linode api_token=canary addr_type=vpc_v4", linode, "attach the members to a VPC"),
-      ("linode api_token=canary", linode, "needs vpc=true"),
+      ("linode api_token=canary", linode, "addresses in VPCs are not read: vpc=true gives them"),
       ("hcloud api_token=canary location=hel1", hetzner, "correct location="),
       ("hcloud api_token=canary network=2", hetzner, "correct network="),
       ("packet auth_token=canary project=p facility=ny5", packet, "correct facility="),
@@ -47,14 +48,14 @@ import Testing
     ] as [(String, String, String)])
   func reason(entry: String, body: String, remedy: String) async throws {
     let report = try await ProviderLookup().report("provider=\(entry)", ScriptedTransport { _ in .text(200, body) })
-    #expect(report.explanation?.contains(remedy) == true, "\(report.summary)")
+    #expect(report.emptiness?.remedy.contains(remedy) == true, "\(report.summary)")
   }
 
   @Test("An entry with vpc=true is not told to add it")
   func linodeWithVPC() async throws {
     let transport = ScriptedTransport { .text(200, $0.url.contains("vpcs") ? #"{"data":[],"pages":1}"# : Self.linode) }
     let report = try await ProviderLookup().report("provider=linode api_token=canary vpc=true", transport)
-    #expect(report.explanation == "give the members a private address, or choose another addr_type")
+    #expect(report.summary.contains("attach the members") && !report.summary.contains("vpc="))
   }
 
   @Test("Servers of OpenStack outside of the network point to that option")

@@ -16,6 +16,7 @@ extension DoctorReport {
           entry: report.entry, result: report.error == nil ? report.summary : "\(report.found) found, lookup failed",
           found: report.found, skipped: Dictionary(report.skipped.map { ($0.reason, $0.count) }, uniquingKeysWith: +),
           isAddress: isAddress))
+      defaults += report.defaults
       for warning in report.warnings { note(.lookupWarning, "\(report.entry): \(warning)") }
       let subjects: [Finding.Subject] = [.entry(report.entry)]
       if let error = report.error {
@@ -67,9 +68,13 @@ extension DoctorReport {
           cluster: examination.cluster(of: seed).map { $0 + 1 }, result: isStopped ? "this_node" : result))
       if !isStopped, !isMissed { faults += (seed.faults + (seed.isComplete ? [] : [.notChecked])).map { (seed, $0) } }
     }
-    for group in faults.grouped(by: \.fault.kind) {
-      let isDown = [.refused, .timedOut, .unreachable].contains(group[0].fault.kind)
-      let remedy = hasWorkingSeed && isDown ? Self.retirement(of: group.map(\.seed.address), listed, former) : nil
+    if seeds.allSatisfy({ $0.result == "this_node" || $0.name != nil && $0.name == node?.name }) { noteOnlyThisNode() }
+    let hasNoAnswer: Bool = !hasWorkingSeed && faults.allSatisfy(\.fault.isDown)
+    for (index, group) in faults.grouped(by: \.fault.kind).enumerated() {
+      var remedy: String? = hasNoAnswer && index == 0 ? adviceOnDefaults : nil
+      if hasWorkingSeed, group[0].fault.isDown {
+        remedy = Self.retirement(of: group.map(\.seed.address), listed, former)
+      }
       for (seed, fault) in group {
         let member = seed.node ?? former[seed.address]
         let aliases: [Finding.Subject] = member.map { [.node($0.endpoint), .member($0.name)] } ?? []
@@ -80,6 +85,19 @@ extension DoctorReport {
         findings.append(finding)
       }
     }
+  }
+
+  /// The defaults that may be why no seed answers; nil if there are none.
+  private var adviceOnDefaults: String? {
+    let advice: String = defaults.advice(for: .noAnswer)
+    return advice.isEmpty ? nil : advice
+  }
+
+  /// Adds a note if defaults may be why the seeds, if there are any, are only this node.
+  private mutating func noteOnlyThisNode() {
+    let advice: String = defaults.advice(for: .noOtherNode)
+    guard !seeds.isEmpty, !advice.isEmpty else { return }
+    note(.alone, Finding.onlyThisNode, remedy: "\(Finding.firstNodeHint); \(advice)")
   }
 
   /// Returns advice on how to permanently remove seeds that are down while the rest of their cluster works. Returns nil
@@ -98,13 +116,24 @@ extension DoctorReport {
 
   /// Adds the results of the TCP connections that test the seeds for `membership: stub`.
   mutating func add(_ outcomes: [SeedOutcome]) {
+    let others: [SeedOutcome.Result] = outcomes.map(\.result).filter { $0 != .thisNode }
+    var remedy: String? = others.allSatisfy(\.isWithoutAnswer) ? adviceOnDefaults : nil
     for outcome in outcomes {
       let (address, fault) = (outcome.seed.endpoint, SeedFault(outcome.result))
       let result = fault?.kind.rawValue ?? (outcome.result == .thisNode ? "this_node" : "ok")
       seeds.append(Seed(address: "\(address)", result: result))
-      if let fault { findings.append(Finding(fault, of: "\(address)", about: [.node(address)])) }
+      guard let fault else { continue }
+      var finding = Finding(fault, of: "\(address)", about: [.node(address)])
+      finding.remedy = remedy.take()
+      findings.append(finding)
     }
+    if others.isEmpty { noteOnlyThisNode() }
   }
+}
+
+extension SeedFault {
+  /// Whether the seed is down or out of reach.
+  fileprivate var isDown: Bool { [.refused, .timedOut, .unreachable].contains(kind) }
 }
 
 extension Finding {

@@ -1,4 +1,5 @@
 package import AgentAPI
+internal import JoinDiscovery
 package import JoinMembership
 internal import JoinPrimitives
 
@@ -98,6 +99,8 @@ package struct DoctorReport: Codable, Sendable {
   package var notChecked: String = "whether other nodes can reach this machine"
   /// The findings collected so far from the tests and from the running agent.
   var findings: [Finding] = []
+  /// The defaults that have decided the results of the lookups.
+  var defaults: [UsedDefault] = []
   /// Whether a cloud query failed in a way that the environment variables or files of this process may have caused.
   var hasFailedQuery: Bool = false
   /// Whether the command could not tell which agent the user means, and so has run no tests.

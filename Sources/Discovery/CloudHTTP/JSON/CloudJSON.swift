@@ -5,12 +5,14 @@ import JoinPrimitives
 /// Decodes and encodes JSON, with errors for the operator.
 package enum CloudJSON {
   /// Decodes a response. Errors name the key that is missing or invalid. The decoded type may throw a
-  /// `DiscoveryError` itself, if the response reports an error.
+  /// `DiscoveryError` itself, if the response reports an error. Its rows get `rowFilter` from their decoder.
   package static func decode<Value: Decodable>(
-    _ type: Value.Type, from bytes: [UInt8], provider: String
+    _ type: Value.Type, from bytes: [UInt8], provider: String, rowFilter: MachineFilter? = nil
   ) throws(DiscoveryError) -> Value {
+    let decoder = JSONDecoder()
+    if let key = CodingUserInfoKey.rowFilter { decoder.userInfo[key] = rowFilter }
     do {
-      return try JSONDecoder().decode(type, fromUntrusted: bytes)
+      return try decoder.decode(type, fromUntrusted: bytes)
     } catch let error as DiscoveryError {
       throw error
     } catch let error as JSONLimitError {

@@ -13,6 +13,15 @@ package enum JSONLimits {
   /// The maximum number of machines or hosts in one array or object.
   package static let elements = 250_000
 
+  /// Counts the commas and opening brackets, one of which precedes each value. Those in strings count too, which is
+  /// precise enough. Unlike `count(where:)`, the sum has no branches, which makes it several times as fast.
+  fileprivate static func valueCount(in bytes: [UInt8]) -> Int {
+    bytes.reduce(0) { count, byte in
+      count &+ (byte == UInt8(ascii: ",") ? 1 : 0) &+ (byte == UInt8(ascii: "[") ? 1 : 0)
+        &+ (byte == UInt8(ascii: "{") ? 1 : 0)
+    }
+  }
+
   /// Throws if an array or object has too many elements.
   static func check(count: Int) throws(JSONLimitError) {
     if count > elements { throw JSONLimitError(description: "has a list with more than \(elements) values") }
@@ -22,13 +31,15 @@ package enum JSONLimits {
 extension JSONDecoder {
   /// Decodes a text from outside. Throws `JSONLimitError`, `DecodingError`, or the error of the type.
   func decode<Value: Decodable>(_ type: Value.Type, fromUntrusted bytes: [UInt8]) throws -> Value {
-    // Each value follows a comma or an opening bracket. Those in strings count too, which is precise enough.
-    let isSeparator = { (byte: UInt8) in
-      byte == UInt8(ascii: ",") || byte == UInt8(ascii: "[") || byte == UInt8(ascii: "{")
-    }
-    if bytes.count > JSONLimits.values, bytes.count(where: isSeparator) > JSONLimits.values {
+    if bytes.count > JSONLimits.values, JSONLimits.valueCount(in: bytes) > JSONLimits.values {
       throw JSONLimitError(description: "has more than \(JSONLimits.values) values")
     }
-    return try decode(type, from: Data(bytes))
+    // A copy would double the memory of a large text. The decoder only reads it, and keeps no pointer to it.
+    return try bytes.withUnsafeBytes { text in
+      guard let start = UnsafeMutableRawPointer(mutating: text.baseAddress) else {
+        return try decode(type, from: Data())
+      }
+      return try decode(type, from: Data(bytesNoCopy: start, count: text.count, deallocator: .none))
+    }
   }
 }

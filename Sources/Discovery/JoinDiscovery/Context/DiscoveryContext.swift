@@ -34,6 +34,8 @@ public struct DiscoveryContext: Sendable {
   package var urlsWithoutScheme: [String: String] = [:]
   /// The TLS settings of the entry, for requests without their own; nil if the provider has no such options.
   package var tls: TLSOptions?
+  /// The filter of the entry, with which the rows of a response skip what it does not need; nil to decode all.
+  package var rowFilter: MachineFilter?
   /// The Unix socket that receives the requests; nil for TCP.
   package var socketPath: String?
   /// Returns the port of seeds that name none; nil if it is unknown. It decides between several ports of one machine.

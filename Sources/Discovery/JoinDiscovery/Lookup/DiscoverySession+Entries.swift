@@ -28,7 +28,7 @@ extension DiscoverySession {
     let declaration = registry.provider(named: name)?.declaration
     let files = TimedFileSystem(context.files)
     let commands = ObservedCommandRunner(context.commands, masking: context.environment.proxyLogins)
-    let emptyResult = Mutex<EmptyResult?>(nil)
+    let resolvedQuery = Mutex<ResolvedQuery?>(nil)
     // This reads a file if one of the values is a reference to it.
     let (timeout, maximum) = await BlockingExecutor.run {
       let validator = validator(TimedFileSystem(context.files))
@@ -52,15 +52,14 @@ extension DiscoverySession {
             ("the program \($0.escapingControls)", "run it by hand: it may be waiting for a login")
           }
       },
-      emptyResult: { emptyResult.withLock { $0 } }
+      query: { resolvedQuery.withLock { $0 } }
     ) { timeLimit, report throws(DiscoveryError) in
       // Providers may read files at any point, so the whole lookup runs on threads that may block.
       try await withTaskExecutorPreference(BlockingExecutor.shared) { () async throws(DiscoveryError) in
         let resolved = Result { () throws(DiscoveryError) in try validator(files).resolve(query) }
         try checkFiles()
         let query: ResolvedQuery = try resolved.get()
-        let meaning: EmptyResult = query.emptyResult
-        emptyResult.withLock { $0 = meaning }
+        resolvedQuery.withLock { $0 = query }
         var context = context
         context.files = files
         context.commands = commands
@@ -188,7 +187,8 @@ extension DiscoverySession {
       var remaining = hosts.makeIterator()
       func startNext() {
         guard let host = remaining.next() else { return }
-        group.addTask {
+        // The resolver never blocks, and a switch between the threads of `BlockingExecutor` costs more than a name.
+        group.addTask(executorPreference: globalConcurrentExecutor) {
           do throws(DiscoveryError) {
             try await reportAddresses(of: host, timeLimit: timeLimit, report: report)
             return nil

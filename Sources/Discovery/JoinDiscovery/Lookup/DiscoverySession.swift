@@ -77,8 +77,10 @@ package struct DiscoverySession: Sendable {
     }
     let results = collector.results
     error = await explained(results.error, unanswered: results.unansweredName, of: lookup) ?? error
-    error = error.map { $0.code == .cancelled ? $0 : $0.caused(by: shortages.shortage) }
-    let meaning: EmptyResult? = lookup.emptyResult()
+    let query: ResolvedQuery? = lookup.query()
+    let defaults: [UsedDefault] = query?.options.defaults.all ?? []
+    error = error.map { $0.code == .cancelled ? $0 : $0.naming(defaults).caused(by: shortages.shortage) }
+    let meaning: EmptyResult? = query?.emptyResult
     var entryReport = EntryReport(
       entry: redactedEntry, found: results.found, rowCount: lookup.rowNoun == nil ? nil : results.rowCount,
       // Without a `rowCount`, the noun is never shown.
@@ -86,7 +88,9 @@ package struct DiscoverySession: Sendable {
       skipped: results.skipped, origin: results.origin, warnings: results.warnings, error: error,
       elapsed: stopwatch.elapsed, hasSkippedPages: gate?.hasSkipped == true,
       explanation: meaning?.explanation(cause: results.emptyCause, skipped: results.skipped),
-      listsMachines: meaning?.listsMachines == true, withOtherAddresses: results.withOtherAddresses)
+      listsMachines: meaning?.listsMachines == true)
+    entryReport.defaults = defaults
+    entryReport.narrowingVariables = query?.options.narrowingVariables ?? []
     entryReport.isIncomplete = results.hasGap && !collector.isComplete
     if let meaning, meaning.listsRunningMachines {
       let mayMissMachines = results.isPartial || meaning.maySkipRunningMachine(results.skipped)
@@ -170,6 +174,15 @@ package struct DiscoverySession: Sendable {
 }
 
 extension DiscoveryError {
+  /// Returns this error with the defaults that may have caused it. They do not explain a service that refuses a
+  /// request or fails.
+  fileprivate func naming(_ defaults: [UsedDefault]) -> DiscoveryError {
+    if [.denied, .noCredentials, .throttled, .serverFault].contains(code) { return self }
+    var error: DiscoveryError = self
+    error.remedy = defaults.advice(for: .failure, after: remedy)
+    return error
+  }
+
   /// Returns this error with a shortage as its cause. Its own code and remedy would blame the entry or the server.
   fileprivate func caused(by shortage: Shortage?) -> DiscoveryError {
     // An answer of the server is no consequence of a shortage, and may ask for a pause.

@@ -38,14 +38,16 @@ package struct EntryReport: Sendable, Equatable {
   package var coverage: Coverage?
   /// Whether the lookup has seen that a part of the list is missing. It is false if `max=` is reached.
   package var isIncomplete: Bool = false
-  /// The number of seeds whose machine has other addresses too. The node may listen at one of those.
-  private let withOtherAddresses: Int
+  /// The defaults that have decided the result. `error` and `emptiness` already name those that concern them.
+  package var defaults: [UsedDefault] = []
+  /// The environment variables that have limited where the lookup searched.
+  package var narrowingVariables: [String] = []
 
   /// Creates a report. Only an empty result uses `explanation`, which replaces a warning with the same text.
   package init(
     entry: String, found: Int, rowCount: Int? = nil, rowNoun: String = "machine", skipped: [String: Int] = [:],
     origin: String? = nil, warnings: [String] = [], error: DiscoveryError? = nil, elapsed: Duration = .zero,
-    hasSkippedPages: Bool = false, explanation: String? = nil, listsMachines: Bool = false, withOtherAddresses: Int = 0
+    hasSkippedPages: Bool = false, explanation: String? = nil, listsMachines: Bool = false
   ) {
     self.entry = entry
     self.found = found
@@ -63,7 +65,6 @@ package struct EntryReport: Sendable, Equatable {
     self.elapsed = elapsed
     self.hasSkippedPages = hasSkippedPages
     self.listsMachines = listsMachines
-    self.withOtherAddresses = withOtherAddresses
   }
 
   /// Compares all properties.
@@ -73,7 +74,8 @@ package struct EntryReport: Sendable, Equatable {
       && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
       && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
       && left.hasSkippedPages == right.hasSkippedPages && left.explanation == right.explanation
-      && left.listsMachines == right.listsMachines && left.withOtherAddresses == right.withOtherAddresses
+      && left.listsMachines == right.listsMachines && left.defaults == right.defaults
+      && left.narrowingVariables == right.narrowingVariables
       && left.coverage == right.coverage && left.isIncomplete == right.isIncomplete
   }
 
@@ -86,8 +88,7 @@ package struct EntryReport: Sendable, Equatable {
 
   private var foundSummary: String {
     let rest: String? = hasSkippedPages ? "list not read to its end, since this node has joined" : nil
-    let choice = withOtherAddresses == 0 ? nil : "\(withOtherAddresses) with other addresses, which subnet= selects"
-    let details = [rowSummary, skippedSummary, choice, rest, origin].compactMap(\.self)
+    let details = [rowSummary, skippedSummary, rest, origin, narrowing].compactMap(\.self)
     return details.isEmpty ? "\(found) found" : "\(found) found (\(details.joined(separator: "; ")))"
   }
 
@@ -97,9 +98,13 @@ package struct EntryReport: Sendable, Equatable {
     let counts =
       rowCount == 0
       ? "no \(rowNoun) matched" : [rowSummary, skippedSummary].compactMap(\.self).joined(separator: ", ")
-    let details = [counts.isEmpty ? nil : counts, origin].compactMap(\.self)
+    let details = [counts.isEmpty ? nil : counts, origin, narrowing].compactMap(\.self)
     let cause = details.isEmpty ? "nothing found" : "nothing found: \(details.joined(separator: "; "))"
-    return Explanation(cause, remedy: explanation ?? "")
+    return Explanation(cause, remedy: defaults.advice(for: .noOtherNode, after: explanation ?? ""))
+  }
+
+  private var narrowing: String? {
+    narrowingVariables.isEmpty ? nil : "narrowed by \(narrowingVariables.joined(separator: " and "))"
   }
 
   private var rowSummary: String? { rowCount.map { "\($0) \(rowNoun)\($0 == 1 ? "" : "s") read" } }

@@ -17,8 +17,8 @@ struct Lookup: Sendable {
   let rowNoun: String?
   /// Returns the file or program that the lookup is waiting for, with a remedy, or nil if there is none.
   var waitingFor: @Sendable () -> (name: String, remedy: String)? = { nil }
-  /// Returns what an empty result means; nil for hosts and templates, and until a query has been resolved.
-  var emptyResult: @Sendable () -> EmptyResult? = { nil }
+  /// Returns the query; nil for hosts and templates, and until the query has been resolved.
+  var query: @Sendable () -> ResolvedQuery? = { nil }
   /// Runs the lookup, which may take as long as `timeLimit`.
   let run: @Sendable (_ timeLimit: Duration, _ report: @escaping PageHandler) async throws(DiscoveryError) -> Void
 

@@ -7,8 +7,6 @@ final class ResultCollector: Sendable {
   struct Results {
     /// The number of seeds, without duplicates.
     var found = 0
-    /// The number of those seeds whose machine has other addresses too.
-    var withOtherAddresses = 0
     /// The number of rows in the responses, such as machines, including those that were skipped.
     var rowCount = 0
     /// The number of pages that the provider has read.
@@ -67,7 +65,6 @@ final class ResultCollector: Sendable {
         throw stop(&results, "the response has more than \(Self.seedLimit) addresses")
       }
       results.found += newPage.seeds.count
-      results.withOtherAddresses += newPage.seeds.count(where: \.hasOtherAddresses)
       if page.isPartial, !page.isOnlyInDoubt { results.hasGap = true }
       if results.found == maximum { newPage.isPartial = true }
       if newPage.isPartial { results.isPartial = true }

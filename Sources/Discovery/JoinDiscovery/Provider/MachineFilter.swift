@@ -25,6 +25,8 @@ public struct MachineFilter: Sendable {
   /// Whether the entry has neither `addr_type` nor `subnet`.
   package let usesDefaultAddress: Bool
   private let provider: String
+  /// Nil if the entry has a subnet, which leaves no choice to a default.
+  private let addressDefaults: AddressDefaults?
 
   /// Reads the options of an entry.
   ///
@@ -52,7 +54,13 @@ public struct MachineFilter: Sendable {
     usesDefaultAddress = isDefault && subnets.isEmpty
     provider = options.provider
     self.addressType = isDefault && !subnets.isEmpty ? nil : try? options.require(addressType)
+    addressDefaults =
+      subnets.isEmpty
+      ? AddressDefaults(addressType.spec, value: self.addressType, isDefault: isDefault, in: options.defaults) : nil
   }
+
+  /// Whether the first private IPv4 address of a machine is its seed, whatever other addresses it has.
+  package var usesFirstPrivateIPv4: Bool { addressType == .privateV4 && subnets.isEmpty }
 
   /// Returns whether a machine with these tags has all required ones.
   public func accepts(tags machineTags: [String: String]?) -> Bool {
@@ -126,10 +134,9 @@ public struct MachineFilter: Sendable {
       (addressType?.family ?? address.family) == address.family
         && (subnets.isEmpty || subnets.contains { $0.contains(address) })
     }
-    guard let address = candidates.first(where: isSuitable) else { return .skipped(skipReason) }
-    var seed = Seed(address, name: name)
-    seed.hasOtherAddresses = subnets.isEmpty && candidates.contains { $0 != address && isSuitable($0) }
-    return .seed(seed)
+    let address: IPAddress? = candidates.first(where: isSuitable)
+    addressDefaults?.record(address, amongPrivate: privateAddresses, andPublic: publicAddresses)
+    return address.map { .seed(Seed($0, name: name)) } ?? .skipped(skipReason)
   }
 
   /// Returns the seed for a machine, or why it is skipped. The range of an address decides whether it is private.
@@ -143,6 +150,12 @@ public struct MachineFilter: Sendable {
       name: name, hostName: hostName,
       privateAddresses: addresses.filter { $0.isPrivate || addressType == nil && $0.isPublic },
       publicAddresses: addresses.filter(\.isPublic))
+  }
+
+  /// Returns the result for a machine with only public addresses, which the provider does not use by default.
+  package func result(skipping publicAddresses: [IPAddress]) -> RowResult {
+    addressDefaults?.record(nil, amongPrivate: [], andPublic: publicAddresses)
+    return .skipped("without a private address")
   }
 
   /// The reason to report for a machine without a suitable address.

@@ -22,16 +22,19 @@ extension AddressType {
   /// Whether these addresses are reachable from the internet.
   package var isPublic: Bool { self == .publicV4 || self == .publicV6 }
 
-  /// The reason to report for a machine that has no address of this type.
-  package var skipReason: String {
+  /// The name of such an address in messages.
+  var noun: String {
     switch self {
-    case .privateV4: "without a private IPv4 address"
-    case .publicV4: "without a public IPv4 address"
-    case .privateV6: "without a private IPv6 address"
-    case .publicV6: "without a public IPv6 address"
-    case .hostname: "without a host name"
+    case .privateV4: "private IPv4 address"
+    case .publicV4: "public IPv4 address"
+    case .privateV6: "private IPv6 address"
+    case .publicV6: "public IPv6 address"
+    case .hostname: "host name"
     }
   }
+
+  /// The reason to report for a machine that has no address of this type.
+  package var skipReason: String { "without a \(noun)" }
 }
 
 extension IPAddress {
@@ -40,7 +43,9 @@ extension IPAddress {
   /// An address may have a prefix length, as in `10.0.0.1/24`. Some APIs return 0.0.0.0 for a machine without an
   /// address, so it is left out.
   public static func all(in texts: [String?]?) -> [IPAddress] {
-    (texts ?? []).compactMap(\.self).compactMap { IPAddress($0) ?? IPAddress($0.prefix { $0 != "/" }) }
-      .filter { !$0.isUnassignable }
+    (texts ?? []).compactMap { text in
+      guard let text, let address = IPAddress(text) ?? IPAddress(text.prefix { $0 != "/" }) else { return nil }
+      return address.isUnassignable ? nil : address
+    }
   }
 }

@@ -45,6 +45,10 @@ public struct ProviderOption<Value: Sendable>: Sendable {
   /// A copy of the option, marked as the ID of a secret, such as an access key ID.
   package var markedAsCredentialID: Self { with { $0.isCredentialID = true } }
 
+  /// A copy of the option, marked as the place to search, such as a region or a project. If a variable sets it, the
+  /// result names that variable.
+  package var narrowing: Self { with { $0.narrowsSearch = true } }
+
   /// A copy of the option that also accepts an empty value.
   public var allowingEmpty: Self { with { $0.allowsEmpty = true } }
 
@@ -94,6 +98,8 @@ public struct OptionSpec: Sendable {
   package var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
   package var isCredentialID = false
+  /// Whether the value is the place to search.
+  var narrowsSearch: Bool = false
   /// The key of another option, without which the variables of this one are ignored.
   var keyNeededByVariables: String?
   /// Whether this is the option `tag.NAME` of `MachineFilter`.

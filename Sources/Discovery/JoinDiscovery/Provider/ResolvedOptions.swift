@@ -18,6 +18,8 @@ public struct ResolvedOptions: Sendable {
   private var values: [String: OptionValue]
   /// The values of `tag_key` and `tag_value`, if the provider has no `tag_key` of its own.
   private(set) var tagPair: (key: String, value: String)?
+  /// The defaults that decide the result of the lookup with these options.
+  package let defaults: DefaultsRecord = .init()
   /// Called with the key of each option that is read, so that tests can find options that are never read.
   package var onRead: (@Sendable (String) -> Void)?
 
@@ -88,6 +90,13 @@ public struct ResolvedOptions: Sendable {
   /// Every user of the machine can read such a secret if the entry is on a command line.
   package var keysOfInlineSecrets: [String] {
     declaration.options.filter { $0.isSecret && values[$0.key]?.origin == .entry }.map(\.key)
+  }
+
+  /// The environment variables that limit where the lookup searches, although the entry does not mention them.
+  var narrowingVariables: [String] {
+    declaration.options.compactMap { option in
+      if option.narrowsSearch, case .variable(let name)? = values[option.key]?.origin { name } else { nil }
+    }
   }
 
   /// The options that name a tag or label, sorted by their keys.

@@ -24,7 +24,7 @@ package enum SkipReason {
       remedies[withoutAddress(of: type, inSubnet: false)] = otherType
       remedies[withoutAddress(of: type, inSubnet: true)] = "correct subnet=, or \(otherType)"
     }
-    remedies[AddressType.privateV4.skipReason] = "attach the members to a private network, or \(otherType)"
+    remedies[AddressType.privateV4.skipReason] = "attach the members to a private network"
     return remedies
   }()
 

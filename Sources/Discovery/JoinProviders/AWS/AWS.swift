@@ -45,7 +45,7 @@ enum AWS: DiscoveryProvider {
       key: "region", summary: "The region to search. Default: the region of the profile, ECS task or EC2 instance.",
       expecting: "a region such as eu-west-1"),
     parse: AWSRegion.init
-  ).environment("AWS_REGION", "AWS_DEFAULT_REGION")
+  ).environment("AWS_REGION", "AWS_DEFAULT_REGION").narrowing
   static let regions = ProviderOption.list(
     "regions", "Several regions to search at the same time.",
     expecting: "a list of regions such as eu-west-1,eu-central-1"
@@ -113,6 +113,10 @@ enum AWS: DiscoveryProvider {
     var filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
     let service = try options.require(service)
     let aws = try await AWSContext(options, in: context)
+    if !options.isPresent(region), !options.isPresent(regions) {
+      let choice: String = "only region \(aws.region.name) is searched"
+      options.defaults.add(UsedDefault(regions.spec, choice, explains: [.noOtherNode]))
+    }
     if var group = options[autoScalingGroup] {
       if group == "self" { group = try await AutoScalingGroup.current(options, in: aws) }
       filter.tags.append((AutoScalingGroup.tagKey, [group]))

@@ -59,15 +59,20 @@ final class DescribeInstancesReader: XMLEventConsumer {
   var outline: XMLOutline {
     let privateIPv4 = XMLOutline.Element.leaf("privateIpAddress", Field.privateIPv4)
     let publicIPv4 = XMLOutline.Element.leaf("ipAddress", Field.publicIPv4)
+    let ipv6 = XMLOutline.Element.leaf("ipv6Address", Field.instanceIPv6)
     let address: [XMLOutline.Element] =
       switch filter.addressType {
       case .privateV4? where filter.subnets.isEmpty:
-        [privateIPv4, .path("networkInterfaceSet", [.path("item", [.leaf("privateIpAddress", Field.interfaceIPv4)])])]
+        // The other addresses are the alternatives to the defaults.
+        [
+          privateIPv4, publicIPv4, ipv6,
+          .path("networkInterfaceSet", [.path("item", [.leaf("privateIpAddress", Field.interfaceIPv4)])]),
+        ]
       case .publicV4? where filter.subnets.isEmpty: [publicIPv4]
       case .hostname?: [.leaf("privateDnsName", Field.hostName)]
       default:
         [
-          privateIPv4, publicIPv4, .leaf("ipv6Address", Field.instanceIPv6),
+          privateIPv4, publicIPv4, ipv6,
           .path("networkInterfaceSet", [.group("item", Field.interface, Self.interfaceOutline)]),
         ]
       }

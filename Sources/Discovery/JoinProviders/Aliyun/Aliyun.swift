@@ -23,7 +23,7 @@ enum Aliyun: DiscoveryProvider {
   ).whenEmpty { _ in .machines("check the spelling and case of the tag, and the region") }
 
   static let region = ProviderOption.region("The region, for example cn-hangzhou.", example: "cn-hangzhou")
-    .required.environment("ALIBABA_CLOUD_REGION_ID")
+    .required.environment("ALIBABA_CLOUD_REGION_ID").narrowing
   static let tagKey = ProviderOption.text("tag_key", "The key of a tag that the instances must have.")
   static let tagValue = ProviderOption.text("tag_value", "The value of that tag.")
   // The options of the access key have no `.environment(…)`, because an ID from the entry must not be combined with a
@@ -47,8 +47,9 @@ enum Aliyun: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    var context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
+    context.rowFilter = filter
     var client = try await AliyunClient(options, in: context)
     var instanceCount = 0
 

@@ -54,8 +54,8 @@ struct AliyunInstance: Decodable, Sendable {
   let name: String
   let status: String?
   let hostName: String?
-  /// The values of the tags by key.
-  private(set) var tagValues: [String: String] = [:]
+  /// The values of the tags by key. Tags that the entry does not ask for may be missing.
+  let tagValues: [String: String]
   /// The private addresses. Those of the primary network interface are the first.
   let privateAddresses: [IPAddress]
   /// The public addresses. The elastic IP address is the first.
@@ -69,7 +69,16 @@ struct AliyunInstance: Decodable, Sendable {
     status = try fields.string(.status)
     hostName = try fields.string(.hostName)
 
+    let filter: MachineFilter? = decoder.rowFilter
+    tagValues = try Self.tags(in: fields, until: filter?.tags.map { $0.key })
+
     var privateIPv4: [String?] = try fields.object(.vpcAttributes)?.object(.vpcAddresses)?.strings(.address) ?? []
+    let vpcAddresses: [IPAddress] = IPAddress.all(in: privateIPv4)
+    // The other addresses take a third of the time. One row of a page is enough to show the alternatives.
+    if filter?.usesFirstPrivateIPv4 == true, !vpcAddresses.isEmpty, decoder.codingPath.last?.intValue != 0 {
+      (privateAddresses, publicAddresses) = (vpcAddresses, [])
+      return
+    }
     privateIPv4 += try fields.object(.classicAddresses)?.strings(.address) ?? []
     var publicIPv4: [String?] = [try fields.object(.elasticAddress)?.string(.address)]
     publicIPv4 += try fields.object(.staticPublicAddresses)?.strings(.address) ?? []
@@ -80,10 +89,18 @@ struct AliyunInstance: Decodable, Sendable {
     }
     privateAddresses = IPAddress.all(in: privateIPv4) + ipv6.filter(\.isPrivate)
     publicAddresses = IPAddress.all(in: publicIPv4) + ipv6.filter(\.isPublic)
+  }
 
-    for tag in try fields.object(.tags)?.objects(.tag) ?? [] {
-      tagValues[try tag.decode(String.self, forKey: .tagKey)] = try tag.string(.tagValue) ?? ""
+  /// Reads the tags until those with some keys are known; nil reads all.
+  private static func tags(in fields: KeyedDecodingContainer<Key>, until keys: [String]?) throws -> [String: String] {
+    guard var list = try fields.object(.tags)?.list(.tag) else { return [:] }
+    var values: [String: String] = [:]
+    while !list.isAtEnd, keys?.contains(where: { values[$0] == nil }) ?? true {
+      let tag = try list.nestedContainer(keyedBy: Key.self)
+      let key: String = try tag.decode(String.self, forKey: .tagKey)
+      if keys?.contains(key) ?? true { values[key] = try tag.string(.tagValue) ?? "" }
     }
+    return values
   }
 
   /// Returns the network interfaces. The primary one is the first.

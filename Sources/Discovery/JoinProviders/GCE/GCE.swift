@@ -70,7 +70,6 @@ enum GCE: DiscoveryProvider {
       : "tag_value means a network tag; for a label, write tag.NAME=VALUE instead"
     return .machines("\(kind); check the spelling and the project")
       .ifSkipped(GCEInstance.inOtherZone, "correct zone_pattern, or remove it")
-      .ifSkipped(GCEInstance.withoutPrivateAddress, "to use their external IPv6 addresses, add addr_type=public_v6")
   }
 
   static func discover(
@@ -81,9 +80,9 @@ enum GCE: DiscoveryProvider {
     let metadata = ComputeMetadata(in: context)
     let (credentials, origin) = try await GoogleCredentials.chain(options[credentialsFile], metadata: metadata)
       .resolve(in: context)
+    let (project, variable) = try await project(options[projectName], credentials, metadata, context.environment)
     let search = GCESearch(
-      selection: selection,
-      project: try await project(options[projectName], credentials, metadata, context.environment),
+      selection: selection, project: project, place: "project \(project)" + (variable.map { " from \($0)" } ?? ""),
       credentialsOrigin: origin, endpoint: try await baseURL(options, credentials, metadata, context.environment),
       tokens: GoogleTokens(credentials, metadata: metadata, in: context.forOtherHosts), context: context)
     try await search.run(report: report)
@@ -106,22 +105,26 @@ enum GCE: DiscoveryProvider {
 
   // MARK: - Project
 
+  /// Returns the project to search, and the variable that has chosen it, if one has.
   private static func project(
     _ option: String?, _ credentials: GoogleCredentials, _ metadata: ComputeMetadata, _ environment: Environment
-  ) async throws(DiscoveryError) -> String {
-    if let option { return option }
+  ) async throws(DiscoveryError) -> (id: String, variable: String?) {
+    if let option { return (option, nil) }
     var metadataProblem = "this is not an instance of Compute Engine"
     if credentials.isInstanceServiceAccount || metadata.isLikelyAvailable {
       do {
-        return try validProjectID(try await metadata.projectID(), from: "the metadata server")
+        return (try validProjectID(try await metadata.projectID(), from: "the metadata server"), nil)
       } catch {
         // Without a metadata server, the environment or the credentials file may name the project.
         guard error.code == .unreachable, !credentials.isInstanceServiceAccount else { throw error }
         metadataProblem = error.message
       }
     }
-    if let id = environment["GOOGLE_CLOUD_PROJECT"] { return try validProjectID(id, from: "GOOGLE_CLOUD_PROJECT") }
-    if let id = credentials.projectID { return try validProjectID(id, from: "project_id in the credentials file") }
+    let variable: String = "GOOGLE_CLOUD_PROJECT"
+    if let id = environment[variable] { return (try validProjectID(id, from: variable), variable) }
+    if let id = credentials.projectID {
+      return (try validProjectID(id, from: "project_id in the credentials file"), nil)
+    }
     throw error(
       .configuration,
       "the project is unknown: \(metadataProblem), GOOGLE_CLOUD_PROJECT is not set, and the "

@@ -85,9 +85,8 @@ struct GCEInstance: Decodable, Sendable {
     case networkInterfaces, networkIP, ipv6Address, accessConfigs, natIP, ipv6AccessConfigs, externalIpv6
   }
 
-  // The reasons to skip an instance that have a remedy.
+  /// The reason to skip an instance that `zone_pattern` excludes.
   static let inOtherZone: String = "in another zone"
-  static let withoutPrivateAddress: String = "without a private address"
 
   private let name: String?
   private let status: String?
@@ -119,7 +118,9 @@ struct GCEInstance: Decodable, Sendable {
     guard isInZone else { return .skipped(Self.inOtherZone) }
     if status == "PROVISIONING" || status == "STAGING" { return .skipped("still starting") }
     guard status == "RUNNING" else { return .skipped(SkipReason.notRunning) }
-    if selection.filter.usesDefaultAddress, privateAddresses.isEmpty { return .skipped(Self.withoutPrivateAddress) }
+    if selection.filter.usesDefaultAddress, privateAddresses.isEmpty {
+      return selection.filter.result(skipping: publicAddresses)
+    }
     let hostName = selection.filter.addressType == .hostname ? name.map { "\($0).\(domain)" } : nil
     return selection.filter.result(
       name: name, hostName: hostName, privateAddresses: privateAddresses, publicAddresses: publicAddresses)

@@ -29,6 +29,8 @@ struct GCESearch {
 
   let selection: GCESelection
   let project: String
+  /// The project in the result.
+  let place: String
   let credentialsOrigin: String
   let endpoint: ServiceEndpoint
   let tokens: GoogleTokens
@@ -41,7 +43,7 @@ struct GCESearch {
     try await PaginationGuard.forEachPage(provider: GCE.declaration.name) { (pageToken) throws(DiscoveryError) in
       let page = try await instances(pageToken: pageToken)
       var seedPage = page.seedPage(
-        for: selection, in: project, origin: "project \(project), credentials from \(credentialsOrigin)",
+        for: selection, in: project, origin: "\(place), credentials from \(credentialsOrigin)",
         includesZone: includesZone)
       zoneNames.formUnion(page.zoneNames)
       let isLastPage = page.nextPageToken?.isEmpty ?? true

@@ -43,6 +43,7 @@ struct EndpointSlice: KubernetesObject {
 
   func results(for selection: PodSelection) -> [RowResult] {
     let port = gossipPorts.first { $0 == selection.joinPort } ?? gossipPorts.min()
+    selection.recordPodAddress(but: "label_selector= with host_network=true", gives: "those of their hosts")
     return (endpoints ?? []).map { endpoint in
       if endpoint.conditions?.terminating == true { return .skipped(PodSelection.terminating) }
       return selection.result(

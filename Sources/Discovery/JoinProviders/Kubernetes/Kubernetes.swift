@@ -68,6 +68,7 @@ enum Kubernetes: DiscoveryProvider {
     var (cluster, origin) = try await Cluster.credentialChain(kubeconfig: options[kubeconfig]).resolve(in: context)
     let context: DiscoveryContext = try await tls.apply(options, over: cluster.tls, to: context, report: report)
     cluster.tls = context.tls ?? cluster.tls
+    selection.mayBeOutside = !cluster.isFromServiceAccount
     if let service = options[service] {
       selection.joinPort = await context.joinPort()
       var search = ObjectSearch<EndpointSlice>(

@@ -17,10 +17,23 @@ protocol KubernetesObject: Decodable, Sendable {
 
 /// The metadata that all types of objects have.
 struct ObjectMetadata: Decodable, Sendable {
+  struct Annotations: Decodable, Sendable {
+    private enum CodingKeys: String, CodingKey {
+      case dkronPort = "dkron.hashicorp.com/auto-join-port"
+      case consulPort = "consul.hashicorp.com/auto-join-port"
+    }
+
+    private let dkronPort: String?
+    private let consulPort: String?
+
+    /// The annotation that sets the port of a pod. An empty one counts as missing.
+    var port: String? { [dkronPort, consulPort].first { $0?.isEmpty == false } ?? nil }
+  }
+
   let name: String?
   let namespace: String?
   let labels: [String: String]?
-  let annotations: [String: String]?
+  let annotations: Annotations?
   let deletionTimestamp: String?
 
   /// Returns the name of a pod with the namespace of this object, as in `jobs/dkron-0`.
@@ -66,18 +79,31 @@ struct PodSelection: Sendable {
   static let terminating: String = "terminating"
   static let withoutAddress: String = "without an address yet"
   static let withoutHostName: String = "without a host name"
+  private static let podAddresses: UsedDefault = .init(
+    Kubernetes.hostNetwork.spec, "the addresses of the pods are used, which may work only inside their cluster",
+    explains: [.noAnswer])
 
   let filter: MachineFilter
   /// Whether to use the address and ports of the pod's host.
   let usesHostAddress: Bool
   /// The port to choose if a service has several for gossip.
   var joinPort: UInt16?
+  /// Whether this node may be outside the cluster, where the addresses of pods seldom work.
+  var mayBeOutside: Bool = false
   private let requiresReady: Bool
+  private let options: ResolvedOptions
 
   init(_ options: ResolvedOptions) throws(DiscoveryError) {
+    self.options = options
     filter = try MachineFilter(options, addressType: Kubernetes.addressType)
     usesHostAddress = try options.require(Kubernetes.hostNetwork)
     requiresReady = try options.require(Kubernetes.ready)
+  }
+
+  /// Records that the address of a pod is used, if that may be why it does not answer. `setting` would use its host.
+  func recordPodAddress(but setting: String, gives hostAddress: String) {
+    guard mayBeOutside, !options.isPresent(Kubernetes.hostNetwork) else { return }
+    options.defaults.add(Self.podAddresses, but: setting, gives: hostAddress)
   }
 
   /// Returns the seed or host name for a pod, or why it is skipped. The first address is the primary one.

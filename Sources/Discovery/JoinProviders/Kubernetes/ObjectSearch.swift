@@ -6,8 +6,9 @@ import Logging
 
 /// A search for pods in a list of objects from the API server.
 struct ObjectSearch<Object: KubernetesObject> {
-  /// The number of objects in a page, as in kubectl.
-  private static var pageSize: Int { 500 }
+  /// The number of objects in a page. A pod has 10 kB or more, and decoding needs several times as much, so kubectl's
+  /// 500 would double the memory of an agent.
+  private static var pageSize: Int { 200 }
 
   private let selection: PodSelection
   private var namespace: String?

@@ -9,6 +9,10 @@ struct Pod: KubernetesObject {
     let hostname: String?
     let subdomain: String?
     let nodeName: String?
+  }
+
+  /// The part of the specification that only a pod with a port annotation needs. It is the slowest to decode.
+  struct Containers: Decodable, Sendable {
     let containers: [Container]?
     let initContainers: [Container]?
   }
@@ -41,6 +45,10 @@ struct Pod: KubernetesObject {
     let ip: String?
   }
 
+  private enum CodingKeys: CodingKey {
+    case metadata, spec, status
+  }
+
   static let apiPath = "/api/v1"
   static let resourceName = "pods"
   // The reasons to skip a pod whose annotation is wrong.
@@ -48,8 +56,17 @@ struct Pod: KubernetesObject {
   static let withoutHostPort: String = "with an annotation that names no host port"
 
   let metadata: ObjectMetadata?
-  let spec: Spec?
-  let status: Status?
+  private let spec: Spec?
+  private let containers: Containers?
+  private let status: Status?
+
+  init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: CodingKeys.self)
+    metadata = try fields.decodeIfPresent(ObjectMetadata.self, forKey: .metadata)
+    spec = try fields.decodeIfPresent(Spec.self, forKey: .spec)
+    containers = metadata?.annotations?.port == nil ? nil : try fields.decodeIfPresent(Containers.self, forKey: .spec)
+    status = try fields.decodeIfPresent(Status.self, forKey: .status)
+  }
 
   func results(for selection: PodSelection) -> [RowResult] { [result(for: selection)] }
 
@@ -62,9 +79,13 @@ struct Pod: KubernetesObject {
     }
     if metadata?.deletionTimestamp != nil { return .skipped(PodSelection.terminating) }
     let usesHost = selection.usesHostAddress
+    let portAnnotation: String? = metadata?.annotations?.port
     let port = portAnnotation.flatMap { self.port($0, onHost: usesHost) }
     if port == nil, portAnnotation != nil {
       return .skipped(usesHost ? Self.withoutHostPort : Self.withoutPort)
+    }
+    if let host = status?.hostIP, let own = status?.podIP, host != own {
+      selection.recordPodAddress(but: "host_network=true", gives: host)
     }
     let podName = metadata?.dnsName(hostname: spec?.hostname, subdomain: spec?.subdomain)
     return selection.result(
@@ -85,17 +106,11 @@ struct Pod: KubernetesObject {
     return status?.phase == "Running" && (condition == nil || condition?.status == "True")
   }
 
-  /// The annotation that sets the port of this pod. An empty one counts as missing.
-  private var portAnnotation: String? {
-    ["dkron.hashicorp.com/auto-join-port", "consul.hashicorp.com/auto-join-port"].lazy
-      .compactMap { metadata?.annotations?[$0] }.first { !$0.isEmpty }
-  }
-
   /// Returns the port that an annotation contains as a name or number. For a name, `onHost` selects the host port.
   private func port(_ annotation: String, onHost: Bool) -> UInt16? {
     // Sidecar containers are defined as init containers.
-    let containers = (spec?.containers ?? []) + (spec?.initContainers ?? [])
-    let namedPorts = containers.flatMap { $0.ports ?? [] }.filter { $0.name == annotation }
+    let all: [Container] = (containers?.containers ?? []) + (containers?.initContainers ?? [])
+    let namedPorts = all.flatMap { $0.ports ?? [] }.filter { $0.name == annotation }
     let numbers = namedPorts.isEmpty ? [Int(annotation)] : namedPorts.map(onHost ? \.hostPort : \.containerPort)
     return numbers.compactMap(\.self).compactMap(UInt16.init(exactly:)).first { $0 > 0 }
   }

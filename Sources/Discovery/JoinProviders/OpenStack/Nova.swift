@@ -9,14 +9,18 @@ struct Nova: Sendable {
   /// The maximum number of servers in a response. A cloud may have a lower limit.
   private static let pageSize = 500
   private static let invalidURL: DiscoveryError = OpenStack.error(
-    .badResponse, "the catalog contains an invalid URL for the compute service", remedy: "add compute_endpoint=")
+    .badResponse, "the catalog contains an invalid URL for the compute service", remedy: "")
 
   private let settings: OpenStackSettings
   private let keystone: Keystone
   private let client: CloudClient
+  private let defaults: DefaultsRecord
 
-  init(_ settings: OpenStackSettings, in context: DiscoveryContext) async throws(DiscoveryError) {
+  init(_ settings: OpenStackSettings, defaults: DefaultsRecord, in context: DiscoveryContext)
+    async throws(DiscoveryError)
+  {
     self.settings = settings
+    self.defaults = defaults
     keystone = try await Keystone(settings, in: context)
     client = CloudClient(context, provider: OpenStack.declaration.name)
   }
@@ -68,16 +72,37 @@ struct Nova: Sendable {
     } else if settings.region != nil {
       throw unknownRegion(region, known: endpoints.compactMap(\.region))
     }
+    recordDefaults(choosing: endpoint, in: catalog)
     guard let url = URLParts(endpoint.url), url.query == nil else { throw Self.invalidURL }
     let identity = URLParts(settings.authURL)
     if url.isReadableOnNetwork, identity?.scheme != "http" || identity?.host != url.host {
       let base = UntrustedText.excerpt(url.base)
       throw OpenStack.error(
         .configuration, "cannot send the token to \(base): the catalog's compute service has no TLS",
-        remedy: "set interface= to one with https, or add compute_endpoint=\(base) to send it without encryption")
+        remedy: "add compute_endpoint=\(base) to send it without encryption")
     }
     endpoint.url = url.base
     return endpoint
+  }
+
+  /// Records the endpoints of the catalog that the defaults pass over.
+  private func recordDefaults(choosing endpoint: ComputeEndpoint, in catalog: [ComputeEndpoint]) {
+    let interface = UsedDefault(OpenStack.interface.spec, "the catalog's public endpoint is used", explains: [.failure])
+    let region = UsedDefault(
+      OpenStack.region.spec, "only region \(UntrustedText.excerpt(endpoint.region ?? "", limit: 40)) is searched",
+      explains: [.failure, .noOtherNode])
+    let others: [ComputeEndpoint] = catalog.filter { $0.url != endpoint.url }
+    if !settings.hasDefaultInterface || !others.contains(where: { $0.region == endpoint.region }) {
+      defaults.add(UsedDefault(OpenStack.computeEndpoint.spec, "the catalog's URL is used", explains: [.failure]))
+    }
+    for other in others {
+      guard let origin = URLParts(other.url)?.origin else { continue }
+      if other.region == endpoint.region, settings.hasDefaultInterface {
+        defaults.add(interface, but: "interface=\(other.interface)", gives: origin)
+      } else if let name = other.region, other.interface == endpoint.interface, settings.region == nil {
+        defaults.add(region, but: "region=\(name)", gives: origin)
+      }
+    }
   }
 
   private func unknownRegion(_ region: String, known regions: [String]) -> DiscoveryError {
@@ -121,7 +146,7 @@ extension Nova {
         guard let marker = marker.flatMap({ PercentEncoding.decode($0) }), !marker.isEmpty else {
           throw OpenStack.error(
             .badResponse, "the link to the next page of servers contains no marker",
-            remedy: "check compute_endpoint and any proxy in between")
+            remedy: "check the endpoint and any proxy in between")
         }
         return marker
       }

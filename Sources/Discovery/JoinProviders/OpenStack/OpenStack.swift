@@ -33,14 +33,14 @@ enum OpenStack: DiscoveryProvider {
   static let authURL = url("auth_url", "The URL of Keystone, the identity service.").environment("OS_AUTH_URL")
   static let region = ProviderOption.text(
     "region", "The region to search. Default: RegionOne if the catalog contains it, else the first one."
-  ).environment("OS_REGION_NAME").alias("region_name")
+  ).environment("OS_REGION_NAME").alias("region_name").narrowing
   static let projectID = ProviderOption.text(
     "project_id",
     "The ID of the project to search. Default: the project of the token; for a password, that of this machine if it "
       + "runs in OpenStack, or else that of the user. An application credential always uses its own project."
-  ).alias("tenant_id").environment("OS_PROJECT_ID", "OS_TENANT_ID")
+  ).alias("tenant_id").environment("OS_PROJECT_ID", "OS_TENANT_ID").narrowing
   static let projectName = ProviderOption.text("project_name", "The name of the project, instead of its ID.")
-    .alias("tenant_name").environment("OS_PROJECT_NAME", "OS_TENANT_NAME")
+    .alias("tenant_name").environment("OS_PROJECT_NAME", "OS_TENANT_NAME").narrowing
   static let userName = ProviderOption.text("username", "The name of the user.").alias("user_name")
     .environment("OS_USERNAME")
   static let userID = ProviderOption.text("user_id", "The ID of the user, instead of name and domain.")
@@ -74,7 +74,7 @@ enum OpenStack: DiscoveryProvider {
     "default_domain", "The ID of the domain to use if no other option sets one. Default: \"default\"."
   ).environment("OS_DEFAULT_DOMAIN")
   static let cloud = ProviderOption.text("cloud", "The cloud in clouds.yaml to use for options that are not set.")
-    .environment("OS_CLOUD")
+    .environment("OS_CLOUD").narrowing
   static let interface = ProviderOption.text(
     "interface", "The kind of endpoint to use: public, internal or admin. Default: public."
   ).alias("endpoint_type").environment("OS_INTERFACE", "OS_ENDPOINT_TYPE")
@@ -106,7 +106,7 @@ enum OpenStack: DiscoveryProvider {
     // These warnings also help if the lookup then fails.
     if !settings.warnings.isEmpty { try await report(SeedPage(warnings: settings.warnings)) }
     let context: DiscoveryContext = try await tls.apply(options, over: settings.tls, to: context, report: report)
-    let nova = try await Nova(settings, in: context)
+    let nova = try await Nova(settings, defaults: options.defaults, in: context)
 
     try await PaginationGuard.forEachPage(provider: declaration.name) { marker throws(DiscoveryError) in
       let (page, endpoint) = try await nova.servers(after: marker)

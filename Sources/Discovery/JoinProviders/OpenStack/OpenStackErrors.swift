@@ -48,7 +48,7 @@ extension ErrorClassification {
       remedy = "give the user the role reader or member in the project"
     case 404:
       message = "\(response.url) does not exist (\(reason))"
-      remedy = "check compute_endpoint, or the compute endpoint in the catalog"
+      remedy = settings.computeEndpoint == nil ? "" : "check compute_endpoint"
     default: break
     }
   }

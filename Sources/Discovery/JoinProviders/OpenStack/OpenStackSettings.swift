@@ -15,6 +15,8 @@ struct OpenStackSettings: Sendable {
   let region: String?
   /// The kind of endpoint: `public`, `internal` or `admin`.
   let interface: String
+  /// Whether neither an option nor the file sets `interface`.
+  let hasDefaultInterface: Bool
   /// The URL of Nova without a final slash; nil to use the catalog.
   let computeEndpoint: String?
   /// The TLS settings in `clouds.yaml`.
@@ -36,7 +38,9 @@ struct OpenStackSettings: Sendable {
 
     region = options[OpenStack.region] ?? sources.cloud?.region
     // Older configurations contain publicURL instead of public.
-    interface = (try sources.text(OpenStack.interface) ?? "public").replacing("URL", with: "")
+    let givenInterface: String? = try sources.text(OpenStack.interface)
+    hasDefaultInterface = givenInterface == nil
+    interface = (givenInterface ?? "public").replacing("URL", with: "")
     guard ["public", "internal", "admin"].contains(interface) else {
       throw OpenStack.error(
         .configuration, "interface must be public, internal or admin", remedy: "correct interface or OS_INTERFACE")

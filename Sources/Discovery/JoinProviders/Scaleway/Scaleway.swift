@@ -22,17 +22,17 @@ enum Scaleway: DiscoveryProvider {
     OptionSpec(
       key: "region", summary: "A zone such as fr-par-1, a region such as fr-par, or the word all for all regions."),
     parse: ScalewayRegion.init
-  ).required.environment("SCW_DEFAULT_ZONE", "SCW_DEFAULT_REGION", "SCALEWAY_REGION", "SCW_REGION")
+  ).required.environment("SCW_DEFAULT_ZONE", "SCW_DEFAULT_REGION", "SCALEWAY_REGION", "SCW_REGION").narrowing
     .expecting("a zone such as fr-par-1, a region such as fr-par, or all")
   static let tagName = ProviderOption.text("tag_name", "The tag of the Instances.")
   static let organization = ProviderOption.text(
     "organization",
     "The UUID of the organization. Any other value, such as the access key that older manuals ask for, is ignored."
-  ).environment("SCW_DEFAULT_ORGANIZATION_ID", "SCW_ORGANIZATION", "SCALEWAY_ORGANIZATION")
+  ).environment("SCW_DEFAULT_ORGANIZATION_ID", "SCW_ORGANIZATION", "SCALEWAY_ORGANIZATION").narrowing
   static let token = ProviderOption.secret("token", "The secret key of an API key.")
     .required.environment("SCW_SECRET_KEY", "SCW_TOKEN", "SCALEWAY_TOKEN")
   static let project = ProviderOption.text("project", "The UUID of a project. Default: all projects.")
-    .environment("SCW_DEFAULT_PROJECT_ID")
+    .environment("SCW_DEFAULT_PROJECT_ID").narrowing
   static let addressType = ProviderOption<AddressType>.addressType
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", default: "https://api.scaleway.com/")
     .apiPath("instance/v1").environment("SCW_API_URL")
@@ -88,10 +88,10 @@ enum Scaleway: DiscoveryProvider {
       tag.map(server.tags.contains) ?? true && filter.accepts(tags: server.tags)
     }
     let matching = servers.elements.filter { $0.state == "running" && hasTags($0) }
-    let addresses = try await api.addresses(
+    let (addresses, refusal) = try await api.addresses(
       of: matching.flatMap { $0.interfacesToQuery(for: filter) }, in: ScalewayRegion.region(of: zone))
 
-    return SeedPage(servers, origin: origin) { server in
+    var page = SeedPage(servers, origin: origin) { server in
       guard hasTags(server) else { return .skipped(SkipReason.withoutTag) }
       guard server.state == "running" else { return .skipped(SkipReason.notRunning) }
       // DNS may not know the name of the Instance, so an empty host name prevents its use.
@@ -100,5 +100,10 @@ enum Scaleway: DiscoveryProvider {
         name: server.name, hostName: hostName ?? "",
         privateAddresses: server.privateAddresses(from: addresses), publicAddresses: server.publicAddresses)
     }
+    if let refusal {
+      page.warnOfMissingMachines("the addresses of some Instances cannot be read; \(refusal.remedy)")
+      page.isPartial = true
+    }
+    return page
   }
 }

@@ -52,17 +52,24 @@ struct ScalewayAPI {
   // MARK: - Private addresses
 
   /// Returns the private addresses of network interfaces. The keys are the IDs of the interfaces and of the addresses.
+  /// Also returns the error if those of a project may not be read.
   func addresses(
     of interfaces: [ScalewayServer.Interface], in region: String
-  ) async throws(DiscoveryError) -> [String: [IPAddress]] {
+  ) async throws(DiscoveryError) -> (addresses: [String: [IPAddress]], refusal: DiscoveryError?) {
+    var refusal: DiscoveryError?
     var addresses = try await self.addresses(of: interfaces, in: region, project: project)
     // Without a project, IPAM does not refuse a key that lacks the permission, but leaves out the addresses.
     let missing = interfaces.filter { $0.project != project && $0.ids.allSatisfy { addresses[$0] == nil } }
     for project in Set(missing.compactMap(\.project)).sorted() {
       let members = missing.filter { $0.project == project }
-      addresses.merge(try await self.addresses(of: members, in: region, project: project), uniquingKeysWith: +)
+      do {
+        addresses.merge(try await self.addresses(of: members, in: region, project: project), uniquingKeysWith: +)
+      } catch {
+        guard error.code == .denied else { throw error }
+        refusal = refusal ?? error
+      }
     }
-    return addresses
+    return (addresses, refusal)
   }
 
   /// Requests the addresses of interfaces in one project; nil for all projects.

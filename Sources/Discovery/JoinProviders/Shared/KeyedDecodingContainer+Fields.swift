@@ -17,11 +17,14 @@ extension KeyedDecodingContainer {
     try list(key) { try $0.nestedContainer(keyedBy: Key.self) }
   }
 
+  func list(_ key: Key) throws -> (any UnkeyedDecodingContainer)? {
+    try hasValue(key) ? nestedUnkeyedContainer(forKey: key) : nil
+  }
+
   private func list<Element>(
     _ key: Key, next: (inout any UnkeyedDecodingContainer) throws -> Element
   ) throws -> [Element] {
-    guard try hasValue(key) else { return [] }
-    var list = try nestedUnkeyedContainer(forKey: key)
+    guard var list = try list(key) else { return [] }
     var elements: [Element] = []
     while !list.isAtEnd { elements.append(try next(&list)) }
     return elements

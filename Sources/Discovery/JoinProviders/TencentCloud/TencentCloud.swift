@@ -21,7 +21,7 @@ enum TencentCloud: DiscoveryProvider {
   ).whenEmpty { _ in .machines("check the spelling and case of the tag, and the region") }
 
   static let region = ProviderOption.region("The region, for example ap-guangzhou.", example: "ap-guangzhou")
-    .required.environment("TENCENTCLOUD_REGION")
+    .required.environment("TENCENTCLOUD_REGION").narrowing
   static let tagKey = ProviderOption.text("tag_key", "The key of a tag that the instances must have.")
   static let tagValue = ProviderOption.text("tag_value", "The value of that tag. It may be empty: \"\".").allowingEmpty
   // The options of the access key have no `.environment(…)`, because an ID from the entry must not be combined with a

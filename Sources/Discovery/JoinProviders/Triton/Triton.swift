@@ -27,7 +27,7 @@ enum Triton: DiscoveryProvider {
   static let account = loginName("account", "The login name of the account.")
     .required.environment("TRITON_ACCOUNT", "SDC_ACCOUNT")
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", "The URL of the data center's CloudAPI.")
-    .required.environment("TRITON_URL", "SDC_URL")
+    .required.environment("TRITON_URL", "SDC_URL").narrowing
   static let keyID = ProviderOption(
     OptionSpec(key: "key_id", summary: "The fingerprint of an SSH key of the account, as ssh-keygen -l prints it."),
     parse: TritonKeyID.init
@@ -92,7 +92,8 @@ enum Triton: DiscoveryProvider {
           classify($0, signer: signer.name, isSubUser: signer.user != nil)
         } read: { response in
           let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
-          let machines = try CloudJSON.decode(LossyArray<TritonMachine>.self, from: bytes, provider: declaration.name)
+          let machines = try CloudJSON.decode(
+            LossyArray<TritonMachine>.self, from: bytes, provider: declaration.name, rowFilter: filter)
           return (machines, response.header("x-query-limit").flatMap { Int($0) } ?? pageSize)
         }
       } recover: { error in
@@ -113,7 +114,7 @@ enum Triton: DiscoveryProvider {
     of machines: LossyArray<TritonMachine>, _ filter: MachineFilter, origin: String
   ) -> SeedPage {
     var page = SeedPage(machines, origin: origin) { machine in
-      guard filter.accepts(tags: machine.tags?.mapValues(\.text)) else { return .skipped(SkipReason.withoutTag) }
+      guard filter.accepts(tags: machine.tags?.values) else { return .skipped(SkipReason.withoutTag) }
       guard machine.state == "running" else { return .skipped(SkipReason.notRunning) }
       let addresses = IPAddress.all(in: [machine.primaryIp] + (machine.ips ?? []))
       if filter.usesDefaultAddress, !addresses.isEmpty, !addresses.contains(where: \.isPrivate) {

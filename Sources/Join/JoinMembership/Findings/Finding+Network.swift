@@ -2,6 +2,12 @@ package import JoinPrimitives
 
 // The findings that several modules supply.
 extension Finding {
+  /// The summary of the note that no entry leads to another node.
+  package static let onlyThisNode: String = "the entries find only this node"
+  /// The advice for that note.
+  package static let firstNodeHint: String =
+    "this is correct for the first node of a cluster; on any other node, check the entries"
+
   /// Returns the finding that the lookups of some entries fail.
   package static func failedLookups(_ entries: [Detail], severity: Severity = .problem) -> Finding {
     Finding(.lookupFailed, "lookups fail, so this node may miss members", details: entries, severity: severity)

@@ -73,11 +73,13 @@ package enum AttemptLine {
       let subject: String = report.entries.count == 1 ? "the source lists" : "the sources list"
       return "\(subject) no node yet, not even this one; if that lasts, check the entries"
     case .alone:
-      let hint = "this is correct for the first node of a cluster; on any other node, check the entries"
-      return report.assumedPort.map { "\(hint): \($0.hint)" } ?? hint
+      let hint = Finding.firstNodeHint
+      return report.defaults.advice(for: .noOtherNode, after: report.assumedPort.map { "\(hint): \($0.hint)" } ?? hint)
     case .failed, .finishedLate: break
     }
     var hints = seedRemedies(report)
+    let defaults: String = report.seeds.hasNoAnswer ? report.defaults.advice(for: .noAnswer) : ""
+    if !defaults.isEmpty { hints.append(defaults) }
     if !hints.isEmpty || !report.seeds.failed.isEmpty {
       hints.append("'\(ProgramName.current) doctor' tests all seeds")
     }

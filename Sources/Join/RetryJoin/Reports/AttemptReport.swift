@@ -83,6 +83,13 @@ package struct AttemptReport: Sendable, Equatable {
       }
   }
 
+  /// The defaults that have decided the results of the lookups.
+  var defaults: [UsedDefault] {
+    entries.flatMap { entry -> [UsedDefault] in
+      if case .answered(let lookup) = entry.result { lookup.defaults } else { [] }
+    }
+  }
+
   /// Whether every lookup has ended with an explanation of why it found nothing.
   var explainsEmptyResults: Bool {
     entries.allSatisfy { entry in

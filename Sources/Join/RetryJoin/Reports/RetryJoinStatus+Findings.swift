@@ -72,7 +72,7 @@ extension RetryJoinStatus {
   private var firstNodeNote: Finding? {
     guard phase == .alone else { return nil }
     return Finding(
-      .alone, "the entries find only this node", details: entries.filter(\.isFruitless).flatMap(\.details),
+      .alone, Finding.onlyThisNode, details: entries.filter(\.isFruitless).flatMap(\.details),
       remedy: hint,
       severity: .note, explainedBy: [.notListening, .address])
   }
@@ -118,10 +118,12 @@ extension RetryJoinStatus.Entry {
       return [detail(Explanation(AttemptLine.describe(self)))]
     }
     return failures.map { result, group in
-      // The first detail also says what the lookup has found.
-      let found = kind.address == nil && result == failures[0].result ? "\(summary ?? ""): " : ""
-      return detail(
-        Explanation(found + cause(of: result, at: group), remedy: result.explanation.remedy), seeds: group.named)
+      // The first detail also says what the lookup has found, and by which defaults.
+      let isFirst: Bool = kind.address == nil && result == failures[0].result
+      let found: String = isFirst ? "\(summary ?? ""): " : ""
+      let suspects: [UsedDefault] = isFirst && seeds?.hasNoAnswer == true ? defaults : []
+      let remedy: String = suspects.advice(for: .noAnswer, after: result.explanation.remedy)
+      return detail(Explanation(found + cause(of: result, at: group), remedy: remedy), seeds: group.named)
     }
   }
 

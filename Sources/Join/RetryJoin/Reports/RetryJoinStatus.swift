@@ -55,6 +55,8 @@ public struct RetryJoinStatus: Sendable, Equatable {
     /// An explanation of why the last successful lookup found nothing, and what to check; nil if that lookup found
     /// seeds.
     var emptiness: Explanation?
+    /// The defaults that have decided the result of the last successful lookup.
+    var defaults: [UsedDefault] = []
   }
 
   /// The result of an attempt or rejoin check, as text like that in the log.

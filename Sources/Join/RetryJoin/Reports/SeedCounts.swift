@@ -69,6 +69,12 @@ package struct SeedCounts: Sendable, Equatable {
     return all.filter { $0.seeds.count > 0 }
   }
 
+  /// Whether seeds are down or out of reach, and no other node has answered.
+  var hasNoAnswer: Bool {
+    let results: [SeedOutcome.Result] = failures.map(\.result)
+    return joined + notNeeded == 0 && !results.isEmpty && results.allSatisfy(\.isWithoutAnswer)
+  }
+
   /// The number of seeds that are, or may be, other members.
   package var possibleMembers: Int {
     joined + notNeeded + timedOut.count + refused.count + failed.values.reduce(0) { $0 + $1.count } + unfinished

@@ -33,8 +33,8 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   private var lookedUpAt: Instant?
   /// The error of the last lookup. The text of the error is cached, because the status is read often.
   private var lastFailure: (error: DiscoveryError, text: String)?
-  /// The result of the last successful lookup.
-  private var lastAnswer: (found: Int, summary: String, emptiness: Explanation?, hasSkippedPages: Bool)?
+  /// The result of the last successful lookup, whose texts are cached too.
+  private var lastAnswer: (report: EntryReport, summary: String, emptiness: Explanation?)?
   private var hasWarnedOfNoMachine: Bool = false
   private var warnings: Set<String> = []
 
@@ -54,7 +54,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// Whether the last lookup has failed, or was skipped because a `Hold` has paused the entry.
   var hasFailed: Bool { lastFailure != nil || lookup == .held }
   /// Whether the last lookup has succeeded, and has found seeds.
-  var hasSeeds: Bool { lastFailure == nil && lastAnswer?.found ?? 0 > 0 }
+  var hasSeeds: Bool { lastFailure == nil && lastAnswer?.report.found ?? 0 > 0 }
   var needsWarningOfNoMachine: Bool { findsNoMachine && !hasWarnedOfNoMachine }
 
   /// Whether the entry is a query for a cloud's machines, and has found none.
@@ -117,7 +117,7 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
     lastFailure = report.error.map { ($0, $0.summary) }
     let isFirstRefusal = hold.record(report.error, at: now, using: &random)
     guard let error = report.error else {
-      lastAnswer = (report.found, report.summary, report.emptiness, report.hasSkippedPages)
+      lastAnswer = (report, report.summary, report.emptiness)
       retry.recordSuccess()
       return nil
     }
@@ -160,10 +160,11 @@ struct EntryState<Instant: InstantProtocol>: Sendable where Instant.Duration == 
   /// the result is then zero.
   func status(seeds: SeedCounts?, isMember: Bool, at now: Instant) -> RetryJoinStatus.Entry {
     RetryJoinStatus.Entry(
-      entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.found,
-      hasSkippedPages: lastAnswer?.hasSkippedPages ?? false, error: lastFailure?.text, heldFor: hold.remaining(at: now),
+      entry: label, kind: entry.kind, isRunning: isRunning, found: lastAnswer?.report.found,
+      hasSkippedPages: lastAnswer?.report.hasSkippedPages ?? false, error: lastFailure?.text,
+      heldFor: hold.remaining(at: now),
       summary: lastAnswer?.summary, seeds: seeds, age: lookedUpAt.map { isMember ? .zero : $0.duration(to: now) },
       hasOutage: retry.explainsMissingJoin(at: now), failure: lastFailure?.error,
-      emptiness: lastAnswer?.emptiness)
+      emptiness: lastAnswer?.emptiness, defaults: lastAnswer?.report.defaults ?? [])
   }
 }

@@ -1,0 +1,37 @@
+import JoinDiscovery
+import JoinMembership
+import JoinPrimitives
+import JoinTestKit
+import RetryJoin
+import Testing
+
+@testable import DkronAgent
+
+@Suite("Doctor shows the defaults that may explain a missing join")
+struct DoctorDefaultsTests {
+  @Test(
+    "The kind of address is named once, and only if no seed answers",
+    arguments: [([98, 99], 1), ([2, 99], 0)] as [([UInt8], Int)])
+  func noAnswer(hosts: [UInt8], count: Int) {
+    var scene = Scene(on: "s1", entries: ["provider=example"], configuration: .init())
+    scene.lookups["provider=example"] = .hostsByDefault(hosts)
+    scene.dials[98] = .refused
+    scene.pass(seconds: 90)
+    let text = scene.doctorReport.diagnosis.findings.map(\.message).joined()
+    #expect(text.ranges(of: "addr_type= changes that").count == count, "\(text)")
+  }
+
+  @Test(
+    "With the stub, the results of the connections decide",
+    arguments: [
+      ([.thisNode], ["region"]), ([.thisNode, .refused, .timedOut], ["addr_type"]),
+      ([.refused, .joined(name: nil)], []),
+    ] as [([SeedOutcome.Result], [String])])
+  func stub(results: [SeedOutcome.Result], keys: [String]) throws {
+    var report = DoctorReport()
+    report.add([(entry: try JoinEntry.parse("provider=example"), report: .withDefaults(found: results.count))])
+    report.add(results.enumerated().map { SeedOutcome(seed: Seed(.loopbackV4, port: UInt16($0 + 1)), result: $1) })
+    let text = report.concluded().diagnosis.findings.map(\.message).joined()
+    #expect(["addr_type", "region"].filter { text.contains("\($0)= changes that") } == keys, "\(text)")
+  }
+}
