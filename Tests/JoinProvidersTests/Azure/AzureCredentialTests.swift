@@ -99,9 +99,9 @@ struct AzureCredentialTests {
     let lookup = lookup(source.variables)
     let pages = try await lookup.run("\(FakeAzure.entry) \(source.options)", transport)
     #expect(pages.first?.origin == "subscription sub-1, credentials from \(source.origin)")
-    // A machine first asks whether it is in Azure.
-    #expect(transport.requests.count == (source.origin.hasSuffix("of the machine") ? 3 : 2))
-    let tokenRequest = try #require(transport.requests.dropLast().last)
+    // A machine first asks for its cloud, and whether it is in Azure. Two lists follow the token.
+    #expect(transport.requests.count == (source.origin.hasSuffix("of the machine") ? 5 : 3))
+    let tokenRequest = try #require(transport.requests.dropLast(2).last)
     #expect("\(tokenRequest.url) \(tokenRequest.bodyText)".contains(source.requestPart))
     #expect(tokenRequest.bypassesProxy == tokenRequest.url.hasPrefix("http://"))
     #expect(transport.requests.last?.header("Authorization") == "Bearer \(FakeAzure.accessToken)")
@@ -147,7 +147,7 @@ struct AzureCredentialTests {
     for reason in [
       "the entry: it has no secret_access_key", "AZURE_CLIENT_SECRET is not set",
       "AZURE_CLIENT_CERTIFICATE_PATH is not set",
-      "AZURE_FEDERATED_TOKEN_FILE is not set", "cannot get a token for the managed identity of the machine",
+      "AZURE_FEDERATED_TOKEN_FILE is not set", "the managed identity: no response from 169.254.169.254",
     ] {
       #expect(error.remedy.contains(reason), "\(error)")
     }
@@ -227,7 +227,7 @@ struct AzureCredentialTests {
   func expiry(fields: String, lifetime: Int) async throws {
     let lookup = lookup()
     let transport = FakeAzure(managedIdentity: .text(200, #"{"access_token":"t"\#(fields)}"#)).transport
-    var tokenRequestCount: Int { transport.requests.count { $0.header("Metadata") != nil } }
+    var tokenRequestCount: Int { transport.requests.count { $0.url.contains("resource=") } }
     // A token is renewed five minutes before it expires.
     for seconds in [0, lifetime - 300] {
       lookup.wallClock.advance(by: .seconds(seconds))
@@ -248,11 +248,11 @@ struct AzureCredentialTests {
       return FakeAzure.error(401, "ExpiredAuthenticationToken")
     }
     #expect(try await ProviderLookup().run(FakeAzure.entryWithSecret, transport).addresses == ["10.0.0.1"])
-    #expect(transport.requests.map(\.method) == ["POST", "GET", "POST", "GET"])
+    #expect(transport.requests.map(\.method) == ["POST", "GET", "POST", "GET", "GET"])
 
     remainingRefusals.change { $0 = 2 }
     #expect(await ProviderLookup().failure(FakeAzure.entryWithSecret, transport)?.code == .denied)
-    #expect(transport.requests.count == 8)
+    #expect(transport.requests.count == 9)
   }
 
   // MARK: - Azure Arc

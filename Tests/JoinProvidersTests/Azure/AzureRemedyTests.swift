@@ -41,7 +41,7 @@ struct AzureRemedyTests {
     "An empty result has the remedy for the reason to skip the interfaces",
     arguments: [
       ("", #"{"tags":{"dkron":"server"}}"#, "attach the interfaces to machines"),
-      ("", FakeAzure.interface("10.0.0.1", tags: #"{"dkron":"Server"}"#), "check its spelling and case"),
+      ("", FakeAzure.interface("10.0.0.1", tags: #"{"dkron":"Server"}"#), "check the spelling and case"),
       ("tag_on=both", FakeAzure.interface("10.0.0.1", machine: "off"), "start the machines"),
     ])
   func skipped(options: String, interface: String, remedy: String) async throws {

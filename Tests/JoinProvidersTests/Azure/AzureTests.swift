@@ -96,7 +96,7 @@ struct AzureTests {
     let transport = FakeAzure(lists: [FakeAzure.interfacesPath: try Fixture.text("azure/interfaces.json")]).transport
     let pages = try await ProviderLookup().run("\(FakeAzure.entryWithSecret) \(options)", transport)
     #expect(pages.addresses.sorted() == expected)
-    #expect(transport.requests.count == 2)
+    #expect(transport.requests.count == 3)
   }
 
   @Test(
@@ -135,8 +135,8 @@ struct AzureTests {
 
   /// Returns a cloud with three machines, two of which have the tag, and a fourth whose interface has it.
   ///
-  /// `states` are the power states of the machines. If it is nil, the request for them fails.
-  private func cloud(states: [String: String]?) -> FakeAzure {
+  /// `states` are the power states of the machines.
+  private func cloud(states: [String: String]) -> FakeAzure {
     let untagged = ["10.0.0.1", "10.0.0.2", "10.0.0.3"].map { FakeAzure.interface($0, tags: "{}") }
     var cloud = FakeAzure(lists: [
       FakeAzure.interfacesPath: FakeAzure.list(untagged + [FakeAzure.interface("10.0.0.9")])
@@ -147,41 +147,66 @@ struct AzureTests {
       {"id":"\(FakeAzure.machineID("10.0.0.3"))","tags":{"dkron":"client"}},
       {"id":"\(FakeAzure.machineID("10.0.0.9"))"}]}
       """
-    cloud.lists[FakeAzure.machineStatesPath] = states.map { states in
-      FakeAzure.list(
-        states.map { machine, state in
-          """
-          {"id":"\(FakeAzure.machineID(machine))","properties":{"instanceView":{"statuses":[
-          {"code":"ProvisioningState/succeeded"},{"code":"PowerState/\(state)"}]}}}
-          """
-        })
-    }
+    cloud.lists[FakeAzure.machineStatesPath] = FakeAzure.list(
+      states.map { FakeAzure.machine(id: FakeAzure.machineID($0), state: $1) })
     return cloud
   }
 
   @Test(
     "tag_on selects whether the machine, its interface or at least one of the two must have the tag",
-    arguments: [("vm", ["10.0.0.2"], 4), ("both", ["10.0.0.2", "10.0.0.9"], 4), ("nic", ["10.0.0.9"], 2)])
+    arguments: [("vm", ["10.0.0.2"], 4), ("both", ["10.0.0.2", "10.0.0.9"], 4), ("nic", ["10.0.0.9"], 3)])
   func tagOn(resource: String, expected: [String], requestCount: Int) async throws {
     let states = ["10.0.0.1": "deallocated", "10.0.0.2": "running", "10.0.0.9": "starting"]
     let transport = cloud(states: states).transport
     let pages = try await ProviderLookup().run("\(FakeAzure.entryWithSecret) tag_on=\(resource)", transport)
     #expect(pages.addresses == expected)
-    // A token and the interfaces; for the tags of machines, also the machines and their power states.
+    // A token, the interfaces and the power states; for the tags of machines, also the machines.
     #expect(transport.requests.count == requestCount)
     #expect(pages.skipped["of a machine that is not running"] == (resource == "nic" ? nil : 1))
   }
 
-  @Test("If the power states cannot be read, stopped machines are included, and a warning says so")
-  func unknownStates() async throws {
-    let transport = cloud(states: nil).transport
+  @Test(
+    "A machine whose interface has the tag is skipped unless it runs or starts",
+    arguments: [("running", 1), ("starting", 1), ("unknown", 1), ("deallocated", 0), ("stopped", 0), ("stopping", 0)])
+  func powerState(state: String, found: Int) async throws {
+    let pages = try await ProviderLookup().run(FakeAzure.entryWithSecret, cloud(states: ["10.0.0.9": state]).transport)
+    #expect(pages.addresses.count == found)
+  }
+
+  @Test(
+    "If the power states cannot be read, stopped machines are included, and a warning says so",
+    arguments: [(403, "AuthorizationFailed"), (429, "TooManyRequests"), (503, "ServerBusy"), (0, "a silent server")])
+  func unknownStates(status: Int, code: String) async throws {
+    let cloud = cloud(states: ["10.0.0.1": "deallocated"])
+    let transport = ScriptedTransport { request throws(HTTPTransportError) in
+      guard FakeAzure.asksForStates(request) else { return try cloud.response(to: request) }
+      if status == 0 { throw HTTPTransportError(.timedOut, "no answer in time", cause: .stalled) }
+      return FakeAzure.error(status, code)
+    }
     let pages = try await ProviderLookup().run("\(FakeAzure.entryWithSecret) tag_on=vm", transport)
     #expect(pages.addresses == ["10.0.0.1", "10.0.0.2"])
     #expect(pages.flatMap(\.warnings).first?.hasPrefix("stopped machines are not skipped") == true)
   }
 
+  @Test("All pages of the power states share a quarter of the time, and those that were read count")
+  func slowStates() async throws {
+    let cloud = cloud(states: [:])
+    let lookup = ProviderLookup()
+    let transport = ScriptedTransport { [clock = lookup.clock] request throws(HTTPTransportError) in
+      guard request.url.contains("statusOnly") else { return try cloud.response(to: request) }
+      try? await clock.sleep(for: .seconds(6))
+      let stopped = FakeAzure.machine(id: FakeAzure.machineID("10.0.0.1"), state: "deallocated")
+      return .text(200, FakeAzure.list([stopped], next: "\(request.url)&more"))
+    }
+    let pages = try await lookup.run("\(FakeAzure.entryWithSecret) tag_on=vm", transport)
+    #expect(pages.addresses == ["10.0.0.2"])
+    #expect(pages.flatMap(\.warnings).first?.hasSuffix("the list takes more than 15s") == true)
+    let timeouts = transport.requests.filter { $0.url.contains("statusOnly") }.map(\.timeout)
+    #expect(timeouts == [.seconds(15), .seconds(9), .seconds(3)])
+  }
+
   @Test(
-    "If the identity sees nothing, the result names its role and not the tags",
+    "If the identity sees nothing, the result names its role and not the spelling",
     arguments: ["", "tag_on=vm", "tag_on=both"])
   func noMatch(options: String) async throws {
     let empty = #"{"value":[]}"#
@@ -190,7 +215,7 @@ struct AzureTests {
     ])
     let report = try await ProviderLookup().report("\(FakeAzure.entryWithSecret) \(options)", cloud.transport)
     #expect(report.summary.contains("Azure hides what an identity may not read"), "\(report.summary)")
-    #expect(!report.summary.contains("tag") && report.warnings == [])
+    #expect(!report.summary.contains("spelling") && report.warnings == [])
   }
 
   @Test("If only network interfaces have the tag that machines must have, the result says so")
@@ -210,11 +235,11 @@ struct AzureTests {
   private static let scaleSetPath =
     "/resourceGroups/rg%201/providers/microsoft.Compute/virtualMachineScaleSets/dk"
 
-  @Test("The addresses of a scale set come from its own lists of interfaces and public addresses")
+  @Test("The addresses of a scale set come from its own lists of interfaces, public addresses and states")
   func scaleSet() async throws {
     let machine =
       "/subscriptions/s/resourceGroups/rg1/providers/Microsoft.Compute/virtualMachineScaleSets/dk/virtualMachines/7"
-    let cloud = FakeAzure(lists: [
+    var cloud = FakeAzure(lists: [
       "\(Self.scaleSetPath)/networkInterfaces?api-version=2018-10-01": """
       {"value":[{"name":"nic","id":"\(machine)/networkInterfaces/nic","properties":{"primary":true,
       "virtualMachine":{"id":"\(machine)"},"ipConfigurations":[{"name":"ipc","properties":{
@@ -229,6 +254,12 @@ struct AzureTests {
     #expect(pages.first?.seeds.first?.name == "dk_7")
     let publicPages = try await ProviderLookup().run("\(Self.scaleSetEntry) addr_type=public_v4", cloud.transport)
     #expect(publicPages.addresses == ["203.0.113.7"])
+
+    cloud.lists["\(Self.scaleSetPath)/virtualMachines?api-version=2023-09-01&$expand=instanceView"] = FakeAzure.list([
+      FakeAzure.machine(id: machine.uppercased(), state: "deallocated")
+    ])
+    let stoppedPages = try await ProviderLookup().run(Self.scaleSetEntry, cloud.transport)
+    #expect(stoppedPages.skipped == ["of a machine that is not running": 1])
   }
 
   @Test("A missing scale set is an error, and the result for an empty one says so")

@@ -17,12 +17,15 @@ struct FakeAzure: Sendable {
   static let publicAddressesPath = "/providers/Microsoft.Network/publicIPAddresses?api-version=2023-09-01"
   static let machinesPath = "/providers/Microsoft.Compute/virtualMachines?api-version=2023-09-01"
   static let machineStatesPath = "\(machinesPath)&statusOnly=true"
+  static let scaleSetsPath = "/providers/Microsoft.Compute/virtualMachineScaleSets?api-version=2023-09-01"
 
-  /// The responses with lists, by the end of their URL. Other lists do not exist.
+  /// The responses with lists, by the end of their URL. Other lists do not exist, except that no machine is stopped.
   var lists = [FakeAzure.interfacesPath: FakeAzure.page(["10.0.0.1"])]
   /// The response to token requests of a managed identity; nil if this machine is not in Azure.
   var managedIdentity: HTTPResponse?
-  /// How long that response takes.
+  /// The answer of the metadata service to the question for its cloud.
+  var environment = HTTPResponse.text(200, "AzurePublicCloud")
+  /// How long the response with the token takes.
   var tokenDelay = Duration.zero
 
   /// Returns a page with network interfaces that have these addresses and the tag `dkron=server`.
@@ -59,13 +62,26 @@ struct FakeAzure: Sendable {
     if request.url.hasPrefix("http://") {
       guard let managedIdentity else { throw HTTPTransportError(.timedOut, "no response from 169.254.169.254:80") }
       if request.headers.isEmpty { return .text(400, #"{"error":"invalid_request"}"#) }
+      if request.url.contains("/metadata/instance/compute/azEnvironment?") { return environment }
       guard tokenDelay < request.timeout else {
         throw HTTPTransportError(.timedOut, "no answer in time", cause: .stalled)
       }
       return managedIdentity
     }
-    guard let list = lists.first(where: { request.url.hasSuffix($0.key) }) else { return Self.error(404, "NotFound") }
-    return .text(200, list.value)
+    if let list = lists.first(where: { request.url.hasSuffix($0.key) }) { return .text(200, list.value) }
+    return Self.asksForStates(request) ? .text(200, Self.list([])) : Self.error(404, "NotFound")
+  }
+
+  static func asksForStates(_ request: CloudRequest) -> Bool {
+    request.url.hasSuffix(machineStatesPath) || request.url.hasSuffix("$expand=instanceView")
+  }
+
+  /// Returns a machine as the lists with power states have it.
+  static func machine(id: String, state: String) -> String {
+    """
+    {"id":"\(id)","properties":{"instanceView":{"statuses":[
+    {"code":"ProvisioningState/succeeded"},{"code":"PowerState/\(state)"}]}}}
+    """
   }
 
   var transport: ScriptedTransport {

@@ -23,6 +23,8 @@ extension ConformanceCase {
       name: name, entry: entry, paging: .link, environment: environment, files: files,
       nonPageResponse: { request in
         if request.url.contains("/virtualMachineScaleSets/dk?") { return .text(200, #"{"id":"/dk"}"#) }
+        if request.url.contains("/azEnvironment?") { return .text(200, "AzurePublicCloud") }
+        if request.url.contains(/virtualMachine(ScaleSet)?s\?/) { return .text(200, FakeAzure.list([])) }
         return request.url.contains("/oauth2/") ? .text(200, FakeAzure.tokenResponse) : nil
       },
       page: { .text(200, FakeAzure.page($0.addresses, next: $0.link)) }, emptyList: #"{"value":[]}"#,
@@ -34,6 +36,6 @@ extension ConformanceCase {
         \(FakeAzure.interface("10.0.0.9"))],"nextLink":null}
         """,
       errorBody: { status, message in #"{"error":{"code":"Code\#(status)","message":"\#(message)"}}"# },
-      renewsCredentials: true)
+      renewsCredentials: true, isOptional: FakeAzure.asksForStates)
   }
 }

@@ -39,7 +39,7 @@ enum Azure: DiscoveryProvider {
   static let resourceGroup = ProviderOption.text("resource_group", "The resource group of the scale set.")
   static let scaleSet = ProviderOption.text("vm_scale_set", "The name of a scale set.")
   static let subscriptionID = ProviderOption.credentialID("subscription_id", "The ID of the subscription.", limit: 36)
-    .required.environment("ARM_SUBSCRIPTION_ID", "AZURE_SUBSCRIPTION_ID")
+    .required.environment("ARM_SUBSCRIPTION_ID", "AZURE_SUBSCRIPTION_ID").narrowing
   // AZURE_TENANT_ID and AZURE_CLIENT_ID are not variables of these options, because they may belong to a workload
   // identity or managed identity instead. `AzureCredential` reads them. Without a secret, the ARM_ variables probably
   // belong to Terraform.
@@ -58,8 +58,9 @@ enum Azure: DiscoveryProvider {
   .alias(misspelledKey).environment("ARM_CLIENT_SECRET")
   static let addressType = ProviderOption<AddressType>.addressType
   static let environment = ProviderOption<AzureEnvironment>.choice(
-    "environment", "The Azure cloud. Without this option, authority_host can select the cloud.", default: .worldwide
-  ).environment("ARM_ENVIRONMENT")
+    "environment", "The Azure cloud. Without this option, authority_host or a machine's own identity can select it.",
+    default: .worldwide
+  ).environment("ARM_ENVIRONMENT", "AZURE_ENVIRONMENT")
   static let authorityHost = ProviderOption(
     OptionSpec(
       key: "authority_host", summary: "The host of Microsoft Entra ID for sign-ins. Default: that of the cloud.",
@@ -78,7 +79,9 @@ enum Azure: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    var context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    let filter = try MachineFilter(options, addressType: addressType, tagKey: tagName, tagValue: tagValue)
+    context.rowFilter = filter
     if options.keyInEntry(of: clientSecret) == misspelledKey {
       try await report(SeedPage(warnings: ["\(misspelledKey) is misspelled: write secret_access_key"]))
     }
@@ -86,7 +89,7 @@ enum Azure: DiscoveryProvider {
       try await report(SeedPage(warnings: ["\(telemetry.spec.key) has no effect: no telemetry is sent; leave it out"]))
     }
     let client = try await AzureClient(options, in: context)
-    var search = try AzureSearch(options, client: client)
+    var search = try AzureSearch(options, filter: filter, client: client)
     try await search.run(report: report)
   }
 }
@@ -94,77 +97,4 @@ enum Azure: DiscoveryProvider {
 /// The resource that must have the tag. With `both`, a tag on either of them is enough.
 enum TaggedResource: String, Sendable, CaseIterable {
   case nic, vm, both
-}
-
-// MARK: - Clouds
-
-/// An Azure cloud. The raw values are the names that Terraform uses.
-enum AzureEnvironment: String, Sendable, CaseIterable {
-  case worldwide = "public"
-  case usGovernment = "usgovernment"
-  case china
-
-  /// Finds a cloud by its name in Terraform, in the Azure CLI or in the SDK for Go, in any letter case.
-  init?(rawValue: String) {
-    let name: String = rawValue.lowercased()
-    let matches: [AzureEnvironment] = Self.allCases.filter { [$0.rawValue, "azure\($0.rawValue)cloud"].contains(name) }
-    guard let match = matches.first ?? ["azurecloud": .worldwide, "azureusgovernment": .usGovernment][name] else {
-      return nil
-    }
-    self = match
-  }
-
-  var cloud: AzureCloud {
-    switch self {
-    case .worldwide:
-      AzureCloud(
-        authority: "https://login.microsoftonline.com/", endpoint: "https://management.azure.com/",
-        audience: "https://management.core.windows.net/")
-    case .usGovernment:
-      AzureCloud(
-        authority: "https://login.microsoftonline.us/", endpoint: "https://management.usgovcloudapi.net/",
-        audience: "https://management.core.usgovcloudapi.net")
-    case .china:
-      AzureCloud(
-        authority: "https://login.chinacloudapi.cn/", endpoint: "https://management.chinacloudapi.cn/",
-        audience: "https://management.core.chinacloudapi.cn")
-    }
-  }
-
-  /// Finds a cloud by the URL of its Microsoft Entra ID; nil if the URL is unknown.
-  init?(authority: String) {
-    if authority == "https://login.partner.microsoftonline.cn/" {
-      // Azure China has two URLs for sign-ins.
-      self = .china
-    } else if let environment = Self.allCases.first(where: { $0.cloud.authority == authority }) {
-      self = environment
-    } else {
-      return nil
-    }
-  }
-}
-
-/// The URLs of a cloud.
-struct AzureCloud: Sendable, Hashable {
-  /// The URL of Microsoft Entra ID, ending in a slash.
-  var authority: String
-  /// The URL of the Azure Resource Manager, ending in a slash.
-  var endpoint: String
-  /// The audience of access tokens for the Azure Resource Manager.
-  let audience: String
-}
-
-extension AzureCloud {
-  /// Selects a cloud by `environment`, or else by `authority_host`, and replaces its URLs with those in the options.
-  init(_ options: ResolvedOptions) {
-    let environment = options.isPresent(Azure.environment) ? options[Azure.environment] : nil
-    let authority = options[Azure.authorityHost]?.base
-    let environmentOfAuthority = authority.flatMap { AzureEnvironment(authority: $0) }
-    self = (environment ?? environmentOfAuthority ?? .worldwide).cloud
-    // If `environment` selects a cloud, AZURE_AUTHORITY_HOST must not send the client secret to another one.
-    if let authority, environment == nil || options.origin(of: Azure.authorityHost).isFromEntry {
-      self.authority = authority
-    }
-    if let endpoint = options[Azure.endpoint] { self.endpoint = endpoint.base }
-  }
 }

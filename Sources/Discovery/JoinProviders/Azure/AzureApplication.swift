@@ -117,9 +117,7 @@ extension AzureApplication {
         .invalidCredentials(
           ["AADSTS70021", "AADSTS700211", "AADSTS700212", "AADSTS700213"],
           remedy: "add a federated credential to the application, with the issuer, subject and audience of the token"),
-        .invalidCredentials(
-          ["AADSTS500011"],
-          remedy: "check environment= and AZURE_AUTHORITY_HOST: the tenant may belong to another cloud"),
+        .invalidCredentials(["AADSTS500011"], remedy: AzureCloud.remedy),
         .invalidCredentials(
           ["AADSTS53003"], remedy: "allow the network of this machine in the conditional access policy"),
         .custom(

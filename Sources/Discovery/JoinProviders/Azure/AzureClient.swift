@@ -14,12 +14,15 @@ struct AzureClient: Sendable {
   private let credential: AzureCredential
   private let credentialOrigin: String
   private let http: CloudClient
+  /// Measures the time of requests that the lookup can do without; nil for other requests.
+  private var optionalTime: Stopwatch?
 
   init(_ options: ResolvedOptions, in context: DiscoveryContext) async throws(DiscoveryError) {
     subscription = try options.require(Azure.subscriptionID)
-    cloud = AzureCloud(options)
     http = CloudClient(context, provider: Azure.declaration.name)
-    (credential, credentialOrigin) = try await AzureCredential.chain(options, cloud: cloud).resolve(in: context)
+    let chain = AzureCredential.chain(options, environment: context.environment)
+    (credential, credentialOrigin) = try await chain.resolve(in: context)
+    cloud = try await credential.cloud(options, in: context.forOtherHosts)
   }
 
   /// The source of the results, for messages.
@@ -40,6 +43,26 @@ struct AzureClient: Sendable {
     }
   }
 
+  /// A client for lists that the lookup can do without. From now on, they have a quarter of its time.
+  var forOptionalLists: AzureClient {
+    var client: AzureClient = self
+    client.optionalTime = Stopwatch.start(http.context.clock)
+    return client
+  }
+
+  /// Reads a list, and returns why it cannot be read; nil if it was. Throws only if the lookup must end.
+  func failure<Row: Decodable & Sendable>(
+    reading row: Row.Type, at path: String, read: (LossyArray<Row>) -> Void
+  ) async throws(DiscoveryError) -> DiscoveryError? {
+    do {
+      try await pages(of: row, at: path, read: read)
+      return nil
+    } catch {
+      if error.code == .cancelled || error.mayLockAccount { throw error }
+      return error
+    }
+  }
+
   /// Reads one resource. `path` is relative to the subscription.
   func resource<Value: Decodable & Sendable>(at path: String) async throws(DiscoveryError) -> Value {
     try await get("\(cloud.endpoint)subscriptions/\(subscription)/\(path)")
@@ -49,8 +72,15 @@ struct AzureClient: Sendable {
     var token = try await credential.token(for: cloud, in: http.context.forOtherHosts)
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await http.json(Value.self) { () throws(DiscoveryError) in
-        try CloudRequest(url: url, headers: [("Accept", "application/json")])
-          .authorized(by: .bearer(token), provider: Azure.declaration.name)
+        var request = CloudRequest(url: url, headers: [("Accept", "application/json")])
+        if let optionalTime {
+          let limit: Duration = http.context.timeLimit / 4
+          request.timeout = limit - optionalTime.elapsed
+          guard request.timeout > .zero else {
+            throw Azure.error(.timedOut, "the list takes more than \(GoDuration.format(limit))", remedy: "")
+          }
+        }
+        return try request.authorized(by: .bearer(token), provider: Azure.declaration.name)
       } classify: {
         Self.classify($0, subscription: subscription, credentialOrigin: credentialOrigin)
       }

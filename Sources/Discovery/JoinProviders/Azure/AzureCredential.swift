@@ -17,6 +17,12 @@ extension AzureCredential {
     let cloud: AzureCloud
   }
 
+  /// Returns the cloud that the options select. If they leave it open, a managed identity belongs to that of its machine.
+  func cloud(_ options: ResolvedOptions, in context: DiscoveryContext) async throws(DiscoveryError) -> AzureCloud {
+    guard case .managedIdentity(let identity) = self, AzureCloud.isOpen(in: options) else { return AzureCloud(options) }
+    return AzureCloud(options, fallback: try await identity.environment(in: context))
+  }
+
   /// Returns the cached access token, or requests a new one if the cached token expires within five minutes.
   func token(for cloud: AzureCloud, in context: DiscoveryContext) async throws(DiscoveryError) -> Secret {
     let cachedToken = cachedToken(for: cloud, in: context)
@@ -51,19 +57,29 @@ extension AzureCredential {
 extension AzureCredential {
   private typealias Source = CredentialChain<AzureCredential>.Source
 
+  /// The variable with which Azure's SDKs are limited to one source of credentials, or with `prod` to those below.
+  private static let selector: String = "AZURE_TOKEN_CREDENTIALS"
+
   /// Returns the sources of credentials, in order of priority.
-  static func chain(_ options: ResolvedOptions, cloud: AzureCloud) -> CredentialChain<AzureCredential> {
-    CredentialChain(
-      provider: Azure.declaration.name,
-      sources: [
-        entry(options),
-        application("the environment", variable: "AZURE_CLIENT_SECRET") { .secret(Secret($0)) },
-        application("the certificate", variable: "AZURE_CLIENT_CERTIFICATE_PATH") { .certificate(path: $0) },
-        application("the workload identity", variable: "AZURE_FEDERATED_TOKEN_FILE", preferring: options) {
-          .federatedToken(path: $0)
-        },
-        managedIdentity(cloud, clientID: options[Azure.clientID]),
-      ],
+  static func chain(_ options: ResolvedOptions, environment: Environment) -> CredentialChain<AzureCredential> {
+    let secret = application("the environment", variable: "AZURE_CLIENT_SECRET") { .secret(Secret($0)) }
+    let certificate = application("the certificate", variable: "AZURE_CLIENT_CERTIFICATE_PATH") {
+      .certificate(path: $0)
+    }
+    let workload = application("the workload identity", variable: "AZURE_FEDERATED_TOKEN_FILE", preferring: options) {
+      .federatedToken(path: $0)
+    }
+    let others = Source(name: "the other sources") { _ in .absent(reason: "\(selector) excludes them") }
+    let sources: [Source] =
+      switch environment.credential(selector)?.lowercased() {
+      case nil, "prod": [secret, certificate, workload, managedIdentity(options)]
+      case "environmentcredential": [secret, certificate, others]
+      case "workloadidentitycredential": [workload, others]
+      case "managedidentitycredential": [managedIdentity(options), others]
+      default: [others]
+      }
+    return CredentialChain(
+      provider: Azure.declaration.name, sources: [entry(options)] + sources,
       remedy: "add tenant_id=, client_id= and secret_access_key= to the entry, or give the machine a managed identity "
         + "with the Reader role; the login of az is not used")
   }
@@ -114,13 +130,13 @@ extension AzureCredential {
     return id
   }
 
-  private static func managedIdentity(_ cloud: AzureCloud, clientID: String?) -> Source {
+  private static func managedIdentity(_ options: ResolvedOptions) -> Source {
     Source(name: "the managed identity") { context throws(DiscoveryError) in
-      let identity = try ManagedIdentity(clientID: clientID, in: context)
+      let identity = try ManagedIdentity(clientID: options[Azure.clientID], in: context)
       let credential = AzureCredential.managedIdentity(identity)
       do throws(DiscoveryError) {
         // Only a request shows whether this machine has an identity.
-        _ = try await credential.token(for: cloud, in: context)
+        _ = try await credential.token(for: credential.cloud(options, in: context), in: context)
         return .found(credential, origin: identity.name)
       } catch {
         if error.code == .unreachable { return .absent(reason: error.message) }

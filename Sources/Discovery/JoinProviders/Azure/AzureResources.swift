@@ -1,3 +1,4 @@
+import CloudHTTP
 import LocalSystem
 
 /// A network interface of a virtual machine or of another resource, such as a load balancer.
@@ -28,7 +29,7 @@ struct AzureInterface: Decodable, Sendable {
     let publicIPAddress: Reference?
   }
 
-  let tags: [String: String?]?
+  let tags: RowTags?
   private let properties: Properties?
 
   /// Whether this is the primary interface of its machine.
@@ -38,11 +39,12 @@ struct AzureInterface: Decodable, Sendable {
 
   /// The name of the machine, for example `web-1`, or `workers_3` in a scale set.
   var machineName: String? {
-    let parts = virtualMachine?.id?.split(separator: "/") ?? []
-    guard let name = parts.last else { return nil }
-    guard let index = parts.firstIndex(where: { $0.lowercased() == "virtualmachinescalesets" }), index + 1 < parts.count
-    else { return String(name) }
-    return "\(parts[index + 1])_\(name)"
+    // The ID ends in `virtualMachines/NAME`, which in a scale set follows `virtualMachineScaleSets/NAME`.
+    let parts: [String] = (virtualMachine?.id ?? "").utf8.split(separator: UInt8(ascii: "/")).suffix(4).map {
+      String(decoding: $0, as: UTF8.self)
+    }
+    guard parts.count == 4, parts[0].lowercased() == "virtualmachinescalesets" else { return parts.last }
+    return "\(parts[1])_\(parts[3])"
   }
 
   /// The name of the machine in Azure's internal DNS; nil if it is unknown.
@@ -58,7 +60,7 @@ struct AzureInterface: Decodable, Sendable {
 
   /// The IP configurations, the primary one first.
   var configurations: [ConfigurationProperties] {
-    let all = (properties?.ipConfigurations ?? []).compactMap(\.properties)
+    let all = (properties?.ipConfigurations ?? []).compactMap { $0.properties }
     return all.filter { $0.primary == true } + all.filter { $0.primary != true }
   }
 }
@@ -79,7 +81,7 @@ struct AzureMachine: Decodable, Sendable {
   }
 
   let id: String
-  let tags: [String: String?]?
+  let tags: RowTags?
   private let properties: Properties?
 
   /// The ID of the machine's scale set, if that has flexible orchestration.
@@ -100,7 +102,14 @@ struct AzureScaleSet: Decodable, Sendable {
   }
 
   let id: String
+  let tags: RowTags?
   private let properties: Properties?
+
+  /// The options that select it; nil if its ID has another form than usual.
+  var setting: String? {
+    let parts: [Substring] = id.split(separator: "/")
+    return parts.count == 8 ? "resource_group=\(parts[3]) vm_scale_set=\(parts[7])" : nil
+  }
 
   /// Whether it consists of ordinary machines and interfaces, and has no lists of its own.
   var isFlexible: Bool { properties?.orchestrationMode?.lowercased() == "flexible" }

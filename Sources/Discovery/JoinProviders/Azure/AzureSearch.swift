@@ -7,8 +7,7 @@ import JoinPrimitives
 /// The result contains one address of each machine, that of the primary interface if possible.
 struct AzureSearch {
   private enum Target {
-    /// The required tags with their accepted values.
-    case tags([(key: String, values: [String])], on: TaggedResource)
+    case tags(AzureTags)
     case scaleSet(resourceGroup: String, name: String)
     /// A scale set that has turned out to consist of ordinary machines.
     case flexibleScaleSet(resourceGroup: String, name: String, id: String)
@@ -17,6 +16,8 @@ struct AzureSearch {
   // The reasons to skip an interface that have a remedy.
   static let withoutMachine: String = "not attached to a machine"
   static let ofStoppedMachine: String = "of a machine that is not running"
+  /// The path of the list of ordinary machines.
+  static let machinesPath: String = "providers/Microsoft.Compute/virtualMachines?api-version=2023-09-01"
 
   private let client: AzureClient
   private var target: Target
@@ -25,7 +26,8 @@ struct AzureSearch {
   // Values from other lists, since the list of interfaces does not contain them. All IDs are in lower case, because the
   // lists write the same ID in different letter case.
   private var selectedMachines: Set<String> = []
-  private var stoppedMachines: Set<String> = []
+  /// Nil until an interface matches.
+  private var stoppedMachines: Set<String>?
   private var publicAddresses: [String: IPAddress] = [:]
 
   /// Whether the identity sees any interface.
@@ -36,14 +38,13 @@ struct AzureSearch {
   private var hasTaggedInterface = false
   private var machinesWithSeed: Set<String> = []
 
-  init(_ options: ResolvedOptions, client: AzureClient) throws(DiscoveryError) {
+  init(_ options: ResolvedOptions, filter: MachineFilter, client: AzureClient) throws(DiscoveryError) {
     self.client = client
-    filter = try MachineFilter(
-      options, addressType: Azure.addressType, tagKey: Azure.tagName, tagValue: Azure.tagValue)
+    self.filter = filter
     if let scaleSet = options[Azure.scaleSet] {
       target = .scaleSet(resourceGroup: try options.require(Azure.resourceGroup), name: scaleSet)
     } else {
-      target = .tags(filter.tags, on: try options.require(Azure.tagOn))
+      target = .tags(try AzureTags(options, filter: filter))
     }
   }
 
@@ -72,12 +73,17 @@ struct AzureSearch {
       }
     }
     if let failure { throw failure }
-    if !hasMatch { try await report(.empty(because: noMatchCause)) }
+    if !hasMatch {
+      try await report(.empty(because: explainNoMatch()))
+    } else if machinesWithSeed.count == 1, case .tags(let tags) = target {
+      // That machine may be this one.
+      tags.recordDefault()
+    }
   }
 
   private mutating func readLists(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError)
   {
-    try await readMachines(report: report)
+    try await readMachines()
     if filter.addressType?.isPublic == true { try await readPublicAddresses() }
 
     // The primary interface of a machine may be on a later page than its other interfaces, so the others come last.
@@ -86,92 +92,101 @@ struct AzureSearch {
       interfaces throws(DiscoveryError) in
       var interfaces = interfaces
       otherInterfaces += interfaces.removeElements { !$0.isPrimary }
-      try await report(SeedPage(interfaces, origin: client.origin) { result(for: $0) })
+      try await report(page(of: interfaces))
     }
-    if !otherInterfaces.isEmpty {
-      try await report(SeedPage(LossyArray(otherInterfaces), origin: client.origin) { result(for: $0) })
-    }
+    if !otherInterfaces.isEmpty { try await report(page(of: LossyArray(otherInterfaces))) }
   }
 
   // MARK: - Interfaces
 
+  /// Returns the results for some interfaces. The power states are read only once an interface matches.
+  private mutating func page(of interfaces: LossyArray<AzureInterface>) async throws(DiscoveryError) -> SeedPage {
+    var failure: DiscoveryError?
+    if stoppedMachines == nil, interfaces.elements.contains(where: { mismatch(of: $0) == nil }) {
+      failure = try await readPowerStates()
+    }
+    var page = SeedPage(interfaces, origin: client.origin) { result(for: $0) }
+    if let failure {
+      page.warnings.append("stopped machines are not skipped, since their state is unknown: \(failure.message)")
+    }
+    return page
+  }
+
+  /// Returns why the entry does not ask for an interface; nil if it does.
+  private func mismatch(of interface: AzureInterface) -> String? {
+    var isSelected: Bool { interface.virtualMachine?.id.map { selectedMachines.contains($0.lowercased()) } ?? false }
+    return switch target {
+    case .tags(let tags):
+      tags.resource != .vm && tags.areAll(in: interface.tags) || isSelected ? nil : SkipReason.withoutTag
+    case .flexibleScaleSet: isSelected ? nil : "outside of the scale set"
+    case .scaleSet: nil
+    }
+  }
+
   /// Returns the seed of the interface's machine, or the reason to skip the interface.
   private mutating func result(for interface: AzureInterface) -> RowResult {
     hasInterface = true
-    let machine = interface.virtualMachine?.id?.lowercased()
-    if case .tags(_, let resource) = target {
-      let isTagged = hasTags(interface.tags)
-      hasTaggedInterface = hasTaggedInterface || isTagged
-      let isOnTaggedMachine = machine.map(selectedMachines.contains) ?? false
-      guard isOnTaggedMachine || (resource != .vm && isTagged) else { return .skipped(SkipReason.withoutTag) }
-    } else if case .flexibleScaleSet = target, machine.map(selectedMachines.contains) != true {
-      return .skipped("outside of the scale set")
+    if let reason = mismatch(of: interface) {
+      if case .tags(let tags) = target, tags.resource == .vm, tags.areAll(in: interface.tags) {
+        hasTaggedInterface = true
+      }
+      return .skipped(reason)
     }
     hasMatch = true
-    guard let machine else { return .skipped(Self.withoutMachine) }
-    guard !stoppedMachines.contains(machine) else { return .skipped(Self.ofStoppedMachine) }
+    guard let machine = interface.virtualMachine?.id?.lowercased() else { return .skipped(Self.withoutMachine) }
+    guard stoppedMachines?.contains(machine) != true else { return .skipped(Self.ofStoppedMachine) }
     let addresses = interface.configurations
     let result = filter.result(
       // Without a host name, the filter would use the name of the machine, which may not be a host name.
-      name: interface.machineName, hostName: interface.hostName ?? "",
-      privateAddresses: IPAddress.all(in: addresses.map(\.privateIPAddress)),
+      name: interface.machineName, hostName: filter.addressType == .hostname ? interface.hostName ?? "" : nil,
+      privateAddresses: IPAddress.all(in: addresses.map { $0.privateIPAddress }),
       publicAddresses: addresses.compactMap { $0.publicIPAddress?.id }.compactMap { publicAddresses[$0.lowercased()] })
     if case .skipped = result { return result }
     return machinesWithSeed.insert(machine).inserted ? result : .skipped("of a machine already found")
   }
 
-  /// Returns whether a resource has all required tags. Azure ignores the letter case of names, but not that of
-  /// values.
-  private func hasTags(_ tags: [String: String?]?) -> Bool {
-    guard case .tags(let requiredTags, _) = target, let tags else { return false }
-    return requiredTags.allSatisfy { name, values in
-      tags.contains { $0.key.lowercased() == name.lowercased() && $0.value.map(values.contains) ?? false }
-    }
-  }
-
-  /// The usual causes if no interface matches.
-  private var noMatchCause: String {
+  /// Returns the likely cause if no interface matches, and records the defaults that may be it.
+  private func explainNoMatch() async throws(DiscoveryError) -> String {
     let role: String = "Azure hides what an identity may not read, so check its role Reader on the resource group"
-    let scaleSets: String = "a uniform scale set needs resource_group= and vm_scale_set="
-    return switch target {
-    case .tags where !hasInterface: "\(role), and subscription_id; \(scaleSets)"
-    case .tags(_, .nic):
-      "interfaces do not inherit the tags of their machine: tag the interfaces, or add tag_on=vm; if they have "
-        + "the tag, check its spelling and case; \(role)"
-    case .tags(_, .vm) where hasTaggedInterface:
-      "a network interface has the tag, but no virtual machine: tag the machines, or write tag_on=nic; \(role)"
-    case .tags: "check the spelling and case of the tag; \(role); \(scaleSets)"
-    case .scaleSet, .flexibleScaleSet: "the scale set has no network interfaces; \(role)"
+    guard case .tags(let tags) = target else { return "the scale set has no network interfaces; \(role)" }
+    if hasTaggedInterface {
+      return "a network interface has the tag, but no virtual machine: tag the machines, or write tag_on=nic; \(role)"
     }
+    if try await tags.recordOtherPlaces(client.forOptionalLists) { return "the tag is in another place" }
+    tags.recordDefaults()
+    return hasInterface ? "check the spelling and case of the tag; \(role)" : "\(role), and subscription_id"
   }
 
   // MARK: - Other lists
 
-  /// Selects machines by their tags or scale set, if the entry asks for that, and reads their power states.
-  private mutating func readMachines(
-    report: (SeedPage) async throws(DiscoveryError) -> Void
-  ) async throws(DiscoveryError) {
-    let path = "providers/Microsoft.Compute/virtualMachines?api-version=2023-09-01"
+  /// Selects machines by their tags or scale set, if the entry asks for that.
+  private mutating func readMachines() async throws(DiscoveryError) {
     switch target {
-    case .tags(_, .nic), .scaleSet: return
-    case .tags(_, let resource):
-      try await selectMachines(at: path) { [self] in hasTags($0.tags) }
-      if resource == .vm, selectedMachines.isEmpty { return }
+    case .tags(let tags) where tags.resource != .nic:
+      try await selectMachines(at: Self.machinesPath) { tags.areAll(in: $0.tags) }
     case .flexibleScaleSet(let group, _, let id):
-      try await selectMachines(at: "resourceGroups/\(PercentEncoding.encode(group))/\(path)") {
+      try await selectMachines(at: "resourceGroups/\(PercentEncoding.encode(group))/\(Self.machinesPath)") {
         $0.scaleSet?.lowercased() == id
       }
+    case .tags, .scaleSet: break
     }
-    do throws(DiscoveryError) {
-      // This list contains power states, but no tags.
-      try await client.pages(of: AzureMachine.self, at: "\(path)&statusOnly=true") { machines in
-        for machine in machines.elements where machine.isStopped { stoppedMachines.insert(machine.id.lowercased()) }
+  }
+
+  /// Finds the machines that are stopped. Returns why that is not possible; nil if it is.
+  private mutating func readPowerStates() async throws(DiscoveryError) -> DiscoveryError? {
+    let path: String =
+      if case .scaleSet(let group, let name) = target {
+        "\(Self.path(group: group, scaleSet: name))/virtualMachines?api-version=2023-09-01&$expand=instanceView"
+      } else {
+        "\(Self.machinesPath)&statusOnly=true"
       }
-    } catch {
-      guard [.denied, .configuration, .badResponse].contains(error.code) else { throw error }
-      try await report(
-        SeedPage(warnings: ["stopped machines are not skipped, since their state is unknown: \(error.message)"]))
+    var stopped: Set<String> = []
+    let failure: DiscoveryError? = try await client.forOptionalLists.failure(reading: AzureMachine.self, at: path) {
+      machines in
+      for machine in machines.elements where machine.isStopped { stopped.insert(machine.id.lowercased()) }
     }
+    stoppedMachines = stopped
+    return failure
   }
 
   private mutating func selectMachines(

@@ -29,6 +29,7 @@ struct ManagedIdentity: Sendable, Hashable {
     static let arc = Platform(owner: "the Azure Arc machine", apiVersion: "2020-06-01")
   }
 
+  private static let tokenPath: String = "/metadata/identity/oauth2/token"
   private static let connectTimeout: Duration = .seconds(1)
   private static let probeTimeout: Duration = .seconds(5)
   /// The limit of Azure's SDK for Go. The service may have to ask Entra ID first.
@@ -66,7 +67,7 @@ struct ManagedIdentity: Sendable, Hashable {
       let arcAgent = "http://127.0.0.1:40342"
       let metadataService =
         try Self.url(in: "AZURE_POD_IDENTITY_AUTHORITY_HOST", of: environment) ?? "http://169.254.169.254"
-      endpoint = "\(isArc ? arcAgent : metadataService)/metadata/identity/oauth2/token"
+      endpoint = "\(isArc ? arcAgent : metadataService)\(Self.tokenPath)"
       secret = nil
       platform = isArc ? .arc : .virtualMachine
     }
@@ -99,7 +100,8 @@ struct ManagedIdentity: Sendable, Hashable {
   /// has the code `unreachable`.
   func requestToken(for resource: String, in context: DiscoveryContext) async throws(DiscoveryError) -> BearerToken {
     do throws(DiscoveryError) {
-      if platform == .virtualMachine { try await probe(in: context) }
+      // As in Azure's SDKs, the probe lacks the header `Metadata`, so that the service refuses it at once.
+      if platform == .virtualMachine { _ = try await probe(endpoint, in: context) }
       return try await sendTokenRequest(for: resource, in: context)
     } catch {
       if let challenge = error.response, let key = try arcKey(for: challenge, in: context) {
@@ -114,16 +116,34 @@ struct ManagedIdentity: Sendable, Hashable {
     }
   }
 
-  /// Throws if there is no metadata service. Outside of Azure, a firewall may accept the connection and stay silent.
-  ///
-  /// As in Azure's SDKs, the request lacks the header `Metadata`, so that the service refuses it at once.
-  private func probe(in context: DiscoveryContext) async throws(DiscoveryError) {
+  /// Returns the cloud of a virtual machine; the worldwide one if its metadata service does not tell, or on another
+  /// platform. Only the first lookup of a session asks.
+  func environment(in context: DiscoveryContext) async throws(DiscoveryError) -> AzureEnvironment {
+    guard platform == .virtualMachine else { return .worldwide }
+    let known = context.cache.value("azure.environment") {
+      ExpiringValue<AzureEnvironment>(provider: Azure.declaration.name)
+    }
+    let now = context.wallClock.now
+    return try await known.value(now: now, margin: .zero) { () throws(DiscoveryError) in
+      let query: String = "/metadata/instance/compute/azEnvironment?api-version=2018-10-01&format=text"
+      let url: String = endpoint.dropLast(Self.tokenPath.count) + query
+      let name: String? = try await probe(url, headers: [("Metadata", "true")], in: context)
+      // After an error response, the next lookup asks again.
+      return (name.flatMap(AzureEnvironment.init(rawValue:)) ?? .worldwide, expires: name == nil ? now : nil)
+    }
+  }
+
+  /// Returns the answer of the metadata service, or nil for an error response. Throws if there is no such service.
+  /// Outside of Azure, a firewall may accept the connection and stay silent.
+  private func probe(
+    _ url: String, headers: [(name: String, value: String)] = [], in context: DiscoveryContext
+  ) async throws(DiscoveryError) -> String? {
     let request = CloudRequest(
-      url: endpoint, timeout: Self.probeTimeout, connectTimeout: Self.connectTimeout, bypassesProxy: true)
+      url: url, headers: headers, timeout: Self.probeTimeout, connectTimeout: Self.connectTimeout, bypassesProxy: true)
     do {
-      _ = try await CloudClient(context, provider: Azure.declaration.name, retries: .none).text { request }
+      return try await CloudClient(context, provider: Azure.declaration.name, retries: .none).text { request }
     } catch {
-      guard error.response == nil else { return }
+      guard error.response == nil else { return nil }
       throw error.code == .timedOut ? Azure.error(.unreachable, error.message, remedy: error.remedy) : error
     }
   }
@@ -162,6 +182,9 @@ struct ManagedIdentity: Sendable, Hashable {
   private func classify(_ response: ErrorResponse) -> ErrorClassification? {
     let message = response.entraMessage ?? response.excerpt ?? "no explanation"
     switch response.status {
+    case 400 where message.hasPrefix("AADSTS500011"):
+      return ErrorClassification(
+        code: .configuration, message: "cannot get a token for \(name) (\(message))", remedy: AzureCloud.remedy)
     case 400, 403:
       return ErrorClassification(
         code: .noCredentials, message: "cannot get a token for \(name) (\(message))",
