@@ -39,6 +39,7 @@ import Testing
     "Name,BMC IP,iLO,IP\na,@15,@25,@5\nb,@16,@26,@6", "DNS server,NTP,Host\n@2,@3,@5\n@2,@3,@6",
     "Name,Firmware,Agent,IP\na,10.1.2.3,2.4.0.1,@5\nb,10.1.2.4,2.4.0.1,@6",
     "Name,Network,Maske,IP\na,@0/24,255.0.0.0,@5\nb,@0/24,255.0.0.0,@6",
+    "VM,Host,IP\na,@9,@5\nb,@9,@6", "Name,IP,Public IP\na,DHCP,@5\nb,DHCP,@6",
     "Name,Notes,IP\na,was @99 until May,@5\nb,,@6",
   ]
 
@@ -86,11 +87,30 @@ import Testing
   }
 
   @Test(
+    "The address of another machine does not replace the column whose title names addresses",
+    arguments: [
+      ("Name,IP,Host\na,203.0.113.5,@200\nb,203.0.113.6,@200", "203.0.113.5 203.0.113.6"),
+      ("Name,IP,Server\na,203.0.113.5,@200\nb,203.0.113.6,@201", "203.0.113.5 203.0.113.6"),
+      ("name,ip,bastion\na,203.0.113.5,@1\nb,203.0.113.6,@1", "203.0.113.5 203.0.113.6"),
+      ("name,address,host\na,a.example,@200\nb,b.example,@200", "a.example b.example"),
+      ("NAME  IP      NODE\na     <none>  @5\nb     <none>  @6", ""),
+    ])
+  func otherMachine(table: String, found: String) async {
+    let result = await lookUp(table)
+    #expect(result.found == found)
+    #expect(result.told == (found.isEmpty ? ["/hosts contains no address"] : []))
+  }
+
+  @Test(
     "A guess causes a warning, whose path= ends it",
     arguments: [
       ("Rechner,Netz\na,@5\nb,@6", "@5 @6", "netz"), ("Name,Endpoint\na,@5\nb,@6", "@5 @6", "endpoint"),
       ("Name,IP,LAN\na,198.51.100.1,@5\nb,198.51.100.2,@6", "@5 @6", "lan"),
-      ("Name,Storage IP,IP\na,@15,@5\nb,@16,@6", "@5 @6", "ip"), ("VM,Host,IP\na,@9,@5\nb,@9,@6", "@5 @6", "ip"),
+      ("Name,Storage IP,IP\na,@15,@5\nb,@16,@6", "@5 @6", "ip"),
+      ("Name,Address,Public IP\na,a.example,198.51.100.1\nb,b.example,198.51.100.2", "a.example b.example", "address"),
+      ("Name,Address,IP\na,Berlin,@5\nb,Paris,@6", "@5 @6", "ip"),
+      ("Name,Public address,IP\na,a.example,@5\nb,b.example,@6", "@5 @6", "ip"),
+      ("host,port,bind\na,1,@1\nb,2,@1", "a:1 b:2", "host"),
       ("Name,Uplink,LAN\na,@1,@5\nb,@1,@6", "@5 @6", "lan"), ("Name,IP,IP\na,@5,@15\nb,@6,@16", "@5 @6", "ip"),
       ("Name,Private IP,Public IP\na,@5,198.51.100.1\nb,,198.51.100.2", "@5", "privateip"),
       ("| ID | Name | Networks |\n| 1 | a | lan=@5 |\n| 2 | b | lan=@6 |", "@5 @6", "networks"),

@@ -44,6 +44,9 @@ struct ColumnTitle: Sendable {
     return hasAddressWord && rest.isEmpty
   }
 
+  /// Whether the title names addresses without saying which ones, so that host names can stand in for them.
+  var isGeneric: Bool { Self.addressWords.contains(key) || key == "ipaddress" }
+
   /// Whether the title says that these addresses are the private or main ones.
   var isPreferred: Bool { Self.preferredWords.contains { key.contains($0) } }
 

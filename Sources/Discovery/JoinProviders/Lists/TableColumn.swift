@@ -38,6 +38,18 @@ struct TableColumn: Sendable {
   /// Whether all cells have different addresses, as in a list with several hosts on each line.
   var hasOnlyDistinctAddresses: Bool { Set(addresses.joined()).count == values.count { !$0.isEmpty } }
 
+  /// Whether several rows all have the same value, as they do for a gateway or a bastion.
+  var isShared: Bool { addressCount > 1 && Set(values).subtracting([""]).count == 1 }
+
+  /// Whether the title names addresses, but all cells are host names. `DHCP` below `IP` is a remark.
+  var hasNamesForAddresses: Bool {
+    guard title.namesAddresses, addressCount == 0, !isEmpty else { return false }
+    return values.allSatisfy { $0.isEmpty || (try? HostPort(parsing: $0)) != nil && !TextLine.isAddress($0) }
+      && !(title.key.contains("ip") && values.allSatisfy(Self.isWord))
+  }
+
+  var isEmpty: Bool { values.allSatisfy(\.isEmpty) }
+
   /// Whether all cells are names with a domain.
   var hasDomainNames: Bool {
     let names = values.filter { !$0.isEmpty }
@@ -50,9 +62,13 @@ struct TableColumn: Sendable {
 
   /// How well a column of addresses suits as the hosts. Earlier numbers count more.
   var suitability: [Int] {
-    let qualities = [isPrivate, title.namesAddresses, title.isKnown, family == .v4, title.isPreferred]
+    // A name may resolve to a private address, but a plain word may also be a town.
+    let mayBePrivate =
+      addressCount == 0 ? !values.allSatisfy(Self.isWord) : isPrivate && (title.namesAddresses || !isShared)
+    let qualities = [mayBePrivate, title.namesAddresses, title.isKnown, family != .v6, title.isPreferred]
     // The address of a gateway or a server is the same in many rows.
-    return qualities.map { $0 ? 1 : 0 } + [Set(addresses.joined()).count]
+    let distinctCount = addressCount == 0 ? Set(values).subtracting([""]).count : Set(addresses.joined()).count
+    return qualities.map { $0 ? 1 : 0 } + [distinctCount]
   }
 
   /// Returns whether this column has other addresses than the chosen one that are as good, or that fill its gaps.
@@ -81,6 +97,9 @@ struct TableColumn: Sendable {
     let value = String(Substring(text.unicodeScalars.trimming { $0.separatesWords || $0 == "`" || $0 == "*" }))
     return value.utf8.count <= 10 && placeholders.contains(value.lowercased()) ? "" : value
   }
+
+  /// Returns whether a value may be an ordinary word rather than the name of a host.
+  static func isWord(_ value: String) -> Bool { value != "localhost" && value.allSatisfy { $0.isLetter || $0 == "-" } }
 
   /// Returns the addresses in a value such as `10.0.0.5/24`, `{10.0.0.5, fd00::5}`, `lan=10.0.0.5` or
   /// `10.0.0.5 (eth0)`; empty if it contains anything else.
@@ -114,14 +133,25 @@ struct HostColumn: Sendable {
 
   /// Chooses a column of addresses by its content, or else a column by its title; nil if none can have the hosts.
   init?(among columns: [TableColumn]) {
-    let candidates = columns.filter { $0.hasAddresses && !$0.title.isForeign }
+    let titled = columns.filter(\.title.namesAddresses)
     let names = columns.filter { $0.title.nameRank != nil }
+    let candidates = columns.filter { column in
+      if column.title.namesAddresses {
+        return column.hasAddresses || column.title.isGeneric && column.hasNamesForAddresses
+      }
+      guard column.hasAddresses, !column.title.isForeign else { return false }
+      // Beside `IP`, a column such as `Host` or `Node` has the machine on which a guest runs.
+      if column.title.nameRank != nil { return titled.isEmpty }
+      return !column.isShared || titled.isEmpty && names.isEmpty
+    }
     let rival: TableColumn?
     if let best = candidates.max(by: { $0.suitability.lexicographicallyPrecedes($1.suitability) }) {
       column = best
-      rival = candidates.first { $0.competes(with: best) }
-    } else if let titled = columns.first(where: \.title.namesAddresses) {
-      column = titled
+      rival =
+        candidates.first { $0.competes(with: best) }
+        ?? titled.first { $0.index != best.index && ($0.hasNamesForAddresses || !best.title.namesAddresses) }
+    } else if let first = titled.first {
+      column = first
       rival = nil
     } else if let best = names.min(by: { $0.title.nameRank ?? 0 < $1.title.nameRank ?? 0 }) {
       column = best
