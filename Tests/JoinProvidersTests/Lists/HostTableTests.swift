@@ -144,6 +144,8 @@ import Testing
     arguments: [
       ("@5,@6\n@7,@8", nil, "@5 @6 @7 @8"), ("a # name, ip\nb", nil, "a b"), ("a,b\nc,d", nil, "a b c d"),
       ("a: @5\nb: @6", "b", "@6"), ("count: 1\nip: [@5, @6]", "ip", "@5 @6"), ("IP\n@5", "ip", "@5"),
+      ("version: 1\nnodes:\n  - @5\n  - @6", "nodes", "@5 @6"), ("Exported: today\nName,LAN\na,@5", "lan", "@5"),
+      ("servers:\n  [@5, @6]\nagents:\n  [@7]", "servers", "@5 @6"),
       ("VM,Role\na,web\nb,db", nil, "a b"),
     ])
   func otherText(text: String, path: String?, found: String) async {

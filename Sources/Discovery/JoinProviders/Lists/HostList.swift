@@ -93,11 +93,11 @@ struct HostList: Sendable {
     if !isYAML, let inventory = AnsibleInventory(ini: String(decoding: SavedText.document(bytes), as: UTF8.self)) {
       return try hosts(of: inventory, group: name)
     }
-    if isYAML || Self.looksLikeYAML(start) { return try read(yaml(bytes)) }
+    if isYAML || Self.looksLikeYAML(start) || Self.hasKey(path?.first, in: text) { return try read(yaml(bytes)) }
     let layout = TableLayout.find(in: text, path: name)
     if let table = layout.flatMap({ HostTable($0, path: name) }) { return .table(table) }
-    let hasKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false
-    if path != nil, hasKey || layout == nil { return try read(yaml(bytes)) }
+    let beginsWithKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false
+    if path != nil, beginsWithKey || layout == nil { return try read(yaml(bytes)) }
     if layout == nil { return .text(text) }
     let column: String = name.map { "'\(UntrustedText.excerpt($0))'" } ?? "of hosts"
     throw error("the table in \(source) has no column \(column)", remedy: Self.columnRemedy)
@@ -188,6 +188,16 @@ extension HostList {
     return first.hasPrefix("- ")
       || start.count > 1 && first.hasSuffix(":") && !first.hasSuffix("::")
         && (start[1].hasPrefix("- ") || start[1].hasSuffix(":") || start[1].contains(": "))
+  }
+
+  /// Returns whether one of the first lines begins with this key of YAML.
+  private static func hasKey(_ key: String?, in text: String) -> Bool {
+    guard let key = key?.lowercased() else { return false }
+    return TextLine.Reader(text).prefix(HostsInText.sampleSize).contains { line in
+      let start = line.content.prefix(300)
+      guard let colon = start.firstIndex(of: ":") else { return false }
+      return start[..<colon].trimming { " \"'".contains($0) }.lowercased() == key
+    }
   }
 
   private func hosts(of inventory: AnsibleInventory, group: String?) throws(DiscoveryError) -> Content {
