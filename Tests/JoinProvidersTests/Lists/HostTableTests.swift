@@ -26,7 +26,7 @@ import Testing
     "Name,Address,IP\na,1 Main Street,@5\nb,2 Main Street,@6",
     "Name,IP Address,IPv4 Address,IPv6 Address\na,@5/24,@5/24,fd00::5/64\nb,@6/24,@6/24,fd00::6/64",
     "#,Name,IP\n1,a,@5\n2,b,@6", "# my hosts\n#;Name;IP\n# old\n1;a;@5\n2;b;@6", "#\tName\tIP\n1\ta\t@5\n2\tb\t@6",
-    "#  Name  IP\n1  a     @5\n2  b     @6", "#name,ip\na,@5\nb,@6", "# ip,gateway\n@5,@1\n@6,@1",
+    "#  Name  IP\n1  a     @5\n2  b     @6", "#name,ip\na,@5\nb,@6", "#ip,gateway\n@5,@1\n@6,@1",
     "Name,Rack #,IP\na,3,@5\nb,4,@6", "Name,Notes (a;b|c),IP\na,x,@5\nb,y,@6", "name,ip # a, b\na,@5\nb,@6",
     "Name,\"IP\naddress\"\na,@5\nb,@6", "Hosts,,\n,,\nName,IP,Role\na,@5,x\nb,@6,y",
     "Name,IP\na,@5\nName,IP\nb,@6", "#TYPE Selected.VM\r\n\"Name\",\"IP\"\r\n\"a\",\"@5\"\r\n\"b\",\"@6\"\r\n",
@@ -116,9 +116,9 @@ import Testing
       ("| ID | Name | Networks |\n| 1 | a | lan=@5 |\n| 2 | b | lan=@6 |", "@5 @6", "networks"),
       ("Name,Build\na,1.2.3.4", "1.2.3.4", "build"), ("Name,Gateway\na,@1\nb,@1", "a b", "name"),
       ("Name,Notes\na,at @5\nb,at @6", "a b", "name"), ("VM,Host\na,x\nb,y", "x y", "host"),
-      ("Name,Target\na,a.example\nb,b.example", "a b", "name"), ("a,@5\nb,@6", "@5 @6", "2"),
-      ("a,@5,255.0.0.0,@1\nb,@6,255.0.0.0,@1", "@5 @6", "2"), ("@5;@1\n@6;@1", "@5 @6", "1"),
-      ("@5\t198.51.100.1\n@6\t198.51.100.2", "@5 @6", "1"), ("ID  PRIVATE NET\n1   @5 (lan)", "@5", "privatenet"),
+      ("Name,Target\na,a.example\nb,b.example", "a b", "name"),
+      ("a,@5,255.0.0.0,@1\nb,@6,255.0.0.0,@1", "@5 @6", "2"),
+      ("ID  PRIVATE NET\n1   @5 (lan)", "@5", "privatenet"),
       ("a  Ready  @5\nb  Ready  @6", "@5 @6", "3"),
     ])
   func guess(table: String, found: String, path: String) async {
@@ -146,6 +146,10 @@ import Testing
       ("a: @5\nb: @6", "b", "@6"), ("count: 1\nip: [@5, @6]", "ip", "@5 @6"), ("IP\n@5", "ip", "@5"),
       ("version: 1\nnodes:\n  - @5\n  - @6", "nodes", "@5 @6"), ("Exported: today\nName,LAN\na,@5", "lan", "@5"),
       ("servers:\n  [@5, @6]\nagents:\n  [@7]", "servers", "@5 @6"),
+      ("@5:1,@6:1\n@5:2,@6:2", nil, "@5:1 @6:1 @5:2 @6:2"), ("@5, @6, @7\n@8, @6", nil, "@5 @6 @7 @8 @6"),
+      ("@5, @6\n@7, localhost", nil, "@5 @6 @7 localhost"), ("# IP, comma separated\n@5,@6\n@7,@8", nil, "@5 @6 @7 @8"),
+      ("# IPv4, IPv6\n@5,fd00::5\n@6,fd00::6", nil, "@5 fd00::5 @6 fd00::6"), ("a,@5\nb,@6", "2", "@5 @6"),
+      ("# ip,gateway\n@5,@1\n@6,@1", "ip", "@5 @6"), ("@5;@1\n@6;@1", "1", "@5 @6"),
       ("VM,Role\na,web\nb,db", nil, "a b"),
     ])
   func otherText(text: String, path: String?, found: String) async {
@@ -164,6 +168,10 @@ import Testing
       ("Name,IP\na,@5\n(1 row)", "@5", "line 3: the row does not fit"),
       ("Label,BMC IP\na,@15\nb,@16", "", "has no column of hosts"), ("Name,IP\na,\nb,", "", "contains no address"),
       ("@5 255.255.255.0", "@5", "'255.255.255.0' is a netmask"), ("NAME\nalpha\nbeta", "alpha beta", "as a title"),
+      ("a,@5\nb,@6", "@5 @6 a b", "as with path=2"), ("@1;@5\n@1;@6", "@1 @5 @1 @6", "as with path=2"),
+      ("# private IPs, public IPs\n@5,198.51.100.1\n@6,198.51.100.2", "@5 198.51.100.1 @6 198.51.100.2", "path=1"),
+      ("Dkron servers, production\n@5, @6\n@7, @8", "@5 @6 @7 @8", "as a title"),
+      ("@5, @6\n@7, @888", "@5 @6 @7", "line 2: "),
       ("Rechner;Rolle\na;b", "a b", "as a title"),
       ("a\nb\nc\nd\ne\nf\nname,ip\ng,@5", "@5 a b c d e f name ip g", "line 7 looks like the titles of a table"),
       ("host a\n  hostname @5", "@5 host a hostname", "line 2 is read as several hosts"),

@@ -35,7 +35,7 @@ struct HostList: Sendable {
   private var content: Content = .hosts([])
 
   private enum Content {
-    case text(String)
+    case text(String, warning: String? = nil)
     case table(HostTable)
     case document(JSONValue)
     case hosts([ListedHost])
@@ -95,6 +95,7 @@ struct HostList: Sendable {
     }
     if isYAML || Self.looksLikeYAML(start) || Self.hasKey(path?.first, in: text) { return try read(yaml(bytes)) }
     let layout = TableLayout.find(in: text, path: name)
+    if path == nil, let layout, layout.isList { return .text(text, warning: layout.listWarning) }
     if let table = layout.flatMap({ HostTable($0, path: name) }) { return .table(table) }
     let beginsWithKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false
     if path != nil, beginsWithKey || layout == nil { return try read(yaml(bytes)) }
@@ -116,9 +117,10 @@ struct HostList: Sendable {
     var hosts: any IteratorProtocol<ListedHost>
     var page = SeedPage(rowCount: 0, origin: source)
     switch content {
-    case .text(let text):
+    case .text(let text, let warning):
       let reader = HostsInText(text)
       (hosts, page.warnings) = (reader, reader.warnings.map { "\(source), \($0)" })
+      if let warning { page.warnings.append("\(source): \(warning)") }
     case .table(let table):
       hosts = table
       page.warnings = table.warning.map { ["\(source): \($0)"] } ?? []

@@ -83,6 +83,13 @@ struct HostsInText: IteratorProtocol {
     return words.count > 1 || ColumnTitle(words.joined()).isKnown ? 1 : 0
   }
 
+  /// Returns whether at least half of the words are addresses, and not every line has something that is no host.
+  static func isList(_ lines: some Sequence<TextLine>) -> Bool {
+    let rows: [[String]] = lines.map(\.firstWords)
+    return rows.joined().count(where: TextLine.isAddress) * 2 >= rows.joined().count
+      && rows.contains { $0.allSatisfy { (try? ListedHost(host: $0).result()) != nil } }
+  }
+
   /// Returns whether each line has one address, and otherwise only names.
   static func isHostsFile(_ lines: some Sequence<TextLine>) -> Bool {
     lines.allSatisfy { line in

@@ -35,9 +35,6 @@ struct TableColumn: Sendable {
     values.contains { TextLine(number: 0, whole: $0[...]).firstWords.contains(where: TextLine.isAddress) }
   }
 
-  /// Whether all cells have different addresses, as in a list with several hosts on each line.
-  var hasOnlyDistinctAddresses: Bool { Set(addresses.joined()).count == values.count { !$0.isEmpty } }
-
   /// Whether several rows all have the same value, as they do for a gateway or a bastion.
   var isShared: Bool { addressCount > 1 && Set(values).subtracting([""]).count == 1 }
 

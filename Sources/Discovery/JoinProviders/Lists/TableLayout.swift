@@ -12,6 +12,8 @@ struct TableLayout: Sendable {
   let titles: [ColumnTitle]
   /// The text below the titles.
   let lines: TextLine.Reader
+  /// Whether the text is also a plain list, which it stays unless `path=` chooses a column.
+  private(set) var isList: Bool = false
 
   /// Returns the layout that explains a text best; nil if it is no table. `path` counts as a known title.
   static func find(in text: String, path: String?) -> TableLayout? {
@@ -43,6 +45,18 @@ struct TableLayout: Sendable {
 
   func columns(in rows: [TableSyntax.Row]) -> [TableColumn] {
     titles.enumerated().map { TableColumn($0.offset, title: $0.element, rows: rows) }
+  }
+
+  /// Why a plain list may be meant as a table; nil if its columns are all alike.
+  var listWarning: String? {
+    let rows = rows(limit: Self.sampleSize)
+    guard rows.allSatisfy({ $0.cells.count == titles.count }) else { return nil }
+    let columns = columns(in: rows).filter { !$0.isEmpty }
+    guard columns.contains(where: { $0.isShared || $0.addressCount == 0 || $0.isPrivate != columns[0].isPrivate }),
+      let choice = HostColumn(among: columns)
+    else { return nil }
+    return "every word is read as a host, but the lines look like a table; choose a column, as with "
+      + "\(choice.column.option), or write one host on each line"
   }
 
   /// Returns whether a row has text to the right of the last column.
@@ -84,6 +98,9 @@ struct TableLayout: Sendable {
     let rows = rows(limit: Self.sampleSize)
     let columns = columns(in: rows)
     let addresses = columns.filter(\.hasAddresses)
+    // Above rows that have only addresses, a comment or a line of unknown words describes a plain list.
+    let isDescription = knownCount == 0 || header.whole.drop(while: \.separatesWords).hasPrefix("# ")
+    if isDescription, !isNamed, columns.allSatisfy({ $0.hasAddresses || $0.isEmpty }) { return nil }
     let hasTitledAddresses = addresses.contains { $0.title.isKnown }
     let misfits = rows.count { $0.cells.count < titles.count || $0.cells.contains(nil) || hasExtraCells($0) }
     let isRegular = !rows.isEmpty && misfits * 2 < rows.count
@@ -130,7 +147,7 @@ struct TableLayout: Sendable {
 
   // MARK: - Tables without titles
 
-  /// Returns the layout of rows that have an address in the same place, and are neither a list nor a hosts file.
+  /// Returns the layout of rows that have an address in the same place, and are not a hosts file.
   private static func withoutTitles(_ text: String) -> TableLayout? {
     var lines = TextLine.Reader(text)
     let start = lines
@@ -143,13 +160,14 @@ struct TableLayout: Sendable {
       let syntax = TableSyntax(separator)
       let cells = syntax.row(from: content, rest: &rest).cells
       guard cells.count(where: { $0 != "" }) > 1 else { return nil }
-      let layout = TableLayout(syntax: syntax, titles: cells.map { _ in "" }, lines: start)
+      var layout = TableLayout(syntax: syntax, titles: cells.map { _ in "" }, lines: start)
       let rows = layout.rows(limit: HostsInText.sampleSize)
       let columns = layout.columns(in: rows)
       let isTable =
         rows.count > 1 && rows.allSatisfy { $0.cells.count > 1 } && columns.contains { $0.addressCount == rows.count }
-      let isList = columns.allSatisfy { $0.hasOnlyDistinctAddresses && $0.isPrivate == columns[0].isPrivate }
-      return isTable && !isList ? layout : nil
+      guard isTable else { return nil }
+      layout.isList = HostsInText.isList(start.prefix(sampleSize))
+      return layout
     }.first
   }
 }
