@@ -150,6 +150,7 @@ import Testing
       ("@5, @6\n@7, localhost", nil, "@5 @6 @7 localhost"), ("# IP, comma separated\n@5,@6\n@7,@8", nil, "@5 @6 @7 @8"),
       ("# IPv4, IPv6\n@5,fd00::5\n@6,fd00::6", nil, "@5 fd00::5 @6 fd00::6"), ("a,@5\nb,@6", "2", "@5 @6"),
       ("# ip,gateway\n@5,@1\n@6,@1", "ip", "@5 @6"), ("@5;@1\n@6;@1", "1", "@5 @6"),
+      ("ip,port\nlocalhost,8946", nil, "localhost:8946"),
       ("VM,Role\na,web\nb,db", nil, "a b"),
     ])
   func otherText(text: String, path: String?, found: String) async {
@@ -164,7 +165,10 @@ import Testing
       ("Name,Notes,IP\na,\"open,@5\nb,\"x\",@6", "@6", "line 2: a quote is not closed"),
       ("Name,Notes,IP\na,\"x\ny\",@5\nb,x, y,@6", "@5", "line 4: the row does not fit"),
       ("Name,Gateway,IP\na,@1,@5\nb,c,@1,@6", "@5", "line 3: the row does not fit"),
-      ("Name,IP\na,@5\nb,DHCP", "@5", "line 3: 'DHCP' is not an IP address"),
+      ("Name,IP\na,@5\nb,DHCP", "@5 dhcp", "line 3: 'DHCP' is not an IP address"),
+      ("ip,note\n@5,\"5 disk\n@6,x\n@7,19\"\n@8,y", "@5 @8", "line 3 looks like a row"),
+      ("ip,note\r\n@5,\"\r\n@6,\"\r\n@7,x", "@5 @7", "line 3 looks like a row"),
+      ("name, note, ip\na, \"5 disk, @5\nb, 19\", @6", "@6", "line 2 looks like a row"),
       ("Name,IP\na,@5\n(1 row)", "@5", "line 3: the row does not fit"),
       ("Label,BMC IP\na,@15\nb,@16", "", "has no column of hosts"), ("Name,IP\na,\nb,", "", "contains no address"),
       ("@5 255.255.255.0", "@5", "'255.255.255.0' is a netmask"), ("NAME\nalpha\nbeta", "alpha beta", "as a title"),

@@ -26,6 +26,8 @@ struct HostList: Sendable {
   static let hostLimit = JSONLimits.elements
   /// The number of hosts after which the lookup can end, because of its deadline or its option `max`.
   private static let pageSize = 10_000
+  /// The number of warnings on a page after which those about single rows are left out.
+  private static let warningLimit: Int = 5
   private static let columnRemedy: String = "set path= to the title or the number of the column with the hosts"
   private static let sizeRemedy = "list only the members of one cluster"
 
@@ -138,6 +140,9 @@ struct HostList: Sendable {
       count += 1
       if count > Self.hostLimit { throw tooLong }
       page.rowCount += 1
+      if let warning = host.warning, page.warnings.count < Self.warningLimit {
+        page.warnings.append("\(source), \(warning)")
+      }
       do throws(ListedHost.Mistake) {
         page.add(try host.result())
         hasAddress = hasAddress || !page.seeds.isEmpty || !page.hosts.isEmpty

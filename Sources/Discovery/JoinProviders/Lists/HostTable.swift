@@ -7,7 +7,7 @@ struct HostTable: IteratorProtocol, Sendable {
 
   private let layout: TableLayout
   private let host: TableColumn
-  /// Whether a word in the column of hosts is a remark, such as `DHCP`, and not a name.
+  /// Whether a word in the column of hosts may be a remark, such as `DHCP`, and not a name.
   private let expectsAddresses: Bool
   private let port: Int?
   private let name: Int?
@@ -36,10 +36,16 @@ struct HostTable: IteratorProtocol, Sendable {
 
   mutating func next() -> ListedHost? {
     while pending.isEmpty, let line = lines.next() {
+      let following = lines
       let row = layout.syntax.row(from: line, rest: &lines)
       // Exports that are joined together repeat the titles.
       if !host.title.key.isEmpty, row[host.index] == host.title.text { continue }
       pending = hosts(in: row).reversed()
+      if lines.number > line.number, let number = enclosedRow(in: row, from: line, following: following) {
+        pending[0].warning =
+          "line \(number) looks like a row, but is a part of a cell in quotes that begins in line \(line.number); "
+          + "if it is a row, put that cell in quotes of its own, and write \"\" for the quote in it"
+      }
     }
     return pending.popLast()
   }
@@ -58,14 +64,39 @@ struct HostTable: IteratorProtocol, Sendable {
       return invalid("the row does not fit the columns of the table", remedy: "correct the row, or write # before it")
     }
     let addresses = TableColumn.addresses(in: text)
-    if expectsAddresses, !text.isEmpty, text.allSatisfy({ $0.isLetter || $0 == " " || $0 == "-" }) {
-      return invalid("'\(text.prefix(60))' is not an IP address", remedy: "write the address, or leave the cell empty")
+    if expectsAddresses, !text.isEmpty, TableColumn.isWord(text) {
+      var result = ListedHost(host: text, port: value(port), name: value(name), line: row.line)
+      result.warning =
+        "line \(row.line): '\(text.prefix(60))' is not an IP address, and is read as a host name; "
+        + "if it is a remark, leave the cell empty"
+      return [result]
     }
     // Each network card has a link-local address too, which only its own link can reach.
     let routable = addresses.count > 1 ? addresses.filter { IPAddress($0)?.isLinkLocal != true } : addresses
     return (routable.isEmpty ? [text] : routable).map {
       ListedHost(host: $0, port: value(port), name: value(name), line: row.line)
     }
+  }
+
+  /// Returns the number of a line in a row with line breaks that has another address in the column of hosts.
+  /// Two stray quotes, such as marks for inches, enclose the rows between them.
+  private func enclosedRow(in row: TableSyntax.Row, from first: TextLine, following: TextLine.Reader) -> Int? {
+    guard case .character(let separator) = layout.syntax.separator else { return nil }
+    let own = TableColumn.addresses(in: TableColumn.value(of: row[host.index] ?? ""))
+    // A sentence has a space after its commas. A row has one only if the table is written that way.
+    let isPadded = first.whole.prefix { $0 != "\"" }.contains("\(separator) ")
+    var rest = following
+    var next: Substring? = first.whole
+    while let line = next {
+      let cells = line.split(separator: Character(separator), omittingEmptySubsequences: false)
+      if cells.count > max(host.index, 1), isPadded || !cells[host.index].hasPrefix(" "),
+        !TableColumn.addresses(in: String(cells[host.index])).allSatisfy(own.contains)
+      {
+        return rest.number
+      }
+      next = rest.number < lines.number ? rest.nextOfAnyKind() : nil
+    }
+    return nil
   }
 
   /// Returns whether a separator without quotes may have moved the host to the right.

@@ -14,6 +14,8 @@ struct ListedHost: Sendable {
   let line: Int?
   /// The mistake in the text around the host, if there is one.
   var mistake: Mistake?
+  /// Why the text around the host may have another meaning.
+  var warning: String?
 
   init(host: String?, port: String? = nil, name: String? = nil, line: Int? = nil) {
     func shortened(_ text: String?) -> String? {

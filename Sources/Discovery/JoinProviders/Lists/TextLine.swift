@@ -14,13 +14,14 @@ struct TextLine: Sendable {
     var hasSemicolonColumns: Bool = false
     /// The last comments between the line that `next` has returned and the one before it.
     private(set) var comments: [TextLine] = []
+    /// The number of the last line that has been read.
+    private(set) var number: Int = 0
 
     private let text: String
     /// The text after `offset`. An iterator is many times faster than slices.
     private var rest: String.UnicodeScalarView.Iterator
     /// The number of bytes that have been read.
     private var offset: Int = 0
-    private var number: Int = 0
     private var lastLineBreak: Unicode.Scalar?
 
     init(_ text: String) {
