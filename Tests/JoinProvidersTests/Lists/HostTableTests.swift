@@ -176,6 +176,7 @@ import Testing
       ("# private IPs, public IPs\n@5,198.51.100.1\n@6,198.51.100.2", "@5 198.51.100.1 @6 198.51.100.2", "path=1"),
       ("Dkron servers, production\n@5, @6\n@7, @8", "@5 @6 @7 @8", "as a title"),
       ("@5, @6\n@7, @888", "@5 @6 @7", "line 2: "),
+      ("name\(String(repeating: ",", count: 4000))ip\na", "a", "only the first 256 columns are read"),
       ("Rechner;Rolle\na;b", "a b", "as a title"),
       ("a\nb\nc\nd\ne\nf\nname,ip\ng,@5", "@5 a b c d e f name ip g", "line 7 looks like the titles of a table"),
       ("host a\n  hostname @5", "@5 host a hostname", "line 2 is read as several hosts"),

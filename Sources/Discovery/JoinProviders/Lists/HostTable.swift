@@ -25,7 +25,10 @@ struct HostTable: IteratorProtocol, Sendable {
       others.compactMap { column in rank(column.title).map { ($0, column.index) } }.min { $0 < $1 }?.1
     }
     self.layout = layout
-    warning = choice.doubt
+    warning =
+      layout.hasIgnoredTitles && path == nil
+      ? "only the first \(TableLayout.columnLimit) columns are read; confirm the hosts with \(choice.column.option)"
+      : choice.doubt
     host = choice.column
     expectsAddresses =
       choice.column.title.key.contains("ip") || choice.column.hasAddresses && !choice.column.title.isKnown

@@ -6,10 +6,18 @@ struct TableLayout: Sendable {
   private static let sampleSize: Int = 20
   /// The maximum length of the line with the titles, in bytes.
   private static let headerLimit: Int = 4096
+  /// The number of bytes after which no more rows are read to decide between layouts.
+  private static let sampleByteLimit: Int = 32 << 10
+  /// The maximum number of columns among which the hosts are found.
+  static let columnLimit: Int = 256
 
   let syntax: TableSyntax
   /// The titles, which are all empty if the table has none.
   let titles: [ColumnTitle]
+  /// The number of columns, including those beyond `columnLimit`.
+  private let width: Int
+  /// Whether a column beyond `columnLimit` has a title.
+  let hasIgnoredTitles: Bool
   /// The text below the titles.
   let lines: TextLine.Reader
   /// Whether the text is also a plain list, which it stays unless `path=` chooses a column.
@@ -35,11 +43,15 @@ struct TableLayout: Sendable {
     return scored.max { $0.score.lexicographicallyPrecedes($1.score) }?.layout ?? withoutTitles(text)
   }
 
-  /// Returns the first rows.
-  func rows(limit: Int) -> [TableSyntax.Row] {
+  /// Returns the first rows. The row that reaches `byteLimit` is the last one.
+  func rows(limit: Int, byteLimit: Int = .max) -> [TableSyntax.Row] {
     var lines = lines
     var rows: [TableSyntax.Row] = []
-    while rows.count < limit, let line = lines.next() { rows.append(syntax.row(from: line, rest: &lines)) }
+    var byteCount = 0
+    while rows.count < limit, byteCount < byteLimit, let line = lines.next() {
+      rows.append(syntax.row(from: line, rest: &lines))
+      byteCount += line.whole.utf8.count
+    }
     return rows
   }
 
@@ -50,7 +62,7 @@ struct TableLayout: Sendable {
   /// Why a plain list may be meant as a table; nil if its columns are all alike.
   var listWarning: String? {
     let rows = rows(limit: Self.sampleSize)
-    guard rows.allSatisfy({ $0.cells.count == titles.count }) else { return nil }
+    guard rows.allSatisfy({ $0.cells.count == width }) else { return nil }
     let columns = columns(in: rows).filter { !$0.isEmpty }
     guard columns.contains(where: { $0.isShared || $0.addressCount == 0 || $0.isPrivate != columns[0].isPrivate }),
       let choice = HostColumn(among: columns)
@@ -60,11 +72,13 @@ struct TableLayout: Sendable {
   }
 
   /// Returns whether a row has text to the right of the last column.
-  func hasExtraCells(_ row: TableSyntax.Row) -> Bool { row.cells.dropFirst(titles.count).contains { $0 != "" } }
+  func hasExtraCells(_ row: TableSyntax.Row) -> Bool { row.cells.dropFirst(width).contains { $0 != "" } }
 
   private init(syntax: TableSyntax, titles: [String], lines: TextLine.Reader) {
     self.syntax = syntax
-    self.titles = titles.map(ColumnTitle.init)
+    self.titles = titles.prefix(Self.columnLimit).map(ColumnTitle.init)
+    width = titles.count
+    hasIgnoredTitles = titles.dropFirst(Self.columnLimit).contains { !$0.isEmpty }
     var lines = lines
     lines.hasSemicolonColumns = syntax.separator == .character(";")
     self.lines = lines
@@ -95,17 +109,19 @@ struct TableLayout: Sendable {
     guard titles.count > 1 || isNamed,
       !titles.contains(where: { $0.text.hasPrefix(":") || !TableColumn.addresses(in: $0.text).isEmpty })
     else { return nil }
-    let rows = rows(limit: Self.sampleSize)
+    let mayBeComment = titles.contains { $0.text.contains("#") }
+    if mayBeComment, knownCount == 0 { return nil }
+    let rows = rows(limit: Self.sampleSize, byteLimit: Self.sampleByteLimit)
     let columns = columns(in: rows)
     let addresses = columns.filter(\.hasAddresses)
     // Above rows that have only addresses, a comment or a line of unknown words describes a plain list.
     let isDescription = knownCount == 0 || header.whole.drop(while: \.separatesWords).hasPrefix("# ")
     if isDescription, !isNamed, columns.allSatisfy({ $0.hasAddresses || $0.isEmpty }) { return nil }
     let hasTitledAddresses = addresses.contains { $0.title.isKnown }
-    let misfits = rows.count { $0.cells.count < titles.count || $0.cells.contains(nil) || hasExtraCells($0) }
+    let misfits = rows.count { $0.cells.count < width || $0.cells.contains(nil) || hasExtraCells($0) }
     let isRegular = !rows.isEmpty && misfits * 2 < rows.count
-    if titles.contains(where: { $0.text.contains("#") }) {
-      guard isRegular, knownCount > 0, !header.content.isEmpty || isHeaderNotComment(rows) else { return nil }
+    if mayBeComment {
+      guard isRegular, !header.content.isEmpty || isHeaderNotComment(rows) else { return nil }
     }
     if syntax.separator == .space, titles.count > 1, !header.whole.contains("  "), !header.whole.contains("\t") {
       // `IP address` and `Our host list` are titles of the whole text.
