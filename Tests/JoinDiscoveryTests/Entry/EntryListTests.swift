@@ -32,7 +32,10 @@ struct EntryListTests {
     "In a flag, a host after a query is a separate entry unless the last option of the query takes a list or a secret",
     arguments: [
       ("provider=dummy tag_key=a,10.0.0.1, c.example:1", ["provider=dummy tag_key=a", "10.0.0.1", "c.example:1"]),
-      ("provider=dummy tag_key=a,b:8946,c", ["provider=dummy tag_key=a", "b:8946", "c"]),
+      ("provider=dummy tag_key=a,b.example:8946,c", ["provider=dummy tag_key=a", "b.example:8946", "c"]),
+      ("provider=dummy port=8946,node-1", ["provider=dummy port=8946", "node-1"]),
+      ("provider=dummy addr_type=private_v4,c.example", ["provider=dummy addr_type=private_v4", "c.example"]),
+      ("provider=dummy tag_key=http://a:1/x,10.0.0.5", ["provider=dummy tag_key=http://a:1/x", "10.0.0.5"]),
       ("provider=dummy tag_key=a,[fd00::1]", ["provider=dummy tag_key=a", "[fd00::1]"]),
       ("provider=dummy,c.example", ["provider=dummy", "c.example"]),
       (#"provider=dummy tag_key="a=b",dkron-1, dkron-2"#, [#"provider=dummy tag_key="a=b""#, "dkron-1", "dkron-2"]),
@@ -53,7 +56,7 @@ struct EntryListTests {
     "In a flag, text after a comma that may continue the last value is refused, with both spellings",
     arguments: [
       ("us-central1-a", "us-central1-b"), ("a.example", "b.example"), ("a", "b,10.0.0.1"), ("10.0.0.1", "10.0.0.2"),
-      ("a:1", "b:2"),
+      ("a:1", "b:2"), ("web", "db:5432"),
     ])
   func ambiguousComma(value: String, rest: String) throws {
     func parse(_ text: String) throws -> [String] { try EntryList.parse(text, using: .test, splitsTrailingHosts: true) }

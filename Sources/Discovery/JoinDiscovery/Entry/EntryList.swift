@@ -70,9 +70,15 @@ package enum EntryList {
       !option.isSecret
     else { return [] }
     guard !isQuoted, let first = possibleHosts.first(where: { !$0.isEmpty }) else { return possibleHosts }
-    // Zones, regions and tags have hyphens and dots, too. Only an address or a port sets a host apart from a value.
-    if hasAddressOrPort(first), !hasAddressOrPort(last.value), !last.value.contains(":") { return possibleHosts }
-    throw commaError(after: last, before: possibleHosts, mask: EntryMask(registry, pairs: entry.pairs))
+    let rest = possibleHosts.filter { !$0.isEmpty }.joined(separator: ",")
+    let mayBeOneValue = option.accepts("\(last.value),\(rest)")
+    // A second valid value, as in `region=eu-west-1,eu-west-2`, may be meant as a list that the option does not take.
+    if !mayBeOneValue, !option.accepts(first) { return possibleHosts }
+    // Zones, regions and tags have hyphens, dots and colons, too. A tag such as `db:5432` only resembles a host.
+    let isClearlyHost = hasAddressOrPort(first) && (first.contains(".") || first.count { $0 == ":" } > 1)
+    if isClearlyHost, !hasAddressOrPort(last.value) { return possibleHosts }
+    throw commaError(
+      after: last, before: rest, mayBeOneValue: mayBeOneValue, mask: EntryMask(registry, pairs: entry.pairs))
   }
 
   private static func hasAddressOrPort(_ text: String) -> Bool {
@@ -96,17 +102,19 @@ package enum EntryList {
   // MARK: - Errors
 
   /// Returns the error for words after the last value of a query, with the spelling for each of their meanings.
-  private static func commaError(after pair: EntryPair, before words: [String], mask: EntryMask) -> EntryError {
+  private static func commaError(
+    after pair: EntryPair, before rest: String, mayBeOneValue: Bool, mask: EntryMask
+  ) -> EntryError {
     let key = mask.redactedKey(pair.key)
-    let rest = words.filter { !$0.isEmpty }.joined(separator: ",")
     let whole = EntryPair(key: pair.key, value: "\(pair.value),\(rest)")
     let isShown = mask.redacted(whole).value == whole.value && whole.value.count <= 100
     let hosts = isShown ? rest : "HOST"
     let value = EntrySyntax.quoted(isShown ? whole.value : EntryMask.ellipsis)
+    let oneValue = mayBeOneValue ? "one value in quotes (\(key)=\(value)), " : ""
     return EntryError(
       .malformed, "the comma after \(key) may continue its value, or begin a host",
-      remedy: "write a host before the query (\(hosts),provider=\(EntryMask.ellipsis)), one value in quotes "
-        + "(\(key)=\(value)), or one query for each of several values")
+      remedy: "write a host before the query (\(hosts),provider=\(EntryMask.ellipsis)), \(oneValue)"
+        + "or one query for each of several values")
   }
 
   private static func arrayError(_ text: String, using registry: ProviderRegistry) -> EntryError {
