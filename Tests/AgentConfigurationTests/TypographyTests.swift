@@ -21,6 +21,7 @@ struct TypographyTests {
     (flag("serf-rpc-auth", "‘canary’"), "quote ‘"), (secret("“canary”\n"), "/secret is in typographic quotes"),
     (TestMachine(environment: ["DKRON_TAGS": "a=“b c” d=e"]), "quote “"),
     (TestMachine(environment: ["DKRON_DATA_DIR": "\"/a”"]), "quote ”"), (.file("data-dir: «/a»"), "quote «"),
+    (.file("tags:\n  a: “canary #1”"), "quote “"), (.file("tags: {a: «canary»}"), #"as a list of name="value""#),
     (.file("tags:\n  a: “canary”"), "quote “"), (.file("tags:\n  “a”: b"), "quote “"),
     (.file(#"{"cluster-label": "“a”"}"#, at: "dkron.json"), "quote “"), (.file("data-dir: \"/a”"), "quote ”"),
     (.file("retry-join: [{provider: aws, tag_key: “a”}]"), "tag_key begins or ends with the typographic quote “"),
@@ -65,6 +66,7 @@ struct TypographyTests {
       secret("«a"), secret("a»"), flag("serf-rpc-auth", "a“b”c"), flag("retry-join", "provider=aws tag_key=\"“a”\""),
       .file("retry-join:\n  - provider=aws tag_key=\"a\" # \"b\""), .file("tags:\n  owner: Kim's # it's her"),
       .file("retry-join:\n  - 'provider=aws tag_key=\"a #1: b\"'"), .file("retry-join: [provider=aws tag_key=a, b]"),
+      .file("tags: {team: \"«Nord» site\"}"), .file("tags:\n  city: ’s-Hertogenbosch"), .file("tags:\n  - a=\"«b»\""),
       .file("retry-join: [provider=aws tag_key=a,10.0.0.5]"), .file("retry-join: [fd00::1]"),
     ])
   func accepted(machine: TestMachine) {

@@ -14,7 +14,7 @@ extension ConfigNode {
         throw ValueError(
           "the tag name \(name.quotedExcerpt) begins with a quote", remedy: "write name=value", at: origin)
       }
-      if let stray = name.strayCharacter { throw Self.tagError(about: stray, at: origin) }
+      if let stray = name.strayCharacter { throw Self.tagError(about: stray, remedy: "remove it", at: origin) }
       tags[name] = value
     }
     return tags
@@ -38,7 +38,11 @@ extension ConfigNode {
             remedy: "move it to the top level of the file", at: field.keyOrigin)
         }
         let value = field.value.isNull ? "" : try field.value.uncheckedString()
-        if let stray = value.strayCharacter { throw Self.tagError(about: stray, at: field.keyOrigin) }
+        if let stray = value.strayCharacter, !Self.beginsWithQuotation(value) {
+          throw Self.tagError(
+            about: stray, remedy: #"remove it; if it belongs to the value, write the tags as a list of name="value""#,
+            at: field.keyOrigin)
+        }
         tags.append((field.key, value, field.keyOrigin))
       }
     }
@@ -67,18 +71,26 @@ extension ConfigNode {
       }
       // Straight quotes around the value say that all of it is meant.
       if let stray = String(sides[0]).trimmed.strayCharacter ?? String(sides[1]).trimmed.strayCharacter {
-        throw Self.tagError(about: stray, at: origin)
+        throw Self.tagError(
+          about: stray, remedy: #"remove it; if it belongs to the value, write name="value""#, at: origin)
       }
       tags.append((String(sides[0]).trimmed, QuotedText.string(in: String(sides[1])) ?? "", origin))
     }
     return tags
   }
 
+  /// Returns whether a value only begins with a quotation or an apostrophe, like `«Nord» site` and `’s-Hertogenbosch`.
+  /// A quote that is never closed may be what YAML has left of `“db #1”`.
+  private static func beginsWithQuotation(_ value: String) -> Bool {
+    let scalars = value.unicodeScalars
+    guard let first = scalars.first, let last = scalars.last, first.isTypographicQuote else { return false }
+    if last.isTypographicQuote || last.isHidden || last == "\"" || last == "'" { return false }
+    return first == "’" || scalars.dropFirst().contains { $0.isTypographicQuote && ($0 != "’" || first == "‘") }
+  }
+
   /// Returns the error for a character around a name or value. It shows neither, since a tag may be a misplaced secret.
-  private static func tagError(about stray: Unicode.Scalar, at origin: SettingOrigin) -> ValueError {
-    ValueError(
-      "the name or value of a tag begins or ends with \(stray.nameInMessages)",
-      remedy: #"remove it; if it belongs to the value, write name="value""#, at: origin)
+  private static func tagError(about stray: Unicode.Scalar, remedy: String, at origin: SettingOrigin) -> ValueError {
+    ValueError("the name or value of a tag begins or ends with \(stray.nameInMessages)", remedy: remedy, at: origin)
   }
 
   private func tagList(json text: String) throws(ValueError) -> [Tag] {
