@@ -43,6 +43,7 @@ struct TypographyTests {
     (.file("retry-join:\n  - provider=aws tag_key=\"canary: b\""), "before ': ' as a key"),
     (.file("retry-join: provider=aws tag_key=\"a: b\""), "before ': ' as a key"),
     (.file("tags:\n  - note='a #1'"), "as a comment"), (.file("tags:\r\n  - note=\"a: b\"\r\n"), "as a key"),
+    (.file("tags: [\(String(repeating: "é=b, ", count: 20_000))c=\"d,e\"]"), "at the comma"),
     (.file("retry-join: [provider=aws tag_key=\"a,b\"]"), "at the comma"),
     (.file("retry-join: [provider=aws tag_key=a region=eu-1,eu-2]"), "at the comma"),
   ]

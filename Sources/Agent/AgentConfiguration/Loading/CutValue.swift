@@ -5,10 +5,11 @@ import YAMLTree
 ///
 /// Quotes within a value, as in `tag_value="db #1"`, mean nothing to YAML. The file is valid, but has another meaning.
 struct CutValue {
-  private let lines: [Substring]
+  /// Arrays reach a column in constant time. One line may have thousands of values.
+  private let lines: [[Unicode.Scalar]]
 
   init(in file: ConfigFile) {
-    lines = file.isJSON ? [] : file.lines
+    lines = file.isJSON ? [] : file.lines.map { Array($0.unicodeScalars) }
   }
 
   /// Returns the error for the first such value, at any depth.
@@ -24,10 +25,10 @@ struct CutValue {
 
   private func error(for text: String, at origin: SettingOrigin) -> ValueError? {
     guard text.contains("="), case .file(_, let position) = origin, position.line <= lines.count else { return nil }
-    let line = Substring(lines[position.line - 1].unicodeScalars.dropFirst(position.column - 1))
+    let line = lines[position.line - 1].dropFirst(position.column - 1)
     // Otherwise, the value has quotes or several lines.
-    guard line.hasPrefix(text) else { return nil }
-    let rest = line.dropFirst(text.count).drop(while: \.isWhitespace)
+    guard line.starts(with: text.unicodeScalars) else { return nil }
+    let rest = line.dropFirst(text.unicodeScalars.count).drop(while: \.properties.isWhitespace)
     let isInQuotes = Self.openQuote(in: text).map { rest.contains($0) } ?? false
     let isQuery = text.hasPrefix("provider=") || text.hasPrefix("exec=")
     let remedy = "put the whole value in single quotes"
@@ -45,15 +46,17 @@ struct CutValue {
   }
 
   /// Returns the quote that begins the last value of a text such as `a="b" c="d`; nil if it is closed.
-  private static func openQuote(in text: String) -> Character? {
-    ["\"", "'"].first { quote in
-      text.lastIndex(of: quote).map { text[..<$0].hasSuffix("=") } == true && text.count { $0 == quote } % 2 == 1
+  private static func openQuote(in text: String) -> Unicode.Scalar? {
+    let scalars = text.unicodeScalars
+    return ["\"", "'"].first { quote in
+      scalars.lastIndex(of: quote).map { scalars[..<$0].last == "=" } == true && scalars.count { $0 == quote } % 2 == 1
     }
   }
 
   /// Returns whether the text after a comma begins with a word that is neither an IP address nor a query.
-  private static func mayContinueValue(_ text: Substring) -> Bool {
-    let word = String(text.prefix { !$0.isWhitespace && !",]\"'{".contains($0) })
+  private static func mayContinueValue(_ text: ArraySlice<Unicode.Scalar>) -> Bool {
+    let scalars = text.prefix { !$0.properties.isWhitespace && !",]\"'{".unicodeScalars.contains($0) }
+    let word = String(String.UnicodeScalarView(scalars))
     if case .address? = (try? HostPort(parsing: word))?.host { return false }
     return !word.isEmpty && !word.hasPrefix("provider=")
   }
