@@ -92,6 +92,7 @@ import Testing
       ("Name,IP,Host\na,203.0.113.5,@200\nb,203.0.113.6,@200", "203.0.113.5 203.0.113.6"),
       ("Name,IP,Server\na,203.0.113.5,@200\nb,203.0.113.6,@201", "203.0.113.5 203.0.113.6"),
       ("name,ip,bastion\na,203.0.113.5,@1\nb,203.0.113.6,@1", "203.0.113.5 203.0.113.6"),
+      ("name,address,public ip\na,2001:db8::5,203.0.113.5", "2001:db8::5"),
       ("name,address,host\na,a.example,@200\nb,b.example,@200", "a.example b.example"),
       ("NAME  IP      NODE\na     <none>  @5\nb     <none>  @6", ""),
     ])

@@ -62,7 +62,9 @@ struct TableColumn: Sendable {
     // A name may resolve to a private address, but a plain word may also be a town.
     let mayBePrivate =
       addressCount == 0 ? !values.allSatisfy(Self.isWord) : isPrivate && (title.namesAddresses || !isShared)
-    let qualities = [mayBePrivate, title.namesAddresses, title.isKnown, family != .v6, title.isPreferred]
+    let qualities = [
+      mayBePrivate, title.namesAddresses, title.isKnown, title.isGeneric, family != .v6, title.isPreferred,
+    ]
     // The address of a gateway or a server is the same in many rows.
     let distinctCount = addressCount == 0 ? Set(values).subtracting([""]).count : Set(addresses.joined()).count
     return qualities.map { $0 ? 1 : 0 } + [distinctCount]
