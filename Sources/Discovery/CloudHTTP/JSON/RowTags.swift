@@ -7,12 +7,17 @@ package struct RowTags: Decodable, Sendable {
   package private(set) var values: [String: String] = [:]
 
   package init(from decoder: any Decoder) throws {
-    // Some clouds ignore the letter case of names.
-    let wanted: [String]? = decoder.rowFilter?.tags.map { $0.key.lowercased() }
     let fields = try decoder.container(keyedBy: StringKey.self)
-    for key in fields.allKeys where wanted?.contains(key.stringValue.lowercased()) ?? true {
+    let wanted: [StringKey]? = decoder.rowFilter?.tags.map { StringKey(stringValue: $0.key) }
+    for key in wanted?.flatMap({ Self.spellings(of: $0, in: fields) }) ?? fields.allKeys {
       values[key.stringValue] = try Self.text(for: key, in: fields)
     }
+  }
+
+  /// Returns a name as the row writes it. Some clouds ignore its letter case.
+  private static func spellings(of name: StringKey, in fields: KeyedDecodingContainer<StringKey>) -> [StringKey] {
+    if fields.contains(name) { return [name] }
+    return fields.allKeys.filter { $0.stringValue.lowercased() == name.stringValue.lowercased() }
   }
 
   private static func text(for key: StringKey, in fields: KeyedDecodingContainer<StringKey>) throws -> String? {

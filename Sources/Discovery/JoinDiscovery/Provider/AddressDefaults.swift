@@ -49,5 +49,14 @@ extension AddressType {
       }
   }
 
-  fileprivate var setting: String { "addr_type=" + rawValue }
+  /// The text that selects this kind. It is needed for each machine, and a literal costs no allocation.
+  fileprivate var setting: String {
+    switch self {
+    case .privateV4: "addr_type=private_v4"
+    case .publicV4: "addr_type=public_v4"
+    case .privateV6: "addr_type=private_v6"
+    case .publicV6: "addr_type=public_v6"
+    case .hostname: "addr_type=hostname"
+    }
+  }
 }

@@ -1,3 +1,5 @@
+import CloudHTTP
+
 // These methods read a row and its nested objects with one type of keys. `JSONDecoder` then looks up no conformance for
 // each nested value, as it does for a `Decodable` type. A field that is missing or null gives nil or an empty list.
 extension KeyedDecodingContainer {
@@ -15,6 +17,10 @@ extension KeyedDecodingContainer {
 
   func objects(_ key: Key) throws -> [Self] {
     try list(key) { try $0.nestedContainer(keyedBy: Key.self) }
+  }
+
+  func rowTags(_ key: Key) throws -> RowTags? {
+    try hasValue(key) ? RowTags(from: superDecoder(forKey: key)) : nil
   }
 
   func list(_ key: Key) throws -> (any UnkeyedDecodingContainer)? {

@@ -116,7 +116,7 @@ enum Triton: DiscoveryProvider {
     var page = SeedPage(machines, origin: origin) { machine in
       guard filter.accepts(tags: machine.tags?.values) else { return .skipped(SkipReason.withoutTag) }
       guard machine.state == "running" else { return .skipped(SkipReason.notRunning) }
-      let addresses = IPAddress.all(in: [machine.primaryIp] + (machine.ips ?? []))
+      let addresses: [IPAddress] = machine.addresses
       if filter.usesDefaultAddress, !addresses.isEmpty, !addresses.contains(where: \.isPrivate) {
         return .skipped(onlyPublicReason)
       }
