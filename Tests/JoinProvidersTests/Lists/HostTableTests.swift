@@ -62,6 +62,9 @@ import Testing
       + "b     true         @6                   RUNNING",
     "NAME   RESTARTS     IP         NODE   NOMINATED NODE\na      2 (3h ago)   @5   x      <none>\n"
       + "b      0            @6   y      <none>\nc      0            <none>     y      <none>",
+    "NAME   RESTARTS     IP         NODE   NOMINATED NODE   READINESS GATES\n"
+      + "a      2 (3h ago)   @5   x      <none>           <none>\n"
+      + "b      0            @6   y      <none>           <none>",
     "\r\nName State   IPAddresses\r\n---- -----   -----------\r\na    Running {@5, fe80::1}\r\n"
       + "c    Off     {}\r\nb    Running {@6}\r\n",
     "NAME   STATE     IP\na      running   @5\nc      off\nb      running   @6", "Name Status IP\na up @5\nb up @6",

@@ -31,12 +31,16 @@ struct TableSyntax: Sendable {
   let separator: Separator
   /// The position of each title, if white space separates them.
   private var offsets: [Int] = []
+  /// The position that a complete row reaches. The last title may have several words, as `READINESS GATES` has.
+  private var lastOffset: Int = 0
 
   /// Creates the syntax of the rows below a line of titles, or of a table without one.
   init(_ separator: Separator, titles: Substring? = nil) {
     self.separator = separator
     if case .character = separator { return }
-    offsets = titles.map { split(Array($0.unicodeScalars)[...]).map(\.startIndex) } ?? []
+    guard let titles = titles.map({ Array($0.unicodeScalars) }) else { return }
+    offsets = split(titles[...]).map(\.startIndex)
+    lastOffset = TableSyntax(.gap).split(titles[...]).dropFirst().last?.startIndex ?? offsets.last ?? 0
   }
 
   /// Returns the row that begins with a line. If a cell in quotes has line breaks, takes the other lines from `rest`.
@@ -116,7 +120,7 @@ struct TableSyntax: Sendable {
     if offsets.isEmpty { return split(row[..<comment]).map(Self.text) }
     // An empty cell, or one with spaces, moves the following ones. Then only the position helps.
     let byPosition = offsets.indices.map { cell($0, in: row) }
-    let isAligned = !byPosition.contains(nil) && row.count > offsets.last ?? 0
+    let isAligned = !byPosition.contains(nil) && row.count > lastOffset
     if separator == .space, isAligned { return byPosition }
     let counted = [parts, split(row[..<comment])].first { $0.count == offsets.count }
     return counted?.map(Self.text) ?? byPosition
