@@ -31,13 +31,16 @@ package enum SavedText {
   ///
   /// In plain text, which has values without quotes, a comment begins only after white space. The rest of a line after
   /// `#`, and a line that begins with `;`, stay as they are: their meaning depends on the format. The quotes of a
-  /// cell in CSV may enclose line breaks.
-  package static func withoutComments(_ bytes: [UInt8], isPlainText: Bool = false) -> [UInt8] {
+  /// cell in CSV may enclose line breaks. With `onlyAtLineStart`, `//` and `/*` after other text on a line stay, too.
+  package static func withoutComments(_ bytes: [UInt8], isPlainText: Bool = false, onlyAtLineStart: Bool = false)
+    -> [UInt8]
+  {
     let bytes: [UInt8] = document(bytes)
     guard contains(UInt8(ascii: "/"), or: UInt8(ascii: "#"), in: bytes) else { return bytes }
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
     var rest: ArraySlice<UInt8> = bytes[...]
+    var mayBeginComment: Bool = true
     while let first = rest.first {
       var end: Int = rest.startIndex + 1
       var isComment: Bool = false
@@ -47,7 +50,7 @@ package enum SavedText {
         end = (beginsCell ? rest.dropFirst().firstIndex(of: first).map { $0 + 1 } : nil) ?? endOfString(rest)
       } else if first == UInt8(ascii: "#") || first == UInt8(ascii: ";") && isPlainText && endsLine(previous) {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, !isPlainText)
-      } else if first != UInt8(ascii: "/") || isPlainText && previous > space {
+      } else if first != UInt8(ascii: "/") || isPlainText && previous > space || !mayBeginComment {
         end = endOfOrdinaryText(in: bytes, from: end)
       } else if rest.starts(with: "//".utf8) {
         (end, isComment) = (rest.firstIndex(where: endsLine) ?? rest.endIndex, true)
@@ -61,6 +64,9 @@ package enum SavedText {
         for byte in rest[..<end] where byte & 0xC0 != 0x80 { result.append(endsLine(byte) ? byte : space) }
       } else {
         result += rest[..<end]
+        if onlyAtLineStart, let last = rest[..<end].last(where: { $0 > space || endsLine($0) }) {
+          mayBeginComment = endsLine(last)
+        }
       }
       rest = rest[end...]
     }

@@ -78,6 +78,10 @@ import Testing
   private static let comments: [String] = [
     "# server, agent\n@5, @6", "# ip name\n@5 a x\n@6 b y\n127.0.0.1 localhost x", "# name,ip\nName,IP\na,@5\nb,@6",
     "Name,IP\n#x,@9\na,@5\nb,@6", "# IP\thostname\n127.0.0.1\tlocalhost\n@5\ta\n@6\tb", "@5 # a, b\n@6 # c, d",
+    "Name,IP,Note\na,@5,backs up /* daily\nb,@6,logs in /srv/*/", "Name,Note,IP\na,ticket #12,@5\nb,x // y,@6",
+    "Name,IP\n// x,@9\na,@5\n /* y,@8\nz,@7 */\nb,@6",
+    "Name,IP // all\na,@5 // was @9, @8\nb,\"@6\" /* new */", "Name Status IP\na up @5 // old\nb up @6",
+    "@5 // a, b\n@6 // c, d",
   ]
 
   @Test(
@@ -123,7 +127,7 @@ import Testing
       ("Name,Target\na,a.example\nb,b.example", "a b", "name"),
       ("a,@5,255.0.0.0,@1\nb,@6,255.0.0.0,@1", "@5 @6", "2"),
       ("ID  PRIVATE NET\n1   @5 (lan)", "@5", "privatenet"),
-      ("a  Ready  @5\nb  Ready  @6", "@5 @6", "3"),
+      ("a  Ready  @5\nb  Ready  @6", "@5 @6", "3"), ("a,@5,backs up /* daily\nb,@6,logs in /srv/*/", "@5 @6", "2"),
     ])
   func guess(table: String, found: String, path: String) async {
     let result = await lookUp(table)

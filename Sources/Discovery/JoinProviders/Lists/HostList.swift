@@ -96,7 +96,7 @@ struct HostList: Sendable {
       return try hosts(of: inventory, group: name)
     }
     if isYAML || Self.looksLikeYAML(start) || Self.hasKey(path?.first, in: text) { return try read(yaml(bytes)) }
-    let layout = TableLayout.find(in: text, path: name)
+    let layout = TableLayout.find(in: bytes, withoutComments: text, path: name)
     if path == nil, let layout, layout.isList { return .text(text, warning: layout.listWarning) }
     if let table = layout.flatMap({ HostTable($0, path: name) }) { return .table(table) }
     let beginsWithKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false

@@ -104,7 +104,9 @@ struct HostTable: IteratorProtocol, Sendable {
 
   /// Returns whether a separator without quotes may have moved the host to the right.
   private func isShifted(_ row: TableSyntax.Row) -> Bool {
-    guard host.index > 0, layout.hasExtraCells(row), row[host.index]?.contains("#") == false else { return false }
+    guard host.index > 0, layout.hasExtraCells(row), let cell = row[host.index]?.unicodeScalars,
+      cell.beforeRemark.endIndex == cell.endIndex
+    else { return false }
     let areAddresses = row.cells[host.index...].map { !TableColumn.addresses(in: $0 ?? "").isEmpty }
     return areAddresses.first == false || areAddresses.dropFirst().contains(true)
   }

@@ -92,7 +92,7 @@ struct TableColumn: Sendable {
 
   /// Returns a cell without a comment and the marks of Markdown; empty if it stands for a missing value.
   static func value(of cell: String) -> String {
-    let text = Substring(cell.unicodeScalars.prefix { $0 != "#" })
+    let text = Substring(cell.unicodeScalars.beforeRemark)
     let value = String(Substring(text.unicodeScalars.trimming { $0.separatesWords || $0 == "`" || $0 == "*" }))
     return value.utf8.count <= 10 && placeholders.contains(value.lowercased()) ? "" : value
   }

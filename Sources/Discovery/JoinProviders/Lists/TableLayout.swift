@@ -88,7 +88,7 @@ struct TableLayout: Sendable {
 
   /// Returns a layout for each separator. A `#` may belong to a title, or begin a comment.
   private static func layouts(header: TextLine, rest: TextLine.Reader) -> [TableLayout] {
-    let withoutComment = TextLine(number: header.number, whole: header.whole.prefix { $0 != "#" })
+    let withoutComment = TextLine(number: header.number, whole: Substring(header.whole.unicodeScalars.beforeRemark))
     let readings = header.whole == withoutComment.whole ? [header] : [withoutComment, header]
     return readings.flatMap { line in
       TableSyntax.Separator.all.map { separator in

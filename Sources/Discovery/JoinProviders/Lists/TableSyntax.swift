@@ -109,20 +109,19 @@ struct TableSyntax: Sendable {
     return nil
   }
 
-  private static func isBlankOrComment(_ text: Scalars) -> Bool { (text.first { !$0.separatesWords } ?? "#") == "#" }
+  private static func isBlankOrComment(_ text: Scalars) -> Bool { text.beforeRemark.allSatisfy(\.separatesWords) }
 
   // MARK: - White space between the cells
 
   private func spacedCells(_ line: TextLine) -> [String?] {
     let row = Array(line.whole.unicodeScalars)
     let parts = split(row[...])
-    let comment = row.firstIndex(of: "#") ?? row.count
-    if offsets.isEmpty { return split(row[..<comment]).map(Self.text) }
+    if offsets.isEmpty { return split(row.prefix { $0 != "#" }).map(Self.text) }
     // An empty cell, or one with spaces, moves the following ones. Then only the position helps.
     let byPosition = offsets.indices.map { cell($0, in: row) }
     let isAligned = !byPosition.contains(nil) && row.count > lastOffset
     if separator == .space, isAligned { return byPosition }
-    let counted = [parts, split(row[..<comment])].first { $0.count == offsets.count }
+    let counted = [parts, split(row.beforeRemark)].first { $0.count == offsets.count }
     return counted?.map(Self.text) ?? byPosition
   }
 
