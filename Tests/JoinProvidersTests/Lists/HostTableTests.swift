@@ -5,7 +5,9 @@ import Testing
 
 /// Tests tables as people and programs export them. `@5` stands for 10.0.0.5, and so on.
 @Suite struct HostTableTests {
-  private func lookUp(_ table: String, path: String? = nil) async -> (found: String, told: [String]) {
+  private func lookUp(_ table: String, path: String? = nil) async -> (
+    found: String, told: [String], skipped: [String: Int]
+  ) {
     let lookup = ProviderLookup(files: InMemoryFiles(["/hosts": table.replacing("@", with: "10.0.0.")]))
     var pages: [SeedPage] = []
     var errors: [String] = []
@@ -16,7 +18,7 @@ import Testing
       errors = [error.message]
     }
     let found = (pages.addresses + pages.flatMap(\.hosts).map(\.description)).joined(separator: " ")
-    return (found.replacing("10.0.0.", with: "@"), pages.flatMap(\.warnings) + errors)
+    return (found.replacing("10.0.0.", with: "@"), pages.flatMap(\.warnings) + errors, pages.first?.skipped ?? [:])
   }
 
   private static let titles: [String] = [
@@ -81,7 +83,8 @@ import Testing
     "Name,IP,Note\na,@5,backs up /* daily\nb,@6,logs in /srv/*/", "Name,Note,IP\na,ticket #12,@5\nb,x // y,@6",
     "Name,IP\n// x,@9\na,@5\n /* y,@8\nz,@7 */\nb,@6",
     "Name,IP // all\na,@5 // was @9, @8\nb,\"@6\" /* new */", "Name Status IP\na up @5 // old\nb up @6",
-    "@5 // a, b\n@6 // c, d",
+    "@5 // a, b\n@6 // c, d", "Owner,Name,IP\n#N/A,a,@5\nbob,b,@6", "#,Name,IP\n#1,a,@5\n#2,b,@6",
+    "Rack,Name,IP\n#1,a,@5\nA3,b,@6", "#   Name  IP\n#1  a     @5\n#2  b     @6", "#1 was @9\nName,IP\na,@5\nb,@6",
   ]
 
   @Test(
@@ -91,6 +94,20 @@ import Testing
     let result = await lookUp(table)
     #expect(result.found == "@5 @6")
     #expect(result.told == [])
+  }
+
+  @Test(
+    "A row that is commented out counts as skipped, unlike other comments",
+    arguments: [
+      ("Name,IP\n#x,@9\na,@5\n# y,@8\n# old, unused", "@5", 2), ("ID,Name,IP\n1,a,@5\n#2,b,@6", "@5", 1),
+      ("Name  IP\na     @5\n# b     @6\n# two more", "@5", 1), ("#name,ip\na,@5", "@5", nil),
+      ("Name,Role\na,x\n#b,y", "a", 1), ("Name,IP\n#a,@5", "", 1),
+    ])
+  func commentedOut(table: String, found: String, count: Int?) async {
+    let result = await lookUp(table)
+    #expect(result.found == found)
+    #expect(result.told == [])
+    #expect(result.skipped["commented out"] == count)
   }
 
   @Test(

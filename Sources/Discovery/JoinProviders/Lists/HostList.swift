@@ -137,9 +137,13 @@ struct HostList: Sendable {
         try await report(page)
         page = SeedPage(rowCount: 0, origin: source)
       }
+      page.rowCount += 1
+      if host.isCommentedOut {
+        page.skip("commented out")
+        continue
+      }
       count += 1
       if count > Self.hostLimit { throw tooLong }
-      page.rowCount += 1
       if let warning = host.warning, page.warnings.count < Self.warningLimit {
         page.warnings.append("\(source), \(warning)")
       }

@@ -9,6 +9,7 @@ struct HostTable: IteratorProtocol, Sendable {
   private let host: TableColumn
   /// Whether a word in the column of hosts may be a remark, such as `DHCP`, and not a name.
   private let expectsAddresses: Bool
+  private let hasAddresses: Bool
   private let port: Int?
   private let name: Int?
   private var lines: TextLine.Reader
@@ -30,6 +31,7 @@ struct HostTable: IteratorProtocol, Sendable {
       ? "only the first \(TableLayout.columnLimit) columns are read; confirm the hosts with \(choice.column.option)"
       : choice.doubt
     host = choice.column
+    hasAddresses = choice.column.hasAddresses
     expectsAddresses =
       choice.column.title.key.contains("ip") || choice.column.hasAddresses && !choice.column.title.isKnown
     port = best { $0.portRank }
@@ -38,7 +40,13 @@ struct HostTable: IteratorProtocol, Sendable {
   }
 
   mutating func next() -> ListedHost? {
-    while pending.isEmpty, let line = lines.next() {
+    while pending.isEmpty, let line = lines.next(orComment: { _ in true }) {
+      if lines.isAtComment, !layout.isRow(line) {
+        guard isCommentedOut(line) else { continue }
+        var result = ListedHost(host: nil, line: line.number)
+        result.isCommentedOut = true
+        return result
+      }
       let following = lines
       let row = layout.syntax.row(from: line, rest: &lines)
       // Exports that are joined together repeat the titles.
@@ -51,6 +59,14 @@ struct HostTable: IteratorProtocol, Sendable {
       }
     }
     return pending.popLast()
+  }
+
+  /// Returns whether a comment would be a row with a host without its mark.
+  private func isCommentedOut(_ comment: TextLine) -> Bool {
+    guard let cell = layout.fittingRow(from: comment.uncommented)?[host.index] else { return false }
+    let text = TableColumn.value(of: cell)
+    if !TableColumn.addresses(in: text).isEmpty { return true }
+    return !hasAddresses && ColumnTitle(text).key != host.title.key && (try? HostPort(parsing: text)) != nil
   }
 
   private func hosts(in row: TableSyntax.Row) -> [ListedHost] {

@@ -16,6 +16,8 @@ struct ListedHost: Sendable {
   var mistake: Mistake?
   /// Why the text around the host may have another meaning.
   var warning: String?
+  /// Whether this stands for a row of a table that has been turned into a comment.
+  var isCommentedOut: Bool = false
 
   init(host: String?, port: String? = nil, name: String? = nil, line: Int? = nil) {
     func shortened(_ text: String?) -> String? {

@@ -16,6 +16,22 @@ extension TableLayout {
     let rows = SavedText.withoutComments(bytes, isPlainText: true, onlyAtLineStart: true)
     return find(in: String(decoding: rows, as: UTF8.self), path: path).flatMap { $0.isList ? nil : $0 } ?? layout
   }
+
+  /// Returns whether a line that looks like a comment is a row whose first cell is `#N/A` or a number such as `#1`.
+  func isRow(_ comment: TextLine) -> Bool {
+    guard comment.beginsWithHashValue, let row = fittingRow(from: comment), let first = row[0],
+      TextLine.isHashValue(first[...]), first == "#N/A" || !hasPlainNumbers
+    else { return false }
+    // The words of any sentence can pass for cells between spaces.
+    return syntax.separator != .space || HostsInText.hasAddress(comment.uncommented)
+  }
+
+  /// Returns the row in a single line; nil if it lacks a cell.
+  func fittingRow(from line: TextLine) -> TableSyntax.Row? {
+    var nothing = TextLine.Reader("")
+    let row = syntax.row(from: line, rest: &nothing)
+    return row.cells.count >= width && !row.cells.contains(nil) ? row : nil
+  }
 }
 
 extension Collection<Unicode.Scalar> {

@@ -15,11 +15,13 @@ struct TableLayout: Sendable {
   /// The titles, which are all empty if the table has none.
   let titles: [ColumnTitle]
   /// The number of columns, including those beyond `columnLimit`.
-  private let width: Int
+  let width: Int
   /// Whether a column beyond `columnLimit` has a title.
   let hasIgnoredTitles: Bool
   /// The text below the titles.
   let lines: TextLine.Reader
+  /// Whether the rows begin with plain numbers, so that `#2` is a row that is commented out.
+  let hasPlainNumbers: Bool
   /// Whether the text is also a plain list, which it stays unless `path=` chooses a column.
   private(set) var isList: Bool = false
 
@@ -27,12 +29,19 @@ struct TableLayout: Sendable {
   static func find(in text: String, path: String?) -> TableLayout? {
     var lines = TextLine.Reader(text)
     var scored: [(layout: TableLayout, score: [Int])] = []
+    var hasSeenHashValue = false
     for _ in 0...HostsInText.titleLimit {
       let start = lines
-      guard let line = lines.next() else { break }
+      // The first line such as `#1,web1,10.0.0.5` may be a row, with the titles directly above it.
+      guard
+        let line = lines.next(orComment: {
+          !hasSeenHashValue && $0.beginsWithHashValue && HostsInText.hasAddress($0.uncommented)
+        })
+      else { break }
+      hasSeenHashValue = hasSeenHashValue || line.beginsWithHashValue
       let isRow = HostsInText.hasAddress(line)
       // A line such as `#,Name,IP` looks like a comment.
-      let headers = (isRow ? [] : [(line, lines)]) + lines.comments.map { ($0, start) }
+      let headers = (isRow || line.beginsWithHashValue ? [] : [(line, lines)]) + lines.comments.map { ($0, start) }
       for (header, rest) in headers where header.whole.utf8.count <= headerLimit {
         for layout in layouts(header: header, rest: rest) {
           if let score = layout.score(header: header, path: path) { scored.append((layout, score)) }
@@ -48,7 +57,7 @@ struct TableLayout: Sendable {
     var lines = lines
     var rows: [TableSyntax.Row] = []
     var byteCount = 0
-    while rows.count < limit, byteCount < byteLimit, let line = lines.next() {
+    while rows.count < limit, byteCount < byteLimit, let line = lines.next(orComment: isRow) {
       rows.append(syntax.row(from: line, rest: &lines))
       byteCount += line.whole.utf8.count
     }
@@ -82,6 +91,8 @@ struct TableLayout: Sendable {
     var lines = lines
     lines.hasSemicolonColumns = syntax.separator == .character(";")
     self.lines = lines
+    let firstCell = lines.next().flatMap { syntax.row(from: $0, rest: &lines)[0] }
+    hasPlainNumbers = firstCell.flatMap { UInt($0) } != nil
   }
 
   // MARK: - Tables with titles
@@ -140,7 +151,7 @@ struct TableLayout: Sendable {
 
   /// Returns whether a line that begins with `#` has titles: those of numbered rows, or of CSV with addresses.
   private func isHeaderNotComment(_ rows: [TableSyntax.Row]) -> Bool {
-    let isNumbered = rows.allSatisfy { row in row[0]?.allSatisfy { $0.isNumber } == true }
+    let isNumbered = rows.allSatisfy { row in row[0]?.allSatisfy { $0.isNumber || $0 == "#" } == true }
     if titles[0].key.isEmpty { return isNumbered || syntax.separator != .space && syntax.separator != .gap }
     guard case .character(let separator) = syntax.separator, separator != "\t" else { return false }
     // A comment such as `# server, agent` may describe a list.

@@ -14,6 +14,8 @@ struct TextLine: Sendable {
     var hasSemicolonColumns: Bool = false
     /// The last comments between the line that `next` has returned and the one before it.
     private(set) var comments: [TextLine] = []
+    /// Whether the line that `next` has returned is a comment.
+    private(set) var isAtComment: Bool = false
     /// The number of the last line that has been read.
     private(set) var number: Int = 0
 
@@ -29,13 +31,19 @@ struct TextLine: Sendable {
       rest = text.unicodeScalars.makeIterator()
     }
 
-    mutating func next() -> TextLine? {
+    mutating func next() -> TextLine? { next { _ in false } }
+
+    /// Returns the next line with content, or an earlier comment that is wanted.
+    mutating func next(orComment isWanted: (TextLine) -> Bool) -> TextLine? {
       comments = []
       while !Task.isCancelled, let (range, kind) = readLine() {
+        isAtComment = kind == .comment
         if kind == .content { return TextLine(number: number, whole: line(in: range)) }
         guard kind == .comment else { continue }
+        let comment = TextLine(number: number, whole: line(in: range))
+        if isWanted(comment) { return comment }
         if comments.count == Self.commentLimit { comments.removeFirst() }
-        comments.append(TextLine(number: number, whole: line(in: range)))
+        comments.append(comment)
       }
       return nil
     }
@@ -98,6 +106,21 @@ struct TextLine: Sendable {
       }
       return word.isEmpty ? nil : String(decoding: word.trimming { $0 == UInt8(ascii: "\"") }, as: UTF8.self)
     }
+  }
+
+  /// Whether the line begins with `#N/A`, as a spreadsheet writes a missing value, or with a number such as `#1`.
+  var beginsWithHashValue: Bool {
+    whole.utf8.first == UInt8(ascii: "#")
+      && Self.isHashValue(whole.prefix { !$0.separatesWords && !",;|".contains($0) })
+  }
+
+  static func isHashValue(_ text: Substring) -> Bool {
+    text == "#N/A" || text.first == "#" && text.count > 1 && text.dropFirst().allSatisfy(\.isNumber)
+  }
+
+  /// The line without the first character that is not white space, which is the mark of a comment.
+  var uncommented: TextLine {
+    TextLine(number: number, whole: whole.drop(while: \.separatesWords).dropFirst().drop { $0 == " " })
   }
 
   /// Enough words to see what kind of line this is.
