@@ -176,6 +176,7 @@ import Testing
       ("# IPv4, IPv6\n@5,fd00::5\n@6,fd00::6", nil, "@5 fd00::5 @6 fd00::6"), ("a,@5\nb,@6", "2", "@5 @6"),
       ("# ip,gateway\n@5,@1\n@6,@1", "ip", "@5 @6"), ("@5;@1\n@6;@1", "1", "@5 @6"),
       ("ip,port\nlocalhost,8946", nil, "localhost:8946"),
+      ("#IPv4,IPv6\n@5,fd00::5\n@6,fd00::6", nil, "@5 fd00::5 @6 fd00::6"),
       ("VM,Role\na,web\nb,db", nil, "a b"),
     ])
   func otherText(text: String, path: String?, found: String) async {

@@ -126,7 +126,10 @@ struct TableLayout: Sendable {
     let columns = columns(in: rows)
     let addresses = columns.filter(\.hasAddresses)
     // Above rows that have only addresses, a comment or a line of unknown words describes a plain list.
-    let isDescription = knownCount == 0 || header.whole.drop(while: \.separatesWords).hasPrefix("# ")
+    // `#ip,gateway` does not, because it says that some of the addresses are no hosts.
+    let start = header.whole.drop(while: \.separatesWords)
+    let isComment = start.hasPrefix("# ") || start.hasPrefix("#") && !titles.contains(where: \.isForeign)
+    let isDescription = knownCount == 0 || isComment
     if isDescription, !isNamed, columns.allSatisfy({ $0.hasAddresses || $0.isEmpty }) { return nil }
     let hasTitledAddresses = addresses.contains { $0.title.isKnown }
     let misfits = rows.count { $0.cells.count < width || $0.cells.contains(nil) || hasExtraCells($0) }
