@@ -5,14 +5,14 @@ import Testing
 
 /// Tests tables as people and programs export them. `@5` stands for 10.0.0.5, and so on.
 @Suite struct HostTableTests {
-  private func lookUp(_ table: String, path: String? = nil) async -> (
+  private func lookUp(_ table: String, path: String? = nil, options: String = "") async -> (
     found: String, told: [String], skipped: [String: Int]
   ) {
     let lookup = ProviderLookup(files: InMemoryFiles(["/hosts": table.replacing("@", with: "10.0.0.")]))
     var pages: [SeedPage] = []
     var errors: [String] = []
     do throws(DiscoveryError) {
-      let query = try lookup.resolve("provider=file file=/hosts\(path.map { " path='\($0)'" } ?? "")")
+      let query = try lookup.resolve("provider=file file=/hosts \(options)\(path.map { " path='\($0)'" } ?? "")")
       try await query.provider.discover(query.options, in: lookup.context(ScriptedTransport())) { pages.append($0) }
     } catch {
       errors = [error.message]
@@ -135,7 +135,7 @@ import Testing
       ("Name,Address,Public IP\na,a.example,198.51.100.1\nb,b.example,198.51.100.2", "a.example b.example", "address"),
       ("Name,Address,IP\na,Berlin,@5\nb,Paris,@6", "@5 @6", "ip"),
       ("Name,Public address,IP\na,a.example,@5\nb,b.example,@6", "@5 @6", "ip"),
-      ("host,port,bind\na,1,@1\nb,2,@1", "a:1 b:2", "host"),
+      ("host,port,bind\na,8946,@1\nb,8947,@1", "a:8946 b:8947", "host"),
       ("Name,Uplink,LAN\na,@1,@5\nb,@1,@6", "@5 @6", "lan"), ("Name,IP,IP\na,@5,@15\nb,@6,@16", "@5 @6", "ip"),
       ("Name,Private IP,Public IP\na,@5,198.51.100.1\nb,,198.51.100.2", "@5", "privateip"),
       ("| ID | Name | Networks |\n| 1 | a | lan=@5 |\n| 2 | b | lan=@6 |", "@5 @6", "networks"),
@@ -153,6 +153,22 @@ import Testing
     let confirmed = await lookUp(table, path: path)
     #expect(confirmed.found == found)
     #expect(confirmed.told == [])
+  }
+
+  @Test(
+    "A doubtful column of ports causes a warning, and port= replaces it",
+    arguments: [
+      ("Name,IP,Port\na,@5,22\nb,@6,22", "@5:22 @6:22", "has '22'; set port="),
+      ("Name,IP,Port\na,@5,\nb,@6,Gi0/13", "@5", "has 'Gi0/13'; set port="),
+      ("@5 8946\n@6 8947", "@5 @6", "as in 10.0.0.5:8946"),
+    ])
+  func ports(table: String, found: String, message: String) async {
+    let result = await lookUp(table)
+    #expect(result.found == found)
+    #expect(result.told.contains { $0.contains(message) }, "\(result.told)")
+    let replaced = await lookUp(table, options: "port=8946")
+    #expect(replaced.found == "@5 @6")
+    #expect(!replaced.told.contains { $0.contains("port") }, "\(replaced.told)")
   }
 
   @Test(
@@ -177,7 +193,7 @@ import Testing
       ("# ip,gateway\n@5,@1\n@6,@1", "ip", "@5 @6"), ("@5;@1\n@6;@1", "1", "@5 @6"),
       ("ip,port\nlocalhost,8946", nil, "localhost:8946"),
       ("#IPv4,IPv6\n@5,fd00::5\n@6,fd00::6", nil, "@5 fd00::5 @6 fd00::6"),
-      ("VM,Role\na,web\nb,db", nil, "a b"),
+      ("IP,Gossip port\n@5,946", nil, "@5:946"), ("VM,Role\na,web\nb,db", nil, "a b"),
     ])
   func otherText(text: String, path: String?, found: String) async {
     let result = await lookUp(text, path: path)

@@ -5,7 +5,8 @@ struct ColumnTitle: Sendable {
     "fqdn", "hostname", "dnsname", "host", "name", "nodename", "servername", "computername", "vmname", "node", "server",
     "vm", "machine", "computer",
   ]
-  private static let portKeys: [String] = ["gossipport", "serfport", "port", "portnumber"]
+  private static let gossipPortKeys: [String] = ["gossipport", "serfport"]
+  private static let portKeys: [String] = gossipPortKeys + ["port", "portnumber"]
   /// A known title of addresses has one of `addressWords`, and otherwise only these words and `preferredWords`.
   private static let otherWords: [String] = ["public", "external", "server", "node", "host", "v4", "v6", "4", "6"]
   private static let addressWords: [String] = ["addresses", "address", "adresse", "addr", "ips", "ip"]
@@ -62,6 +63,8 @@ struct ColumnTitle: Sendable {
 
   /// The same for the titles of ports.
   var portRank: Int? { Self.portKeys.firstIndex(of: key) }
+
+  var namesGossipPort: Bool { Self.gossipPortKeys.contains(key) }
 
   var isKnown: Bool { namesAddresses || nameRank != nil || portRank != nil }
 }

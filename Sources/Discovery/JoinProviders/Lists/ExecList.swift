@@ -39,7 +39,7 @@ enum ExecList: DiscoveryProvider {
     // An error may quote the output. Masking short arguments there would hide ordinary words.
     context.secrets.add(values.filter { $0.count >= 8 }.map { Secret(String($0)) })
     let list = try HostList(
-      output, source: "the output of \(words[0])", path: options[HostList.path], provider: declaration.name)
+      output, source: "the output of \(words[0])", options: options, provider: declaration.name)
     try await list.report(to: report)
   }
 

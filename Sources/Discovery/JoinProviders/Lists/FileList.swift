@@ -24,7 +24,7 @@ enum FileList: DiscoveryProvider {
     let list = try HostList(
       try file.bytes(limit: CloudClient.pageLimit),
       isYAML: [".yaml", ".yml"].contains(where: file.path.lowercased().hasSuffix),
-      source: file.path, path: options[HostList.path], provider: declaration.name)
+      source: file.path, options: options, provider: declaration.name)
     try await list.report(to: report)
   }
 }

@@ -47,7 +47,7 @@ enum HTTPList: DiscoveryProvider {
       (try await response.body.collect(limit: CloudClient.pageLimit), response.header("Link") ?? "")
     }
     let list = try HostList(
-      bytes, source: url.originAndPath, path: options[HostList.path], provider: declaration.name)
+      bytes, source: url.originAndPath, options: options, provider: declaration.name)
     if list.hasNextPage || link.contains(/rel="?next/) {
       let warning: String =
         "the list has more pages, which are not read; ask for all hosts in url=, for example with limit=0"

@@ -34,6 +34,7 @@ struct HostList: Sendable {
   private let source: String
   private let provider: String
   private let path: [String]?
+  private let hasPortOption: Bool
   private var content: Content = .hosts([])
 
   private enum Content {
@@ -51,12 +52,13 @@ struct HostList: Sendable {
   /// Reads a list in the one format that its name and its start show. `source` is its name in messages, for example the
   /// path of the file.
   init(
-    _ bytes: [UInt8], isYAML: Bool = false, source: String, path: [String]?, provider: String
+    _ bytes: [UInt8], isYAML: Bool = false, source: String, options: ResolvedOptions, provider: String
   ) throws(DiscoveryError) {
     let source = source.escapingControls
     self.source = source
     self.provider = provider
-    self.path = path
+    path = options[Self.path]
+    hasPortOption = options[common: ProviderDeclaration.port] != nil
     let bytes: [UInt8] = SavedText.utf8(bytes)
     // Large lists are nearly always valid JSON, which needs none of the copies that other text does.
     content =
@@ -98,7 +100,7 @@ struct HostList: Sendable {
     if isYAML || Self.looksLikeYAML(start) || Self.hasKey(path?.first, in: text) { return try read(yaml(bytes)) }
     let layout = TableLayout.find(in: bytes, withoutComments: text, path: name)
     if path == nil, let layout, layout.isList { return .text(text, warning: layout.listWarning) }
-    if let table = layout.flatMap({ HostTable($0, path: name) }) { return .table(table) }
+    if let table = layout.flatMap({ HostTable($0, path: name, readsPorts: !hasPortOption) }) { return .table(table) }
     let beginsWithKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false
     if path != nil, beginsWithKey || layout == nil { return try read(yaml(bytes)) }
     if layout == nil { return .text(text) }
@@ -125,7 +127,7 @@ struct HostList: Sendable {
       if let warning { page.warnings.append("\(source): \(warning)") }
     case .table(let table):
       hosts = table
-      page.warnings = table.warning.map { ["\(source): \($0)"] } ?? []
+      page.warnings = table.warnings.map { "\(source): \($0)" }
     case .document(let value): hosts = HostsInDocument(value, path: path ?? [])
     case .hosts(let list): hosts = list.makeIterator()
     }

@@ -2,8 +2,8 @@ import JoinPrimitives
 
 /// Reads the hosts in a table, as a spreadsheet or a command such as `kubectl get` writes it, one at a time.
 struct HostTable: IteratorProtocol, Sendable {
-  /// Why the hosts may be in another column; nil if nothing suggests it.
-  let warning: String?
+  /// Why the hosts or their ports may be in other columns.
+  let warnings: [String]
 
   private let layout: TableLayout
   private let host: TableColumn
@@ -17,7 +17,8 @@ struct HostTable: IteratorProtocol, Sendable {
   private var pending: [ListedHost] = []
 
   /// Finds the column of hosts, or the one that `path` names; nil if there is none.
-  init?(_ layout: TableLayout, path: String?) {
+  /// Without `readsPorts`, a column of ports is ignored.
+  init?(_ layout: TableLayout, path: String?, readsPorts: Bool) {
     let columns = layout.columns(in: layout.rows(limit: HostsInText.sampleSize))
     let choice = if let path { HostColumn(named: path, in: columns) } else { HostColumn(among: columns) }
     guard let choice else { return nil }
@@ -26,7 +27,7 @@ struct HostTable: IteratorProtocol, Sendable {
       others.compactMap { column in rank(column.title).map { ($0, column.index) } }.min { $0 < $1 }?.1
     }
     self.layout = layout
-    warning =
+    let doubt =
       layout.hasIgnoredTitles && path == nil
       ? "only the first \(TableLayout.columnLimit) columns are read; confirm the hosts with \(choice.column.option)"
       : choice.doubt
@@ -34,7 +35,16 @@ struct HostTable: IteratorProtocol, Sendable {
     hasAddresses = choice.column.hasAddresses
     expectsAddresses =
       choice.column.title.key.contains("ip") || choice.column.hasAddresses && !choice.column.title.isKnown
-    port = best { $0.portRank }
+    port = readsPorts ? best(by: \.portRank) : nil
+    let unread =
+      readsPorts && path == nil ? others.first { $0.index > choice.column.index && $0.mayBeUntitledPorts } : nil
+    let portDoubt =
+      port.flatMap { columns[$0].portDoubt }
+      ?? unread.map {
+        "the numbers in column \($0.name) are not read as ports; write a port after a colon, as in 10.0.0.5:8946, "
+          + "or give the columns titles such as IP and Port"
+      }
+    warnings = [doubt, portDoubt].compactMap { $0 }
     name = best { $0.nameRank }
     lines = layout.lines
   }

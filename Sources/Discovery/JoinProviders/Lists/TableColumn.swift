@@ -78,6 +78,20 @@ struct TableColumn: Sendable {
     }
   }
 
+  /// Whether the column has no title, and only numbers that can be ports.
+  var mayBeUntitledPorts: Bool {
+    title.text.isEmpty && !isEmpty && values.allSatisfy { $0.isEmpty || UInt16($0) != nil }
+  }
+
+  /// Why a column of ports may have those of SSH or of a switch; nil if nothing suggests it.
+  var portDoubt: String? {
+    guard !title.namesGossipPort, let value = values.first(where: { !$0.isEmpty && Double($0) ?? 0 < 1024 }) else {
+      return nil
+    }
+    return "column \(name) is read as the gossip port, but has '\(UntrustedText.excerpt(value, limit: 40))'; "
+      + "set port= to the gossip port to ignore the column, or confirm it with the title 'Gossip port'"
+  }
+
   /// The column in messages.
   var name: String { title.key.isEmpty ? "\(index + 1)" : "'\(UntrustedText.excerpt(title.text, limit: 40))'" }
 
