@@ -51,6 +51,9 @@ struct EntrySuggestionTests {
     arguments: [
       ("provider=aws tag.a=b,region=eu-west-1", "separate the pairs with spaces, not commas"),
       ("provider=aws tag.a=b&region=eu-west-1", "separate the pairs with spaces"),
+      ("provider=aws tag_key=a, tag_value=b, region=eu-west-1", "remove the comma; options are separated by spaces"),
+      ("provider=aws tag_key=a tag_value=b, region=eu-west-1", "remove the comma; options are separated by spaces"),
+      ("provider=aws, tag_key=a", "remove the comma; options are separated by spaces"),
       ("provider=aws;tag.a=b", "separate the pairs with spaces"),
       ("provider=aws tag.a==b", "write only one '=', or put the value in quotes if it begins with one"),
       ("a.example:8946:8946", "write the host without brackets, and at most one port"),
@@ -60,5 +63,16 @@ struct EntrySuggestionTests {
   func remedy(text: String, remedy: String) {
     #expect(problems(text).map(\.remedy) == [remedy])
     #expect(problems(text).compactMap(\.corrected) == [])
+  }
+
+  @Test(
+    "A list, a secret and a value in quotes may end with a comma",
+    arguments: [
+      "provider=aws regions=eu-west-1, tag.a=b", "provider=consul token=abc, service=a",
+      #"provider=aws tag_key="a," tag_value=b"#,
+    ])
+  func finalComma(text: String) throws {
+    #expect(problems(text).isEmpty)
+    #expect(problems(try JoinEntry.parse(text).revealedText).isEmpty)
   }
 }

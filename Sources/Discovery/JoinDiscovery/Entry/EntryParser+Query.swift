@@ -4,6 +4,7 @@ extension EntryParser {
     let scanned = ScannedQuery(text, using: registry)
     let pairs = scanned.entryPairs
     let mask = EntryMask(registry, pairs: pairs)
+    try checkCommas(in: scanned, mask: mask)
     if let error = scanned.errors.min(by: { $0.position < $1.position }) {
       throw syntaxError(error, in: scanned, mask: mask)
     }
@@ -19,6 +20,19 @@ extension EntryParser {
     // The canonical form may be longer than the text.
     try checkSize(of: entry.revealedText)
     return entry
+  }
+
+  /// Throws if a comma follows a value, as in `tag_key=a, tag_value=b`. A list ignores such a comma, and a secret may
+  /// really end with one.
+  private func checkCommas(in scanned: ScannedQuery, mask: EntryMask) throws(EntryError) {
+    if scanned.isAmbiguous { return }
+    for (key, value) in scanned.wordPairs.dropLast() where !value.isQuoted && value.text.hasSuffix(",") {
+      let option = mask.declaration?.option(for: key.text)
+      guard key.text == "provider" || option.map({ !$0.isList && !$0.isSecret }) == true else { continue }
+      throw error(
+        "the value of \(mask.redactedKey(key.text)) ends with a comma", at: value.range.upperBound - 1,
+        remedy: "remove the comma; options are separated by spaces")
+    }
   }
 
   private func missingProvider(in scanned: ScannedQuery, mask: EntryMask) -> EntryError {
