@@ -54,6 +54,7 @@ struct EntrySuggestionTests {
       ("provider=aws tag_key=a, tag_value=b, region=eu-west-1", "remove the comma; options are separated by spaces"),
       ("provider=aws tag_key=a tag_value=b, region=eu-west-1", "remove the comma; options are separated by spaces"),
       ("provider=aws, tag_key=a", "remove the comma; options are separated by spaces"),
+      ("provider=aws region=eu-west-1,eu-west-2 tag.a=b", "for several values, use regions="),
       ("provider=aws;tag.a=b", "separate the pairs with spaces"),
       ("provider=aws tag.a==b", "write only one '=', or put the value in quotes if it begins with one"),
       ("a.example:8946:8946", "write the host without brackets, and at most one port"),

@@ -111,10 +111,11 @@ package enum EntryList {
     let hosts = isShown ? rest : "HOST"
     let value = EntrySyntax.quoted(isShown ? whole.value : EntryMask.ellipsis)
     let oneValue = mayBeOneValue ? "one value in quotes (\(key)=\(value)), " : ""
+    let several = mask.declaration?.pluralKey(of: pair.key).map { "\($0)= for" } ?? "one query for each of"
     return EntryError(
       .malformed, "the comma after \(key) may continue its value, or begin a host",
       remedy: "write a host before the query (\(hosts),provider=\(EntryMask.ellipsis)), \(oneValue)"
-        + "or one query for each of several values")
+        + "or \(several) several values")
   }
 
   private static func arrayError(_ text: String, using registry: ProviderRegistry) -> EntryError {

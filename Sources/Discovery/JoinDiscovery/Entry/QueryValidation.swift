@@ -269,10 +269,12 @@ struct QueryValidation {
     // The value of a reference is not shown, because it may be a secret.
     let isShown = !option.isSecret && value == pair.value
     let subject = UntrustedText.excerpt(isShown ? mask.redacted(pair).queryText : pair.key)
+    let plural = value.contains(",") ? mask.declaration?.pluralKey(of: pair.key) : nil
+    let remedy = plural.map { "for several values, use \($0)=" } ?? "correct the value of \(pair.key)"
     report(
       .badValue, "\(subject) \(mistake)", at: positions[index].value,
       corrected: nearest.map { corrected(at: index, value: $0) },
-      remedy: nearest.map { "did you mean \($0)?" } ?? "correct the value of \(pair.key)")
+      remedy: nearest.map { "did you mean \($0)?" } ?? remedy)
   }
 
   /// Returns the query with another key or value in the pair at `index`.

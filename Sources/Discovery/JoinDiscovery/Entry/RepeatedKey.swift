@@ -17,3 +17,10 @@ enum RepeatedKey {
     return key.isTagKey ? ownTag : "keep one of the two"
   }
 }
+
+extension ProviderDeclaration {
+  /// Returns the key of the list option for several values of a key, such as `regions`; nil if there is none.
+  func pluralKey(of key: String) -> String? {
+    option(for: key + "s").flatMap { $0.isList && !$0.isPrefix ? $0.key : nil }
+  }
+}
