@@ -66,6 +66,9 @@ struct HostList: Sendable {
   }
 
   private func read(text bytes: [UInt8], isYAML: Bool) throws(DiscoveryError) -> Content {
+    if bytes.starts(with: "PK\u{3}\u{4}".utf8) {
+      throw error("\(source) is a spreadsheet or a ZIP archive", remedy: "export the hosts as CSV")
+    }
     if bytes.contains(0) {
       throw error(
         "\(source) contains a NUL byte, as UTF-16 without a byte order mark does", remedy: "save it as UTF-8 text")
@@ -103,9 +106,10 @@ struct HostList: Sendable {
     if let table = layout.flatMap({ HostTable($0, path: name, readsPorts: !hasPortOption) }) { return .table(table) }
     let beginsWithKey: Bool = start.first.map { $0.hasSuffix(":") || $0.contains(": ") } ?? false
     if path != nil, beginsWithKey || layout == nil { return try read(yaml(bytes)) }
-    if layout == nil { return .text(text) }
+    guard let layout else { return .text(text) }
     let column: String = name.map { "'\(UntrustedText.excerpt($0))'" } ?? "of hosts"
-    throw error("the table in \(source) has no column \(column)", remedy: Self.columnRemedy)
+    let titles: String = layout.titleSummary.map { " (its titles are \($0))" } ?? ""
+    throw error("the table in \(source) has no column \(column)\(titles)", remedy: Self.columnRemedy)
   }
 
   private func read(_ document: JSONValue) throws(DiscoveryError) -> Content {

@@ -1,3 +1,4 @@
+import JoinDiscovery
 import JoinPrimitives
 
 /// One way to read a text as a table: where its rows begin, what separates their cells, and the titles.
@@ -78,6 +79,13 @@ struct TableLayout: Sendable {
     else { return nil }
     return "every word is read as a host, but the lines look like a table; choose a column, as with "
       + "\(choice.column.option), or write one host on each line"
+  }
+
+  /// The first titles, for a message; nil if there are none.
+  var titleSummary: String? {
+    let texts = titles.map(\.text).filter { !$0.isEmpty }
+    let shown = texts.prefix(8).map { "'\(UntrustedText.excerpt($0, limit: 40))'" }.joined(separator: ", ")
+    return texts.isEmpty ? nil : texts.count > 8 ? "\(shown) and \(texts.count - 8) more" : shown
   }
 
   /// Returns whether a row has text to the right of the last column.
