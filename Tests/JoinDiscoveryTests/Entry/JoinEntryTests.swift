@@ -1,10 +1,18 @@
 import JoinPrimitives
+import LocalSystem
 import Testing
 
 @testable import JoinDiscovery
 
 @Suite("Entry parsing")
 struct JoinEntryTests {
+  @Test("A value that ends with a comma has quotes in the entry's text, but not in that for stored digests")
+  func finalComma() throws {
+    let entry = try JoinEntry.parse(#"provider=a tag="b," zone=c"#)
+    #expect(entry.revealedText == #"provider=a tag="b," zone=c"#)
+    #expect(entry.identifyingText(using: ProviderRegistry([]), environment: [:]) == "provider=a tag=b, zone=c")
+  }
+
   @Test(
     "A query consists of key=value pairs with optional quotes",
     arguments: [

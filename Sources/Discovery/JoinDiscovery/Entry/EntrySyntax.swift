@@ -63,7 +63,7 @@ enum EntrySyntax {
   /// Returns a key or value as it is written in a query: in double quotes if it needs them.
   static func quotedIfNeeded(_ word: String) -> String {
     let needsQuotes = word.unicodeScalars.contains { !$0.isVisible || $0.isQuote || $0 == "=" || $0 == "\\" }
-    return word.isEmpty || needsQuotes || word.hasSuffix(",") ? quoted(word) : word
+    return word.isEmpty || needsQuotes ? quoted(word) : word
   }
 
   /// Returns a key or value in double quotes, with the escapes of a Go string literal.

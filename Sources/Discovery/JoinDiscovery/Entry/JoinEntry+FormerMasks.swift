@@ -13,11 +13,11 @@ extension JoinEntry {
     }
     let declaration = registry.provider(named: name)?.declaration
     return pairs.map { pair in
-      if pair.key == "provider" || pair.value.isEmpty { return pair.queryText }
+      if pair.key == "provider" || pair.value.isEmpty { return pair.digestText }
       if declaration?.option(for: pair.key)?.isSecret == true {
-        return EntryPair(key: pair.key, value: pair.value.isReference ? pair.value : Secret.placeholder).queryText
+        return EntryPair(key: pair.key, value: pair.value.isReference ? pair.value : Secret.placeholder).digestText
       }
-      guard pair.value.hasSecretPair else { return EntryPair(key: pair.key, value: pair.value.withoutLogin).queryText }
+      guard pair.value.hasSecretPair else { return EntryPair(key: pair.key, value: pair.value.withoutLogin).digestText }
       return "\(EntrySyntax.quotedIfNeeded(pair.key))=\(EntrySyntax.quoted("…"))"
     }.joined(separator: " ")
   }
@@ -34,7 +34,7 @@ extension JoinEntry {
       let declaration = registry.provider(named: name)?.declaration
       return pairs.map { pair in
         let value = declaration?.option(for: pair.key).map(pair.value.redactedAsInSecondRelease) ?? pair.value
-        return EntryPair(key: pair.key, value: value).queryText
+        return EntryPair(key: pair.key, value: value).digestText
       }.joined(separator: " ")
     }
   }

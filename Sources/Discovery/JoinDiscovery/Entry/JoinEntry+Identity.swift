@@ -17,7 +17,7 @@ extension JoinEntry {
       if option?.isCredentialID != true, case .environment(let variable)? = try? ValueReference(parsing: value) {
         value = environment[variable] ?? value
       }
-      return EntryPair(key: declaration?.canonicalKey(for: pair.key) ?? pair.key, value: value).queryText
+      return EntryPair(key: declaration?.canonicalKey(for: pair.key) ?? pair.key, value: value).digestText
     }
     return options.sorted().joined(separator: " ")
   }

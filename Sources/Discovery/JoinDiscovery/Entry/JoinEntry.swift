@@ -111,7 +111,13 @@ package struct EntryPair: Sendable, Hashable {
   }
 
   /// The pair as it is written in a query, including a secret value.
-  var queryText: String { "\(EntrySyntax.quotedIfNeeded(key))=\(EntrySyntax.quotedIfNeeded(value))" }
+  var queryText: String {
+    // Without quotes, a final comma looks like one between options.
+    value.hasSuffix(",") ? "\(EntrySyntax.quotedIfNeeded(key))=\(EntrySyntax.quoted(value))" : digestText
+  }
+
+  /// The pair in the digests that a peers file stores, including a secret value. This text must never change.
+  var digestText: String { "\(EntrySyntax.quotedIfNeeded(key))=\(EntrySyntax.quotedIfNeeded(value))" }
 }
 
 extension EntryPair: CustomStringConvertible, CustomReflectable {
