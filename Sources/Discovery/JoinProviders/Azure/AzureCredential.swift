@@ -17,7 +17,7 @@ extension AzureCredential {
     let cloud: AzureCloud
   }
 
-  /// Returns the cloud that the options select. If they leave it open, a managed identity belongs to that of its machine.
+  /// Returns the cloud that the options select, or else that of the machine whose managed identity this is.
   func cloud(_ options: ResolvedOptions, in context: DiscoveryContext) async throws(DiscoveryError) -> AzureCloud {
     guard case .managedIdentity(let identity) = self, AzureCloud.isOpen(in: options) else { return AzureCloud(options) }
     return AzureCloud(options, fallback: try await identity.environment(in: context))
