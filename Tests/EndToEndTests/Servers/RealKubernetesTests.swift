@@ -156,15 +156,15 @@ struct RealKubernetesTests {
 
   private func expectPages(_ cluster: Cluster) async throws {
     try await cluster.server.make("api/v1/namespaces", #"{"metadata":{"name":"many"}}"#)
-    // A page has up to 500 pods.
-    for number in 0..<501 {
+    // A page has up to 200 pods.
+    for number in 0..<201 {
       try await cluster.server.makePod(
         "pod-\(number)", in: "many", address: "10.1.\(number / 250).\(number % 250 + 1)")
     }
     let pages = AwaitableValue(0)
     let many = try await cluster.lookUp("namespace=many", user: Self.administrator) { _ in pages.change { $0 += 1 } }
     #expect(many.report.error == nil)
-    #expect(many.report.found == 501)
+    #expect(many.report.found == 201)
     #expect(pages.current == 2)
   }
 }
