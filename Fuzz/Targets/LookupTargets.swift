@@ -26,8 +26,16 @@ enum LookupTargets {
   }
 
   static func testHostList(_ bytes: [UInt8]) {
-    let lists: [HostList] = [(false, nil), (true, nil), (false, ["data", "*", "address"])].compactMap { isYAML, path in
-      try? HostList(bytes, isYAML: isYAML, source: "hosts", path: path, provider: "file")
+    let validator = EntryValidator(registry: BuiltinProviders.registry, environment: [:], files: LocalFileSystem())
+    let forms: [(isYAML: Bool, path: String)] = [
+      (false, ""), (true, ""), (false, "path=data.*.address"), (false, "path=2"),
+    ]
+    let lists: [HostList] = forms.compactMap { isYAML, path in
+      let query: ResolvedQuery? = try? validator.resolve(JoinEntry.parse("provider=file file=hosts \(path)"))
+      require(query != nil, "the entry is invalid")
+      return query.flatMap {
+        try? HostList(bytes, isYAML: isYAML, source: "hosts", options: $0.options, provider: "file")
+      }
     }
     // libFuzzer calls a synchronous function.
     let end = DispatchSemaphore(value: 0)
