@@ -103,9 +103,9 @@ let package = Package(
     .executableTarget(
       name: "dkron",
       dependencies: [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CBuildInfo", "CGlibc", "DkronAgent", "JoinCryptography",
-        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "NodeAddress",
-        "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", argumentParser, logging, nioCore, nioPosix,
+        "AgentConfiguration", "CBuildInfo", "CGlibc", "DkronAgent", "JoinCryptography", "JoinDiscovery", "JoinDrivers",
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "PeerDiscovery", "PeerGossip", "RetryJoin",
+        argumentParser, logging, nioCore, nioPosix,
       ],
       path: "\(Folder.agent.rawValue)/dkron",
       swiftSettings: strict
@@ -116,37 +116,22 @@ let package = Package(
     Folder.agent.library(
       "DkronAgent",
       [
-        "AddressTemplate", "AgentAPI", "AgentConfiguration", "CGlibc", "DkronRPC", "GossipCore", "GossipMembership",
-        "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem",
-        "NameResolution", "NodeAddress", "PeerDiscovery", "PeerGossip", "RetryJoin", "SeedDialing", "SerfMembership",
-        "SidecarMembership", "StatusServer", "StubMembership", lifecycle, logging, nioCore, nioPosix, unixSignals,
-      ]
-    ),
-    Folder.agent.library("DkronRPC", ["JoinMembership", "JoinPrimitives", "SeedDialing", nioCore, nioHTTP1, nioHTTP2]),
-    Folder.agent.library(
-      "AgentAPI",
-      [
-        "AgentConfiguration", "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", logging,
-      ]),
-    Folder.agent.library(
-      "AgentConfiguration", ["JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree"]),
-    Folder.agent.library(
-      "StatusServer",
-      [
-        "AgentAPI", "CloudHTTP", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", hummingbird,
-        hummingbirdCore, lifecycle, logging, nioCore, nioHTTP1, nioHTTPTypes, nioPosix,
+        "AgentConfiguration", "CGlibc", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinDrivers",
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "LocalSystem", "PeerDiscovery", "PeerGossip", "RetryJoin",
+        hummingbird, hummingbirdCore, lifecycle, logging, nioCore, nioHTTP1, nioHTTP2, nioHTTPTypes, nioPosix,
+        unixSignals,
       ],
-      resources: [.embedInCode("Page/index.html")]),
+      resources: [.embedInCode("StatusServer/Page/index.html")]),
+    Folder.agent.library(
+      "AgentConfiguration",
+      ["JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree"]),
 
     Folder.join.library(
       "PeerDiscovery",
       [
-        "AddressTemplate", "DNSProviders", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem",
-        "NameResolution", "NodeAddress", "RetryJoin", lifecycle, logging, .target(name: "CloudHTTP", condition: clouds),
-        .target(name: "JoinProviders", condition: clouds),
-      ]
-    ),
+        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "LocalSystem", "RetryJoin", lifecycle, logging,
+        .target(name: "CloudHTTP", condition: clouds), .target(name: "JoinProviders", condition: clouds),
+      ]),
     Folder.join.library(
       "RetryJoin",
       [
@@ -154,70 +139,33 @@ let package = Package(
         lifecycle, logging,
       ]),
     Folder.join.library("JoinMembership", ["JoinPrimitives", hashTree]),
-    Folder.join.library("SeedDialing", ["JoinMembership", "JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
     Folder.join.library(
-      "StubMembership",
-      ["JoinMembership", "JoinPrimitives", "LocalSystem", "NodeAddress", "SeedDialing", logging, nioCore, nioPosix]),
-    Folder.join.library(
-      "SerfMembership",
-      [
-        "JoinMembership", "JoinPrimitives", "LocalSystem", "MessagePack", "NameResolution", "SeedDialing", logging,
-        nioCore,
-      ]
-    ),
+      "JoinDrivers", ["JoinMembership", "JoinPrimitives", "LocalSystem", logging, nioCore, nioPosix]),
 
     Folder.discovery.library("JoinDiscovery", ["JoinPrimitives", "LocalSystem", logging]),
-    Folder.discovery.library("DNSProviders", ["JoinDiscovery", "JoinPrimitives", "LocalSystem"]),
     Folder.discovery.library(
       "JoinProviders",
-      [
-        "CloudHTTP", "CloudSigning", "DNSProviders", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
-        "LocalSystem", "SSHAgent", "YAMLTree", logging,
-      ]
-    ),
+      ["CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "YAMLTree", logging]),
     Folder.discovery.library(
       "CloudHTTP",
       [
-        "CloudSigning", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", "NameResolution", expat,
-        libcurl, logging, nioCore, nioPosix,
-      ]
-    ),
-    Folder.discovery.library("CloudSigning", ["JoinCryptography", "JoinPrimitives"]),
-    Folder.discovery.library("SSHAgent", ["JoinCryptography", nioCore, nioPosix]),
+        "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "LocalSystem", expat, libcurl, logging, nioCore,
+        nioPosix,
+      ]),
 
     Folder.gossip.library(
       "PeerGossip",
       [
-        "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem",
-        "NodeAddress", "SeedDialing", "SerfMembership", "SidecarMembership", logging,
-      ]
-    ),
-    Folder.gossip.library(
-      "GossipMembership",
-      [
-        "GossipCore", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem", "SeedDialing", hashTree,
+        "GossipCore", "JoinCryptography", "JoinDrivers", "JoinMembership", "JoinPrimitives", "LocalSystem", hashTree,
         logging, nioCore, nioPosix,
-      ]
-    ),
-    Folder.gossip.library(
-      "SidecarMembership",
-      [
-        "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "LocalSystem",
-        "NodeAddress", "SeedDialing", logging,
       ]),
-    Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", "MessagePack", hashTree, heap]),
+    Folder.gossip.library("GossipCore", ["JoinMembership", "JoinPrimitives", hashTree, heap]),
 
-    Folder.host.library(
-      "NodeAddress",
-      ["AddressTemplate", "JoinPrimitives", "LocalSystem", "NameResolution", logging]),
-    Folder.host.library("LocalSystem", ["CGlibc", "JoinPrimitives", deque, nioCore, nioPosix, system]),
-    Folder.host.library("NameResolution", ["JoinPrimitives", "LocalSystem", nioCore, nioPosix]),
-    Folder.host.library("AddressTemplate", ["JoinPrimitives", "LocalSystem"]),
+    Folder.host.library("LocalSystem", ["CGlibc", "JoinPrimitives", deque, logging, nioCore, nioPosix, system]),
 
     Folder.support.library("JoinPrimitives"),
     Folder.support.library("JoinCryptography", ["COpenSSL", "JoinPrimitives"]),
-    Folder.support.library("MessagePack"),
-    Folder.support.library("YAMLTree", [libYAML, "JoinPrimitives"]),
+    Folder.support.library("YAMLTree", ["JoinPrimitives", libYAML]),
     .systemLibrary(name: "CGlibc", path: "\(Folder.support.rawValue)/CGlibc"),
     Folder.support.systemLibrary("COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
     Folder.support.systemLibrary("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
@@ -227,8 +175,8 @@ let package = Package(
     Folder.testSupport.library(
       "JoinSimulation",
       [
-        "GossipCore", "GossipMembership", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "RetryJoin",
-        "SeedDialing", "SidecarMembership", "SimulationKit", hashTree,
+        "GossipCore", "JoinDiscovery", "JoinDrivers", "JoinMembership", "JoinPrimitives", "PeerGossip", "RetryJoin",
+        "SimulationKit", hashTree,
       ]),
     Folder.testSupport.library("SimulationKit", ["GossipCore", "JoinMembership", "JoinPrimitives", heap]),
     Folder.testSupport.library(
@@ -236,113 +184,72 @@ let package = Package(
       [
         "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
         "LocalSystem", logging, nioCore, nioHTTP1, nioHTTP2, nioPosix, subprocess, system,
-      ]
-    ),
+      ]),
 
     tests(
-      "JoinTestKit",
-      ["JoinTestKit", "LocalSystem", nioCore, nioPosix]),
-    tests("JoinPrimitives", ["JoinPrimitives"]),
-    tests("YAMLTree", ["YAMLTree"]),
-    tests("JoinCryptography", ["JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
-    tests("JoinDiscovery", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
-    tests("LocalSystem", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
-    tests(
-      "NameResolution",
-      ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NameResolution", nioCore, nioPosix]),
-    tests(
-      "NodeAddress", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NodeAddress", "PeerDiscovery"]),
-    tests("AddressTemplate", ["AddressTemplate", "JoinPrimitives", "LocalSystem"]),
-    tests("CloudSigning", ["CloudSigning", "JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
-    tests(
-      "CloudHTTP",
+      "Dkron",
       [
-        "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", libcurl,
-        logging, nioCore,
+        "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
+        "JoinTestKit", "LocalSystem", "PeerGossip", "RetryJoin", "dkron", argumentParser,
       ]),
-    tests("SSHAgent", ["JoinCryptography", "JoinTestKit", "SSHAgent", nioCore, nioPosix]),
     tests(
-      "JoinProviders",
+      "DkronAgent",
       [
-        "CloudHTTP", "CloudSigning", "DNSProviders", "JoinCryptography", "JoinDiscovery", "JoinPrimitives",
-        "JoinProviders", "JoinTestKit", "LocalSystem", "PeerDiscovery", "SSHAgent",
+        "AgentConfiguration", "DkronAgent", "GossipCore", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
+        "JoinProviders", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip", "RetryJoin", logging,
       ],
-      fixtures: true
-    ),
-    tests("JoinMembership", ["JoinMembership", "JoinPrimitives"]),
-    tests("JoinSimulation", ["JoinSimulation"]),
-    tests("SeedDialing", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing"]),
-    tests(
-      "StubMembership", ["JoinMembership", "JoinPrimitives", "JoinTestKit", "SeedDialing", "StubMembership", logging]),
-    tests("MessagePack", ["JoinPrimitives", "JoinTestKit", "MessagePack"]),
-    tests(
-      "GossipCore",
-      [
-        "GossipCore", "JoinMembership", "JoinPrimitives", "JoinTestKit", "MessagePack", "SimulationKit", hashTree,
-      ]),
-    tests(
-      "SerfMembership",
-      [
-        "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", "MessagePack", "SeedDialing",
-        "SerfMembership", nioCore,
-        nioPosix,
-      ]
-    ),
-    tests(
-      "GossipMembership",
-      [
-        "GossipCore", "GossipMembership", "JoinCryptography", "JoinMembership", "JoinPrimitives", "JoinTestKit",
-        "LocalSystem", "SeedDialing", hashTree, logging, nioCore, nioPosix,
-      ]
-    ),
-    tests(
-      "RetryJoin",
-      [
-        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", "NameResolution",
-        "RetryJoin", "SimulationKit", hashTree, lifecycle, logging,
-      ]
-    ),
-    tests(
-      "SidecarMembership",
-      [
-        "GossipCore", "GossipMembership", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem",
-        "NodeAddress", "SeedDialing", "SidecarMembership", logging,
-      ]),
-    tests("PeerDiscovery", ["JoinTestKit", "PeerDiscovery", lifecycle, logging]),
-    tests(
-      "PeerGossip",
-      ["JoinPrimitives", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip"]),
+      fixtures: true),
     tests(
       "AgentConfiguration",
       ["AgentConfiguration", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "YAMLTree"],
       fixtures: true),
+    tests("PeerDiscovery", ["JoinTestKit", "LocalSystem", "PeerDiscovery", lifecycle, logging]),
     tests(
-      "Dkron",
+      "RetryJoin",
       [
-        "AgentAPI", "AgentConfiguration", "DkronAgent", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "JoinProviders", "JoinTestKit", "LocalSystem", "RetryJoin", "SidecarMembership", "StatusServer", "dkron",
-        argumentParser,
+        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", "RetryJoin", "SimulationKit",
+        hashTree, lifecycle, logging,
       ]),
-    tests("DkronRPC", ["DkronRPC", "JoinMembership", "JoinPrimitives", "JoinTestKit"]),
-    tests("AgentAPI", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", logging]),
-    tests("StatusServer", ["AgentAPI", "JoinMembership", "JoinPrimitives", "JoinTestKit", "StatusServer"]),
+    tests("JoinMembership", ["JoinMembership", "JoinPrimitives"]),
     tests(
-      "DkronAgent",
+      "JoinDrivers",
+      ["JoinDrivers", "JoinMembership", "JoinPrimitives", "JoinTestKit", "LocalSystem", logging, nioCore, nioPosix]),
+    tests("JoinDiscovery", ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem"]),
+    tests(
+      "JoinProviders",
       [
-        "AgentAPI", "AgentConfiguration", "DkronAgent", "GossipCore", "GossipMembership", "JoinDiscovery",
-        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "NodeAddress",
-        "PeerDiscovery", "RetryJoin", "StatusServer", logging,
+        "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinProviders", "JoinTestKit",
+        "LocalSystem", "PeerDiscovery",
       ],
-      fixtures: true
-    ),
+      fixtures: true),
+    tests(
+      "CloudHTTP",
+      [
+        "CloudHTTP", "JoinCryptography", "JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", libcurl,
+        logging, nioCore, nioPosix,
+      ],
+      fixtures: true),
+    tests(
+      "PeerGossip",
+      [
+        "GossipCore", "JoinCryptography", "JoinDrivers", "JoinMembership", "JoinPrimitives", "JoinTestKit",
+        "LocalSystem", "PeerDiscovery", "PeerGossip", hashTree, logging, nioCore, nioPosix,
+      ]),
+    tests("GossipCore", ["GossipCore", "JoinMembership", "JoinPrimitives", "JoinTestKit", "SimulationKit", hashTree]),
+    tests(
+      "LocalSystem",
+      ["JoinDiscovery", "JoinPrimitives", "JoinTestKit", "LocalSystem", "PeerDiscovery", nioCore, nioPosix]),
+    tests("JoinPrimitives", ["JoinPrimitives", "JoinTestKit"]),
+    tests("JoinCryptography", ["JoinCryptography", "JoinPrimitives", "JoinTestKit"], fixtures: true),
+    tests("YAMLTree", ["YAMLTree"]),
+    tests("JoinSimulation", ["JoinSimulation"]),
+    tests("JoinTestKit", ["JoinTestKit", "LocalSystem", nioCore, nioPosix]),
     tests(
       "EndToEnd",
       [
-        "AddressTemplate", "AgentAPI", "CloudHTTP", "GossipCore", "GossipMembership", "JoinCryptography",
-        "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem",
-        "MessagePack", "SerfMembership", "dkron", logging,
-      ]
-    ),
+        "CloudHTTP", "DkronAgent", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinDrivers", "JoinMembership",
+        "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "dkron", logging,
+      ]),
     tests("Tidy", []),
   ]
 )
@@ -366,9 +273,8 @@ if tools != nil {
     .executableTarget(
       name: "fuzz",
       dependencies: [
-        "AddressTemplate", "AgentConfiguration", "CFuzzer", "CloudHTTP", "DNSProviders", "GossipCore",
-        "GossipMembership", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives", "JoinProviders",
-        "JoinTestKit", "LocalSystem", "MessagePack", "NameResolution", "YAMLTree",
+        "AgentConfiguration", "CFuzzer", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery",
+        "JoinMembership", "JoinPrimitives", "JoinProviders", "JoinTestKit", "LocalSystem", "PeerGossip", "YAMLTree",
       ],
       path: "Fuzz/Targets", swiftSettings: strict),
   ]

@@ -1,6 +1,6 @@
 import GossipCore
 
-@testable import GossipMembership
+@testable import PeerGossip
 
 /// Tests the label and the encryption of packets and streams.
 enum EnvelopeTarget {

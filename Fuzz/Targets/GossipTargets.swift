@@ -1,6 +1,5 @@
 import JoinMembership
 import JoinPrimitives
-import MessagePack
 
 @testable import GossipCore
 

@@ -1,11 +1,9 @@
 import Dispatch
-import JoinDiscovery
 import JoinPrimitives
-import LocalSystem
 
-@testable import DNSProviders
+@testable import JoinDiscovery
 @testable import JoinProviders
-@testable import NameResolution
+@testable import LocalSystem
 
 /// Tests the parsers for what lookups receive.
 enum LookupTargets {

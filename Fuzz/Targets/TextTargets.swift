@@ -1,11 +1,10 @@
 import AgentConfiguration
 import JoinCryptography
 import JoinPrimitives
-import LocalSystem
 
 @testable import CloudHTTP
 @testable import JoinProviders
-@testable import NameResolution
+@testable import LocalSystem
 
 /// Tests the parsers for short texts.
 enum TextTargets {

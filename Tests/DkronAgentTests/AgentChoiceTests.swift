@@ -1,6 +1,5 @@
 import Testing
 
-@testable import AgentAPI
 @testable import DkronAgent
 
 @Suite("Which agent a command means")

@@ -1,9 +1,7 @@
-import AgentAPI
 import GossipCore
-import GossipMembership
 import JoinMembership
 import JoinPrimitives
-import StatusServer
+import PeerGossip
 import Testing
 
 @testable import DkronAgent

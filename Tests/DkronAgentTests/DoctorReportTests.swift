@@ -1,4 +1,3 @@
-import AgentAPI
 import Foundation
 import JoinDiscovery
 import JoinMembership

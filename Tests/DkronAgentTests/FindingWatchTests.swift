@@ -1,4 +1,3 @@
-import AgentAPI
 import JoinMembership
 import Testing
 

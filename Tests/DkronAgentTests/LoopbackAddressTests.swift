@@ -1,11 +1,9 @@
-import AgentAPI
 import AgentConfiguration
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
-import NodeAddress
 import RetryJoin
 import Testing
 

@@ -8,7 +8,7 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
-@testable import GossipMembership
+@testable import PeerGossip
 @testable import RetryJoin
 
 @Suite("The data-dir of earlier releases, and the identity of entries")

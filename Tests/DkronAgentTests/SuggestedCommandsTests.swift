@@ -1,4 +1,4 @@
-import AgentAPI
+import DkronAgent
 import FoundationEssentials
 import Testing
 

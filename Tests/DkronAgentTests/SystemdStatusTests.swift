@@ -1,4 +1,3 @@
-import AgentAPI
 import JoinMembership
 import JoinPrimitives
 import Testing

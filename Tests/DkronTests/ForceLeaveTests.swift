@@ -1,4 +1,4 @@
-import AgentAPI
+import DkronAgent
 import JoinMembership
 import JoinPrimitives
 import Testing

@@ -1,5 +1,5 @@
-import AgentAPI
 import ArgumentParser
+import DkronAgent
 import FoundationEssentials
 import JoinMembership
 import JoinPrimitives

@@ -1,9 +1,9 @@
 import Foundation
 import GossipCore
-import GossipMembership
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import Testing
 
 @Suite("Gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)

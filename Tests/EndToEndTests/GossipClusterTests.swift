@@ -1,7 +1,7 @@
-import GossipMembership
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import Testing
 
 @Suite("A cluster of gossip nodes", .realTime, .ownAddresses)

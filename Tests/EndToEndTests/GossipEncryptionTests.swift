@@ -1,10 +1,10 @@
 import Foundation
-import GossipMembership
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import Logging
+import PeerGossip
 import Testing
 
 @Suite("Encrypted gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)

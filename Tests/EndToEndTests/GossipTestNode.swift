@@ -1,8 +1,8 @@
 import GossipCore
-import GossipMembership
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import Testing
 
 /// A gossip node that runs in the process of the tests.

@@ -1,7 +1,7 @@
 import Foundation
-import GossipMembership
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import Testing
 
 extension ProgramTests {

@@ -1,8 +1,8 @@
 import Glibc
+import JoinDrivers
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import SerfMembership
 import Testing
 
 @Suite("Membership through a real Serf agent", .realTime, .ownAddresses, .needsSerf)

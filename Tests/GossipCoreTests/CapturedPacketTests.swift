@@ -1,6 +1,5 @@
 import JoinPrimitives
 import JoinTestKit
-import MessagePack
 import Testing
 
 @testable import GossipCore

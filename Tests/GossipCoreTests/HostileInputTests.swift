@@ -1,7 +1,6 @@
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import MessagePack
 import Testing
 
 @testable import GossipCore

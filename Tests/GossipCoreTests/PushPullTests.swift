@@ -1,6 +1,6 @@
 import HashTreeCollections
 import JoinMembership
-import MessagePack
+import JoinPrimitives
 import Testing
 
 @testable import GossipCore

@@ -1,10 +1,9 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Testing
 
-@testable import DNSProviders
+@testable import JoinDiscovery
 
 /// Tests the providers `dns` and `srv`.
 @Suite struct DNSTests {

@@ -1,10 +1,9 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Testing
 
-@testable import DNSProviders
+@testable import JoinDiscovery
 
 @Suite struct MulticastDNSTests {
   private static let entry = "provider=mdns service=_dkron._tcp"

@@ -4,7 +4,6 @@ import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
-import NameResolution
 import Testing
 
 @testable import RetryJoin

@@ -16,9 +16,9 @@ struct CodeTests {
     var testDescription: String { code }
   }
 
-  private static let agent = ["Sources/Agent/AgentAPI", "Sources/Agent/DkronAgent", "Sources/Agent/dkron"]
+  private static let agent = ["Sources/Agent/DkronAgent", "Sources/Agent/dkron"]
   private static let clocks =
-    agent + ["Sources/Discovery/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/Host/NodeAddress"]
+    agent + ["Sources/Discovery/JoinDiscovery/Context/DiscoveryContext.swift", "Sources/Host/LocalSystem/NodeAddress"]
   /// Code that shows how other programs use the library.
   private static let examples = [
     "Sources/Join/PeerDiscovery/PeerDiscovery.docc", "Tests/PeerDiscoveryTests/HandshakeDriver.swift",
@@ -57,7 +57,6 @@ struct CodeTests {
     Ban(code: "@section(", reason: "install no hook"),
     Ban(code: "as? Gossip", reason: "let the driver adopt a protocol"),
     Ban(code: "as? SerfMembership", reason: "let the driver adopt a protocol"),
-    Ban(code: "import StatusServer", reason: "commands use AgentAPI", folders: ["Sources/Agent/dkron"]),
     Ban(code: "nonisolated(unsafe)", reason: "disables the check for data races"),
     Ban(code: "Mutex<(@", reason: "each access would wrap the function again; put it into a struct"),
     Ban(code: "Mutex<@", reason: "each access would wrap the function again; put it into a struct"),

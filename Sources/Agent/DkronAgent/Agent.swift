@@ -1,10 +1,8 @@
-package import AgentAPI
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem
 package import Logging
-internal import NodeAddress
 internal import ServiceLifecycle
 internal import Synchronization
 internal import UnixSignals

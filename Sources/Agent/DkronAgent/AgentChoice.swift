@@ -1,4 +1,3 @@
-package import AgentAPI
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem

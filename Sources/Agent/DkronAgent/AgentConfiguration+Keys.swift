@@ -1,6 +1,5 @@
-package import AgentAPI
 package import AgentConfiguration
-internal import GossipMembership
+internal import PeerGossip
 
 extension AgentConfiguration {
   /// The keys in `encrypt`; nil if it is not set.

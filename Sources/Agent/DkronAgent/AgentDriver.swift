@@ -1,15 +1,10 @@
 internal import GossipCore
-internal import GossipMembership
+internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NodeAddress
 internal import PeerDiscovery
 internal import PeerGossip
-internal import SerfMembership
-internal import SidecarMembership
-internal import StatusServer
-internal import StubMembership
 
 /// What a driver offers for the status and the commands of the agent. Each part has a default.
 protocol AgentDriver: MembershipDriver {

@@ -1,11 +1,9 @@
-internal import AgentAPI
 internal import GossipCore
-internal import GossipMembership
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import StatusServer
+internal import PeerGossip
 
 /// The gossip keys of all live members, to find a key by its ID, and to check a change before it cuts off members.
 struct ClusterKeyList {

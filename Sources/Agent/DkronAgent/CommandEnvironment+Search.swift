@@ -1,4 +1,3 @@
-package import AgentAPI
 package import AgentConfiguration
 internal import Glibc
 internal import LocalSystem

@@ -1,4 +1,3 @@
-package import AgentAPI
 package import AgentConfiguration
 package import JoinDiscovery
 package import JoinPrimitives

@@ -1,4 +1,3 @@
-package import AgentAPI
 internal import Dispatch
 package import Logging
 internal import Synchronization

@@ -1,10 +1,7 @@
-internal import AddressTemplate
-package import AgentAPI
 package import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NodeAddress
 internal import PeerDiscovery
 
 extension AddressSettings {

@@ -1,16 +1,11 @@
 package import AgentConfiguration
-internal import DkronRPC
 internal import JoinDiscovery
+internal import JoinDrivers
 internal import JoinMembership
 internal import LocalSystem
-internal import NodeAddress
 internal import PeerDiscovery
 package import PeerGossip
 internal import RetryJoin
-internal import SeedDialing
-internal import SerfMembership
-internal import SidecarMembership
-internal import StubMembership
 
 extension NodeService {
   /// Creates the driver that the setting `membership` names. One that listens itself first waits for an address.

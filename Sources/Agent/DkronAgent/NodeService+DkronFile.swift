@@ -4,7 +4,6 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import PeerGossip
-internal import SidecarMembership
 internal import Synchronization
 
 // A sidecar follows Dkron's file. The driver decides when, and the configuration of the agent then has the new values.

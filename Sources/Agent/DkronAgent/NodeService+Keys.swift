@@ -1,13 +1,10 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import GossipCore
-internal import GossipMembership
 internal import JoinCryptography
 internal import JoinMembership
 internal import JoinPrimitives
 internal import PeerDiscovery
 internal import PeerGossip
-internal import StatusServer
 internal import Synchronization
 
 extension NodeService {

@@ -1,15 +1,13 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import GossipCore
 internal import JoinDiscovery
+internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
+internal import LocalSystem
 internal import Logging
-internal import NodeAddress
 internal import PeerDiscovery
 internal import RetryJoin
-internal import SeedDialing
-internal import StatusServer
 internal import Synchronization
 
 // The status servers also respond while this node waits for an address.

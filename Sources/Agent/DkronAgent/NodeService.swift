@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import Glibc
 internal import JoinDiscovery
@@ -6,7 +5,6 @@ internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NodeAddress
 internal import PeerDiscovery
 internal import RetryJoin
 internal import ServiceLifecycle

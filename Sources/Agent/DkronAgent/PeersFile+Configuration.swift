@@ -1,7 +1,7 @@
 internal import AgentConfiguration
-internal import GossipMembership
 internal import JoinDiscovery
 internal import LocalSystem
+internal import PeerGossip
 internal import RetryJoin
 
 extension PeersFile {

@@ -1,4 +1,3 @@
-package import AgentAPI
 internal import Glibc
 internal import LocalSystem
 

@@ -1,10 +1,7 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import LocalSystem
 internal import Logging
-internal import NodeAddress
 internal import ServiceLifecycle
-internal import StatusServer
 internal import Synchronization
 internal import UnixSignals
 

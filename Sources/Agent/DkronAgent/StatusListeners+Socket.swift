@@ -1,10 +1,8 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
 internal import ServiceLifecycle
-internal import StatusServer
 internal import Synchronization
 
 extension StatusListeners {

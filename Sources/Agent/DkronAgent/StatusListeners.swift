@@ -1,13 +1,9 @@
-internal import AddressTemplate
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NameResolution
 internal import ServiceLifecycle
-internal import StatusServer
 
 /// Runs a status server. On graceful shutdown, it has one second to finish its responses.
 struct StatusService: Service {

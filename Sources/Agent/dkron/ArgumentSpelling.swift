@@ -1,5 +1,5 @@
-import AgentAPI
 import ArgumentParser
+import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem

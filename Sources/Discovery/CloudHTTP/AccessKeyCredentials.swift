@@ -1,4 +1,3 @@
-package import CloudSigning
 package import FoundationEssentials
 package import JoinDiscovery
 package import JoinPrimitives

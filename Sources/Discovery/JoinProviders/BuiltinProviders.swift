@@ -1,4 +1,3 @@
-import DNSProviders
 package import JoinDiscovery
 
 /// The cloud providers that this package includes.

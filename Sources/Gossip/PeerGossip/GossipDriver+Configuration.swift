@@ -1,10 +1,8 @@
 import GossipCore
-import GossipMembership
+import JoinDrivers
 import JoinMembership
 public import JoinPrimitives
 import LocalSystem
-import NodeAddress
-import SeedDialing
 
 extension GossipDriver {
   /// The name, addresses and secrets of a gossip node.

@@ -1,9 +1,8 @@
-package import GossipMembership
+import JoinDrivers
 public import JoinMembership
 public import JoinPrimitives
+package import LocalSystem
 public import Logging
-package import NodeAddress
-import SeedDialing
 import Synchronization
 
 /// A membership driver that makes this process a gossip node.

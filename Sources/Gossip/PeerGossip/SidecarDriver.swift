@@ -1,11 +1,8 @@
-import GossipMembership
+import JoinDrivers
 public import JoinMembership
 public import JoinPrimitives
+import LocalSystem
 public import Logging
-import NodeAddress
-import SeedDialing
-import SerfMembership
-package import SidecarMembership
 
 /// A membership driver that joins another running program to its cluster, without being a member itself.
 ///

@@ -1,4 +1,3 @@
-import GossipMembership
 import JoinCryptography
 import JoinMembership
 import JoinPrimitives

@@ -1,7 +1,7 @@
 package import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
-package import NodeAddress
+package import LocalSystem
 import RetryJoin
 
 extension KnownSeeds {

@@ -2,7 +2,6 @@ public import JoinDiscovery
 public import JoinPrimitives
 package import LocalSystem
 public import Logging
-import NameResolution
 import Synchronization
 
 /// Finds the addresses of peers from static addresses, DNS names and cloud queries.

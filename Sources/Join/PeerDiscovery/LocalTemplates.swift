@@ -1,4 +1,3 @@
-import AddressTemplate
 import JoinDiscovery
 import LocalSystem
 

@@ -5,7 +5,7 @@ import JoinTestKit
 import LocalSystem
 
 @testable import GossipCore
-@testable import GossipMembership
+@testable import PeerGossip
 
 /// A join that fails or finds only this node: an entry, and the answers of DNS, a cloud and the seeds.
 struct JoinFailureCase: Sendable {

@@ -1,8 +1,6 @@
-import AgentAPI
 import JoinMembership
 import JoinTestKit
 import RetryJoin
-import StatusServer
 import Testing
 
 @testable import DkronAgent

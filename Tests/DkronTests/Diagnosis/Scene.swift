@@ -1,4 +1,3 @@
-import AgentAPI
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -6,7 +5,7 @@ import JoinTestKit
 import RetryJoin
 
 @testable import DkronAgent
-@testable import SidecarMembership
+@testable import PeerGossip
 
 /// An agent beside one node of a `Cluster`. Its loop and its watches are the real ones, with a time of their own.
 struct Scene {

@@ -1,8 +1,8 @@
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import PeerGossip
 import RetryJoin
-import SidecarMembership
 
 @testable import DkronAgent
 

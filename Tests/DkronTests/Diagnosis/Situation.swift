@@ -1,7 +1,7 @@
 import JoinMembership
 import JoinPrimitives
+import PeerGossip
 import RetryJoin
-import SidecarMembership
 import Testing
 
 /// Something that happens to a cluster, and the truth about it.

@@ -1,11 +1,9 @@
-import AgentAPI
 import Foundation
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import RetryJoin
-import StatusServer
 import Testing
 
 @testable import DkronAgent

@@ -1,5 +1,5 @@
-import AgentAPI
 import AgentConfiguration
+import DkronAgent
 import JoinDiscovery
 
 @testable import dkron

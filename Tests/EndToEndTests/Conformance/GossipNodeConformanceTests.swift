@@ -5,7 +5,7 @@ import JoinTestKit
 import Testing
 
 @testable import GossipCore
-@testable import GossipMembership
+@testable import PeerGossip
 
 @Suite("Conformance: a node with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipNodeConformanceTests {

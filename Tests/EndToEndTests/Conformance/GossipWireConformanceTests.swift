@@ -4,7 +4,7 @@ import JoinTestKit
 import Testing
 
 @testable import GossipCore
-@testable import GossipMembership
+@testable import PeerGossip
 
 @Suite("Conformance: packets and streams of memberlist", .realTime, .ownAddresses, .needsSerf)
 struct GossipWireConformanceTests {

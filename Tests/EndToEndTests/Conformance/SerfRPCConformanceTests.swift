@@ -1,9 +1,8 @@
 import JoinPrimitives
 import JoinTestKit
-import MessagePack
 import Testing
 
-@testable import SerfMembership
+@testable import JoinDrivers
 
 @Suite("Conformance: Serf's RPC protocol", .realTime, .ownAddresses, .needsSerf)
 struct SerfRPCConformanceTests {

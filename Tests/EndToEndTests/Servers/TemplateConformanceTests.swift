@@ -1,4 +1,3 @@
-import AddressTemplate
 import FoundationEssentials
 import JoinTestKit
 import LocalSystem

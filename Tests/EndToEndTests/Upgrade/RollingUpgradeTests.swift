@@ -1,7 +1,7 @@
 import Foundation
-import GossipMembership
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import Testing
 
 /// The program of the last release. `scripts/test` builds it, and sets this variable.

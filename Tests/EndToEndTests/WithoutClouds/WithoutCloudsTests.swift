@@ -16,7 +16,7 @@ struct WithoutCloudsTests {
   @Test("The build compiles no HTTP client, and the program needs neither libcurl, Expat nor LibYAML")
   func leftOut() async throws {
     let objects = try await runTool("find", [try #require(folder) + "/", "-name", "*.o"])
-    #expect(objects.contains("/DNSProviders.build/"))
+    #expect(objects.contains("/JoinDiscovery.build/"))
     for module in ["NIOHTTP1", "CloudHTTP", "JoinProviders", "YAMLTree"] {
       #expect(!objects.contains("/\(module).build/"), "\(module)")
     }

@@ -1,7 +1,7 @@
+import CloudHTTP
 import JoinDiscovery
 import JoinTestKit
 import LocalSystem
-import SSHAgent
 import Testing
 
 @testable import JoinProviders

@@ -1,4 +1,3 @@
-import CloudHTTP
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
@@ -6,8 +5,8 @@ import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import CloudHTTP
 @testable import JoinProviders
-@testable import SSHAgent
 
 @Suite struct TritonKeyTests {
   private static let rsaFingerprint = FakeTriton.keyID

@@ -1,7 +1,7 @@
 import GossipCore
 import JoinMembership
 import JoinPrimitives
-import SidecarMembership
+import PeerGossip
 
 /// A machine with its disk. It outlasts its program and its agent.
 final class Host {

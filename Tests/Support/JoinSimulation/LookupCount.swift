@@ -2,8 +2,8 @@ import GossipCore
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
+import PeerGossip
 import RetryJoin
-import SidecarMembership
 
 /// The lookups that the sidecars of three Dkron servers and their workers make in an hour, with the recommended file.
 ///

@@ -1,9 +1,9 @@
 import GossipCore
 import JoinDiscovery
+import JoinDrivers
 import JoinMembership
 import JoinPrimitives
 import RetryJoin
-import SeedDialing
 
 /// One exchange with a seed.
 final class Dial {

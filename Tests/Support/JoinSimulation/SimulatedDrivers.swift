@@ -1,9 +1,8 @@
 import GossipCore
-import GossipMembership
 import JoinMembership
 import JoinPrimitives
+import PeerGossip
 import RetryJoin
-import SidecarMembership
 import SimulationKit
 
 /// Connects the loop to the real `GossipNode` of its host.

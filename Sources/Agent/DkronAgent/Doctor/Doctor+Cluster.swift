@@ -1,10 +1,7 @@
-internal import AgentAPI
-internal import DkronRPC
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NodeAddress
-internal import SidecarMembership
+internal import PeerGossip
 
 // Tests whether the cluster works, by checking its members, their RPC ports, its Raft leader and its voters.
 extension Doctor {

@@ -1,13 +1,11 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import Glibc
 internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NodeAddress
 internal import PeerDiscovery
-internal import SidecarMembership
+internal import PeerGossip
 
 extension Doctor {
   /// The name and the addresses that distinguish this node from other nodes.

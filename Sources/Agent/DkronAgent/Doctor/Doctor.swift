@@ -1,16 +1,13 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
+internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NodeAddress
 internal import PeerDiscovery
 internal import PeerGossip
 internal import RetryJoin
-internal import SeedDialing
-internal import SidecarMembership
 internal import Synchronization
 
 /// Runs the tests of `dkron doctor`, which find out why a node cannot join or why its cluster does not work. The tests

@@ -1,8 +1,7 @@
-internal import AgentAPI
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import SidecarMembership
+internal import PeerGossip
 
 extension DoctorReport {
   /// Adds the test result of each member, and a finding for each member that failed its test.

@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem

@@ -3,7 +3,7 @@ internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import SidecarMembership
+internal import PeerGossip
 
 extension DoctorReport {
   /// Adds the lookup result of each entry, with findings for warnings, failures and empty results.

@@ -1,6 +1,6 @@
 internal import JoinMembership
 internal import JoinPrimitives
-internal import SidecarMembership
+internal import PeerGossip
 
 // Reports seeds that belong to separate clusters. The separation is a problem in itself, unless another fault explains
 // why the clusters have not merged.

@@ -1,4 +1,3 @@
-package import AgentAPI
 internal import JoinDiscovery
 package import JoinMembership
 internal import JoinPrimitives

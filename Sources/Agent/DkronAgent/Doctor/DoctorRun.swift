@@ -1,4 +1,3 @@
-package import AgentAPI
 internal import AgentConfiguration
 internal import FoundationEssentials
 internal import JoinDiscovery

@@ -1,7 +1,5 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import LocalSystem
-internal import StatusServer
 internal import Synchronization
 
 /// The settings that the user passed to `dkron doctor`, prepared for use inside the running agent.

@@ -1,16 +1,12 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import CGlibc
-internal import GossipMembership
 internal import JoinDiscovery
+internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NodeAddress
 internal import PeerDiscovery
-internal import SeedDialing
-internal import SidecarMembership
-internal import StatusServer
+internal import PeerGossip
 internal import Synchronization
 
 // The part of `dkron doctor` that runs in the agent. The agent runs the tests itself, so that its secrets never leave

@@ -1,8 +1,6 @@
 internal import AgentConfiguration
-internal import GossipMembership
 internal import JoinMembership
 internal import PeerGossip
-internal import SidecarMembership
 
 extension SeedExaminer {
   /// Creates an examiner that uses the gossip keys of an agent's configuration. For a sidecar, this also reads the

@@ -2,10 +2,9 @@ internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
-internal import NodeAddress
 internal import PeerDiscovery
+internal import PeerGossip
 internal import RetryJoin
-internal import SidecarMembership
 
 /// Checks the advertised address of a running node against its seeds, its members and the addresses of this machine.
 struct AddressChecks: Sendable {

@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import JoinMembership
 
 /// Tracks how long each fault has lasted. A fault is reported as pending at first, and becomes a problem once it has

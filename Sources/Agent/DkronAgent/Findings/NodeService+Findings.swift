@@ -1,14 +1,11 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NodeAddress
 internal import PeerDiscovery
 internal import PeerGossip
 internal import RetryJoin
-internal import SidecarMembership
 internal import Synchronization
 
 extension NodeService {

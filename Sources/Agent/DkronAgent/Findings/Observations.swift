@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives

@@ -1,10 +1,9 @@
-internal import DkronRPC
+internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
 internal import NIOCore
 internal import PeerDiscovery
-internal import SeedDialing
-internal import SidecarMembership
+internal import PeerGossip
 
 /// Asks the servers for their Raft leader and voters, and tests the RPC ports of members. `LeadershipWatch` and
 /// `RPCWatch` decide when these checks are due; this type performs the network calls.

@@ -1,4 +1,3 @@
-package import AgentAPI
 package import Logging
 
 /// Writes each log event as one line.

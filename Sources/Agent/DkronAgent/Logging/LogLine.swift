@@ -1,4 +1,3 @@
-internal import AgentAPI
 package import AgentConfiguration
 internal import FoundationEssentials
 internal import JoinPrimitives

@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import Glibc
 internal import LocalSystem
 

@@ -1,5 +1,4 @@
 internal import GossipCore
-internal import StatusServer
 
 /// The metrics of a node whose setting `membership` is `gossip`.
 enum GossipMetrics {

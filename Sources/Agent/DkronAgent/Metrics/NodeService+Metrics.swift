@@ -1,10 +1,8 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 internal import PeerDiscovery
-internal import StatusServer
 internal import Synchronization
 
 extension NodeService {

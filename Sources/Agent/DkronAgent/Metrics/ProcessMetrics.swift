@@ -1,7 +1,6 @@
 internal import FoundationEssentials
 internal import Glibc
 internal import LocalSystem
-internal import StatusServer
 
 /// The metrics of the process, with the names and units of Prometheus' client libraries.
 ///

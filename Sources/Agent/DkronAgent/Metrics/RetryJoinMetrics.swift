@@ -1,6 +1,5 @@
 internal import JoinDiscovery
 internal import RetryJoin
-internal import StatusServer
 
 /// The metrics of joining. They contain the provider of an entry, but not the entry, which may contain secrets.
 enum RetryJoinMetrics {

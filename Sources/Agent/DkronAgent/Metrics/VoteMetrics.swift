@@ -1,6 +1,3 @@
-internal import AgentAPI
-internal import StatusServer
-
 /// The metrics about the leader and the votes. Everyone may read them, so they name no server.
 enum VoteMetrics {
   /// Returns the metrics of the node with this name; none in a cluster without servers.

@@ -1,9 +1,7 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NodeAddress
 internal import ServiceLifecycle
 internal import Synchronization
 

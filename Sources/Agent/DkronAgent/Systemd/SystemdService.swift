@@ -1,4 +1,3 @@
-internal import AgentAPI
 internal import AgentConfiguration
 internal import JoinDiscovery
 internal import JoinMembership

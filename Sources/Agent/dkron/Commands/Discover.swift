@@ -1,4 +1,3 @@
-import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
@@ -6,7 +5,6 @@ import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
 import Logging
-import NodeAddress
 import PeerDiscovery
 
 struct Discover: AsyncParsableCommand {

@@ -1,4 +1,3 @@
-import AgentAPI
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery

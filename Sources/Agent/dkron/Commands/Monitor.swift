@@ -1,4 +1,3 @@
-import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent

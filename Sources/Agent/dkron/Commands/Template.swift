@@ -1,5 +1,3 @@
-import AddressTemplate
-import AgentAPI
 import ArgumentParser
 import DkronAgent
 import LocalSystem

@@ -1,10 +1,9 @@
-import AgentAPI
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
 import JoinPrimitives
-import NodeAddress
+import LocalSystem
 
 struct Validate: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

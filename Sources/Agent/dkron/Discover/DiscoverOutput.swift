@@ -1,4 +1,3 @@
-import AgentAPI
 import DkronAgent
 import FoundationEssentials
 import JoinDiscovery

@@ -1,11 +1,11 @@
 import AgentConfiguration
 import DkronAgent
 import JoinDiscovery
+import JoinDrivers
 import JoinMembership
 import JoinPrimitives
 import PeerGossip
 import RetryJoin
-import SeedDialing
 
 /// Runs `dkron discover`: looks up all entries at the same time, and writes each result as soon as it is known.
 struct DiscoverRun: Sendable {

@@ -1,4 +1,3 @@
-import AgentAPI
 import ArgumentParser
 import Dispatch
 import DkronAgent

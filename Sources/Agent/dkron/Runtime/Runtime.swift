@@ -1,5 +1,5 @@
-import AgentAPI
 import ArgumentParser
+import DkronAgent
 import LocalSystem
 import NIOCore
 import NIOPosix

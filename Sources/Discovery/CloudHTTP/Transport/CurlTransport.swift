@@ -1,7 +1,6 @@
 package import JoinDiscovery
 import JoinPrimitives
 package import LocalSystem
-import NameResolution
 
 #if !Clouds
   #error("the program dkron needs the trait Clouds; turn it on, or use PeerDiscovery")

@@ -1,5 +1,4 @@
 import CloudHTTP
-import CloudSigning
 import JoinDiscovery
 import JoinPrimitives
 

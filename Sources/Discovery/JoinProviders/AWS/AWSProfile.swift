@@ -1,4 +1,4 @@
-import CloudSigning
+import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem

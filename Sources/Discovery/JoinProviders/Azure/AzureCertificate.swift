@@ -1,4 +1,4 @@
-import CloudSigning
+import CloudHTTP
 import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery

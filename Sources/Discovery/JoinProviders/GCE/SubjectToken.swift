@@ -1,5 +1,4 @@
 import CloudHTTP
-import CloudSigning
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives

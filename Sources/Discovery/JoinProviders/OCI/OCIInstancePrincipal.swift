@@ -1,5 +1,4 @@
 import CloudHTTP
-import CloudSigning
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives

@@ -2,7 +2,6 @@ import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
-import SSHAgent
 
 /// Finds machines of an account in Triton, formerly Joyent, by tag.
 ///

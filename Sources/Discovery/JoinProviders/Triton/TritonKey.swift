@@ -3,7 +3,6 @@ import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
-import SSHAgent
 
 /// The fingerprint of an SSH key.
 enum TritonKeyID: Sendable, Equatable {

@@ -1,10 +1,8 @@
 import CloudHTTP
-import CloudSigning
 import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
-import SSHAgent
 
 /// Signs the requests of an account, or of one of its sub-users.
 struct TritonSigner: Sendable {

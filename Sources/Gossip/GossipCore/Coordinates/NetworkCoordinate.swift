@@ -1,5 +1,4 @@
 internal import JoinPrimitives
-internal import MessagePack
 
 /// The position of a node in a space where distances are round trips, in seconds. Acks contain it.
 package struct NetworkCoordinate: Sendable, Hashable {

@@ -1,6 +1,6 @@
 internal import HashTreeCollections
 internal import JoinMembership
-internal import MessagePack
+internal import JoinPrimitives
 
 extension GossipNode {
   /// Asks all members which address they know for this node's name, because another node uses the same name.

@@ -1,5 +1,4 @@
 internal import JoinPrimitives
-internal import MessagePack
 
 extension GossipNode {
   /// Sends a query to all members and to this node, which accepts responses until `timer` fires. Returns its ID.

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// The message that a node is leaving. An operator can also send it for a failed node, with force-leave.
 struct LeaveIntent: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// An operator's request to all members to change or list their encryption keys.
 package enum KeyRingRequest: Sendable, Equatable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// The encoding of a node's tags: a marker byte and a map of strings.
 package enum MemberTags {

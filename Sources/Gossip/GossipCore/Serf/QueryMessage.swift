@@ -1,5 +1,4 @@
 internal import JoinPrimitives
-internal import MessagePack
 
 /// Identifies a query by its Lamport time and a random number.
 package struct QueryID: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// A Serf message. Memberlist carries it in a message of type `user`, and `state` in a push/pull.
 enum SerfMessage: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// Serf's part of a push/pull: the clocks, the members that are leaving or have left, and the latest user events.
 struct SerfState: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// A message that contains another one in compressed form.
 struct CompressedMessage {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// The first byte of a memberlist message.
 enum MessageType: UInt8 {

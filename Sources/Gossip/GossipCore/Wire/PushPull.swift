@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// The full state that two nodes exchange over a stream.
 package struct PushPull: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// The message that one side of a stream sends, without encryption and label. Each side sends only one.
 package enum StreamMessage: Sendable, Hashable {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// Decodes the message of a stream from bytes that arrive in pieces.
 ///

@@ -1,4 +1,4 @@
-package import MessagePack
+package import JoinPrimitives
 
 /// The reason why bytes are not a valid gossip message.
 package enum WireError: Error, Sendable, Hashable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-internal import MessagePack
+internal import JoinPrimitives
 
 /// A message that consists of one MessagePack object, usually after a type byte.
 protocol WireMessage {

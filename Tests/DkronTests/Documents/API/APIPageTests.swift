@@ -27,7 +27,7 @@ struct APIPageTests {
     // The function that adds a route determines who may call it.
     let restricted: [Substring: Route.Access] = ["addClusterPages": .allowed, "addCommands": .socket]
     var declared: Set<String> = []
-    for function in try Self.sources(in: "Agent/StatusServer").flatMap({ $0.split(separator: " func ") }) {
+    for function in try Self.sources(in: "Agent/DkronAgent/StatusServer").flatMap({ $0.split(separator: " func ") }) {
       let access = restricted[function.prefix { $0 != "(" }] ?? .anyone
       for call in function.split(separator: " router.").dropFirst() {
         guard let match = call.prefixMatch(of: /(get|post|put|patch|delete|head|on)\((.*?)\)/) else { continue }
@@ -54,7 +54,7 @@ struct APIPageTests {
 
   @Test("The page has the fields of the health status, whose type is private")
   func health() throws {
-    let code = try Self.sources(in: "Agent/StatusServer").joined(separator: "\n")
+    let code = try Self.sources(in: "Agent/DkronAgent/StatusServer").joined(separator: "\n")
     let type = try #require(code.firstMatch(of: /(?s)struct HealthDocument.*?\n\}/)).output
     let declared = type.matches(of: /\n  (?:let|var) (\w+)/).map { String($0.1) }
     #expect(declared.sorted() == JSONDocument.health.fields.map(\.path).sorted())

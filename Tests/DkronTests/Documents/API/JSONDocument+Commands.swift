@@ -1,4 +1,4 @@
-import AgentAPI
+import DkronAgent
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives

@@ -1,4 +1,3 @@
-import AgentAPI
 import DkronAgent
 import JoinMembership
 

@@ -1,9 +1,8 @@
-import AgentAPI
 import JoinMembership
 import JoinPrimitives
 import Testing
 
-@testable import StatusServer
+@testable import DkronAgent
 
 // The objects that describe a running agent and its cluster.
 extension JSONDocument {

@@ -1,6 +1,0 @@
-package import JoinDiscovery
-
-extension ProviderRegistry {
-  /// The built-in providers that need nothing but name servers, and so are also there without the trait `Clouds`.
-  package static let dns = ProviderRegistry([DNS.self, MulticastDNS.self, SRV.self])
-}

@@ -1,0 +1,132 @@
+internal import GossipCore
+internal import JoinDrivers
+internal import JoinMembership
+internal import JoinPrimitives
+
+// The error messages and remedies for a failed gossip request.
+extension StreamRequest.Failure {
+  /// Returns the error to report when the sidecar cannot read the program that it runs beside, such as Dkron or Consul.
+  ///
+  /// `hasWorked` says whether the program has answered at `address` before.
+  func error(of product: Product, at address: PeerAddress, keys: ProgramKeys, hasWorked: Bool = false)
+    -> MembershipError
+  {
+    let remedy: String =
+      switch self {
+      case .silent where hasWorked, .timedOut where hasWorked: "see its log, and restart it if it hangs"
+      case .closed where hasWorked: "see its log; if it has restarted with another label, set cluster-label to that"
+      case .refused, .timedOut: Self.startRemedy
+      case .unreachable(let reason): SocketFailure.remedy(for: reason, ifRemote: Self.startRemedy)
+      // The product was recognized earlier, or from its usual gossip port. So the port is probably right, and a hanging
+      // program is the more likely cause.
+      case .silent where ![.serf, .memberlist].contains(product):
+        "restart it if it hangs, or set sidecar-addr to its gossip address"
+      case .silent:
+        "set sidecar-addr to its gossip port, \(Product.usualPorts), turn off \(Self.gossipOverTLS), or restart it "
+          + "if it hangs"
+      case .closed:
+        "set cluster-label to its label, and sidecar-addr to its gossip port, \(Product.usualPorts), or turn off "
+          + Self.gossipOverTLS
+      case .notGossip: "set sidecar-addr to its gossip port, \(Product.usualPorts)"
+      case .otherKey, .encrypted, .rejected:
+        keys.withOrigin(keys.remedyForOtherKey)
+          + (product == .dkron ? "" : "; if it has a label, set cluster-label to it")
+      case .notEncrypted: keys.withOrigin(keys.remedyForNoKey)
+      case .tooLong: Self.sizeRemedy
+      }
+    var error = MembershipError(code, "cannot read \(product.subject) at \(address): \(cause)", remedy: remedy)
+    if case .refused = self { error.isPortClosed = true }
+    return error
+  }
+
+  /// Returns the join result for a seed whose request failed. `program` is the program that the sidecar tried to join
+  /// to that seed.
+  func seedResult(at seed: PeerAddress, beside program: ProgramState) -> SeedOutcome.Result {
+    let port = GossipPort(seed.port, own: program.record.address.port, product: program.product)
+    let reason = explanation(at: port, keys: program.client.keys, beside: program).description
+    return switch self {
+    case .refused: .refused
+    case .timedOut: .timedOut
+    case .unreachable: .failed(reason: cause)
+    // A join transfers the whole member list in large packets, so a wrong MTU can also cause these failures.
+    case .silent, .closed: .failed(reason: "\(reason), or check the MTU")
+    case .notGossip, .tooLong: .failed(reason: reason)
+    case .otherKey, .encrypted, .notEncrypted, .rejected: .otherCluster(reason: reason)
+    }
+  }
+
+  /// Returns the cause and the remedy for a failed request to a seed.
+  ///
+  /// `program` is the program that a sidecar joins to the cluster. It is nil if this node itself would join.
+  func explanation(at port: GossipPort, keys: ProgramKeys, beside program: ProgramState?) -> Explanation {
+    let side = program?.product.subject ?? "this node"
+    let hasLabels = program?.product != .dkron
+    switch self {
+    case .refused: return SeedOutcome.Result.refused.explanation
+    case .timedOut: return SeedOutcome.Result.timedOut.explanation
+    case .unreachable(let reason):
+      let remote = SeedOutcome.Result.failed(reason: SeedOutcome.Result.noRouteReason).explanation.remedy
+      return Explanation(reason, remedy: SocketFailure.remedy(for: reason, ifRemote: remote))
+    case .silent: return Explanation(cause, remedy: Self.silenceRemedy(at: port, beside: program?.product))
+    case .notGossip: return Explanation(cause, remedy: port.remedy)
+    case .closed:
+      let label = hasLabels ? "give all members the same cluster label; otherwise " : ""
+      return Explanation(cause, remedy: label + port.remedy)
+    case .tooLong: return Explanation(cause, remedy: Self.sizeRemedy)
+    case .rejected where program?.state.isEncrypted == false && keys.ring != nil:
+      return Explanation(
+        cause, remedy: "\(side) has a key, but does not encrypt yet: for Consul, turn on encrypt_verify_outgoing")
+    case .encrypted: return Explanation("it encrypts, but \(side) has no key", remedy: keys.remedyForSeed("key"))
+    case .notEncrypted:
+      return Explanation("it does not encrypt, but \(side) has a key", remedy: keys.remedyForSeed("key"))
+    case .otherKey where !hasLabels: return Explanation("it uses another key", remedy: keys.remedyForSeed("key"))
+    case .otherKey, .rejected:
+      return Explanation(cause, remedy: keys.remedyForSeed(hasLabels ? "key and cluster label" : "key"))
+    }
+  }
+
+  /// Returns the remedy for a seed that accepts a connection but never answers.
+  ///
+  /// TLS is mentioned only for the product `memberlist`, which includes Alertmanager. No other product gossips over
+  /// TLS.
+  static func silenceRemedy(at port: GossipPort, beside product: Product?) -> String {
+    let tls = product == .memberlist ? ", or turn off \(gossipOverTLS)" : ""
+    return "restart the node there if it hangs\(tls); otherwise \(port.remedy)"
+  }
+
+  private static let startRemedy: String = "start it, or set sidecar-addr to its gossip address"
+  private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
+  static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"
+
+  private var code: MembershipError.Code {
+    switch self {
+    case .refused, .timedOut, .unreachable: .unavailable
+    case .otherKey, .encrypted, .notEncrypted, .rejected: .denied
+    case .silent, .closed, .tooLong, .notGossip: .protocolViolation
+    }
+  }
+
+  var cause: String {
+    switch self {
+    case .refused: "connection refused"
+    case .timedOut: "no answer in time"
+    case .unreachable(let reason): reason
+    case .silent: "connected, but no answer in time"
+    case .closed: "connection closed without an answer"
+    case .otherKey: "it uses another key or label"
+    case .encrypted: "it encrypts, but the sidecar has no key"
+    case .notEncrypted: "it does not encrypt, but the sidecar has a key"
+    case .tooLong: "its state has more than \(StreamRequest.answerLimit >> 20) MiB or 131,072 members"
+    case .notGossip(let detail): "the answer is not gossip (\(detail))"
+    case .rejected(let text): "it answered '\(text.prefix(200))'"
+    }
+  }
+}
+
+extension ProgramKeys {
+  /// Returns the remedy for a seed that uses a different gossip key or cluster label. The remedy includes a restart,
+  /// because a node reads these settings only when it starts.
+  fileprivate func remedyForSeed(_ secrets: String) -> String {
+    withOrigin("give all members the same \(secrets), and restart those that you change")
+  }
+}

@@ -1,0 +1,143 @@
+internal import Glibc
+package import JoinPrimitives
+
+/// Resolves names with `getaddrinfo`, like other programs on this machine.
+///
+/// `getaddrinfo` blocks and cannot be cancelled. A lookup that exceeds its deadline continues in the background, and
+/// later callers with the same query wait for it. Lookups for IPv4, for IPv6 and for both families have separate
+/// threads, since some name servers never answer queries for one of the families. A lookup for both families also
+/// finds a name with many addresses if TCP to the name servers is blocked.
+package final class SystemResolver: NameResolver {
+  /// The addresses of a name, or the reason why they are unknown.
+  package typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
+  /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
+  package typealias Lookup = @Sendable (String, IPAddress.Family?) -> Answer
+  private typealias Threads = [IPAddress.Family?: ResolverThreads]
+
+  /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
+  static var threadCount: Int { max(3, Share.resolverCalls.limit * 5 / 4) }
+
+  /// All that `getaddrinfo` tells of name servers that are silent, cannot be reached, or answer with an error.
+  static let serverFailure: NameResolutionError.Reason = .failed("the name servers gave no answer, or an error")
+
+  /// The threads that call `getaddrinfo`. All resolvers use them, since the share is that of the whole process.
+  private static let systemThreads: Threads = makeThreads(count: threadCount, lookup: getAddresses)
+
+  private let clock: any Clock<Duration>
+  private let fallback: LongAnswerFallback?
+  private let threads: Threads
+
+  /// Creates a resolver that uses `getaddrinfo`.
+  package convenience init() {
+    let dns = DNSStubResolver(files: LocalFileSystem(), isFallback: true)
+    self.init(clock: ContinuousClock(), dns: dns, threads: Self.systemThreads)
+  }
+
+  /// Creates a resolver with another lookup function. Each of the three kinds of lookup has up to `threads` threads.
+  /// `dns` gets the long answers that the function misses.
+  package convenience init(
+    clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup
+  ) {
+    self.init(clock: clock, dns: dns, threads: Self.makeThreads(count: threads, lookup: lookup))
+  }
+
+  private init(clock: any Clock<Duration>, dns: DNSStubResolver?, threads: Threads) {
+    self.clock = clock
+    fallback = dns.map { LongAnswerFallback(dns: $0, clock: clock) }
+    self.threads = threads
+  }
+
+  private static func makeThreads(count: Int, lookup: @escaping Lookup) -> Threads {
+    [nil, .v4, .v6].reduce(into: [:]) { all, family in
+      all[family] = ResolverThreads(count: count) { lookup($0, family) }
+    }
+  }
+
+  /// Returns the addresses of a name without duplicates, alternating between IPv4 and IPv6.
+  package func addresses(
+    of name: String, family: IPAddress.Family?, timeout: Duration
+  ) async throws(NameResolutionError) -> [IPAddress] {
+    var outcome: LongAnswerFallback.Outcome?
+    do {
+      @Sendable func system() async -> Answer { await threads[family]?.answer(for: name) ?? .failure(.notFound) }
+      outcome = try await withTimeLimit(timeout, clock: clock) {
+        guard family == nil, let fallback = self.fallback, let name = DNSName(name) else {
+          return LongAnswerFallback.Outcome(answer: await system())
+        }
+        return await fallback.addresses(of: name, timeout: timeout, system: system)
+      }
+      return Self.interleaved(try (outcome?.answer ?? .failure(.timedOut)).get())
+    } catch {
+      var failure = await failure(of: name, reason: error as? NameResolutionError.Reason ?? .cancelled)
+      failure.isKnownToServers = outcome?.isKnownToServers == true
+      throw failure
+    }
+  }
+
+  /// Returns the error with the name servers of this machine, unless the cause lies elsewhere.
+  private func failure(of name: String, reason: NameResolutionError.Reason) async -> NameResolutionError {
+    if case .failed(let cause) = reason, let shortage = Shortage(cause: cause) {
+      shortage.note()
+      return NameResolutionError(name: name, reason: reason)
+    }
+    guard reason != .cancelled,
+      let configuration = try? await fallback?.dns.systemConfiguration()
+    else { return NameResolutionError(name: name, reason: reason) }
+    let exact =
+      reason == Self.serverFailure ? .failed("\(configuration.namedServers) gave no answer, or an error") : reason
+    return NameResolutionError(name: name, reason: exact, configuration: configuration)
+  }
+
+  /// Removes duplicates, and alternates between the families. The family of the first address stays first.
+  private static func interleaved(_ addresses: [IPAddress]) -> [IPAddress] {
+    var seen: Set<IPAddress> = []
+    let unique = addresses.filter { seen.insert($0).inserted }
+    let preferred = unique.filter { $0.family == unique.first?.family }
+    let others = unique.filter { $0.family != unique.first?.family }
+    var result: [IPAddress] = []
+    for index in 0..<max(preferred.count, others.count) {
+      if index < preferred.count { result.append(preferred[index]) }
+      if index < others.count { result.append(others[index]) }
+    }
+    return result
+  }
+
+  /// Calls `getaddrinfo`.
+  @Sendable static func getAddresses(of name: String, family: IPAddress.Family?) -> Answer {
+    if name.hasSuffix(".") {
+      // The C library does not find such a name in the file, and without the dot it would use the search domains.
+      let listed: [IPAddress] = HostsFile.read().addresses(of: name).filter { $0.family == family ?? $0.family }
+      if !listed.isEmpty { return .success(listed) }
+    }
+    var hints = addrinfo()
+    hints.ai_family =
+      switch family {
+      case .v4: AF_INET
+      case .v6: AF_INET6
+      case nil: AF_UNSPEC
+      }
+    // Without a socket type, the result would contain each address once per type.
+    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+    var list: UnsafeMutablePointer<addrinfo>?
+    errno = 0
+    let code = getaddrinfo(name, nil, &hints, &list)
+    defer { if let list { freeaddrinfo(list) } }
+    // Without a descriptor, the C library may claim that the name does not exist.
+    if code != 0, Shortage(errno: errno) == .descriptors { return .failure(.failed(Shortage.descriptors.cause)) }
+    // `EAI_NODATA`, which Swift does not import, means that the name has DNS records, but no address.
+    let noData: Int32 = -5
+    switch code {
+    case 0: break
+    case EAI_NONAME, noData: return .failure(.notFound)
+    case EAI_AGAIN: return .failure(serverFailure)
+    default: return .failure(.failed(String(cString: gai_strerror(code))))
+    }
+    var addresses: [IPAddress] = []
+    var next = list
+    while let entry = next {
+      if let socketAddress = entry.pointee.ai_addr, let address = IPAddress(socketAddress) { addresses.append(address) }
+      next = entry.pointee.ai_next
+    }
+    return addresses.isEmpty ? .failure(.notFound) : .success(addresses)
+  }
+}

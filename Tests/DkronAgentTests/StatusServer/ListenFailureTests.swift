@@ -1,0 +1,51 @@
+import JoinMembership
+import JoinTestKit
+import Testing
+
+@testable import DkronAgent
+
+@Suite("Errors if the status server cannot listen", .realTime)
+struct ListenFailureTests {
+  private struct EmptySource: StatusSource {
+    func members() async throws -> [MemberStatus] { [] }
+    func forceLeave(_ name: String, prune: Bool) async throws {}
+    func leave() async throws {}
+    func changeKeys(_ request: KeyRequest) async throws -> KeyResponse { KeyResponse(members: []) }
+    func logLines(from level: String?) throws -> AsyncStream<String> { AsyncStream { $0.finish() } }
+    func join(_ request: JoinRequest) async throws -> JoinResponse {
+      JoinResponse(node: "a", entries: [], warnings: [])
+    }
+    func joinStatus() async -> JoinStatus {
+      JoinStatus(
+        node: "a", membership: "stub", phase: .standalone, attempt: 0, peers: 0, entries: [],
+        diagnosis: Diagnosis([], calmHeadline: ""))
+    }
+    func diagnose(_ request: DoctorRequest) -> any Encodable & Sendable { "" }
+    func replacesDkronServer() -> Bool { false }
+    func metrics() async -> [MetricFamily] { [] }
+  }
+
+  private func failure(_ address: StatusServer.Address) async -> ListenFailure? {
+    await #expect(throws: ListenFailure.self) { try await StatusServer(address: address, source: EmptySource()).run() }
+  }
+
+  @Test("The error for a port that is in use says to use another port")
+  func portInUse() async throws {
+    let listener = try LoopbackListener()
+    let failure = await failure(.tcp(host: "127.0.0.1", port: Int(listener.port)))
+    #expect(failure?.reason == "another program uses this address")
+    #expect(failure?.remedy.contains("use another port") == true)
+  }
+
+  @Test("The error for an address of another machine says that this machine does not have it")
+  func otherMachine() async {
+    let failure = await failure(.tcp(host: "192.0.2.1", port: 0))
+    #expect(failure?.reason == "this machine has no such address")
+  }
+
+  @Test("The error for a host name without an address contains the name")
+  func unknownName() async {
+    let failure = await failure(.tcp(host: "no-such-host.invalid", port: 0))
+    #expect(failure?.reason == "the host 'no-such-host.invalid' has no address")
+  }
+}
