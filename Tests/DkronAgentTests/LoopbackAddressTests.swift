@@ -57,8 +57,8 @@ struct LoopbackAddressTests {
       node: nil, logger: log.logger)
     let session = DiscoverySession(
       registry: ProviderRegistry([]), context: DiscoveryContext.test(resolver: resolver))
-    let source = PreparingSource(
-      source: EntrySource(try JoinEntry.parse("db.example"), session: session),
+    let source = EntrySource(
+      try JoinEntry.parse("db.example"), session: session,
       capabilities: DriverCapabilities(prepare: monitor.add))
     let seen = AwaitableValue(0)
     for _ in 1...2 {

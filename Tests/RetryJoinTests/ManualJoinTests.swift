@@ -21,8 +21,10 @@ struct ManualJoinTests {
   private func join(
     _ sources: ScriptedSource..., local: LocalNode = .sample, within limit: Duration = .seconds(60)
   ) async -> [EntryOutcome] {
-    await ManualJoin(sources, driver: driver, seed: 1, dialLimit: Self.dialLimit, clock: clock) { local }
-      .run(within: limit)
+    let loop = RetryJoinRunner(
+      [], driver: driver, configuration: RetryJoinConfiguration(), seed: 1, clock: clock, logger: LogCapture().logger
+    ) { local }
+    return await loop.join(sources, allowsMerge: false, dialLimit: Self.dialLimit, within: limit)
   }
 
   @Test("Each entry has an outcome, in the given order")

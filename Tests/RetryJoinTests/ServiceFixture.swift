@@ -6,7 +6,7 @@ import Testing
 
 @testable import RetryJoin
 
-/// The environment of a `RetryJoinService` in a test: a manual clock, and a record of the log.
+/// The environment of a `RetryJoinRunner` in a test: a manual clock, and a record of the log.
 struct ServiceFixture {
   let clock = ManualClock()
   let log = LogCapture()
@@ -19,14 +19,15 @@ struct ServiceFixture {
   func service(
     _ sources: [any LoopSource], _ driver: ScriptedMembership,
     _ configuration: RetryJoinConfiguration = RetryJoinConfiguration(), peersFile: PeersFile? = nil
-  ) -> RetryJoinService {
-    RetryJoinService(
-      sources: sources, driver: driver, configuration: configuration, seed: 1, clock: clock, logger: log.logger,
-      peersFile: peersFile)
+  ) -> RetryJoinRunner<ManualClock> {
+    RetryJoinRunner(
+      sources, driver: driver, configuration: configuration, seed: 1, clock: clock, logger: log.logger,
+      peersFile: peersFile
+    ) { LocalNode(await driver.localMember) }
   }
 
   /// Runs the service during `test`. Then cancels it, and checks that it has stopped and that no task still sleeps.
-  func run(_ service: RetryJoinService, _ test: @escaping @Sendable () async throws -> Void) async throws {
+  func run(_ service: RetryJoinRunner<ManualClock>, _ test: @escaping @Sendable () async throws -> Void) async throws {
     let (clock, log) = (clock, log)
     try await withDeadline(for: "the service", seen: { log.text }) {
       try await withThrowingTaskGroup(of: Void.self) { group in

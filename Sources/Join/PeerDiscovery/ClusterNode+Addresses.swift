@@ -18,11 +18,6 @@ extension KnownSeeds {
   }
 }
 
-extension FoundSeeds {
-  /// Creates a record whose sample is as large as the choice of an address needs.
-  convenience init() { self.init(sampleLimit: KnownSeeds.limit) }
-}
-
 extension LocalNode {
   /// Creates the description of a node whose driver knows its addresses.
   init(_ member: Member?, at addresses: LocalAddresses, _ configuration: ClusterNode.Configuration) {
@@ -39,29 +34,12 @@ extension LocalNode {
   }
 }
 
-/// An entry that reports its seeds only after the driver has prepared for them.
-struct PreparingSource: LoopSource {
-  let source: EntrySource
-  let capabilities: DriverCapabilities
-
-  var entry: LoopEntry { source.entry }
-
-  func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
-    -> EntryReport
-  {
-    await source.lookUp(demand: demand) { [capabilities, label = entry.label] page in
-      await capabilities.prepare?(page.seeds, label)
-      try await report(page)
-    }
-  }
-}
-
 extension Discovery {
   /// Returns the sources with which the retry loop or a manual join looks up these entries.
   func sources(
     of entries: [JoinEntry], _ capabilities: DriverCapabilities, _ localNode: @escaping @Sendable () async -> LocalNode
   ) -> [any LoopSource] {
     let session: DiscoverySession = session.with { await localNode().joinPort }
-    return entries.map { PreparingSource(source: EntrySource($0, session: session), capabilities: capabilities) }
+    return entries.map { EntrySource($0, session: session, capabilities: capabilities) }
   }
 }

@@ -7,16 +7,6 @@ public import RetryJoin
 public import ServiceLifecycle
 import Synchronization
 
-/// Learns what happens in a `ClusterNode`. It does not change how the node runs.
-package protocol NodeObserver: Sendable {
-  /// Receives each event of the driver.
-  func driverDidSend(_ event: MembershipEvent)
-  /// Is called when the status contains the result of another attempt.
-  func attemptDidEnd()
-  /// Receives the error with which `run()` will end, even if a file that hangs delays the end.
-  func nodeWillEnd(after error: (any Error)?)
-}
-
 /// This process as a member of a cluster.
 ///
 /// The node looks up its entries, and passes the seeds to a ``MembershipDriver``. It tries again until it has joined,
@@ -38,8 +28,7 @@ public final class ClusterNode: Service {
   private let capabilities: DriverCapabilities
   private let discovery: Discovery
   private let localNode: @Sendable () async -> LocalNode
-  private let loop: RetryJoinService
-  private let found: Mutex<FoundSeeds>
+  private let loop: RetryJoinRunner<ContinuousClock>
   private let leaveTimeout: Duration
   private let observer: (any NodeObserver)?
   private let hasLeftLate: Atomic<Bool> = Atomic(false)
@@ -89,18 +78,12 @@ public final class ClusterNode: Service {
       return capabilities.localAddresses.map { LocalNode(member, at: $0(), configuration) }
         ?? LocalNode(member, joinPort: joinPort?() ?? configuration.joinPort, interfaces: interfaces)
     }
-    let found = FoundSeeds()
-    self.found = Mutex(found)
     let jitterSeed = UInt64.random(in: .min ... .max)
-    loop = RetryJoinService(
-      sources: found.recording(discovery.sources(of: entries, capabilities, localNode), capabilities), driver: driver,
-      configuration: configuration.loop,
-      seed: jitterSeed, logger: discovery.logger, localNode: localNode, peersFile: peersFile,
-      observe: { [memberList] event in
-        // An observer asks the driver when it needs the members. In a large cluster, each list takes a noticeable time.
-        observer?.driverDidSend(event) ?? memberList.invalidate()
-      },
-      onResult: { observer?.attemptDidEnd() }, onFailure: { observer?.nodeWillEnd(after: $0) })
+    // An observer asks the driver when it needs the members. In a large cluster, each list takes a noticeable time.
+    loop = RetryJoinRunner(
+      discovery.sources(of: entries, capabilities, localNode), driver: driver, configuration: configuration.loop,
+      seed: jitterSeed, clock: ContinuousClock(), logger: discovery.logger, peersFile: peersFile,
+      observer: observer ?? memberList, localNode: localNode)
   }
 
   /// All known members, including this node and those that have failed or left. Empty until the driver runs.
@@ -196,24 +179,21 @@ extension ClusterNode {
 
   /// Replaces the entries, and the intervals and limits of joining. All credentials are read again.
   package func reload(_ entries: [JoinEntry], configuration: Configuration) {
-    let renewed = FoundSeeds()
-    found.withLock { $0 = renewed }
-    let sources: [any LoopSource] = discovery.renewed().sources(of: entries, capabilities, localNode)
-    loop.reload(renewed.recording(sources, capabilities), configuration: configuration.loop)
+    loop.reload(discovery.renewed().sources(of: entries, capabilities, localNode), configuration: configuration.loop)
   }
 
   /// Returns whether an entry was looked up since the last call.
-  package func takeLookupNews() -> Bool { found.withLock { $0 }.takeNews() }
+  package func takeLookupNews() -> Bool { loop.lookups.takeNews() }
 
   /// Returns the first seeds of each entry's latest lookup and those on this machine, each with a port.
   package func foundSeeds() async -> [Seed] {
     guard let port = await localNode().joinPort else { return [] }
-    return found.withLock { $0 }.sample.map { $0.withPort(ifMissing: port) }
+    return loop.lookups.sample.map { $0.withPort(ifMissing: port) }
   }
 
   /// Returns all addresses that the entries find, if the loop has just looked them up completely.
   package func takeLookupResult() async -> Set<HostPort>? {
-    guard let seeds = found.withLock({ $0 }).takeWholeResults() else { return nil }
+    guard let seeds = loop.lookups.takeWholeResults() else { return nil }
     let port: UInt16? = await localNode().joinPort
     return Set(seeds.map { HostPort($0.address, port: $0.port ?? port) })
   }
@@ -229,11 +209,7 @@ extension ClusterNode {
   package func join(_ entries: [JoinEntry], allowsMerge: Bool, dialLimit: Int, within limit: Duration) async
     -> [EntryOutcome]
   {
-    loop.resume()
-    let orderSeed: UInt64 = .random(in: .min ... .max)
-    return await ManualJoin(
-      discovery.renewed().sources(of: entries, capabilities, localNode), driver: driver, seed: orderSeed,
-      dialLimit: dialLimit, localNode: localNode
-    ).run(within: limit, beside: loop, allowsMerge: allowsMerge)
+    let sources = discovery.renewed().sources(of: entries, capabilities, localNode)
+    return await loop.join(sources, allowsMerge: allowsMerge, dialLimit: dialLimit, within: limit)
   }
 }

@@ -1,4 +1,5 @@
 import JoinMembership
+import RetryJoin
 import Synchronization
 
 /// The latest members of a driver, and the streams that report their changes.
@@ -74,4 +75,10 @@ final class MemberList: Sendable {
   private func removeReader(_ id: Int) {
     _ = state.withLock { $0.readers.removeValue(forKey: id) }
   }
+}
+
+extension MemberList: NodeObserver {
+  func driverDidSend(_ event: MembershipEvent) { invalidate() }
+  func attemptDidEnd() {}
+  func nodeWillEnd(after error: (any Error)?) {}
 }

@@ -1,64 +1,23 @@
 import JoinDiscovery
-package import JoinMembership
+import JoinMembership
 import JoinPrimitives
 
 /// The join that `dkron join` requests. It looks up the given entries once and dials their seeds, independently of the
 /// retry loop.
-package struct ManualJoin: Sendable {
-  private let sources: [any LoopSource]
-  private let driver: any MembershipDriver
-  private let seed: UInt64
-  private let dialLimit: Int
-  private let clock: any Clock<Duration>
-  private let localNode: @Sendable () async -> LocalNode
-
-  /// Creates a join.
-  ///
-  /// - Parameters:
-  ///   - seed: the seed of the random number generator that shuffles the dials.
-  ///   - dialLimit: the maximum number of concurrent dials.
-  package init(
-    _ sources: [any LoopSource], driver: any MembershipDriver, seed: UInt64, dialLimit: Int,
-    clock: any Clock<Duration> = ContinuousClock(), localNode: @escaping @Sendable () async -> LocalNode
-  ) {
-    self.sources = sources
-    self.driver = driver
-    self.seed = seed
-    self.dialLimit = max(1, dialLimit)
-    self.clock = clock
-    self.localNode = localNode
-  }
-
-  /// Runs the join until all lookups and dials have ended, or `limit` has passed. Returns one outcome for each entry,
-  /// in order.
-  ///
-  /// If `loop` is given, the join uses what that service remembers about clusters. The service also takes over any
-  /// blocked seeds, and dials them again later.
-  package func run(within limit: Duration, beside loop: RetryJoinService? = nil, allowsMerge: Bool = false) async
-    -> [EntryOutcome]
-  {
-    let queue = SeedQueue(local: await localNode(), dialLimit: dialLimit)
-    let join = RunningJoin(sources, queue, seed: seed, clock: clock)
-    _ = try? await withTimeLimit(limit, clock: clock) { await join.run(driver, beside: loop, allowsMerge) }
-    return await join.outcomes
-  }
-}
-
-private actor RunningJoin {
+actor ManualJoin {
   private let sources: [any LoopSource]
   private let stopwatch: Stopwatch
   private var queue: SeedQueue
-  private var random: SeededGenerator
+  private var random: SeededGenerator = .init(seed: .random(in: .min ... .max))
   private var entries: [EntryOutcome]
   private var answerCount: Int = 0
   private let seeds: AsyncStream<[Seed]>
   private let input: AsyncStream<[Seed]>.Continuation
 
-  init(_ sources: [any LoopSource], _ queue: SeedQueue, seed: UInt64, clock: any Clock<Duration>) {
+  init(_ sources: [any LoopSource], _ queue: SeedQueue, clock: any Clock<Duration>) {
     self.sources = sources
     stopwatch = .start(clock)
     self.queue = queue
-    random = SeededGenerator(seed: seed)
     entries = sources.map { EntryOutcome(source: $0.entry) }
     (seeds, input) = AsyncStream.makeStream()
   }
@@ -74,7 +33,10 @@ private actor RunningJoin {
     }
   }
 
-  func run(_ driver: any MembershipDriver, beside loop: RetryJoinService?, _ allowsMerge: Bool) async {
+  /// Runs the join until all lookups and dials have ended. `judged` receives each outcome that has a verdict.
+  func run(
+    _ driver: any MembershipDriver, in context: JoinContext, judged: @Sendable (SeedOutcome, JoinVerdict) -> Void
+  ) async {
     await withDiscardingTaskGroup { group in
       for (index, source) in sources.enumerated() {
         group.addTask {
@@ -82,14 +44,8 @@ private actor RunningJoin {
           if !Task.isCancelled { await self.finishLookup(of: index, with: report) }
         }
       }
-      let context = JoinContext(terms: { _ in
-        var terms: JoinTerms = loop?.terms ?? JoinTerms()
-        terms.source = .command
-        terms.allowsMerge = allowsMerge
-        return terms
-      })
       for await outcome in driver.join(seeds, in: context) {
-        if let verdict = context.takeVerdict(of: outcome) { loop?.adopt(outcome, verdict) }
+        if let verdict = context.takeVerdict(of: outcome) { judged(outcome, verdict) }
         handle(outcome)
       }
     }

@@ -1,22 +1,37 @@
 import HashTreeCollections
 import JoinDiscovery
-import JoinMembership
+package import JoinMembership
 import JoinPrimitives
 import LocalSystem
+package import Logging
+import ServiceLifecycle
 import Synchronization
 
-/// Runs a `RetryJoinStateMachine`: passes events to it, and performs its actions.
-actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
+/// Owns the retry loop: passes events to a `RetryJoinStateMachine`, and performs its actions.
+package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
+  private enum Request: Sendable {
+    case reload(EntryLookups, RetryJoinConfiguration?)
+    case event(RetryJoinEvent)
+  }
+
   /// The maximum time that the driver may take to probe one seed.
   private static var probeTimeout: Duration { .seconds(10) }
 
   private static var pageWaiterLimit: Int { 256 }
 
-  private let service: RetryJoinService
+  private let driver: any MembershipDriver
+  private let capabilities: DriverCapabilities
+  private let localNode: @Sendable () async -> LocalNode
+  private let observer: (any NodeObserver)?
   private let clock: C
+  /// The requests of other tasks, in their order. The loop stops when this stream ends.
+  private let requests: (stream: AsyncStream<Request>, continuation: AsyncStream<Request>.Continuation)
   /// The state machine. Only this actor changes it, but other threads read the status, so it needs a mutex.
   private let machine: Mutex<RetryJoinStateMachine<C.Instant>>
-  private var sources: [any LoopSource]
+  /// The entries that the state machine knows.
+  private var entries: EntryLookups
+  /// The entries of the last reload, which the loop may not have handled yet.
+  private let latestEntries: Mutex<EntryLookups>
   private let peersFile: PeersFileStore?
   private var log: AttemptLog
 
@@ -24,33 +39,103 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
   /// all of them.
   private var tasks: [Int: Task<Void, Never>] = [:]
   private var lastTaskNumber = 0
-  private var join: (seeds: AsyncStream<[Seed]>.Continuation, task: Task<Void, Never>)?
+  private var runningJoin: (seeds: AsyncStream<[Seed]>.Continuation, task: Task<Void, Never>)?
   private var timer: (time: C.Instant, task: Task<Void, Never>)?
   /// The lookups that are waiting to learn whether they should request their next page.
   private var pageWaiters: [AsyncStream<Never>.Continuation] = []
   private var failure: RetryJoinExhausted?
 
-  init(_ service: RetryJoinService, clock: C) {
-    self.service = service
+  /// Creates a loop.
+  ///
+  /// - Parameters:
+  ///   - driver: The membership layer. The caller must run it, and only this loop may read its `events`.
+  ///   - seed: The seed of the random number generator.
+  ///   - localNode: Returns the join port and the addresses of this node.
+  ///   - peersFile: Stores what the node remembers.
+  package init(
+    _ sources: [any LoopSource], driver: any MembershipDriver, configuration: RetryJoinConfiguration, seed: UInt64,
+    clock: C, logger: Logger, peersFile: PeersFile? = nil, observer: (any NodeObserver)? = nil,
+    localNode: @escaping @Sendable () async -> LocalNode
+  ) {
+    let capabilities = driver.capabilities
+    let entries = EntryLookups(sources, capabilities: capabilities, clock: clock)
+    self.driver = driver
+    self.capabilities = capabilities
+    self.localNode = localNode
+    self.observer = observer
     self.clock = clock
-    machine = Mutex(service.makeMachine(startingAt: clock.now))
-    sources = service.sources
-    peersFile = service.peersFile.map { PeersFileStore(file: $0, logger: service.logger) }
-    log = AttemptLog(logger: service.logger)
+    self.entries = entries
+    self.peersFile = peersFile.map { PeersFileStore(file: $0, logger: logger) }
+    latestEntries = Mutex(entries)
+    requests = AsyncStream.makeStream()
+    log = AttemptLog(logger: logger)
+    machine = Mutex(
+      RetryJoinStateMachine(
+        entries: sources.map(\.entry), configuration: configuration, canProbe: capabilities.probe != nil,
+        checksSeeds: capabilities.checksSeeds, seed: seed, now: clock.now))
   }
 
   /// The current state of the loop.
-  nonisolated var status: RetryJoinStatus {
+  package nonisolated var status: RetryJoinStatus {
     var status: RetryJoinStatus = machine.withLock { $0.status(at: clock.now) }
     if let fault = peersFile?.fault { status.faults.append(fault) }
     return status
   }
 
-  nonisolated var terms: JoinTerms { machine.withLock { $0.terms } }
+  /// The join terms that all dials share: what the node remembers, and the current run of its program.
+  package nonisolated var terms: JoinTerms { machine.withLock { $0.terms } }
 
-  /// Runs the loop until the service's stream of requests ends or the task is canceled. Returns an error if the loop
-  /// gives up with the policy `exit`.
-  func run() async -> RetryJoinExhausted? {
+  /// The current entries, with what their lookups have found.
+  package nonisolated var lookups: EntryLookups { latestEntries.withLock { $0 } }
+
+  /// Replaces the entries, and the configuration if one is given. The node stays in its cluster, and throttled entries
+  /// stay paused.
+  package nonisolated func reload(_ sources: [any LoopSource], configuration: RetryJoinConfiguration? = nil) {
+    let entries = EntryLookups(sources, capabilities: capabilities, clock: clock)
+    latestEntries.withLock { latest in
+      latest = entries
+      requests.continuation.yield(.reload(entries, configuration))
+    }
+  }
+
+  /// Joins through other entries once, and starts the loop again if it has given up. Returns the outcome of each entry
+  /// when all lookups and dials have ended, or `limit` has passed.
+  ///
+  /// The join uses what the loop remembers about clusters. The loop takes over blocked seeds, and dials them later.
+  package nonisolated func join(
+    _ sources: [any LoopSource], allowsMerge: Bool, dialLimit: Int, within limit: Duration
+  ) async -> [EntryOutcome] {
+    requests.continuation.yield(.event(.manualJoin))
+    let queue = SeedQueue(local: await localNode(), dialLimit: max(1, dialLimit))
+    let join = ManualJoin(sources, queue, clock: clock)
+    let context = JoinContext(terms: { _ in
+      var terms = self.terms
+      terms.source = .command
+      terms.allowsMerge = allowsMerge
+      return terms
+    })
+    _ = try? await withTimeLimit(limit, clock: clock) { [driver, requests] in
+      await join.run(driver, in: context) { requests.continuation.yield(.event(.manualOutcome($0, $1))) }
+    }
+    return await join.outcomes
+  }
+
+  /// Ends the loop.
+  package nonisolated func stop() { requests.continuation.finish() }
+
+  /// Runs the loop until `stop()`, a graceful shutdown or the cancellation of the task. Call it only once.
+  ///
+  /// - Throws: `RetryJoinExhausted` if the loop gives up with the policy `exit`.
+  package func run() async throws {
+    await withGracefulShutdownHandler {
+      await handleRequests()
+    } onGracefulShutdown: {
+      self.stop()
+    }
+    if let failure { throw failure }
+  }
+
+  private func handleRequests() async {
     if let peersFile { handle(.remembered(await BlockingExecutor.run { peersFile.recall() })) }
     await withDiscardingTaskGroup { group in
       group.addTask { await self.followMembers() }
@@ -61,14 +146,13 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
         await peersFile?.awaitRepair(on: clock)
       }
       handle(.started)
-      for await request in service.requests where failure == nil {
+      for await request in requests.stream where failure == nil {
         switch request {
-        case .reload(let sources, let configuration):
+        case .reload(let entries, let configuration):
           cancelTasks()
-          self.sources = sources
-          handle(.reloaded(sources.map(\.entry), configuration))
-        case .manualJoin: handle(.manualJoin)
-        case .manualOutcome(let outcome, let verdict): handle(.manualOutcome(outcome, verdict))
+          self.entries = entries
+          handle(.reloaded(entries.sources.map(\.entry), configuration))
+        case .event(let event): handle(event)
         }
       }
       if failure == nil { handle(.stopRequested) }
@@ -77,7 +161,6 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
       group.cancelAll()
     }
     for task in tasks.values { await task.value }
-    return failure
   }
 
   /// Handles an event that a task reports. Ignores the event if the task was canceled, because a reload may have
@@ -90,10 +173,10 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
     let (actions, isDialing, nextTimer) = machine.withLock { machine in
       (machine.handle(event, now: clock.now), machine.isDialing, machine.nextTimer)
     }
-    log.debug(event) { sources[$0].entry.label }
+    log.debug(event) { entries.sources[$0].entry.label }
     if !isDialing {
-      join?.task.cancel()
-      join = nil
+      runningJoin?.task.cancel()
+      runningJoin = nil
     }
     for action in actions { perform(action) }
     setTimer(to: nextTimer)
@@ -104,8 +187,8 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
 
   private func perform(_ action: RetryJoinAction) {
     switch action {
-    case .askLocal: start { [service] in await self.report(.local(await service.localNode())) }
-    case .startLookup(let index): lookUp(sources[index], at: index)
+    case .askLocal: start { await self.report(.local(await self.localNode())) }
+    case .startLookup(let index): lookUp(index)
     case .readSavedPeers:
       start { [peersFile] in
         let content: PeersFile.Content? = await BlockingExecutor.run { peersFile?.read() }
@@ -117,18 +200,18 @@ actor RetryJoinRunner<C: Clock> where C.Duration == Duration {
     case .probe(let seeds): probe(seeds)
     case .report(let report):
       log.write(report)
-      service.onResult()
+      observer?.attemptDidEnd()
     case .reportAwaited(let peer): log.write(awaited: peer)
     case .save(let memory, let time): peersFile?.save(memory, at: time)
     case .warn(let text): log.warn(text)
     case .giveUp(let error):
       let policy = machine.withLock { $0.loop.configuration.onExhausted }
       log.write(error, policy: policy)
-      service.onResult()
+      observer?.attemptDidEnd()
       if policy == .exit {
         failure = error
-        service.onFailure(error)
-        service.stop()
+        observer?.nodeWillEnd(after: error)
+        stop()
       }
     }
   }
@@ -152,13 +235,13 @@ extension RetryJoinRunner {
 
   private func cancelTasks() {
     for task in tasks.values { task.cancel() }
-    join = nil
+    runningJoin = nil
     timer = nil
   }
 
-  private func lookUp(_ source: any LoopSource, at index: Int) {
-    start {
-      let report = await source.lookUp {
+  private func lookUp(_ index: Int) {
+    start { [entries] in
+      let report = await entries.lookUp(index) {
         await self.pageDemand(of: index)
       } report: { page in
         await self.report(.page(index, page.seeds))
@@ -182,18 +265,18 @@ extension RetryJoinRunner {
 
   /// Passes seeds to the driver's running join. Starts a new join if none is running.
   private func dial(_ seeds: [Seed]) {
-    if join == nil {
+    if runningJoin == nil {
       let (stream, continuation) = AsyncStream.makeStream(of: [Seed].self)
       let context = JoinContext(terms: terms(for:)) { self.machine.withLock { $0.expectsSeeds } }
-      let task = start { [service] in
-        for await outcome in service.driver.join(stream, in: context) {
+      let task = start { [driver] in
+        for await outcome in driver.join(stream, in: context) {
           await self.report(.seedOutcome(outcome, context.takeVerdict(of: outcome)))
         }
         await self.closeJoin()
       }
-      join = (continuation, task)
+      runningJoin = (continuation, task)
     }
-    join?.seeds.yield(seeds)
+    runningJoin?.seeds.yield(seeds)
   }
 
   @Sendable private nonisolated func terms(for seed: Seed) -> JoinTerms {
@@ -204,14 +287,14 @@ extension RetryJoinRunner {
   /// would wait for their outcomes forever.
   private func closeJoin() {
     if Task.isCancelled { return }
-    join = nil
+    runningJoin = nil
     for seed in machine.withLock({ $0.search.dialedSeeds }) {
       report(.seedOutcome(SeedOutcome(seed: seed, result: .failed(reason: "the driver reported no outcome"))))
     }
   }
 
   private func probe(_ seeds: [Seed]) {
-    guard let probe = service.capabilities.probe else { return }
+    guard let probe = capabilities.probe else { return }
     start { [clock] in
       await seeds.concurrently(limit: Share.dials.limit) { seed in
         let isUp = (try? await withTimeLimit(Self.probeTimeout, clock: clock) { await probe(seed) }) == true
@@ -244,10 +327,10 @@ extension RetryJoinRunner {
     let (changes, change) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     change.yield()
     await withDiscardingTaskGroup { group in
-      group.addTask { [service] in
-        var filter = RecoveryFilter(countsRepeats: service.capabilities.reportsRecovery)
-        for await event in service.driver.events {
-          service.observe(event)
+      group.addTask { [driver, capabilities, observer] in
+        var filter = RecoveryFilter(countsRepeats: capabilities.reportsRecovery)
+        for await event in driver.events {
+          observer?.driverDidSend(event)
           // Report the recovery before the change of members. Otherwise, an earlier attempt could count as the first
           // attempt of a program that has just restarted.
           if filter.isRecovery(event) { await self.report(.driverRecovered) }
@@ -257,28 +340,14 @@ extension RetryJoinRunner {
       for await _ in changes {
         // Read the number of program starts before the members. That way, members from before a restart are never
         // attributed to the new run of the program.
-        let starts: Int = await service.capabilities.programStarts?() ?? 1
-        guard let live = await liveMembers() else {
+        let starts: Int = await capabilities.programStarts?() ?? 1
+        guard let live = await driver.otherLiveMembers(capabilities, localNode: localNode) else {
           report(.membersUnknown)
           continue
         }
-        report(.census(Census(local: await service.driver.localMember, others: live, programStarts: starts)))
+        report(.census(Census(local: await driver.localMember, others: live, programStarts: starts)))
         report(.members(live: live.count, at: live.endpoints))
       }
     }
-  }
-
-  /// Returns the other live members; nil if the driver cannot list them at the moment.
-  private func liveMembers() async -> LiveMembers? {
-    let driver = service.driver
-    if let live = service.capabilities.liveMembers { return await driver.isAccepted ? live() : LiveMembers() }
-    guard let members = try? await driver.members() else { return nil }
-    guard await driver.isAccepted else { return LiveMembers() }
-    let localName = await driver.localMember?.name
-    let local = await service.localNode().addresses
-    return LiveMembers(
-      among: members.filter { member in
-        localName.map { $0 != member.name } ?? !local.contains(member.address, port: member.port)
-      })
   }
 }

@@ -35,8 +35,8 @@ struct JoinMessagesTests {
       clock: ShortWaitClock(), resolver: ScriptedResolver(["peers.example": failure.dns]),
       transport: ScriptedTransport { (_) throws(HTTPTransportError) in try cloud.get() }, logger: debugLog.logger)
     let session = DiscoverySession(registry: BuiltinProviders.registry, context: context)
-    let service = RetryJoinService(
-      sources: [EntrySource(try JoinEntry.parse(failure.entry), session: session)], driver: driver,
+    let service = RetryJoinRunner(
+      [EntrySource(try JoinEntry.parse(failure.entry), session: session)], driver: driver,
       configuration: RetryJoinConfiguration(), seed: 1, clock: clock, logger: logger, localNode: { local })
     try await withDeadline(for: failure.title, seen: { debugLog.text }) {
       try await withThrowingTaskGroup(of: Void.self) { group in

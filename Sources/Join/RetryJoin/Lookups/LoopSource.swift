@@ -1,5 +1,6 @@
 import JoinCryptography
 package import JoinDiscovery
+package import JoinMembership
 package import JoinPrimitives
 package import LocalSystem
 
@@ -65,13 +66,15 @@ package protocol LoopSource: Sendable {
 package struct EntrySource: LoopSource {
   private let configured: JoinEntry
   private let session: DiscoverySession
+  private let capabilities: DriverCapabilities
   /// The identity, kind and label of the entry.
   package let entry: LoopEntry
 
-  /// Creates a source.
-  package init(_ entry: JoinEntry, session: DiscoverySession) {
+  /// Creates a source that reports its seeds only after a driver with these capabilities has prepared for them.
+  package init(_ entry: JoinEntry, session: DiscoverySession, capabilities: DriverCapabilities = DriverCapabilities()) {
     configured = entry
     self.session = session
+    self.capabilities = capabilities
     self.entry = LoopEntry(entry, registry: session.registry, environment: session.environment)
   }
 
@@ -79,6 +82,9 @@ package struct EntrySource: LoopSource {
   package func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
     -> EntryReport
   {
-    await session.lookUp(configured, demand: demand, report: report)
+    await session.lookUp(configured, demand: demand) { page in
+      await capabilities.prepare?(page.seeds, entry.label)
+      try await report(page)
+    }
   }
 }

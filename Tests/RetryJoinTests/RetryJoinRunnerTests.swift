@@ -11,7 +11,7 @@ import Testing
 @testable import RetryJoin
 
 @Suite("The retry join service")
-struct RetryJoinServiceTests {
+struct RetryJoinRunnerTests {
   private let fixture = ServiceFixture()
   private var clock: ManualClock { fixture.clock }
   private var log: LogCapture { fixture.log }

@@ -1,15 +1,15 @@
 import JoinDiscovery
-package import JoinMembership
+import JoinMembership
 package import JoinPrimitives
+import LocalSystem
 import Synchronization
 
-/// The seeds that the retry loop's latest lookups have found, for use outside the loop. An instance covers the entries
-/// of one configuration.
+/// Looks up the entries of one configuration for the retry loop, and keeps what they have found for other readers.
 ///
 /// The code that chooses this node's address reads a sample of the seeds. The code that removes dead servers reads the
 /// complete results, which saves it a `CompleteLookup`. Complete results are kept only after they are first requested,
 /// and are valid for 30 s.
-package final class FoundSeeds: Sendable {
+package final class EntryLookups: Sendable {
   private struct Record {
     var sample: Set<Seed> = []
     /// All seeds of the latest lookup, and the time at which that lookup began; nil unless the lookup was complete.
@@ -17,56 +17,42 @@ package final class FoundSeeds: Sendable {
   }
 
   private struct State {
-    var records: [Record] = []
+    var records: [Record]
     var hasNews: Bool = false
     var keepsWholeResults: Bool = false
-  }
-
-  private struct Source: LoopSource {
-    let source: any LoopSource
-    let index: Int
-    let found: FoundSeeds
-    let capabilities: DriverCapabilities
-
-    var entry: LoopEntry { source.entry }
-
-    func lookUp(demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void) async
-      -> EntryReport
-    {
-      let start = found.stopwatch.elapsed
-      var pages = CollectedPages(
-        keepingAll: found.state.withLock { $0.keepsWholeResults }, sampleLimit: found.sampleLimit,
-        ownAddresses: Set(capabilities.localAddresses?().interfaces ?? []))
-      let result = await source.lookUp(into: &pages, demand: demand, report: report)
-      let gone = found.record(pages, of: index, with: result, startedAt: start)
-      if !gone.isEmpty, !Task.isCancelled { capabilities.forget?(gone) }
-      return result
-    }
   }
 
   /// How long the result of a lookup stays valid, measured from the start of the lookup.
   private static let lifetime: Duration = .seconds(30)
 
-  private let sampleLimit: Int
+  let sources: [any LoopSource]
+  private let capabilities: DriverCapabilities
   private let stopwatch: Stopwatch
-  private let state: Mutex<State> = .init(State())
+  private let state: Mutex<State>
 
-  /// Creates an empty record of seeds. `sampleLimit` is the maximum number of seeds on other machines in the sample of
-  /// each entry.
-  package init(sampleLimit: Int, clock: any Clock<Duration> = ContinuousClock()) {
-    self.sampleLimit = sampleLimit
+  init(_ sources: [any LoopSource], capabilities: DriverCapabilities, clock: any Clock<Duration>) {
+    self.sources = sources
+    self.capabilities = capabilities
     stopwatch = .start(clock)
+    state = Mutex(State(records: sources.map { _ in Record() }))
   }
 
   /// A sample of the seeds: the first seeds that each entry has found, and the seeds that have an address of this
   /// machine.
   package var sample: [Seed] { state.withLock { $0.records.flatMap(\.sample) } }
 
-  /// Wraps each source so that its lookups record their results in this object. The wrappers also tell the driver to
-  /// forget addresses that no entry finds anymore.
-  package func recording(_ sources: [any LoopSource], _ capabilities: DriverCapabilities) -> [any LoopSource] {
-    state.withLock { $0.records = sources.map { _ in Record() } }
-    return sources.enumerated().map { Source(source: $1, index: $0, found: self, capabilities: capabilities) }
+  /// Looks up an entry, and records the result. Tells the driver to forget addresses that no entry finds anymore.
+  func lookUp(_ index: Int, demand: PageDemand.Source?, report: @escaping @Sendable (SeedPage) async throws -> Void)
+    async -> EntryReport
+  {
+    let start = stopwatch.elapsed
+    var pages = CollectedPages(
+      keepingAll: state.withLock { $0.keepsWholeResults }, sampleLimit: KnownSeeds.limit,
+      ownAddresses: Set(capabilities.localAddresses?().interfaces ?? []))
+    let result = await sources[index].lookUp(into: &pages, demand: demand, report: report)
+    let gone = record(pages, of: index, with: result, startedAt: start)
+    if !gone.isEmpty, !Task.isCancelled { capabilities.forget?(gone) }
+    return result
   }
 
   /// Returns whether a lookup has ended since the last call.

@@ -2,12 +2,13 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import LocalSystem
 import Testing
 
 @testable import RetryJoin
 
 @Suite("What the loop's lookups have found, for other readers")
-struct FoundSeedsTests {
+struct EntryLookupsTests {
   private let clock = ManualClock()
 
   @Test(
@@ -17,12 +18,12 @@ struct FoundSeedsTests {
       (.partial([.host(3)]), 0, false), (.fails(.unreachable), 0, false),
     ])
   func wholeResults(answer: ScriptedSource.Answer, seconds: Int, counts: Bool) async {
-    let found = FoundSeeds(sampleLimit: 0, clock: clock)
     let entries = [ScriptedSource("a", .seeds([.host(2)])), ScriptedSource("b", answer)]
-    for source in found.recording(entries, DriverCapabilities()) {
+    let found = EntryLookups(entries, capabilities: DriverCapabilities(), clock: clock)
+    for index in entries.indices {
       clock.advance(by: .seconds(seconds))
       #expect(found.takeWholeResults() == nil)
-      _ = await source.lookUp(demand: nil) { _ in }
+      _ = await found.lookUp(index, demand: nil) { _ in }
     }
     #expect(found.takeWholeResults().map(Set.init) == (counts ? [.host(2), .host(3)] : nil))
     #expect(found.takeWholeResults() == nil)
@@ -30,11 +31,12 @@ struct FoundSeedsTests {
 
   @Test("The sample has the first seeds, and those of this machine")
   func sample() async {
-    let found = FoundSeeds(sampleLimit: 2, clock: clock)
+    let seeds = (0..<KnownSeeds.limit + 9).map { Seed.host(2, port: UInt16(1000 + $0)) }
     let capabilities = DriverCapabilities(localAddresses: { LocalAddresses(interfaces: [Seed.host(9).address]) })
-    let entry = ScriptedSource("a", .seeds((2...9).map { .host($0) }))
-    _ = await found.recording([entry], capabilities)[0].lookUp(demand: nil) { _ in }
-    #expect(Set(found.sample) == [.host(2), .host(3), .host(9)])
+    let found = EntryLookups(
+      [ScriptedSource("a", .seeds(seeds + [.host(9)]))], capabilities: capabilities, clock: clock)
+    _ = await found.lookUp(0, demand: nil) { _ in }
+    #expect(Set(found.sample) == Set(seeds.prefix(KnownSeeds.limit) + [.host(9)]))
     #expect(found.takeNews())
     #expect(!found.takeNews())
   }
@@ -48,10 +50,10 @@ struct FoundSeedsTests {
       ScriptedSource("a", .seeds([.host(2), .host(3)]), .fails(.unreachable), .seeds([])),
       ScriptedSource("b", .seeds([.host(3)])),
     ]
-    let sources = FoundSeeds(sampleLimit: 8, clock: clock).recording(entries, capabilities)
-    for index in [0, 1, 0] { _ = await sources[index].lookUp(demand: nil) { _ in } }
+    let found = EntryLookups(entries, capabilities: capabilities, clock: clock)
+    for index in [0, 1, 0] { _ = await found.lookUp(index, demand: nil) { _ in } }
     #expect(forgotten.current == [])
-    _ = await sources[0].lookUp(demand: nil) { _ in }
+    _ = await found.lookUp(0, demand: nil) { _ in }
     #expect(forgotten.current == [[Seed.host(2).address]])
   }
 }
