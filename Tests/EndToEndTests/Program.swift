@@ -119,7 +119,7 @@ extension ChildProcess {
   /// Waits until the first attempt of a gossip member has joined the member with this name.
   func expectFirstAttempt(joins name: String) async throws {
     // This line names a peer only if its dial ends within 250 ms.
-    try await waitForLine(containing: "joined attempt=1 ")
+    try await waitForLine(containing: "attempt=1 elapsed=")
     try await waitForLine(containing: "member joined name=\(name) ")
   }
 

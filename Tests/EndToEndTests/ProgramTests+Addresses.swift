@@ -150,7 +150,7 @@ extension ProgramTests {
             ]
             try await program.withAgent(flags, on: me) { agent in
               // Until a member knows the agent, the agent may replace its address with any other.
-              try await agent.waitForLine(containing: "joined attempt=")
+              try await agent.waitForJoin()
               try await serf.waitFor("me", "alive")
               try await other.waitFor("me", "alive")
               // The agent must not choose the address of this bridge, which no member can reach.

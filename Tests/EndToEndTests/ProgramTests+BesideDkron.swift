@@ -19,7 +19,7 @@ extension ProgramTests {
         try await serf.run { process in
           let common = ["--encrypt", Self.key, "--profile", "local", "--retry-join", "\(serf.seed.endpoint)"]
           try await GossipAgent.run(on: network["me"], common + flags) { agent in
-            try await agent.process.waitForLine(containing: " joined attempt=")
+            try await agent.process.waitForJoin()
             try await body(agent, serf, process)
           }
         }
@@ -83,7 +83,7 @@ extension ProgramTests {
             let flags = ["--http-addr", ":8080", "--tag", "region=eu", "--retry-join", "\(serf.seed.endpoint)"]
             try await driver.withAgent(of: program, on: network["me"], flags) { process in
               try await serf.waitFor("me", "alive", tags: ["rpc_addr": "none"])
-              try await process.waitForLine(containing: " joined attempt=")
+              try await process.waitForJoin()
               try await process.waitForLine(containing: "HTTP server started")
               let agent = GossipAgent(program: program, host: network["me"], process: process)
               let parts = try await agent.get("/v1/members", "-i").text.components(separatedBy: "\r\n\r\n")

@@ -104,7 +104,7 @@ extension ProgramTests {
       let seed = try LoopbackListener()
       try await Program.with { program in
         try await program.withAgent(["--retry-join", "127.0.0.1:\(seed.port)", "--tag", "dc=x"]) { agent in
-          try await agent.waitForLine(containing: "joined attempt=1 ")
+          try await agent.waitForLine(containing: "attempt=1 elapsed=")
           let members = try await program.ask("members")
           #expect(members.status == .code(0))
           let rows = members.output.split(separator: "\n")

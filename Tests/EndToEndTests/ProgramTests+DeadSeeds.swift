@@ -28,7 +28,7 @@ extension ProgramTests {
           try await driver.withAgent(of: program, flags, under: ["prlimit", "--nofile=256:256"]) { agent in
             let maximum = try await withThrowingTaskGroup(of: Int.self) { group in
               group.addTask { await Self.maximumOpenFiles(of: agent) }
-              try await agent.waitForLine(containing: "joined attempt=1 ")
+              try await agent.waitForLine(containing: "attempt=1 elapsed=")
               group.cancelAll()
               return try await group.next() ?? 0
             }

@@ -26,7 +26,7 @@ extension ProgramTests {
               try program.write("\(seed.host.address)\n", to: "list")
               let flags = shared + ["--retry-join", "provider=file file=@env:SEED"]
               try await GossipAgent.run(of: program, on: network["me"], flags, variables: variables) { agent in
-                try await agent.process.waitForLine(containing: "joined attempt=")
+                try await agent.process.waitForJoin()
                 let text = try await agent.ask("doctor")
                 #expect(text.status == .code(0) && !text.output.contains(Self.key), "\(text)")
                 #expect(text.output.hasPrefix("settings: those of the running agent 'me'\n"))
@@ -177,7 +177,7 @@ extension ProgramTests {
         try await GossipAgent.run(on: network["seed"], stub) { seed in
           let entries = network.hosts.flatMap { ["--retry-join", "\($0.address)"] }
           try await GossipAgent.run(on: network["me"], stub + entries) { agent in
-            try await agent.process.waitForLine(containing: "joined attempt=")
+            try await agent.process.waitForJoin()
             let result = try await doctor(agent)
             #expect(result.seeds.map(\.result) == ["ok", "this_node"] && result.problems.isEmpty)
             #expect(result.warnings.contains { $0.hasPrefix("membership stub is only for tests") })

@@ -37,7 +37,7 @@ extension ProgramTests {
             try await Self.withKubernetes(of: program, on: pod, podAddress: "\(peer.address)") { kubeconfig in
               try await program.start(arguments, under: withHosts, on: pod, variables: ["KUBECONFIG": kubeconfig]) {
                 agent in
-                try await agent.waitForLine(containing: " joined attempt=")
+                try await agent.waitForJoin()
                 try await agent.waitForLine(containing: "HTTP server started")
                 // The readiness probe of the Helm chart.
                 try await pod.run("curl", "-sSf", "http://127.0.0.1:8080/v1/leader")

@@ -15,7 +15,7 @@ extension ProgramTests {
         let joining = ["--retry-interval", "1s", "--rejoin-interval", "1s", "--retry-join", "\(serf.seed.endpoint)"]
         return try await DriverUnderTest.gossip.withAgent(of: program, joining + flags) { agent in
           try await serf.waitFor("me", "alive")
-          try await agent.waitForLine(containing: "joined attempt=1 ")
+          try await agent.waitForLine(containing: "attempt=1 elapsed=")
           try await end(agent)
           return agent.errors.components(separatedBy: "agent stopping\n").last ?? ""
         }

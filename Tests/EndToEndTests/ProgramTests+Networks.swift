@@ -29,7 +29,7 @@ extension ProgramTests {
             try await program.withNameServer(on: me) { _ in
               let flags = ["--retry-join", "db.example:7946"]
               try await driver.withAgent(of: program, on: me, flags, under: Self.withDNS) { agent in
-                let line = try await agent.waitForLine(containing: "joined attempt=1 ")
+                let line = try await agent.waitForLine(containing: "attempt=1 elapsed=")
                 let elapsed = line.components(separatedBy: " elapsed=").last?.split(separator: " ").first
                 let duration = try #require(elapsed.flatMap { GoDuration.parse(String($0)) }, "\(line)")
                 // One after the other, the silent seeds would take 25 minutes.
@@ -79,7 +79,7 @@ extension ProgramTests {
               try await serf.run { _ in
                 try program.setAddresses(of: "db.example", ["\(new.address)"])
                 nameServer.send(SIGHUP)
-                let line = try await agent.waitForLine(containing: " joined attempt=")
+                let line = try await agent.waitForJoin()
                 #expect(!line.contains("\(old.address)"))
                 try await serf.waitFor("me", "alive")
                 try await agent.stop()

@@ -23,7 +23,7 @@ extension ProgramTests {
             let flags =
               Self.flags + ["--retry-join", FakeEC2.entry, "--join-port", "\(port)", "--rejoin-interval", "0s"]
             try await driver.withAgent(of: program, flags, variables: FakeEC2.variables(cloud)) { agent in
-              try await agent.waitForLine(containing: "joined attempt=1 ")
+              try await agent.waitForLine(containing: "attempt=1 elapsed=")
               try await old.waitFor("me", "alive")
               address.change { $0 = new.address }
               processes[1].send(SIGKILL)
@@ -61,8 +61,8 @@ extension ProgramTests {
             try await Program.with { second in
               try await driver.withAgent(of: first, named: "one", flags("left"), variables: variables) { one in
                 try await driver.withAgent(of: second, named: "other", flags("right"), variables: variables) { other in
-                  try await one.waitForLine(containing: " joined attempt=")
-                  try await other.waitForLine(containing: " joined attempt=")
+                  try await one.waitForJoin()
+                  try await other.waitForJoin()
                   try await left.waitFor("one", "alive")
                   try await right.waitFor("other", "alive")
                   #expect(try await left.members().count == 2)

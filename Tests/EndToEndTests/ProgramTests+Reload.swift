@@ -33,7 +33,7 @@ extension ProgramTests {
           agent.send(SIGHUP)
           try await agent.waitForLine(containing: "changed=\"retry-join, log-level (info → debug)\"")
           try await agent.waitForLine(containing: pending)
-          try await agent.waitForLine(containing: "joined attempt=1 ")
+          try await agent.waitForLine(containing: "attempt=1 elapsed=")
           // Until the restart, each reload names these settings again.
           agent.send(SIGHUP)
           try await agent.waitForLine(containing: "changed=none")
@@ -160,7 +160,7 @@ extension ProgramTests {
           isUp.change { $0 = false }
           try await program.withAgent(flags + [FakeEC2.entry], variables: variables) { agent in
             try await agent.waitForLine(containing: "dialing saved peers file=data/join/me.json count=1 ")
-            try await agent.waitForLine(containing: "joined attempt=1 ")
+            try await agent.waitForLine(containing: "attempt=1 elapsed=")
             try await agent.stop()
           }
           // A different entry may mean another cluster.

@@ -47,7 +47,7 @@ extension ProgramTests {
             try FileManager.default.removeItem(atPath: list)
             try await GossipAgent.run(of: program, on: network["me"], flags) { me in
               try await me.process.waitForLine(containing: "dialing saved peers")
-              try await me.process.waitForLine(containing: change == .alone ? "join failed" : "joined attempt=")
+              try await me.process.waitForLine(containing: change == .alone ? "join failed" : "INFO  joined ")
               #expect(try await me.ask("members").output.contains("seed") == (change != .alone))
             }
           }

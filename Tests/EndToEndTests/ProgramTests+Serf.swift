@@ -51,7 +51,7 @@ extension ProgramTests {
         try await Program.withAgent([
           "--membership", "serf", "--serf-rpc-addr", "\(a.rpcAddress)", "--retry-join", "\(b.seed.endpoint)",
         ]) { program, agent in
-          try await agent.waitForLine(containing: " joined attempt=")
+          try await agent.waitForJoin()
           let members = try await program.ask("members")
           #expect(members.output.split(separator: "\n").count == 3, "a header and two members")
           try await agent.stop()
@@ -69,7 +69,7 @@ extension ProgramTests {
         try await Program.withAgent([
           "--membership", "serf", "--serf-rpc-addr", "\(a.rpcAddress)", "--retry-join", "\(b.seed.endpoint)",
         ]) { program, agent in
-          try await agent.waitForLine(containing: " joined attempt=")
+          try await agent.waitForJoin()
           try await eventually("b is listed", seen: { agent.errors }) {
             try await program.ask("join-status").output.contains("1 other live member")
           }

@@ -41,7 +41,7 @@ extension ProgramTests {
             #expect(try await get("/ready").hasSuffix(" 503"))
             #expect(try await get("/metrics").contains("\ndkron_membership_available 0\n"))
             try await SerfAgent.run([b, a]) { processes in
-              try await sidecar.waitForLine(containing: " joined attempt=")
+              try await sidecar.waitForJoin()
               #expect(try await get("/ready").hasSuffix(" 200"))
               #expect(try await get("/metrics").contains(#"dkron_members{status="alive"} 2"#))
               #expect(try await get("/v1/members").contains(#""DelegateCur":4"#))
@@ -75,7 +75,7 @@ extension ProgramTests {
       try await b.run { _ in
         try await withSidecar(of: a, joining: b) { _, sidecar in
           try await a.run { _ in
-            try await sidecar.waitForLine(containing: " joined attempt=")
+            try await sidecar.waitForJoin()
             if status == "left" { _ = try await a.command("leave") }
           }
           try await b.waitFor("a", status)
@@ -102,7 +102,7 @@ extension ProgramTests {
           try await sidecar.waitForLine(containing: "join failed attempt=2 ")
           #expect(!processes.contains { $0.output.contains("onflict") })
           _ = try await namesake.command("leave")
-          try await sidecar.waitForLine(containing: " joined attempt=")
+          try await sidecar.waitForJoin()
         }
       }
     }
@@ -119,7 +119,7 @@ extension ProgramTests {
             for step in ["-install=\(Self.keys[1])", "-use=\(Self.keys[1])", "-remove=\(Self.keys[0])"] {
               #expect(try await a.command("keys", step).status == .code(0))
             }
-            try await sidecar.waitForLine(containing: " joined attempt=")
+            try await sidecar.waitForJoin()
             #expect(!Self.keys.contains(where: sidecar.errors.contains))
           }
         }

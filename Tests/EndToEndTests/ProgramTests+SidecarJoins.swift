@@ -47,7 +47,7 @@ extension ProgramTests {
           try await a.run { _ in
             try await b.run { _ in
               try await program.withAgent(flags, on: host) {
-                _ = try await $0.waitForLine(containing: " joined attempt=")
+                _ = try await $0.waitForJoin()
               }
             }
           }

@@ -68,7 +68,7 @@ extension ProgramTests {
     func joined(_ signal: Int32) async throws {
       let seed = try LoopbackListener()
       try await Program.withAgent(["--retry-join", "127.0.0.1:\(seed.port)"]) { _, agent in
-        try await agent.waitForLine(containing: "joined attempt=1 ")
+        try await agent.waitForLine(containing: "attempt=1 elapsed=")
         try await agent.stop(by: signal)
       }
     }

@@ -33,7 +33,7 @@ extension ProgramTests {
             let flags = ["--bind-addr", "127.0.0.1", "--encrypt", Release.firstKey, "--retry-join", Release.entry]
             try await GossipAgent.run(of: program, on: host, flags, under: machine) { agent in
               try await agent.waitFor("peer", "alive")
-              try await agent.process.waitForLine(containing: "joined attempt=")
+              try await agent.process.waitForJoin()
               try await agent.process.stop()
             }
           }

@@ -48,7 +48,7 @@ extension ProgramTests {
             let kind = membership == "gossip" ? own : Self.sidecar
             try await program.withAgent(kind + flags, on: network["b1"]) {
               agent in
-              try await agent.waitForLine(containing: "joined attempt=")
+              try await agent.waitForJoin()
               try program.write(agents[1...].map { "\($0.address)\n" }.joined(), to: "list")
               try await agent.waitForLine(containing: "other cluster found")
               let remedy =

@@ -26,6 +26,18 @@ struct AttemptLogTests {
     #expect(capture.texts(.info) == ["join failed details=attempt=2 repeats=1 next_attempt=2s"])
   }
 
+  @Test(
+    "A join names the attempt that it follows or belongs to, and the time since the first attempt began",
+    arguments: [(2, "after_attempt=2"), (3, "attempt=3")])
+  func join(number: Int, field: String) {
+    let capture = LogCapture()
+    var log = AttemptLog(logger: capture.logger)
+    log.write(AttemptReport(number: 2, conclusion: .failed, nextAttempt: .seconds(5)))
+    let join = AttemptReport(number: number, conclusion: .joined(after: .seconds(1)), liveMembers: 1)
+    log.write(join, afterTrying: .seconds(2))
+    #expect(capture.texts(.info).last == "joined details=\(field) elapsed=3s live_members=1")
+  }
+
   @Test("Repeated failures are counted and logged less and less often, and so are repeated late results")
   func repeats() {
     let capture = LogCapture()

@@ -58,7 +58,7 @@ struct RetryJoinRunnerTests {
         // The first two waits are at most 3 and 9 seconds long.
         clock.advance(by: .seconds(9))
       }
-      try await log.waitForEntry(containing: "joined details=attempt=3 ")
+      try await log.waitForEntry(containing: "joined details=attempt=3 elapsed=18s ")
       #expect(source.lookupCount == 3)
     }
   }

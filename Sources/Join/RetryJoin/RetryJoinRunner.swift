@@ -199,7 +199,7 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
     case .dial(let seeds): dial(seeds)
     case .probe(let seeds): probe(seeds)
     case .report(let report):
-      log.write(report)
+      log.write(report, afterTrying: machine.withLock { $0.loop.startedAt.duration(to: $0.search.startedAt) })
       observer?.attemptDidEnd()
     case .reportAwaited(let peer): log.write(awaited: peer)
     case .save(let memory, let time): peersFile?.save(memory, at: time)

@@ -24,7 +24,7 @@ extension ProgramTests {
         let user = Int.random(in: 100_000..<2_000_000_000)
         for value in [limit.minimum * 2, limit.minimum] {
           try await withAgent(in: network, under: limit.wrapper(value, user: user)) { agent in
-            try await agent.waitForLine(containing: "joined attempt=", within: Program.convergence)
+            try await agent.waitForJoin(within: Program.convergence)
             try await expectLife(of: agent, in: network, "\(value)")
             try await expectLookups(in: network)
             try await agent.stop()

@@ -31,7 +31,7 @@ struct RealSidecarTests {
         try await kind.run("peer", on: peer) { first in
           try await Program.with { folder in
             try await folder.withAgent(flags, on: me) { sidecar in
-              try await sidecar.waitForLine(containing: "joined attempt=1 ")
+              try await sidecar.waitForLine(containing: "attempt=1 elapsed=")
               try await waitForCluster(with: peer, sidecar)
               first.send(SIGKILL)
               try await kind.run(name, on: new) { _ in

@@ -41,6 +41,12 @@ package final class ChildProcess: Sendable {
     }
   }
 
+  /// Waits until an agent logs that it has joined, in an attempt or between two, and returns the line.
+  @discardableResult
+  package func waitForJoin(within limit: Duration = .seconds(60)) async throws -> String {
+    try await waitForLine(containing: "INFO  joined ", within: limit)
+  }
+
   /// Waits for a line that contains `fragment` on standard output or standard error, and returns the line.
   @discardableResult
   package func waitForLine(containing fragment: String, within limit: Duration = .seconds(60)) async throws -> String {

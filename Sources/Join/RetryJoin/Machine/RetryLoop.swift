@@ -91,8 +91,8 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   private(set) var isAlone: Bool = false
   private var backoff: Backoff
   private var limits: Limits = .active
-  /// The time at which the loop began to count `failures`.
-  private var startedAt: Instant
+  /// The time at which the node began to try: its start, a reload, a manual join, or the loss of all members.
+  private(set) var startedAt: Instant
   private var failures: Int = 0
   private var deadline: Instant?
 
@@ -265,6 +265,7 @@ struct RetryLoop<Instant: InstantProtocol>: Sendable where Instant.Duration == D
   /// Handles the loss of all other members by starting attempts again, at once and without limits. Starts no attempt if
   /// the node has no entries or is not allowed to try again.
   mutating func loseAllMembers(hold: Duration?, at now: Instant) -> [Step] {
+    startedAt = now
     guard hasEntries, mayTryAgain else {
       phase = hasEntries ? .exhausted(hasGivenUp: false) : .idle
       return []

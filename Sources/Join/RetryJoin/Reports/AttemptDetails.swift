@@ -6,18 +6,21 @@ package import Logging
 package struct AttemptDetails: CustomStringConvertible, Sendable {
   private let report: AttemptReport
   private let repeats: Int?
+  /// Whether the node has joined only after the attempt had ended, for example because a seed came up in the wait.
+  private let followsAttempt: Bool
 
   /// Creates the details of a report. `repeats` is the number of preceding attempts that had the same results. If
   /// `repeats` is given, the details omit the results and the hint.
-  init(_ report: AttemptReport, repeats: Int? = nil) {
+  init(_ report: AttemptReport, repeats: Int? = nil, followsAttempt: Bool = false) {
     self.report = report
     self.repeats = repeats
+    self.followsAttempt = followsAttempt
   }
 
   /// The details as text: the `key=value` pairs, followed by the results and the hint.
   package var description: String {
     let results = repeats == nil ? AttemptLine.parts(report) : []
-    let facts: String = AttemptLine.facts(report, repeats: repeats)
+    let facts: String = AttemptLine.facts(report, repeats: repeats, followsAttempt: followsAttempt)
     // `facts` is empty only for a rejoin check that has joined no member.
     return ([facts.isEmpty ? "without finding a new member" : facts] + results).joined(separator: " | ")
   }

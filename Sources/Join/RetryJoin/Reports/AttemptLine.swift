@@ -23,8 +23,9 @@ package enum AttemptLine {
 
   /// Returns the `key=value` pairs of the log line, such as `attempt=3 next_attempt=30s`. `repeats` is the number of
   /// preceding attempts that had the same results.
-  static func facts(_ report: AttemptReport, repeats: Int?) -> String {
-    var facts: [(key: String, value: String?)] = [("attempt", report.number > 0 ? "\(report.number)" : nil)]
+  static func facts(_ report: AttemptReport, repeats: Int?, followsAttempt: Bool) -> String {
+    let attemptKey = followsAttempt ? "after_attempt" : "attempt"
+    var facts: [(key: String, value: String?)] = [(attemptKey, report.number > 0 ? "\(report.number)" : nil)]
     switch report.conclusion {
     case .rejoinChecked: facts = [("joined", peers(report.peers))]
     case .joined(let elapsed):

@@ -9,12 +9,23 @@ struct AttemptLog {
   private let logger: Logger
   private var repeats = RepeatFilter()
   private var lateRepeats = RepeatFilter()
+  /// The number of the last attempt, if it has ended without a join.
+  private var endedAttempt: Int?
 
   init(logger: Logger) {
     self.logger = logger
   }
 
-  mutating func write(_ report: AttemptReport) {
+  /// Logs a report. `earlierTime` is how long the node had tried to join before the reported attempt began.
+  mutating func write(_ report: AttemptReport, afterTrying earlierTime: Duration = .zero) {
+    var report = report
+    var followsAttempt = false
+    if case .joined(let elapsed) = report.conclusion {
+      report.conclusion = .joined(after: max(earlierTime + elapsed, .zero))
+      followsAttempt = endedAttempt.take() == report.number
+    } else if report.conclusion != .rejoinChecked {
+      endedAttempt = report.number
+    }
     if report.conclusion == .rejoinChecked {
       return write(report.peers.isEmpty ? .debug : .info, report)
     }
@@ -25,17 +36,17 @@ struct AttemptLog {
     case .full:
       // Log a warning if a seed has rejected this node, because that rarely changes unless an operator acts.
       let isUnjoined = [.failed, .finishedLate].contains(report.conclusion)
-      write(isUnjoined && !report.seeds.failed.isEmpty ? .warning : .info, report)
+      write(isUnjoined && !report.seeds.failed.isEmpty ? .warning : .info, report, followsAttempt: followsAttempt)
     case .repeated(let count):
       write(.info, report, repeats: count)
     case .silent: write(.debug, report)
     }
   }
 
-  private func write(_ level: Logger.Level, _ report: AttemptReport, repeats: Int? = nil) {
-    logger.log(
-      level: level, "\(AttemptLine.event(report))",
-      metadata: ["details": .stringConvertible(AttemptDetails(report, repeats: repeats))])
+  private func write(_ level: Logger.Level, _ report: AttemptReport, repeats: Int? = nil, followsAttempt: Bool = false)
+  {
+    let details = AttemptDetails(report, repeats: repeats, followsAttempt: followsAttempt)
+    logger.log(level: level, "\(AttemptLine.event(report))", metadata: ["details": .stringConvertible(details)])
   }
 
   func write(awaited peer: AttemptReport.Peer) {
