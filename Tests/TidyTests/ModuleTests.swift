@@ -39,6 +39,12 @@ struct ModuleTests {
     expectNone(lines, "see docs/internals/architecture.md")
   }
 
+  @Test("There are at most sixteen Swift modules")
+  func count() {
+    let modules = Set(Repository.swiftFiles(in: "Sources").map { $0.path.split(separator: "/")[2] })
+    #expect(modules.count <= 16, "\(modules.sorted()); add a folder to one of them instead")
+  }
+
   private static func module(importedBy line: Repository.Line) -> String {
     String(line.code.firstMatch(of: /^ *(?:@\w+ )*(?:\w+ )?import (?:\w+ )?(\w+)/)?.1 ?? "")
   }
