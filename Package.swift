@@ -258,17 +258,8 @@ let package = Package(
 if tools != nil {
   package.targets += [
     .executableTarget(
-      name: "simulate", dependencies: ["GossipCore", "SimulationKit"], path: "Benchmarks/Simulate",
-      swiftSettings: strict),
-    .executableTarget(
-      name: "simulate-clusters", dependencies: ["JoinPrimitives", "JoinSimulation"],
-      path: "Benchmarks/SimulateClusters",
-      swiftSettings: strict),
-    .executableTarget(
-      name: "digest-loops", dependencies: ["JoinPrimitives", "JoinSimulation"], path: "Benchmarks/DigestLoops",
-      swiftSettings: strict),
-    .executableTarget(
-      name: "count-lookups", dependencies: ["JoinSimulation"], path: "Benchmarks/CountLookups", swiftSettings: strict),
+      name: "simulate", dependencies: ["GossipCore", "JoinPrimitives", "JoinSimulation", "SimulationKit"],
+      path: "Benchmarks/Simulate", swiftSettings: strict),
     .target(name: "CFuzzer", path: "Fuzz/CFuzzer"),
     .executableTarget(
       name: "fuzz",

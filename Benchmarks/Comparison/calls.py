@@ -1,4 +1,4 @@
-"""The group `calls`: the lookups of a simulated cluster in an hour, which scripts/count-lookups has counted."""
+"""The group `calls`: the lookups of a simulated cluster in an hour, which `scripts/simulate lookups` has counted."""
 
 import re
 
@@ -21,7 +21,7 @@ LOOKUPS = Target(must=1_000, goal=300)
 def count(output: str, situation: str, size: int) -> int:
     if not (line := re.search(rf"^{situation}\t{size}\t(\d+)$", output, re.MULTILINE)):
         raise BenchmarkError(
-            f"cannot count the calls: scripts/count-lookups has failed, or has no line for '{situation}' with "
+            f"cannot count the calls: 'scripts/simulate lookups' has failed, or has no line for '{situation}' with "
             f"{size} nodes; run it by itself"
         )
     return int(line[1])
@@ -29,7 +29,7 @@ def count(output: str, situation: str, size: int) -> int:
 
 def measure(settings: Settings) -> Report:
     output = (settings.scratch / COUNTS).read_text()
-    report = Report("peer", ["scripts/count-lookups"], runs=["1, in simulated time"])
+    report = Report("peer", ["scripts/simulate lookups"], runs=["1, in simulated time"])
     report.grid = [["lookups of all nodes together", *(f"{size:,} nodes" for size in SIZES)]]
     for situation, work in SITUATIONS.items():
         counts = {size: count(output, situation, size) for size in SIZES}

@@ -1,4 +1,4 @@
-"""The group `throttling`: simulated nodes boot at once against the quota of EC2, in scripts/count-lookups."""
+"""The group `throttling`: simulated nodes boot at once against the quota of EC2, in `scripts/simulate lookups`."""
 
 from calls import COUNTS, count
 from harness import Settings
@@ -12,4 +12,4 @@ def measure(settings: Settings) -> Report:
     output = (settings.scratch / COUNTS).read_text()
     work = f"{SIZE:,} nodes boot at once: until the last has joined"
     row = Row(work, "s", count(output, "last-join", SIZE), count(output, "least-time", SIZE), target=LAST_JOIN)
-    return Report("theoretical minimum", ["scripts/count-lookups"], [row], runs=["1, in simulated time"])
+    return Report("theoretical minimum", ["scripts/simulate lookups"], [row], runs=["1, in simulated time"])

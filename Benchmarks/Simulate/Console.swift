@@ -8,6 +8,11 @@ enum Console {
     _ = bytes.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) }
   }
 
+  static func exitWithUsage(_ arguments: String) -> Never {
+    Console.log("usage: simulate \(arguments)")
+    exit(64)
+  }
+
   /// Describes the peak memory use of this process so far.
   static func peakMemory() -> String {
     let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""

@@ -38,7 +38,7 @@ extension BuildScriptTests {
       """
       export LEAN_BUILD=\(variable)
       scripts/test --only tests servers examples benchmarks >/dev/null
-      for script in demo docs generate-docs conformance simulate-joins; do
+      for script in demo docs generate-docs conformance 'simulate joins'; do
         echo "script $script" >>calls
         STATUS=1 scripts/$script &>/dev/null || true
       done
@@ -58,7 +58,7 @@ extension BuildScriptTests {
     arguments: [
       ("scripts/release", false), ("scripts/package", false), ("scripts/demo", false), ("scripts/test", false),
       ("scripts/docs", false), ("scripts/generate-docs", false), ("scripts/conformance", false),
-      ("scripts/simulate-joins", false), (".ci/run", true), ("WARNINGS_AS_ERRORS=1 scripts/test", true),
+      ("scripts/simulate joins", false), (".ci/run", true), ("WARNINGS_AS_ERRORS=1 scripts/test", true),
     ])
   func warningsByScript(command: String, areErrors: Bool) async throws {
     let settings = try await runScripts(

@@ -11,7 +11,7 @@ struct OneClusterTests {
   /// The time after which each lookup finds all nodes.
   private static let discoveryTime = Duration.seconds(30)
 
-  /// The random seeds, one per simulation. `scripts/simulate-joins` sets their number.
+  /// The random seeds, one per simulation. `scripts/simulate joins` sets their number.
   private static let seeds: Range<UInt64> = {
     let count = ProcessInfo.processInfo.environment["DKRON_SIMULATED_JOINS"].flatMap(UInt64.init)
     return 0..<(count ?? (LongTests.areEnabled ? 300 : 20))
