@@ -42,7 +42,7 @@ extension ProgramTests {
       }
     }
 
-    @Test("The page lists the cause of each entry once, and their common remedy once")
+    @Test("The page shows its headline, the cause of each entry and their common remedy once")
     func cause() async throws {
       let (httpPort, cause) = (try FreePort.find(), "it answers HTTP")
       try await Program.withAgent(["--http-addr", "\(ownAddress):\(httpPort)"]) { program, server in
@@ -56,8 +56,11 @@ extension ProgramTests {
           try await agent.waitForLine(containing: "join failed attempt=2 ")
           let page = try await load(from: agent)
           #expect(page.contains(">This node has not joined</h1>"), "\(page)")
+          #expect(page.ranges(of: ">This node has not joined<").count == 1, "\(page)")
           let items = page.matches(of: /<li>.*?<\/li>/).map(\.output)
-          #expect(items.map { [$0.ranges(of: cause).count, $0.ranges(of: "Remedy: ").count] } == [[2, 1]], "\(page)")
+          #expect(items.map { [$0.ranges(of: cause).count, $0.ranges(of: "Remedy:").count] } == [[2, 1]], "\(page)")
+          // The remedy is ordinary text, like its cause.
+          #expect(page.contains("\(cause)</div><p><strong>Remedy:</strong> use the seed's gossip port"), "\(page)")
         }
       }
     }
@@ -84,6 +87,8 @@ extension ProgramTests {
           try await agent.waitForLine(containing: "problem began kind=name_conflict")
           let page = try await load(from: agent)
           #expect(page.contains("both named 'twin'</h1>"), "\(page)")
+          #expect(page.ranges(of: "both named 'twin'<").count == 1, "\(page)")
+          #expect(page.contains("on the command line</p>"), "another finding keeps its summary: \(page)")
           #expect(page.contains("--state: var(--bad)"))
           #expect(page.contains("gossip is encrypted"))
         }
