@@ -24,7 +24,7 @@ extension ProgramTests {
           let page = try await load(from: agent)
           let parts = [
             ">me has joined</h1>", "2 live members", "gossip is not encrypted", ">other<",
-            "\(ownAddress):\(otherPort)</small>",
+            "<td>\(ownAddress):\(otherPort)</td>",
             "<dt>\(ownAddress):\(otherPort)</dt><dd class=\"\">joined<small>", "<span class=\"good\">Joined other (",
             "note=&lt;img src=x class=injected&gt;", " s ago</small></dd>", "aria-labelledby=\"votes-title\" hidden",
           ]
@@ -95,12 +95,17 @@ extension ProgramTests {
       }
     }
 
-    @Test("The page shows the leader and the votes", .needsSerf)
+    @Test("The page shows the leader, the votes, and a row for each member without Dkron's tags", .needsSerf)
     func votes() async throws {
       try await FakeDkronServer.withSidecar { _, _, agent, _ in
         let page = try await load(from: agent)
         #expect(page.contains(">gone") && !page.contains("aria-labelledby=\"votes-title\" hidden"), "\(page)")
-        #expect(page.contains("<div class=\"role\">Dkron server</div>"), "\(page)")
+        let rows = page.matches(of: /<tr><th scope="row".*?<\/tr>/).map { String($0.output) }
+        #expect(rows.count == 2, "\(page)")
+        for row in rows {
+          #expect(row.contains(">alive</td><td>Dkron server</td>") && !row.contains("<small>"), "\(row)")
+          for tag in ["role=", "server=", "region=", "expect=", "rpc_addr="] { #expect(!row.contains(tag), "\(row)") }
+        }
         #expect(!page.contains("--state: var(--good)"))
         #expect(page.contains(">Status</th>") && !page.contains(">Round trip</th>"), "\(page)")
       }
