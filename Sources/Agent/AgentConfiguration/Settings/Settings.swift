@@ -151,7 +151,8 @@ package enum Settings {
 
   /// The moment when the agent tells systemd that it has started.
   package static let notifyReady = Setting.choice(
-    "notify-ready", "When systemd regards the agent as started: at once (started), or once it has joined (joined).",
+    "notify-ready",
+    "When systemd regards the agent as started: at once (started), or once it has joined or is alone (joined).",
     default: NotifyReady.started)
 
   // MARK: - Membership
