@@ -32,7 +32,7 @@ struct DoctorReportTests {
     all: [Finding.Kind]
   ) {
     var report = DoctorReport()
-    for kind in tested { report.fail(kind, "") }
+    for kind in tested { report.fail(kind, "", about: [.ownAddress]) }
     let findings = lasting.map { Finding($0, "") } + pending.map { Finding($0, "", severity: .pending) }
     report.add(Self.agent(phase, findings), isTrial: isTrial)
     #expect(report.concluded().problems.map(\.kind) == all.map(\.rawValue))

@@ -67,7 +67,7 @@ struct DoctorTextTests {
   func repeatedRemedy() {
     let remedy = "open the gossip port for TCP and UDP"
     let findings = [("a", "refused"), ("b", "timed out"), ("c", "1 found: refused")].map {
-      Finding(.refused, $0, details: [Finding.Detail($0, cause: $1, remedy: remedy)])
+      Finding(.refused, "", details: [Finding.Detail($0, cause: $1, remedy: remedy)])
     }
     let text = DoctorText(DoctorReport(findings: findings).concluded()).text
     #expect(

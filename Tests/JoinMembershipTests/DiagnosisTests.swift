@@ -24,22 +24,37 @@ struct DiagnosisTests {
     #expect(Diagnosis(findings, calmHeadline: "").findings.count == (severity == .note ? 2 : 1))
   }
 
-  @Test("Equal findings become one, with the worse severity and one detail for each subject")
-  func merge() {
-    let findings = [
-      Finding(.rpcBlocked, "closed", details: [.init("a", cause: "first")], severity: .pending),
-      Finding(.rpcBlocked, "closed", details: [.init("a", cause: "second"), .init("b", cause: "third")]),
-    ]
-    let diagnosis = Diagnosis(findings, calmHeadline: "")
-    #expect(diagnosis.problems.map(\.message) == ["closed | a: first | b: third"])
+  @Test(
+    "Findings merge by kind and subject, whatever their texts",
+    arguments: [
+      // The kind, the text and the subject of a finding beside (.refused, "a", .nodes); the number of results.
+      (.refused, "b", .nodes, 1), (.refused, "a", .nodes, 1), (.refused, "a", .workers, 2), (.refused, "a", nil, 2),
+      (.timedOut, "a", .nodes, 2),
+    ] as [(Finding.Kind, String, Finding.Subject?, Int)], [true, false])
+  func identity(other: (kind: Finding.Kind, text: String, subject: Finding.Subject?, count: Int), folds: Bool) {
+    let lists = [Finding(.refused, "a", subject: .nodes), Finding(other.kind, other.text, subject: other.subject)]
+    let singles = lists.map { Finding($0.kind, $0.summary, about: [$0.subject].compactMap(\.self)) }
+    for findings in [lists, singles] {
+      #expect(Diagnosis(findings, calmHeadline: "", foldsSymptoms: folds).findings.count == other.count)
+    }
   }
 
-  @Test("The remedy of the running agent replaces that of a test")
-  func agentsRemedy() {
-    var agent = Finding(.program, "no answer", remedy: "restart it")
+  @Test("A merged finding has the worse severity, and one detail for each node")
+  func merge() {
+    let details = [("a", "first"), ("a", "second"), ("b", "third")].map { Finding.Detail($0, cause: $1) }
+    let findings = [
+      Finding(.rpcBlocked, "closed", details: [details[0]], severity: .pending, subject: .workers),
+      Finding(.rpcBlocked, "blocked", details: [details[1], details[2]], subject: .workers),
+    ]
+    #expect(Diagnosis(findings, calmHeadline: "").problems.map(\.details) == [[details[0], details[2]]])
+  }
+
+  @Test("The remedy of the running agent replaces that of a test", arguments: [true, false])
+  func agentsRemedy(folds: Bool) {
+    var agent = Finding(.program, "no answer", remedy: "restart it", about: [.program])
     agent.seconds = 5
-    let diagnosis = Diagnosis([Finding(.program, "no answer", remedy: "correct the port"), agent], calmHeadline: "")
-    #expect(diagnosis.findings.map(\.remedy) == ["restart it"])
+    let tested = Finding(.program, "refused", remedy: "correct the port", about: [.program])
+    #expect(Diagnosis([tested, agent], calmHeadline: "", foldsSymptoms: folds).findings == [agent])
   }
 
   @Test("A thousand details take a few lines, without control characters")
@@ -74,7 +89,7 @@ struct DiagnosisTests {
     let findings = kinds.map { kind in
       Finding(kind, "", details: [.init("", cause: kind.rawValue, about: [.member(isSameSeed ? "" : kind.rawValue)])])
     }
-    let merged = Diagnosis(findings, calmHeadline: "").mergedBySubject().findings
+    let merged = Diagnosis(findings, calmHeadline: "", foldsSymptoms: true).findings
     #expect(merged.map { "\($0.kind.rawValue): \($0.details.map(\.cause).joined())" } == result)
   }
 

@@ -44,34 +44,6 @@ extension SeedOutcome.Result {
 
   package var isJoined: Bool { if case .joined = self { true } else { false } }
 
-  /// Whether the seed is down or out of reach.
-  package var isWithoutAnswer: Bool {
-    switch self {
-    case .refused, .timedOut: true
-    case .failed(let reason): [Self.noRouteReason, Self.noNetworkReason].contains(where: reason.hasPrefix)
-    case .joined, .thisNode, .notNeeded, .otherCluster: false
-    }
-  }
-
-  /// The standard remedy for a failure whose own text includes no remedy; nil for other results.
-  package var remedy: String? {
-    switch self {
-    case .refused: "start the node there, correct the port, or open it in firewalls"
-    case .timedOut: "check the address, and open the port in firewalls for TCP and UDP"
-    case .failed(Self.noRouteReason):
-      "start that machine, open the port in its firewall, or check the address and the routes"
-    case .joined, .thisNode, .notNeeded, .otherCluster, .failed: nil
-    }
-  }
-
-  /// The cause and the remedy of a failure; empty for other results. A driver's `reason` text can contain both parts.
-  package var explanation: Explanation {
-    switch self {
-    case .refused: Explanation("refused", remedy: remedy ?? "")
-    case .timedOut: Explanation("timed out", remedy: remedy ?? "")
-    case .otherCluster(let reason), .failed(let reason):
-      remedy.map { Explanation(reason, remedy: $0) } ?? Explanation(splitting: reason)
-    case .joined, .thisNode, .notNeeded: Explanation("")
-    }
-  }
+  /// The cause and the remedy of a failure; empty for other results.
+  package var explanation: Explanation { SeedFault(self)?.explanation ?? Explanation("") }
 }

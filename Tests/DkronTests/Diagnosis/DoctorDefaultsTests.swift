@@ -2,6 +2,7 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
+import PeerGossip
 import RetryJoin
 import Testing
 
@@ -30,7 +31,10 @@ struct DoctorDefaultsTests {
   func stub(results: [SeedOutcome.Result], keys: [String]) throws {
     var report = DoctorReport()
     report.add([(entry: try JoinEntry.parse("provider=example"), report: .withDefaults(found: results.count))])
-    report.add(results.enumerated().map { SeedOutcome(seed: Seed(.loopbackV4, port: UInt16($0 + 1)), result: $1) })
+    let outcomes = results.enumerated().map {
+      SeedOutcome(seed: Seed(.loopbackV4, port: UInt16($0 + 1)), result: $1 == .thisNode ? .refused : $1)
+    }
+    report.add(Examination(outcomes), listed: []) { results[Int($0.port ?? 1) - 1] == .thisNode }
     let text = report.concluded().diagnosis.findings.map(\.message).joined()
     #expect(["addr_type", "region"].filter { text.contains("\($0)= changes that") } == keys, "\(text)")
   }

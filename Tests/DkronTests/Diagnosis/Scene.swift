@@ -93,9 +93,7 @@ struct Scene {
     let hosts = Set(entries.flatMap(hosts)).subtracting([cluster.machines[node]?.host ?? 0]).sorted()
     var examination = Examination(
       seeds: hosts.map { host in
-        let result = answer(of: host)
-        let isDown = result.remedy != nil
-        let fault = faults[host] ?? (isDown ? SeedFault(result) : nil)
+        let fault = faults[host] ?? SeedFault(answer(of: host)).flatMap { $0.isDown ? $0 : nil }
         let name = cluster.machines.first { $0.value.host == host }?.key
         return Examination.SeedResult(
           address: Self.seed(host).endpoint, node: fault == nil ? name.flatMap(cluster.member) : nil,

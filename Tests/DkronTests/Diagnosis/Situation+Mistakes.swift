@@ -77,7 +77,7 @@ extension Situation {
     Situation(
       "three entries with three causes", on: "w1", entries: ["10.0.0.9", cloud, "file=a.txt"],
       is: (.problem, .lookupFailed), says: ["timed out", "access denied", "a.txt does not exist"], never: aboutServers,
-      mistakes: 3
+      mistakes: 2
     ) { $0.lookups = [cloud: .failure(denied), "file=a.txt": .failure(noFile)] },
     Situation(
       "a cloud that lists closed ports", on: "w1", entries: [cloud], is: (.problem, .notJoined),

@@ -138,14 +138,8 @@ struct ExaminationTests {
   @Test("Beside Consul, a seed of another datacenter is another cluster")
   func datacenter() async throws {
     let network = FakeNetwork(clusters: members(1...1, Tags.consul()), members(2...2, Tags.consul(dc: "west")))
-    #expect(
-      try await examine([2], in: network, asSidecar: true).seeds[0].faults
-        == [
-          SeedFault(
-            .otherCluster, "an entry finds another datacenter",
-            cause: "Consul would have refused the join: the seed is in the datacenter 'west'",
-            remedy: "use seeds in 'east'")
-        ])
+    let faults = try await examine([2], in: network, asSidecar: true).seeds[0].faults
+    #expect(faults == [SeedFault(.otherDatacenter(own: "east", seed: "west"), side: "Consul")])
   }
 
   /// Returns the faults of the tested members by name, beside the program at host 1. No RPC port is open.
@@ -217,6 +211,6 @@ struct ExaminationTests {
     ] as [(StreamRequest.Failure, String)])
   func failedPing(failure: StreamRequest.Failure, message: String) {
     let keys = ProgramKeys(ring: nil, origin: .setting(""))
-    #expect(failure.explanation(at: GossipPort(80, own: nil), keys: keys, beside: nil).description == message)
+    #expect(failure.fault(at: GossipPort(80, own: nil), keys: keys, beside: nil).explanation.description == message)
   }
 }

@@ -62,7 +62,7 @@ struct KeyTests {
     let keys = ProgramKeys(ring: ring, origin: origin, missingFile: missing)
     let remedy = failure.error(of: .dkron, at: .host(1), keys: keys).remedy
     #expect(remedy.contains(step) && remedy.contains(place), "\(remedy)")
-    #expect(failure.explanation(at: GossipPort(1, own: nil), keys: keys, beside: nil).remedy.contains(place))
+    #expect(failure.fault(at: GossipPort(1, own: nil), keys: keys, beside: nil).explanation.remedy.contains(place))
   }
 
   @Test("The remedy for a missing key offers Dkron's file")

@@ -63,10 +63,7 @@ struct Doctor {
       report.findings += error.reasons.map { Finding(.configuration, $0) }
     }
     report.membership = configuration[Settings.membership].rawValue
-    let entries: [JoinEntry] =
-      arguments.isEmpty
-      ? configuration.entries.map(\.entry)
-      : try await environment.parseEntries(arguments) { report.note(.configuration, $0.cause, remedy: $0.remedy) }
+    let entries: [JoinEntry] = arguments.isEmpty ? configuration.entries.map(\.entry) : try await parse(arguments)
     if configuration.isSidecar { progress("reading the members") }
     var examiner = try await SeedExaminer(configuration, dataDirectory: dataDirectory, environment: environment)
     if let error = examiner.error {
@@ -142,6 +139,16 @@ struct Doctor {
     }
   }
 
+  /// Returns the entries of the command line, and adds their warnings as notes. An entry that looks like the name of a
+  /// file gets no note, because the finding about its failed lookup has that advice.
+  private mutating func parse(_ arguments: [String]) async throws -> [JoinEntry] {
+    let files = arguments.filter { ConfigurationProblem(fileName: $0) != nil }
+    let entries = try await environment.parseEntries(arguments.filter { !files.contains($0) }) {
+      report.note(.configuration, $0.cause, remedy: $0.remedy)
+    }
+    return try await entries + environment.parseEntries(files)
+  }
+
   private func terms(_ configuration: AgentConfiguration, run: ProgramRun) async -> JoinTerms {
     if let agentTerms { return agentTerms }
     let file = PeersFile(in: dataDirectory, environment) { configuration }
@@ -172,7 +179,9 @@ struct Doctor {
     report.note(
       .configuration,
       "membership stub is only for tests: it counts each open TCP port as a member, and forms no cluster")
-    report.add(seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .thisNode) })
+    // This node is not dialed, and counts as one that does not run yet.
+    let outcomes = seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .refused) }
+    report.add(Examination(outcomes), listed: [], isThisNode: local.isAt)
   }
 
   /// Looks up all entries concurrently. Returns a report for each entry, and up to `seedLimit` seeds sorted by address.

@@ -20,13 +20,15 @@ extension DoctorReport {
         let detail = Finding.Detail(
           label, cause: "neither this machine nor the cluster reaches it",
           remedy: "unless it has just stopped, check its firewall and its advertised address", about: subjects)
-        findings.append(Finding(.memberUnreachable, "a member is suspected", details: [detail], severity: .pending))
+        findings.append(
+          Finding(
+            .memberUnreachable, "a member is suspected", details: [detail], severity: .pending, subject: .suspects))
       } else if fault.kind == .rpcBlocked {
         var finding = Finding.rpcBlocked(member, cause: fault.explanation.cause)
         if isRPCInDoubt { finding.severity = .note }
         findings.append(finding)
       } else {
-        findings.append(Finding(fault, of: label, about: subjects))
+        findings.append(fault.finding(of: label, about: subjects))
       }
     }
   }
@@ -59,19 +61,18 @@ extension DoctorReport {
   /// Returns whether the finding may be temporary, because even a healthy cluster can have it for a while.
   private static func mayPass(
     _ finding: Finding, of leadership: Leadership, in cluster: ClusterView, agent: JoinStatus?
-  )
-    -> Bool
-  {
-    if finding.kind.has(.passesAtFirstStart) { return awaitsServers(leadership, in: cluster) }
-    if finding.kind.has(.passesWithRestart) {
-      // Gossip keeps the record of a member for about 30 seconds after the member fails. So a dead voter that still has
-      // a record may just be restarting.
-      return agent?.votes.contains(where: \.checked) == true
+  ) -> Bool {
+    switch finding.kind {
+    case .noServers, .noLeader: awaitsServers(leadership, in: cluster)
+    // Gossip keeps the record of a member for about 30 seconds after the member fails. So a dead voter that still has a
+    // record may just be restarting.
+    case .deadVoter:
+      agent?.votes.contains(where: \.checked) == true
         || leadership.deadVoters.allSatisfy { cluster.gone[$0.name] != nil || cluster.leavers.contains($0.name) }
-    }
     // The leader updates the list of voters only once a minute, so a new server may not be a voter yet.
-    return finding.kind.has(.passesWithNewVote)
-      && !leadership.voters.contains { $0.name == finding.details.first?.subject }
+    case .notFollowing: finding.subject == .newServers(leadership.servers.id)
+    default: false
+    }
   }
 
   /// Returns whether the cluster is just waiting for servers to arrive. That is the case if the missing servers have

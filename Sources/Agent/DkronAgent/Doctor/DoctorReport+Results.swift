@@ -20,23 +20,15 @@ extension DoctorReport {
       for warning in report.warnings { note(.lookupWarning, "\(report.entry): \(warning)") }
       let subjects: [Finding.Subject] = [.entry(report.entry)]
       if let error = report.error {
-        let explanation = replacingNote(aboutFileName: report.entry) ?? error.explanation
+        let explanation = ConfigurationProblem(fileName: report.entry)?.explanation ?? error.explanation
         let detail = Finding.Detail(report.entry, explanation, about: subjects)
         findings.append(.failedLookups([detail]))
         if case .query = entry.kind, ![.throttled, .serverFault].contains(error.code) { hasFailedQuery = true }
       } else if let emptiness = report.emptiness {
         let detail = Finding.Detail(report.entry, emptiness, about: subjects)
-        findings.append(Finding(.nothingFound, "an entry finds no address", details: [detail]))
+        findings.append(Finding(.nothingFound, "an entry finds no address", details: [detail], subject: .entries))
       }
     }
-  }
-
-  /// If the entry looks like the name of a configuration file, returns the explanation of that mistake; otherwise nil.
-  /// Also removes the earlier note with the same advice, so that the advice appears only once.
-  private mutating func replacingNote(aboutFileName entry: String) -> Explanation? {
-    guard let slip = ConfigurationProblem(fileName: entry)?.explanation else { return nil }
-    findings.removeAll { $0.severity == .note && $0.remedy == slip.remedy }
-    return slip
   }
 
   /// Adds the results of the seeds and their clusters.
@@ -53,7 +45,7 @@ extension DoctorReport {
     // Add the findings about clusters first, because the output omits the later problems if there are many.
     addClusters(of: examination)
     let hasWorkingSeed = examination.seeds.contains {
-      $0.faults.isEmpty && $0.node != nil && $0.node?.name != node?.name
+      $0.isComplete && $0.faults.isEmpty && ($0.node == nil || $0.node?.name != node?.name)
     }
     let former = Dictionary(examination.clusters.flatMap(\.gone.values).map { ($0.endpoint, $0) }) { first, _ in first }
     var faults: [(seed: Examination.SeedResult, fault: SeedFault)] = []
@@ -78,7 +70,7 @@ extension DoctorReport {
       for (seed, fault) in group {
         let member = seed.node ?? former[seed.address]
         let aliases: [Finding.Subject] = member.map { [.node($0.endpoint), .member($0.name)] } ?? []
-        var finding = Finding(fault, of: "\(seed.address)", about: [.node(seed.address)] + aliases)
+        var finding = fault.finding(of: "\(seed.address)", about: [.node(seed.address)] + aliases)
         finding.remedy = remedy
         // If no seed works, the firewall that blocks UDP also explains why members cannot reach this node.
         if !hasWorkingSeed, fault.kind == .udpBlocked { finding.explains = [.ownAddress] }
@@ -97,7 +89,8 @@ extension DoctorReport {
   private mutating func noteOnlyThisNode() {
     let advice: String = defaults.advice(for: .noOtherNode)
     guard !seeds.isEmpty, !advice.isEmpty else { return }
-    note(.alone, Finding.onlyThisNode, remedy: "\(Finding.firstNodeHint); \(advice)")
+    let remedy = "\(Finding.firstNodeHint); \(advice)"
+    findings.append(Finding(.alone, Finding.onlyThisNode, remedy: remedy, severity: .note, subject: .entries))
   }
 
   /// Returns advice on how to permanently remove seeds that are down while the rest of their cluster works. Returns nil
@@ -112,38 +105,6 @@ extension DoctorReport {
     ].compactMap(\.self)
     return steps.isEmpty
       ? nil : "if \(failed?.name ?? "that machine") is gone for good, \(steps.joined(separator: ", and "))"
-  }
-
-  /// Adds the results of the TCP connections that test the seeds for `membership: stub`.
-  mutating func add(_ outcomes: [SeedOutcome]) {
-    let others: [SeedOutcome.Result] = outcomes.map(\.result).filter { $0 != .thisNode }
-    var remedy: String? = others.allSatisfy(\.isWithoutAnswer) ? adviceOnDefaults : nil
-    for outcome in outcomes {
-      let (address, fault) = (outcome.seed.endpoint, SeedFault(outcome.result))
-      let result = fault?.kind.rawValue ?? (outcome.result == .thisNode ? "this_node" : "ok")
-      seeds.append(Seed(address: "\(address)", result: result))
-      guard let fault else { continue }
-      var finding = Finding(fault, of: "\(address)", about: [.node(address)])
-      finding.remedy = remedy.take()
-      findings.append(finding)
-    }
-    if others.isEmpty { noteOnlyThisNode() }
-  }
-}
-
-extension SeedFault {
-  /// Whether the seed is down or out of reach.
-  fileprivate var isDown: Bool { [.refused, .timedOut, .unreachable].contains(kind) }
-}
-
-extension Finding {
-  /// Creates the finding for a fault of a seed or a member. `Diagnosis` later merges findings with the same summary.
-  init(_ fault: SeedFault, of label: String, about subjects: [Subject]) {
-    let detail = Detail(label, fault.explanation, about: subjects)
-    self.init(fault.kind, fault.summary, details: [detail], about: fault.sharedName.map { [.sharedName($0)] } ?? [])
-    // Here `unreachable` means that this node cannot reach the other node, so rank it like a timeout. Elsewhere the
-    // kind means that members cannot reach this node, which is much worse.
-    if fault.kind == .unreachable { actsAs = .timedOut }
   }
 }
 

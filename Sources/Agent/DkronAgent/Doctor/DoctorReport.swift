@@ -89,10 +89,10 @@ package struct DoctorReport: Codable, Sendable {
   package var votes: [VoteStatus] = []
   /// The merged findings, one for each root cause.
   package private(set) var diagnosis: Diagnosis = .init([], calmHeadline: "")
-  /// The messages of all notes and pending findings, from both the tests and the agent. Unlike in `diagnosis`, related
-  /// findings are not merged. Warnings do not affect the exit code.
+  /// The messages of all notes and pending findings, from both the tests and the agent. Unlike in `diagnosis`,
+  /// symptoms stay beside their causes. Warnings do not affect the exit code.
   package private(set) var warnings: [String] = []
-  /// All problems, from both the tests and the agent. Unlike in `diagnosis`, related problems are not merged.
+  /// All problems, from both the tests and the agent. Unlike in `diagnosis`, symptoms stay beside their causes.
   package private(set) var problems: [Problem] = []
   /// A phrase that lists what the tests skipped, and what cannot be tested from this machine.
   package var notChecked: String = "whether other nodes can reach this machine"
@@ -117,12 +117,13 @@ package struct DoctorReport: Codable, Sendable {
 
   /// Returns a copy of the report in which `diagnosis`, `warnings` and `problems` are computed from `findings`.
   func concluded(with suggestions: SuggestedCommands = .unchanged) -> DoctorReport {
-    let diagnosis = Diagnosis(findings.map(suggestions.completing), calmHeadline: "no problem found")
+    let completed = findings.map(suggestions.completing)
+    let diagnosis = Diagnosis(completed, calmHeadline: "")
     func message(_ finding: Finding) -> String {
       (finding.seconds == nil ? "" : "the running agent reports: ") + finding.message
     }
     var report = self
-    report.diagnosis = diagnosis.mergedBySubject()
+    report.diagnosis = Diagnosis(completed, calmHeadline: "no problem found", foldsSymptoms: true)
     report.warnings = diagnosis.findings.filter { $0.severity != .problem }.map(message)
     report.problems = diagnosis.problems.map {
       Problem(

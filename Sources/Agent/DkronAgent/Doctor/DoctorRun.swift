@@ -142,7 +142,10 @@ package struct DoctorRun {
     } catch let failure as CommandFailure {
       doctor.report.findings += failure.reasons.map { Finding(.configuration, $0) }
     }
-    if let status = await agent?.status() { doctor.report.add(status, isTrial: true, hasOtherSettings: true) }
+    if let status = await agent?.status() {
+      let hasOtherSettings = request.flags.contains { $0.key != Settings.dataDirectory.key }
+      doctor.report.add(status, isTrial: true, hasOtherSettings: hasOtherSettings)
+    }
     return doctor.report
   }
 

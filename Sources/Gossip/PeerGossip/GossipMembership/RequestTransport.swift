@@ -1,3 +1,5 @@
+internal import JoinPrimitives
+
 /// Carries requests to gossip nodes.
 package protocol RequestTransport: Sendable {
   /// Returns the answer. Throws `StreamRequest.Failure` or `CancellationError`.
@@ -10,6 +12,8 @@ package protocol RequestTransport: Sendable {
 package struct SocketTransport: RequestTransport {
   /// The timeouts for a connection, for the answer on it, and for all tries of a ping over UDP.
   private let timeouts: (connect: Duration, answer: Duration, ping: Duration)
+  /// The time after which a join gives up a connection.
+  private let connectTimeout: Duration
   private let clock: any Clock<Duration>
 
   /// Creates a transport for the network in which a connect takes at most `connectTimeout`.
@@ -18,11 +22,18 @@ package struct SocketTransport: RequestTransport {
   package init(connectTimeout: Duration, outlastsLoss: Bool = false, clock: any Clock<Duration>) {
     let answer: Duration = max(connectTimeout * 3, .seconds(5))
     timeouts = (outlastsLoss ? answer : connectTimeout, answer, connectTimeout * 2)
+    self.connectTimeout = connectTimeout
     self.clock = clock
   }
 
   package func send(_ request: StreamRequest) async throws -> StreamRequest.Answer {
-    try await request.send(connectTimeout: timeouts.connect, timeout: timeouts.answer, clock: clock)
+    let stopwatch: Stopwatch = .start(clock)
+    do {
+      return try await request.send(connectTimeout: timeouts.connect, timeout: timeouts.answer, clock: clock)
+    } catch StreamRequest.Failure.unreachable where stopwatch.elapsed > connectTimeout {
+      // Linux reports a silent machine of its own subnet as unreachable after 3 s. A join has timed out by then.
+      throw StreamRequest.Failure.timedOut
+    }
   }
 
   package func send(_ request: PacketRequest) async throws -> Bool {

@@ -43,11 +43,11 @@ extension StreamRequest.Failure {
   /// to that seed.
   func seedResult(at seed: PeerAddress, beside program: ProgramState) -> SeedOutcome.Result {
     let port = GossipPort(seed.port, own: program.record.address.port, product: program.product)
-    let reason = explanation(at: port, keys: program.client.keys, beside: program).description
+    let reason = fault(at: port, keys: program.client.keys, beside: program).explanation.description
     return switch self {
     case .refused: .refused
     case .timedOut: .timedOut
-    case .unreachable: .failed(reason: cause)
+    case .unreachable: .failed(reason: SocketFailure.explanation(of: cause).description)
     // A join transfers the whole member list in large packets, so a wrong MTU can also cause these failures.
     case .silent, .closed: .failed(reason: "\(reason), or check the MTU")
     case .notGossip, .tooLong: .failed(reason: reason)
@@ -55,33 +55,36 @@ extension StreamRequest.Failure {
     }
   }
 
-  /// Returns the cause and the remedy for a failed request to a seed.
+  /// Returns the fault of a seed whose request failed.
   ///
   /// `program` is the program that a sidecar joins to the cluster. It is nil if this node itself would join.
-  func explanation(at port: GossipPort, keys: ProgramKeys, beside program: ProgramState?) -> Explanation {
+  func fault(at port: GossipPort, keys: ProgramKeys, beside program: ProgramState?) -> SeedFault {
     let side = program?.product.subject ?? "this node"
     let hasLabels = program?.product != .dkron
+    func noGossip(remedy: String) -> SeedFault {
+      SeedFault(.noGossip, "a seed gives no gossip answer", cause: cause, remedy: remedy)
+    }
+    func otherKey(_ cause: String, remedy: String = keys.remedyForSeed("key")) -> SeedFault {
+      SeedFault(.otherKey, "a node does not accept the gossip settings of this one", cause: cause, remedy: remedy)
+    }
     switch self {
-    case .refused: return SeedOutcome.Result.refused.explanation
-    case .timedOut: return SeedOutcome.Result.timedOut.explanation
-    case .unreachable(let reason):
-      let remote = SeedOutcome.Result.failed(reason: SeedOutcome.Result.noRouteReason).explanation.remedy
-      return Explanation(reason, remedy: SocketFailure.remedy(for: reason, ifRemote: remote))
-    case .silent: return Explanation(cause, remedy: Self.silenceRemedy(at: port, beside: program?.product))
-    case .notGossip: return Explanation(cause, remedy: port.remedy)
+    case .refused: return .refused
+    case .timedOut: return .timedOut
+    case .unreachable(let reason): return .unreachable(SocketFailure.explanation(of: reason))
+    case .silent: return noGossip(remedy: Self.silenceRemedy(at: port, beside: program?.product))
+    case .notGossip: return noGossip(remedy: port.remedy)
     case .closed:
       let label = hasLabels ? "give all members the same cluster label; otherwise " : ""
-      return Explanation(cause, remedy: label + port.remedy)
-    case .tooLong: return Explanation(cause, remedy: Self.sizeRemedy)
+      return noGossip(remedy: label + port.remedy)
+    case .tooLong: return noGossip(remedy: Self.sizeRemedy)
     case .rejected where program?.state.isEncrypted == false && keys.ring != nil:
-      return Explanation(
+      return otherKey(
         cause, remedy: "\(side) has a key, but does not encrypt yet: for Consul, turn on encrypt_verify_outgoing")
-    case .encrypted: return Explanation("it encrypts, but \(side) has no key", remedy: keys.remedyForSeed("key"))
-    case .notEncrypted:
-      return Explanation("it does not encrypt, but \(side) has a key", remedy: keys.remedyForSeed("key"))
-    case .otherKey where !hasLabels: return Explanation("it uses another key", remedy: keys.remedyForSeed("key"))
+    case .encrypted: return otherKey("it encrypts, but \(side) has no key")
+    case .notEncrypted: return otherKey("it does not encrypt, but \(side) has a key")
+    case .otherKey where !hasLabels: return otherKey("it uses another key")
     case .otherKey, .rejected:
-      return Explanation(cause, remedy: keys.remedyForSeed(hasLabels ? "key and cluster label" : "key"))
+      return otherKey(cause, remedy: keys.remedyForSeed(hasLabels ? "key and cluster label" : "key"))
     }
   }
 

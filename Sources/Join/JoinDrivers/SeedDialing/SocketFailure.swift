@@ -1,5 +1,6 @@
 internal import Glibc
 package import JoinMembership
+package import JoinPrimitives
 internal import LocalSystem
 internal import NIOCore
 internal import NIOPosix
@@ -11,8 +12,13 @@ package enum SocketFailure {
     switch code(of: error) {
     case ECONNREFUSED: .refused
     case ETIMEDOUT: .timedOut
-    default: .failed(reason: reason(of: error))
+    default: .failed(reason: explanation(of: reason(of: error)).description)
     }
+  }
+
+  /// Returns a reason together with its remedy, if the cause lies with this machine.
+  package static func explanation(of reason: String) -> Explanation {
+    Explanation(reason, remedy: remedy(for: reason, ifRemote: ""))
   }
 
   /// Returns the cause, for a log line.

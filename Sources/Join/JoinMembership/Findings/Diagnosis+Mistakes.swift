@@ -1,61 +1,71 @@
 internal import JoinPrimitives
 
-// The tests of `doctor` and the running agent can each report the same mistake as a different finding. This extension
-// merges such findings into one.
-extension Diagnosis {
-  /// Returns the diagnosis with one finding for each mistake.
-  ///
-  /// A finding absorbs another finding about the same subject if it is closer to the root cause (see `Finding.Depth`),
-  /// or if both have the same kind and depth. Findings about different subjects stay separate. So do findings of
-  /// different kinds that have the same depth.
-  package func mergedBySubject() -> Diagnosis {
-    var mistakes = Mistakes()
-    // At equal depth, the running agent's finding about this node comes first. The agent knows more than a test does,
-    // such as the addresses at which the service beside a sidecar has listened.
-    let order = { (finding: Finding) in (finding.depth, finding.seconds != nil && finding.details.isEmpty ? 1 : 0) }
-    for finding in findings.flatMap(Self.split).sorted(by: { order($0) > order($1) }) { mistakes.add(finding) }
-    return Diagnosis(ordering: mistakes.findings, calmHeadline: headline)
-  }
-
-  /// Splits a finding into one finding for each remedy in its details, if its kind can have several unrelated causes.
-  private static func split(_ finding: Finding) -> [Finding] {
-    guard (finding.actsAs ?? finding.kind).has(.hasSeveralCauses), !finding.details.isEmpty else { return [finding] }
-    return finding.details.grouped(by: \.remedy).map { details in
-      var part = finding
-      part.details = details
-      return part
-    }
-  }
-}
-
-/// A list of findings in which no finding explains another. Add the findings in order of `Finding.Depth`, starting with
-/// the finding that is closest to the root cause.
-private struct Mistakes {
+/// Merges findings by their kinds and subjects. The tests of `doctor` and the running agent can each report the same
+/// mistake, and in different words.
+///
+/// Findings about different subjects stay separate. So do findings of different kinds, unless symptoms are folded and
+/// one finding is closer to the root cause (see `Finding.Depth`).
+struct Mistakes {
   /// Refers to an element of `findings`, and keeps the kind and depth that the finding had when it was added.
   private struct Cause {
     let index: Int
     let kind: Finding.Kind
     let depth: Finding.Depth
+    /// Whether the finding can absorb findings of other kinds.
+    let explainsSymptoms: Bool
+
+    func isSame(as finding: Finding) -> Bool { kind == finding.kind && depth == finding.depth }
   }
 
   private(set) var findings: [Finding] = []
+  private let foldsSymptoms: Bool
+  /// The findings that cover each subject in `about` and `explains`.
   private var causes: [Finding.Subject: [Cause]] = [:]
+  /// The findings that have each `subject`.
+  private var lists: [Finding.Subject: [Cause]] = [:]
+  /// The entries, seeds and members that the details of each finding name.
+  private var listed: [Int: Set<String>] = [:]
 
-  mutating func add(_ finding: Finding) {
+  init(_ supplied: [Finding], foldsSymptoms: Bool) {
+    self.foldsSymptoms = foldsSymptoms
+    // A cause must be added before its symptoms. At equal depth, the running agent's finding about this node comes
+    // first. The agent knows more than a test does, such as the addresses at which a sidecar's program has listened.
+    let order = { (finding: Finding) in (finding.depth, finding.seconds != nil && finding.details.isEmpty ? 1 : 0) }
+    for finding in foldsSymptoms ? supplied.sorted(by: { order($0) > order($1) }) : supplied { add(finding) }
+  }
+
+  private mutating func add(_ finding: Finding) {
+    let list = finding.subject.flatMap { lists[$0]?.first { $0.isSame(as: finding) } }
     let ofWhole = finding.about.map { cause(of: finding, at: $0) }
     let ofDetails = finding.details.map { $0.about.compactMap { cause(of: finding, at: $0) }.first }
-    if let cause = Self.first(ofAll: ofWhole) ?? Self.first(ofAll: ofDetails) {
+    if let cause = Self.first(ofAll: ofWhole) ?? Self.first(ofAll: ofDetails), cause.index != list?.index {
       let others = Set(ofDetails.compactMap(\.?.index)).subtracting([cause.index])
       for index in others { findings[index].worsen(to: finding.severity) }
-      findings[cause.index].absorb(finding, isOnlyCause: others.isEmpty)
+      if cause.isSame(as: finding) {
+        findings[cause.index].unite(with: finding)
+      } else {
+        findings[cause.index].absorb(finding, isOnlyCause: others.isEmpty)
+      }
       return record(cause, for: finding)
     }
+    let target = list ?? append(finding)
     var rest = finding
     rest.details = zip(finding.details, ofDetails).filter { $1 == nil }.map(\.0)
-    findings.append(rest)
-    if rest.severity != .note {
-      record(Cause(index: findings.count - 1, kind: rest.kind, depth: rest.depth), for: rest)
-    }
+    findings[target.index].unite(with: finding)
+    findings[target.index].details += rest.details.filter { listed[target.index]?.contains($0.subject) != true }
+    listed[target.index, default: []].formUnion(rest.details.map(\.subject))
+    record(target, for: rest)
+  }
+
+  /// Adds a finding without its details.
+  private mutating func append(_ finding: Finding) -> Cause {
+    let cause = Cause(
+      index: findings.count, kind: finding.kind, depth: finding.depth,
+      explainsSymptoms: foldsSymptoms && finding.severity != .note)
+    findings.append(finding)
+    findings[cause.index].details = []
+    if let subject = finding.subject { lists[subject, default: []].append(cause) }
+    return cause
   }
 
   /// Returns the first cause, or nil if any of the causes is nil.
@@ -70,12 +80,23 @@ private struct Mistakes {
   }
 
   private func cause(of finding: Finding, at subject: Finding.Subject) -> Cause? {
-    causes[subject]?.first { $0.depth > finding.depth || $0.kind == finding.kind && $0.depth == finding.depth }
+    causes[subject]?.first { $0.isSame(as: finding) || $0.explainsSymptoms && $0.depth > finding.depth }
   }
 }
 
 extension Finding {
   fileprivate mutating func worsen(to other: Severity) { severity = min(severity, other) }
+
+  /// Merges a finding of the same kind into this one, except for its details.
+  fileprivate mutating func unite(with other: Finding) {
+    worsen(to: other.severity)
+    // Prefer the running agent's words. Unlike a test, the agent knows the past, such as that an address has worked.
+    if seconds == nil, other.seconds != nil {
+      summary = other.summary
+      if details.isEmpty || subject == other.subject { remedy = other.remedy }
+    }
+    seconds = [seconds, other.seconds].compactMap(\.self).max()
+  }
 
   /// Merges `symptom` into this finding, which is the cause of the symptom.
   fileprivate mutating func absorb(_ symptom: Finding, isOnlyCause: Bool) {

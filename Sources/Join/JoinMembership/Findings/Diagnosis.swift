@@ -10,13 +10,13 @@ package struct Diagnosis: Sendable, Equatable, Codable {
 
   /// Creates a diagnosis by merging and sorting the findings that the modules supply.
   ///
-  /// - Parameter calmHeadline: the headline if all is well.
-  package init(_ supplied: [Finding], calmHeadline: String) {
-    self.init(ordering: Self.merged(Self.unexplained(among: supplied)), calmHeadline: calmHeadline)
-  }
-
-  init(ordering unordered: [Finding], calmHeadline: String) {
-    findings = unordered.sorted { ($0.severity, $0.kind.traits.stage) < ($1.severity, $1.kind.traits.stage) }
+  /// - Parameters:
+  ///   - calmHeadline: the headline if all is well.
+  ///   - foldsSymptoms: whether a finding also absorbs findings of other kinds that it explains, so that one finding
+  ///     remains for each mistake. A running agent keeps all kinds, because each raises its own alert.
+  package init(_ supplied: [Finding], calmHeadline: String, foldsSymptoms: Bool = false) {
+    let merged = Mistakes(Self.unexplained(among: supplied), foldsSymptoms: foldsSymptoms).findings
+    findings = merged.sorted { ($0.severity, $0.kind.traits.stage) < ($1.severity, $1.kind.traits.stage) }
     // If findings are equally bad, prefer the running agent's, so that `doctor` shows the same headline as the agent.
     let worst = findings.filter { $0.severity != .note }.min {
       ($0.severity, $0.rank, $0.seconds == nil ? 1 : 0) < ($1.severity, $1.rank, $1.seconds == nil ? 1 : 0)
@@ -32,25 +32,5 @@ package struct Diagnosis: Sendable, Equatable, Codable {
   package static func unexplained(among findings: [Finding]) -> [Finding] {
     let faults = Set(findings.filter { $0.severity != .note }.map(\.kind))
     return findings.filter { $0.explainedBy.isDisjoint(with: faults) }
-  }
-
-  /// Merges findings that have the same kind and summary. If several of them have details about the same subject, only
-  /// the details of the first finding are kept.
-  private static func merged(_ findings: [Finding]) -> [Finding] {
-    findings.grouped { [$0.kind.rawValue, $0.summary] }.map { group in
-      // Prefer the running agent's finding. Unlike a test, the agent knows the past, such as that an address has
-      // worked.
-      var result = group.first { $0.seconds != nil } ?? group[0]
-      var subjects = Set<String>()
-      result.details = group.flatMap { finding in
-        defer { subjects.formUnion(finding.details.map(\.subject)) }
-        return finding.details.filter { !subjects.contains($0.subject) }
-      }
-      result.about = group.flatMap(\.about)
-      result.explains = group.flatMap(\.explains)
-      result.severity = group.map(\.severity).min() ?? result.severity
-      result.seconds = group.compactMap(\.seconds).max()
-      return result
-    }
   }
 }

@@ -65,9 +65,10 @@ extension Finding {
     package var traits: Traits {
       switch self {
       case .program: Traits(.machine, .node, [.isMetric, .blocksJoin, .replacesMissingJoin])
-      case .noServers: Traits(.servers, .cluster, [.isMetric, .passesAtFirstStart], twin: .noLeader)
-      case .noLeader: Traits(.servers, .cluster, [.isMetric, .passesAtFirstStart], twin: .noServers)
-      case .bootstrapExpect, .severalLeaders, .differentVoters: Traits(.servers, .cluster, [.isMetric])
+      case .noServers: Traits(.servers, .cluster, [.isMetric], twin: .noLeader)
+      case .noLeader: Traits(.servers, .cluster, [.isMetric], twin: .noServers)
+      case .bootstrapExpect, .severalLeaders, .differentVoters, .notFollowing, .deadVoter:
+        Traits(.servers, .cluster, [.isMetric])
       case .address: Traits(.machine, .node, [.isMetric, .blocksJoin])
       case .membersLost: Traits(.join, .state, [.isMetric, .blocksJoin])
       case .unreachable: Traits(.seeds, .state, [.isMetric, .blocksJoin])
@@ -78,21 +79,17 @@ extension Finding {
       case .notJoined: Traits(.join, .state, [.isMetric, .blocksJoin, .showsLastTry], twin: .lookupFailed)
       case .rpcBlocked: Traits(.members, .path, [.isMetric])
       case .mixedVersions: Traits(.members, .overview, [.isMetric])
-      case .notFollowing: Traits(.servers, .cluster, [.isMetric, .passesWithNewVote])
-      case .deadVoter: Traits(.servers, .cluster, [.isMetric, .passesWithRestart])
       case .udpBlocked: Traits(.seeds, .path, [.isMetric, .blocksJoin])
-      case .lookupFailed:
-        Traits(.entries, .path, [.isMetric, .blocksJoin, .showsLastTry, .hasSeveralCauses], twin: .notJoined)
+      case .lookupFailed: Traits(.entries, .path, [.isMetric, .blocksJoin, .showsLastTry], twin: .notJoined)
       case .reloadFailed: Traits(.machine, .state, [.isMetric, .showsLastTry])
       case .programFile: Traits(.machine, .state, [.isMetric])
       case .peersFile: Traits(.machine, .node, [.isMetric])
       case .agentHangs, .configuration, .agent: Traits(.machine, .node, [.blocksJoin])
       case .noNetwork: Traits(.machine, .machine, [.blocksJoin])
       case .severalClusters: Traits(.seeds, .overview, [.blocksJoin])
-      case .nothingFound: Traits(.entries, .path, [.blocksJoin, .hasSeveralCauses])
-      case .noGossip: Traits(.seeds, .path, [.blocksJoin, .hasSeveralCauses])
+      case .nothingFound: Traits(.entries, .path, [.blocksJoin])
       case .refused, .timedOut, .notChecked: Traits(.seeds, .silence, [.blocksJoin])
-      case .otherKey, .wrongAddress, .wrongMTU, .noState, .left, .starting, .silentServer, .unknownServer,
+      case .otherKey, .noGossip, .wrongAddress, .wrongMTU, .noState, .left, .starting, .silentServer, .unknownServer,
         .earlierEvents:
         Traits(.seeds, .path, [.blocksJoin])
       case .memberUnreachable: Traits(.members, .silence, [])
@@ -137,14 +134,6 @@ extension Finding {
     case replacesMissingJoin
     /// The agent reports the result of its last try, so the fault may have been corrected since.
     case showsLastTry
-    /// The finding can cover several mistakes: details with different remedies count as separate mistakes.
-    case hasSeveralCauses
-    /// The finding is normal in a new cluster, until all servers have started for the first time.
-    case passesAtFirstStart
-    /// The finding is normal while a server restarts.
-    case passesWithRestart
-    /// The finding is normal after a new server joins, until the leader has given that server a vote.
-    case passesWithNewVote
   }
 
   /// The steps from starting a node to having a working cluster. A fault in one step causes faults in later steps.

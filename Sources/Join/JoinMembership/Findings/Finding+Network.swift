@@ -10,7 +10,9 @@ extension Finding {
 
   /// Returns the finding that the lookups of some entries fail.
   package static func failedLookups(_ entries: [Detail], severity: Severity = .problem) -> Finding {
-    Finding(.lookupFailed, "lookups fail, so this node may miss members", details: entries, severity: severity)
+    Finding(
+      .lookupFailed, "lookups fail, so this node may miss members", details: entries, severity: severity,
+      subject: .entries)
   }
 
   /// Returns the finding that some seeds belong to another cluster. `obstacle` is nil if the gossip exchange itself was
@@ -18,7 +20,7 @@ extension Finding {
   package static func otherCluster(_ seeds: [Detail], because obstacle: JoinObstacle?) -> Finding {
     let summary = obstacle?.summary ?? "a seed has another key, or other gossip settings"
     // While an operator is changing the entries, they may briefly find two clusters. The delay allows for that.
-    var finding = Finding(.otherCluster, summary, details: seeds, delay: .seconds(20))
+    var finding = Finding(.otherCluster, summary, details: seeds, delay: .seconds(20), subject: .nodes)
     // A test of `doctor` can say more precisely why an exchange was refused. Lower the depth so that its finding wins.
     if obstacle == nil { finding.ownDepth = .cluster }
     return finding
@@ -104,11 +106,14 @@ extension Finding {
       "\(member.name.prefix(32))@\(endpoint)", cause: "cannot connect to the RPC port \(endpoint.port ?? 0): \(cause)",
       remedy: "open it for TCP in firewalls, publish it from the container, or correct the advertised RPC port",
       about: [.rpcPort(member.name)])
+    let isWorker = product == .dkron && !member.isServer
     let summary =
-      product == .dkron && !member.isServer
+      isWorker
       ? "this server cannot reach the RPC port of a worker, and so cannot send it jobs"
       : "this machine cannot reach the RPC port of a server"
-    return Finding(.rpcBlocked, summary, details: [detail], delay: .seconds(15), topic: [member.name])
+    return Finding(
+      .rpcBlocked, summary, details: [detail], delay: .seconds(15), topic: [member.name],
+      subject: isWorker ? .workers : .nodes)
   }
 
   /// Returns this finding with a more precise cause if members cannot reach `program` because it listens only on

@@ -18,7 +18,7 @@ package struct Finding: Sendable, Equatable, Codable {
     }
   }
 
-  /// What a finding or a detail is about. `doctor` uses subjects to merge related findings. They are omitted from JSON.
+  /// What a finding or a detail is about. `Diagnosis` merges findings by their subjects. JSON omits them.
   package enum Subject: Sendable, Hashable {
     case settings
     /// The service that a sidecar runs beside, such as Dkron.
@@ -37,6 +37,15 @@ package struct Finding: Sendable, Equatable, Codable {
     case rpcPort(String)
     /// A name that two nodes have.
     case sharedName(String)
+    /// The seeds and the members as a whole.
+    case nodes
+    /// The members that the cluster suspects of having failed.
+    case suspects
+    /// The workers of Dkron as a whole.
+    case workers
+    case servers(RaftGroup)
+    /// The servers that have no vote yet.
+    case newServers(RaftGroup)
   }
 
   private enum CodingKeys: CodingKey { case kind, severity, summary, details, remedy, overrides, quote, seconds }
@@ -66,6 +75,9 @@ package struct Finding: Sendable, Equatable, Codable {
   package var topic: [String] = []
   /// The kinds of faults that would explain this finding. If such a fault is also present, this finding is omitted.
   package var explainedBy: Set<Kind> = []
+  /// The group whose parts the details list, such as the seeds. Findings with the same kind and subject become one
+  /// finding with all their details.
+  package var subject: Subject?
   /// The subjects of the finding as a whole; each detail has its own subjects. This finding counts as explained if each
   /// of these subjects has a finding that is closer to the root cause (see `Depth`).
   package var about: [Subject] = []
@@ -79,7 +91,8 @@ package struct Finding: Sendable, Equatable, Codable {
 
   package init(
     _ kind: Kind, _ summary: String, details: [Detail] = [], remedy: String? = nil, severity: Severity = .problem,
-    delay: Duration = .zero, topic: [String] = [], explainedBy: Set<Kind> = [], about: [Subject] = []
+    delay: Duration = .zero, topic: [String] = [], explainedBy: Set<Kind> = [], subject: Subject? = nil,
+    about: [Subject] = []
   ) {
     self.kind = kind
     self.severity = severity
@@ -89,6 +102,7 @@ package struct Finding: Sendable, Equatable, Codable {
     self.delay = delay
     self.topic = topic
     self.explainedBy = explainedBy
+    self.subject = subject
     self.about = about
   }
 

@@ -51,6 +51,6 @@ extension Finding {
     }
     return Finding(
       .mixedVersions, "the nodes of \(group) have versions that cannot send each other jobs", details: details,
-      remedy: "upgrade all nodes to 4.0.9 or later", delay: upgradeTime)
+      remedy: "upgrade all nodes to 4.0.9 or later", delay: upgradeTime, subject: .servers(group))
   }
 }

@@ -19,7 +19,11 @@ extension Leadership {
   /// Returns the faults of the group, the worst first. If there are no faults, returns remarks that may be harmless.
   package func findings(_ local: LocalFacts) -> [Finding] {
     let faults = faults(local)
-    return faults.isEmpty ? remarks : faults
+    return (faults.isEmpty ? remarks : faults).map { finding in
+      var finding = finding
+      finding.subject = finding.subject ?? .servers(servers.id)
+      return finding
+    }
   }
 
   private func faults(_ local: LocalFacts) -> [Finding] {
@@ -109,8 +113,9 @@ extension Leadership {
 
   func finding(
     _ kind: Finding.Kind, _ summary: String, details: [Finding.Detail] = [], remedy: String? = nil,
-    about topic: String = "", delay: Duration = restartTime
+    about topic: String = "", delay: Duration = restartTime, subject: Finding.Subject? = nil
   ) -> Finding {
-    Finding(kind, summary, details: details, remedy: remedy, delay: delay, topic: [servers.id.place, topic])
+    Finding(
+      kind, summary, details: details, remedy: remedy, delay: delay, topic: [servers.id.place, topic], subject: subject)
   }
 }

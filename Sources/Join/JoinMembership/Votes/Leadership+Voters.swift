@@ -38,7 +38,7 @@ extension Leadership {
     return finding(
       .notFollowing, "\(servers.id) has a server that waits for its vote", details: [detail],
       remedy: "do not stop another server meanwhile; if it takes more than two minutes, see the leader's log",
-      about: name, delay: Self.removalTime)
+      about: name, delay: Self.removalTime, subject: .newServers(servers.id))
   }
 
   private func dead(_ name: String, _ local: LocalFacts) -> Finding {
@@ -67,7 +67,7 @@ extension Leadership {
     return finding(
       .deadVoter, "\(servers.id) has a vote for a member that is no longer its server\(risk)",
       details: [Finding.Detail(name, cause: Self.formerServerCause, remedy: remedy)], about: name,
-      delay: Self.absenceTime)
+      delay: Self.absenceTime, subject: .member(name))
   }
 
   private func voterThatHasLeft(_ name: String) -> Explanation {

@@ -73,8 +73,7 @@ extension RetryJoinStatus {
     guard phase == .alone else { return nil }
     return Finding(
       .alone, Finding.onlyThisNode, details: entries.filter(\.isFruitless).flatMap(\.details),
-      remedy: hint,
-      severity: .note, explainedBy: [.notListening, .address])
+      remedy: hint, severity: .note, explainedBy: [.notListening, .address], subject: .entries)
   }
 
   /// A note that lists the entries that lead to no member, although this node has joined. Without the note, one working
@@ -117,19 +116,19 @@ extension RetryJoinStatus.Entry {
     guard heldFor == nil, let failures = seeds?.failures, !failures.isEmpty else {
       return [detail(Explanation(AttemptLine.describe(self)))]
     }
-    return failures.map { result, group in
+    return failures.map { fault, group in
       // The first detail also says what the lookup has found, and by which defaults.
-      let isFirst: Bool = kind.address == nil && result == failures[0].result
+      let isFirst: Bool = kind.address == nil && fault == failures[0].fault
       let found: String = isFirst ? "\(summary ?? ""): " : ""
       let suspects: [UsedDefault] = isFirst && seeds?.hasNoAnswer == true ? defaults : []
-      let remedy: String = suspects.advice(for: .noAnswer, after: result.explanation.remedy)
-      return detail(Explanation(found + cause(of: result, at: group), remedy: remedy), seeds: group.named)
+      let remedy: String = suspects.advice(for: .noAnswer, after: fault.explanation.remedy)
+      return detail(Explanation(found + cause(of: fault, at: group), remedy: remedy), seeds: group.named)
     }
   }
 
-  private func cause(of result: SeedOutcome.Result, at group: SeedGroup) -> String {
-    let cause = result.explanation.cause
-    let hasReason = ![.refused, .timedOut].contains(result)
+  private func cause(of fault: SeedFault, at group: SeedGroup) -> String {
+    let cause = fault.explanation.cause
+    let hasReason = ![.refused, .timedOut].contains(fault.kind)
     if kind.address != nil { return hasReason ? cause : AttemptLine.describe(self) }
     let words = hasReason ? "failed (\(group.words)): \(cause)" : "\(cause) (\(group.words))"
     return "\(group.count) \(words)"

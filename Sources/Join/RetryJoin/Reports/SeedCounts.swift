@@ -61,19 +61,16 @@ package struct SeedCounts: Sendable, Equatable {
     return failed.keys.first.map { .failed(reason: $0) }
   }
 
-  /// The seeds that could not be joined, grouped by their result.
-  var failures: [(result: SeedOutcome.Result, seeds: SeedGroup)] {
+  /// The seeds that could not be joined, grouped by their fault.
+  var failures: [(fault: SeedFault, seeds: SeedGroup)] {
     let others = failed.sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
-    let all: [(result: SeedOutcome.Result, seeds: SeedGroup)] =
+    let all: [(SeedOutcome.Result, SeedGroup)] =
       [(.timedOut, timedOut), (.refused, refused)] + others.map { (.failed(reason: $0.key), $0.value) }
-    return all.filter { $0.seeds.count > 0 }
+    return all.filter { $1.count > 0 }.compactMap { result, seeds in SeedFault(result).map { ($0, seeds) } }
   }
 
   /// Whether seeds are down or out of reach, and no other node has answered.
-  var hasNoAnswer: Bool {
-    let results: [SeedOutcome.Result] = failures.map(\.result)
-    return joined + notNeeded == 0 && !results.isEmpty && results.allSatisfy(\.isWithoutAnswer)
-  }
+  var hasNoAnswer: Bool { joined + notNeeded == 0 && !failures.isEmpty && failures.allSatisfy(\.fault.isDown) }
 
   /// The number of seeds that are, or may be, other members.
   package var possibleMembers: Int {

@@ -52,3 +52,12 @@ package struct Examination: Sendable {
     (seed.node ?? seed.neighbor).flatMap { member in clusters.firstIndex { $0.lists(member) } }
   }
 }
+
+extension Examination {
+  /// Creates the examination for seeds of which only the TCP port was tested.
+  package init(_ outcomes: [SeedOutcome]) {
+    seeds = outcomes.map {
+      SeedResult(address: $0.seed.endpoint, faults: [SeedFault($0.result)].compactMap(\.self), isComplete: true)
+    }
+  }
+}

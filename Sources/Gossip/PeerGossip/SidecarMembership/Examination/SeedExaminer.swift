@@ -98,12 +98,11 @@ package struct SeedExaminer: Sendable {
       }
       let port = GossipPort(
         seed.port, own: program?.record.address.port ?? ownPort, product: program?.product ?? .dkron)
-      return (nil, SeedFault(failure, at: port, keys: client.keys, beside: program))
+      return (nil, failure.fault(at: port, keys: client.keys, beside: program))
     } catch {
       try Task.checkCancellation()
-      let reason = SocketFailure.reason(of: error)
-      let remedy = SocketFailure.remedy(for: reason, ifRemote: "")
-      return (nil, .unreachable(Explanation("cannot send a packet: \(reason)", remedy: remedy)))
+      let failure = SocketFailure.explanation(of: SocketFailure.reason(of: error))
+      return (nil, .unreachable(Explanation("cannot send a packet: \(failure.cause)", remedy: failure.remedy)))
     }
   }
 

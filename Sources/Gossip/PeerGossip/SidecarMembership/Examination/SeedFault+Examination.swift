@@ -1,27 +1,9 @@
 package import JoinMembership
-package import JoinPrimitives
+internal import JoinPrimitives
 internal import LocalSystem
 
-/// Something that is wrong with a seed or a member.
-package struct SeedFault: Sendable, Hashable {
-  package let kind: Finding.Kind
-  /// The summary of the finding for all nodes that have this fault.
-  package let summary: String
-  /// For an RPC port, this has only the error of the connection. It may contain text from the network.
-  package let explanation: Explanation
-  /// The name that two nodes have, if that is the fault.
-  package private(set) var sharedName: String?
-
-  package init(_ kind: Finding.Kind, _ summary: String, _ explanation: Explanation) {
-    self.kind = kind
-    self.summary = summary
-    self.explanation = explanation
-  }
-
-  init(_ kind: Finding.Kind, _ summary: String, cause: String, remedy: String) {
-    self.init(kind, summary, Explanation(cause, remedy: remedy))
-  }
-
+// The faults that only the tests of `doctor` find.
+extension SeedFault {
   static let udpBlocked: SeedFault = .init(
     .udpBlocked, "UDP is blocked on the path to a node", cause: "it answers over TCP, but not over UDP",
     remedy: "open the gossip port for UDP in both directions, and let answers through to any port of this machine")
@@ -67,38 +49,4 @@ package struct SeedFault: Sendable, Hashable {
       remedy: "set its advertised address to one that all members can reach, add a route, or open the port in firewalls"
     )
   }
-
-  /// No connection to the seed is possible, for another reason than a closed port or a timeout.
-  static func unreachable(_ explanation: Explanation) -> SeedFault {
-    SeedFault(.unreachable, "this machine cannot reach a seed", explanation)
-  }
-
-  /// Creates the fault for a connection that has failed; nil if it has not.
-  package init?(_ result: SeedOutcome.Result) {
-    switch result {
-    case .joined, .notNeeded, .thisNode: return nil
-    case .refused: self = .refused
-    case .timedOut: self = .timedOut
-    case .otherCluster, .failed: self = .unreachable(result.explanation)
-    }
-  }
-
-  /// Creates the fault for a ping over TCP that has failed.
-  init(_ failure: StreamRequest.Failure, at port: GossipPort, keys: ProgramKeys, beside program: ProgramState?) {
-    let explanation = failure.explanation(at: port, keys: keys, beside: program)
-    self =
-      switch failure {
-      case .refused: .refused
-      case .timedOut: .timedOut
-      case .unreachable: .unreachable(explanation)
-      case .silent, .notGossip, .tooLong, .closed: SeedFault(.noGossip, "a seed gives no gossip answer", explanation)
-      case .otherKey, .rejected, .encrypted, .notEncrypted:
-        SeedFault(.otherKey, "a node does not accept the gossip settings of this one", explanation)
-      }
-  }
-
-  private static let refused: SeedFault = .init(
-    .refused, "nothing listens at the address of a seed", SeedOutcome.Result.refused.explanation)
-  private static let timedOut: SeedFault = .init(
-    .timedOut, "a seed does not answer", SeedOutcome.Result.timedOut.explanation)
 }
