@@ -2,6 +2,7 @@ internal import CloudHTTP
 internal import FoundationEssentials
 internal import Glibc
 internal import JoinDiscovery
+package import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem
 
@@ -21,16 +22,7 @@ package struct LocalAgent: Sendable {
     package let status: Int
     /// The body, which is usually JSON.
     package let body: [UInt8]
-
-    fileprivate init(_ response: HTTPResponse) async throws {
-      status = response.status
-      body = try await response.body.collect(limit: 64 << 20)
-    }
-
-    fileprivate init(status: Int, body: [UInt8]) {
-      self.status = status
-      self.body = body
-    }
+    package var text: String { String(decoding: body, as: UTF8.self) }
 
     /// The agent's error message in one line, or the beginning of the body if it has another format.
     package var errorMessage: String {
@@ -118,12 +110,26 @@ package struct LocalAgent: Sendable {
     }
   }
 
+  /// Requests a JSON document. Also returns it as text.
+  package func fetch<Document: Decodable>(
+    _ type: Document.Type, from path: String
+  ) async throws(CommandFailure) -> (document: Document, json: String) {
+    let response = try await get(path)
+    return (try response.decode(type), response.text)
+  }
+
+  /// Returns the agent's status; nil if the request fails.
+  package func status() async -> JoinStatus? { try? await fetch(JoinStatus.self, from: "/v1/join").document }
+
+  /// Returns the members; nil if the request fails.
+  package func memberList() async -> [Member]? { try? await fetch([Member].self, from: "/v1/members").document }
+
   /// Sends a POST request. `limit` is the time that the agent needs for it, in addition to the timeout.
   package func post(
-    _ path: String, body: [UInt8] = [], within limit: Duration = .zero
+    _ path: String, json: String = "", within limit: Duration = .zero
   ) async throws(CommandFailure) -> Response {
     do {
-      return try await send("POST", path, body: body, to: socket, within: limit)
+      return try await send("POST", path, body: Array(json.utf8), to: socket, within: limit)
     } catch {
       throw await commandFailure(for: error, after: timeout + limit)
     }
@@ -137,8 +143,8 @@ package struct LocalAgent: Sendable {
     do {
       // This request has a time limit, so that the command ends if the agent hangs.
       _ = try await send("GET", "/health", to: socket)
-      response = try await send("GET", path, to: socket, timeout: Self.forever) { head in
-        guard head.status == 200 else { return try await Response(head) }
+      let head = try await open("GET", path, at: socket, timeout: Self.forever)
+      if head.status == 200 {
         var rest: [UInt8] = []
         for try await part in head.body {
           rest += part
@@ -146,14 +152,13 @@ package struct LocalAgent: Sendable {
           receive(suggestions.completing(String(decoding: rest[...end], as: UTF8.self)))
           rest.removeSubrange(...end)
         }
-        return Response(status: 200, body: [])
+        return
       }
+      response = try await Self.read(head)
     } catch {
       throw await commandFailure(for: error, after: timeout)
     }
-    if response.status != 200 {
-      throw CommandFailure(response.status == 503 ? .unavailable : .configuration, response.errorMessage)
-    }
+    throw CommandFailure(response.status == 503 ? .unavailable : .configuration, response.errorMessage)
   }
 
   /// Waits until no agent uses the data folder, but at most for five seconds, since another one may start at once.
@@ -186,23 +191,25 @@ package struct LocalAgent: Sendable {
   private func send(
     _ method: String, _ path: String, body: [UInt8] = [], to socket: String, within limit: Duration = .zero
   ) async throws -> Response {
-    let response: Response = try await send(
-      method, path, body: body, to: socket, timeout: timeout + limit, read: Response.init)
+    let response = try await Self.read(open(method, path, body: body, at: socket, timeout: timeout + limit))
     // The members' tags are not our text.
     if path == "/v1/members", response.status == 200 { return response }
-    let json: String = suggestions.completing(json: String(decoding: response.body, as: UTF8.self))
+    let json: String = suggestions.completing(json: response.text)
     return Response(status: response.status, body: Array(json.utf8))
   }
 
-  private func send(
-    _ method: String, _ path: String, body: [UInt8] = [], to socket: String, timeout: Duration,
-    read: (HTTPResponse) async throws -> Response
-  ) async throws -> Response {
+  private static func read(_ response: HTTPResponse) async throws -> Response {
+    Response(status: response.status, body: try await response.body.collect(limit: 64 << 20))
+  }
+
+  private func open(_ method: String, _ path: String, body: [UInt8] = [], at socket: String, timeout: Duration)
+    async throws -> HTTPResponse
+  {
     if socket.utf8.count > AgentSocket.pathLimit { throw AgentSocketError.tooLong(bytes: socket.utf8.count) }
     var request = CloudRequest(
       method: method, url: "http://localhost\(path)", body: body, timeout: timeout, responseLimit: .max)
     request.socketPath = socket
-    return try await read(try await CurlTransport(environment: [:], files: LocalFileSystem()).send(request))
+    return try await CurlTransport(environment: [:], files: LocalFileSystem()).send(request)
   }
 
   /// Returns the failure for a request that the abstract socket does not serve.
@@ -241,5 +248,15 @@ package struct LocalAgent: Sendable {
         remedy:
           "start one with '\(ProgramName.current) agent' and this data-dir, or name another folder with --data-dir")
     }
+  }
+}
+
+extension Encodable {
+  /// The value as one line of JSON, in the form that the agent sends.
+  package var jsonLine: String {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    // The documents contain only strings, integers, arrays and dictionaries, so encoding them cannot fail.
+    return (try? encoder.encode(self)).map { String(decoding: $0, as: UTF8.self).escapingControlsInJSON } ?? "null"
   }
 }

@@ -168,11 +168,10 @@ package struct DoctorRun {
   private static func send(_ request: DoctorRequest, to agent: LocalAgent) async
     -> Result<LocalAgent.Response, CommandFailure>
   {
-    let body: [UInt8] = (try? JSONEncoder().encode(request)).map(Array.init) ?? []
-    return await withTaskGroup(of: Result<LocalAgent.Response, CommandFailure>.self) { group in
+    await withTaskGroup(of: Result<LocalAgent.Response, CommandFailure>.self) { group in
       group.addTask {
         do throws(CommandFailure) {
-          return .success(try await agent.post("/v1/doctor", body: body, within: timeLimit))
+          return .success(try await agent.post("/v1/doctor", json: request.jsonLine, within: timeLimit))
         } catch {
           return .failure(error)
         }
@@ -191,11 +190,4 @@ package struct DoctorRun {
   }
 }
 
-extension LocalAgent: ExaminedAgent {
-  func status() async -> JoinStatus? { await document(at: "/v1/join") }
-  func memberList() async -> [Member]? { await document(at: "/v1/members") }
-
-  private func document<Document: Decodable>(at path: String) async -> Document? {
-    try? await get(path).decode(Document.self)
-  }
-}
+extension LocalAgent: ExaminedAgent {}

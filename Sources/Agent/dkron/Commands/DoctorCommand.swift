@@ -25,11 +25,7 @@ struct DoctorCommand: AsyncParsableCommand {
     }
     let report = try await run.report()
     if isTerminal { StandardError.write(DiscoverOutput.clearLine) }
-    if json {
-      try StandardOutput.write(json: report)
-    } else {
-      StandardOutput.write(DoctorText(report, palette: .standard).text)
-    }
+    StandardOutput.write(json ? report.jsonLine + "\n" : DoctorText(report, palette: .standard).text)
     if !report.problems.isEmpty { throw CommandFailure(.notJoined, "") }
   }
 }

@@ -24,8 +24,8 @@ struct ForceLeave: AsyncParsableCommand {
     let agent = try await local.agentToChange()
     let shown = UntrustedText.excerpt(name, limit: 500)
     // If this fails, the next request reports why.
-    let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []
-    let status = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document
+    let members: [Member] = await agent.memberList() ?? []
+    let status = await agent.status()
     let response = try await agent.post(path)
     guard response.status == 204 else {
       throw CommandFailure(.unavailable, "cannot mark \(shown) as left: \(response.errorMessage)")
@@ -73,7 +73,7 @@ struct ForceLeave: AsyncParsableCommand {
     guard let command = try? Dkron.parseAsRoot(arguments) as? ForceLeave,
       let agent = try? await CommandEnvironment().agent(of: command.local.choice(), timeout: .seconds(2))
     else { return [] }
-    let members: [Member] = (try? await agent.fetch([Member].self, from: "/v1/members").document) ?? []
+    let members: [Member] = await agent.memberList() ?? []
     let names = members.filter { $0.status == .failed || $0.status == .left }.map(\.name)
     // Names come from the network, and bash would run a command in a name.
     return names.filter { name in

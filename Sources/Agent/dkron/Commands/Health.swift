@@ -13,6 +13,6 @@ struct Health: AsyncParsableCommand {
     guard response.status == 200 else {
       throw CommandFailure(.unavailable, "the agent answered \(response.status) to /health")
     }
-    StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
+    StandardOutput.write(response.text + "\n")
   }
 }

@@ -1,6 +1,5 @@
 import ArgumentParser
 import DkronAgent
-import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
 
@@ -27,13 +26,12 @@ struct Join: AsyncParsableCommand {
     let limit = try parseTimeout()
     try CommandEnvironment().checkSpelling(entries)
     let request = JoinRequest(entries: entries, milliseconds: Int(limit / .milliseconds(1)), merge: merge)
-    let body = try JSONEncoder().encode(request)
-    let response = try await local.agentToChange().post("/v1/join", body: Array(body), within: limit)
+    let response = try await local.agentToChange().post("/v1/join", json: request.jsonLine, within: limit)
     let result = try response.decode(JoinResponse.self)
     // Names and errors come from the network and may contain control characters.
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 500))\n") }
     if json {
-      StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
+      StandardOutput.write(response.text + "\n")
     } else {
       for entry in result.entries {
         StandardOutput.write(UntrustedText.excerpt("\(entry.entry): \(entry.result)", limit: 4000) + "\n")

@@ -1,6 +1,5 @@
 import ArgumentParser
 import DkronAgent
-import FoundationEssentials
 import JoinDiscovery
 import LocalSystem
 
@@ -83,13 +82,12 @@ struct Keys: ParsableCommand {
 extension Keys.Options {
   /// Sends a request, and prints the answer of each member. `describe` returns the answer of one that has succeeded.
   fileprivate func send(_ request: KeyRequest, describe: (KeyResponse.Member) -> String) async throws {
-    let body = try JSONEncoder().encode(request)
     let agent = request.action == .list ? try await local.agentToRead() : try await local.agentToChange()
     // A large cluster with slow timeouts needs this long if a member does not answer.
-    let response = try await agent.post("/v1/keys", body: Array(body), within: .seconds(300))
+    let response = try await agent.post("/v1/keys", json: request.jsonLine, within: .seconds(300))
     let result = try response.decode(KeyResponse.self)
     if json {
-      StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
+      StandardOutput.write(response.text + "\n")
     } else {
       let header = ["NAME", request.action == .list ? "KEYS" : "RESULT"]
       let rows = result.members.map { [$0.name, $0.error.map { "failed: \($0)" } ?? describe($0)] }

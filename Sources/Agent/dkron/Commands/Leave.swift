@@ -13,7 +13,7 @@ struct Leave: AsyncParsableCommand {
 
   func run() async throws {
     let agent = try await local.agentToChange()
-    let status = try? await agent.fetch(JoinStatus.self, from: "/v1/join").document
+    let status = await agent.status()
     // The agent itself limits the time with `leave-timeout`.
     let response = try await agent.post("/v1/leave", within: .seconds(600))
     await agent.waitForEnd()

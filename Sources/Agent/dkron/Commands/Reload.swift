@@ -18,7 +18,7 @@ struct Reload: AsyncParsableCommand {
     let response: LocalAgent.Response = try await local.agentToChange().post("/v1/reload", within: .seconds(30))
     let result: ReloadResponse = try response.decode(ReloadResponse.self)
     if json {
-      StandardOutput.write(String(decoding: response.body, as: UTF8.self) + "\n")
+      StandardOutput.write(response.text + "\n")
       if !result.isAccepted { throw CommandFailure(.configuration, "") }
       return
     }

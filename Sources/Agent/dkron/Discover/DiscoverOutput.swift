@@ -1,5 +1,4 @@
 import DkronAgent
-import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
 
@@ -16,7 +15,6 @@ actor DiscoverOutput {
   private let showsProgress: Bool
   private let out: @Sendable (String) -> Void
   private let err: @Sendable (String) -> Void
-  private let encoder: JSONEncoder
   /// The hashes of the written addresses, which need less memory than the addresses. Nil if each address comes only
   /// once, as from a single entry.
   private var seenHashes: Set<Int>?
@@ -35,8 +33,6 @@ actor DiscoverOutput {
     self.showsProgress = showsProgress
     self.out = out
     self.err = err
-    encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
   }
 
   func begin(entryCount: Int) {
@@ -74,7 +70,7 @@ actor DiscoverOutput {
     } else if let failure {
       writeError("\(address): \(failure)")
     } else if format == .fileSD {
-      writeElement(encode(TargetGroup(seed)))
+      writeElement(TargetGroup(seed).jsonLine)
     } else {
       write("\(address)\n")
     }
@@ -125,10 +121,5 @@ actor DiscoverOutput {
   private func hideProgress() {
     if isProgressShown { err(Self.clearLine) }
     isProgressShown = false
-  }
-
-  private func encode(_ value: some Encodable) -> String {
-    // These types contain only strings, numbers, arrays and dictionaries, so encoding them cannot fail.
-    (try? encoder.encode(value)).map { String(decoding: $0, as: UTF8.self).escapingControlsInJSON } ?? "null"
   }
 }

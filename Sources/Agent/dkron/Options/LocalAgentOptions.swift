@@ -1,7 +1,6 @@
 import AgentConfiguration
 import ArgumentParser
 import DkronAgent
-import FoundationEssentials
 import JoinDiscovery
 
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
@@ -44,13 +43,5 @@ extension LocalAgent {
   func announce(node: String? = nil) {
     let name: String = node.map { " '\(UntrustedText.excerpt($0))'" } ?? ""
     StandardError.write("Using the agent\(name) with \(Self.flag(for: folder))\n")
-  }
-
-  /// Requests a JSON document. Also returns it as text.
-  func fetch<Document: Decodable>(
-    _ type: Document.Type, from path: String
-  ) async throws(CommandFailure) -> (document: Document, json: String) {
-    let response = try await get(path)
-    return (try response.decode(type), String(decoding: response.body, as: UTF8.self))
   }
 }
