@@ -22,7 +22,7 @@ extension Doctor {
       of: ServerGroup.all(in: cluster, memory: examiner.terms.memory), VoteClient(connectTimeout: connectTimeout))
     let members: [MemberResult] = try await examiner.examineMembers(
       of: cluster, after: examination, clock: ContinuousClock(), connect: connect)
-    let votes: [Leadership] = try await leaderships
+    let votes: [Leadership] = await leaderships
     var isRPCInDoubt: Bool = false
     // Test the advertised RPC address only if it belongs to this machine. Behind a NAT, a machine may be unable to
     // reach its own advertised address.
@@ -55,19 +55,16 @@ extension Doctor {
     return leadership.lacksSingleLeader && !leadership.isFirstStart ? electionTime : .zero
   }
 
-  private static func leaderships(of groups: [ServerGroup], _ client: VoteClient) async throws -> [Leadership] {
+  private static func leaderships(of groups: [ServerGroup], _ client: VoteClient) async -> [Leadership] {
     let clock = ContinuousClock()
     let stopwatch: Stopwatch = .start(clock)
-    var results: [Leadership] = []
-    try await groups.concurrently { group -> Leadership in
+    return await groups.concurrentMap { group -> Leadership in
       while true {
         let result = Leadership(group, answers: await client.ask(group))
-        guard stopwatch.elapsed < settlingTime(of: result) else { return result }
-        try await clock.sleep(for: .seconds(1))
+        guard stopwatch.elapsed < settlingTime(of: result), (try? await clock.sleep(for: .seconds(1))) != nil else {
+          return result
+        }
       }
-    } receive: {
-      results.append($1)
     }
-    return results.sorted { $0.servers.id < $1.servers.id }
   }
 }

@@ -162,11 +162,8 @@ struct Doctor {
   /// An agent without entries can still be in a cluster, because other nodes may have joined it.
   private func memberSeeds() async -> [Seed] {
     guard let agent, let name = await agent.status()?.node, let members = await agent.memberList() else { return [] }
-    let others: Set<Seed> = Set(
-      members.filter { $0.isLive && $0.name != name }.prefix(Self.memberSeedCount).map {
-        Seed($0.address, port: $0.port)
-      })
-    return others.sorted { ($0.address, $0.port ?? 0) < ($1.address, $1.port ?? 0) }
+    let others = members.filter { $0.isLive && $0.name != name }.prefix(Self.memberSeedCount)
+    return Self.sorted(Set(others.map { Seed($0.address, port: $0.port) }))
   }
 
   /// Tests the seeds the way `membership: stub` does: a seed passes if its TCP port is open.
@@ -196,38 +193,26 @@ struct Doctor {
     let discovery = Discovery(
       environment: environment.variables, files: environment.files, commands: commands, logger: quiet)
     let session: DiscoverySession = discovery.session.with { port }
-    let found = FoundSeeds()
-    let reports = await withTaskGroup(of: (index: Int, report: EntryReport).self) { group in
-      for (index, entry) in entries.enumerated() {
-        group.addTask {
-          (
-            index,
-            await session.lookUp(entry, timeout: nil) { found.add($0.seeds.map { $0.withPort(ifMissing: port) }) }
-          )
+    let found = Mutex<[HostPort: Seed]>([:])
+    let reports = await entries.concurrentMap { entry in
+      await session.lookUp(entry) { page in
+        found.withLock { found in
+          // One seed beyond the limit shows that there are more.
+          for seed in page.seeds.map({ $0.withPort(ifMissing: port) }) where found.count <= Self.seedLimit {
+            found[seed.endpoint] = found[seed.endpoint] ?? seed
+          }
         }
       }
-      return await group.reduce(into: []) { $0.append($1) }.sorted { $0.index < $1.index }
     }
     await discovery.closeConnections()
-    let (seeds, hasMore) = found.state.withLock { $0 }
-    if hasMore {
+    let seeds = Self.sorted(found.withLock { Array($0.values) })
+    if seeds.count > Self.seedLimit {
       report.note(.lookupWarning, "the entries find more seeds than the \(Self.seedLimit) that are checked")
     }
-    return (
-      reports.map { (entries[$0.index], $0.report) },
-      seeds.values.sorted { ($0.address, $0.port ?? 0) < ($1.address, $1.port ?? 0) }
-    )
+    return (zip(entries, reports).map { ($0, $1) }, Array(seeds.prefix(Self.seedLimit)))
   }
 
-  private final class FoundSeeds: Sendable {
-    let state: Mutex<(seeds: [HostPort: Seed], hasMore: Bool)> = Mutex(([:], false))
-
-    func add(_ seeds: [Seed]) {
-      state.withLock { state in
-        for seed in seeds where state.seeds[seed.endpoint] == nil {
-          if state.seeds.count < Doctor.seedLimit { state.seeds[seed.endpoint] = seed } else { state.hasMore = true }
-        }
-      }
-    }
+  private static func sorted(_ seeds: some Sequence<Seed>) -> [Seed] {
+    seeds.sorted { ($0.address, $0.port ?? 0) < ($1.address, $1.port ?? 0) }
   }
 }

@@ -51,7 +51,9 @@ struct Discover: AsyncParsableCommand {
     let outputFormat = try parseFormat()
     let limit = try parseTimeout()
     let flagPort = try parseJoinPort()
-    let flagProfile = try parseProfile()
+    let flagProfile: TimingProfile? = try profile.map {
+      try Self.choice($0, of: "--profile", among: "local, lan or wan")
+    }
     let environment = CommandEnvironment()
     let showsProgress = StandardError.isTerminal && !debug
     let logger = Logger(label: "dkron") { _ in
@@ -74,7 +76,7 @@ struct Discover: AsyncParsableCommand {
     let targetPort = outputFormat == .fileSD ? flagPort : nil
     let discovery = Discovery(logger: logger)
     let run = DiscoverRun(
-      parsedEntries, session: discovery.session.with { probePort }, timeout: limit,
+      entries: parsedEntries, session: discovery.session.with { probePort }, timeout: limit,
       port: probe ? probePort : targetPort, isProbing: probe,
       profile: flagProfile ?? configuration?[Settings.profile] ?? .lan,
       output: DiscoverOutput(format: outputFormat, showsProgress: showsProgress))
@@ -99,11 +101,7 @@ struct Discover: AsyncParsableCommand {
 
   private func parseFormat() throws -> DiscoverFormat {
     guard let format else { return json ? .json : .text }
-    guard let known = DiscoverFormat(rawValue: format) else {
-      throw CommandFailure(
-        .configuration,
-        "--format: invalid value '\(UntrustedText.excerpt(format, limit: 40))'; use text, json, file_sd or ip")
-    }
+    let known: DiscoverFormat = try Self.choice(format, of: "--format", among: "text, json, file_sd or ip")
     if json, known != .json {
       throw CommandFailure(.configuration, "--json and --format \(format) cannot be used together; remove one of them")
     }
@@ -113,7 +111,7 @@ struct Discover: AsyncParsableCommand {
   private func parseTimeout() throws -> Duration? {
     guard let timeout else { return nil }
     guard let limit = GoDuration.parse(timeout), limit > .zero else {
-      throw CommandFailure(.configuration, "--timeout: '\(timeout)' is not a duration; write it like 30s or 1m30s")
+      throw CommandFailure("--timeout", value: timeout, "is not a duration; write it like 30s or 1m30s")
     }
     return limit
   }
@@ -121,21 +119,17 @@ struct Discover: AsyncParsableCommand {
   private func parseJoinPort() throws -> UInt16? {
     guard let joinPort else { return nil }
     guard let port = UInt16(joinPort), port > 0 else {
-      throw CommandFailure(
-        .configuration,
-        "--join-port: '\(UntrustedText.excerpt(joinPort, limit: 40))' is not a port; write a number from 1 to 65535")
+      throw CommandFailure("--join-port", value: joinPort, "is not a port; write a number from 1 to 65535")
     }
     return port
   }
 
-  private func parseProfile() throws -> TimingProfile? {
-    guard let profile else { return nil }
-    guard let known = TimingProfile(rawValue: profile) else {
-      throw CommandFailure(
-        .configuration,
-        "--profile: invalid value '\(UntrustedText.excerpt(profile, limit: 40))'; use local, lan or wan")
-    }
-    return known
+  private static func choice<Choice: RawRepresentable<String>>(_ text: String, of flag: String, among words: String)
+    throws -> Choice
+  {
+    if let known = Choice(rawValue: text) { return known }
+    throw CommandFailure(
+      .configuration, "\(flag): invalid value '\(UntrustedText.excerpt(text, limit: 40))'; use \(words)")
   }
 
   /// Returns the agent's configuration if it is needed. A probe of given entries also works without it, so an invalid

@@ -44,10 +44,8 @@ struct Join: AsyncParsableCommand {
   private func parseTimeout() throws -> Duration {
     let longest = Duration.milliseconds(JoinRequest.maximumMilliseconds)
     guard let limit = GoDuration.parse(timeout), limit >= .milliseconds(1), limit <= longest else {
-      throw CommandFailure(
-        .configuration,
-        "--timeout: '\(UntrustedText.excerpt(timeout, limit: 40))' is not a duration up to "
-          + "\(GoDuration.format(longest)); write it like 30s or 1m30s")
+      let problem = "is not a duration up to \(GoDuration.format(longest)); write it like 30s or 1m30s"
+      throw CommandFailure("--timeout", value: timeout, problem)
     }
     return limit
   }

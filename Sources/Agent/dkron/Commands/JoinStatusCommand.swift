@@ -1,6 +1,5 @@
 import ArgumentParser
 import DkronAgent
-import JoinDiscovery
 import JoinPrimitives
 
 struct JoinStatusCommand: AsyncParsableCommand {
@@ -74,9 +73,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
   private func parseWait() throws -> Duration? {
     guard let wait else { return nil }
     guard let limit = GoDuration.parse(wait), limit >= .zero else {
-      throw CommandFailure(
-        .configuration,
-        "--wait: '\(UntrustedText.excerpt(wait, limit: 40))' is not a duration; write it like 30s or 1m30s")
+      throw CommandFailure("--wait", value: wait, "is not a duration; write it like 30s or 1m30s")
     }
     return limit
   }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import DkronAgent
 import JoinDiscovery
+import JoinPrimitives
 import LocalSystem
 
 struct Keys: ParsableCommand {
@@ -32,9 +33,7 @@ struct Keys: ParsableCommand {
 
     @OptionGroup var options: Options
 
-    func run() async throws {
-      try await options.send(KeyRequest(.list)) { $0.keys.joined(separator: ", ") }
-    }
+    func run() async throws { try await options.send(.list) }
   }
 
   struct Install: AsyncParsableCommand {
@@ -44,9 +43,7 @@ struct Keys: ParsableCommand {
     @OptionGroup var options: Options
     @Argument(help: "The key, or a reference to it: @file:/path or @env:NAME.") var key: String
 
-    func run() async throws {
-      try await options.send(KeyRequest(.install, key: CommandEnvironment().readSecret(key))) { _ in "installed" }
-    }
+    func run() async throws { try await options.send(.install, key: key) }
   }
 
   struct Use: AsyncParsableCommand {
@@ -56,11 +53,7 @@ struct Keys: ParsableCommand {
     @OptionGroup var safety: ForceOption
     @Argument(help: "The ID of the key, the key, or a reference to it.") var key: String
 
-    func run() async throws {
-      try await options.send(KeyRequest(.use, key: CommandEnvironment().readSecret(key), force: safety.force)) { _ in
-        "in use"
-      }
-    }
+    func run() async throws { try await options.send(.use, key: key, force: safety.force) }
   }
 
   struct Remove: AsyncParsableCommand {
@@ -71,26 +64,27 @@ struct Keys: ParsableCommand {
     @OptionGroup var safety: ForceOption
     @Argument(help: "The ID of the key, the key, or a reference to it.") var key: String
 
-    func run() async throws {
-      try await options.send(KeyRequest(.remove, key: CommandEnvironment().readSecret(key), force: safety.force)) { _ in
-        "removed"
-      }
-    }
+    func run() async throws { try await options.send(.remove, key: key, force: safety.force) }
   }
 }
 
 extension Keys.Options {
-  /// Sends a request, and prints the answer of each member. `describe` returns the answer of one that has succeeded.
-  fileprivate func send(_ request: KeyRequest, describe: (KeyResponse.Member) -> String) async throws {
-    let agent = request.action == .list ? try await local.agentToRead() : try await local.agentToChange()
+  /// Sends a request, and prints the answer of each member.
+  fileprivate func send(_ action: KeyRequest.Action, key: String? = nil, force: Bool = false) async throws {
+    let secret: Secret? = try key.map { try CommandEnvironment().readSecret($0) }
+    let request = KeyRequest(action, key: secret, force: force)
+    let agent = action == .list ? try await local.agentToRead() : try await local.agentToChange()
     // A large cluster with slow timeouts needs this long if a member does not answer.
     let response = try await agent.post("/v1/keys", json: request.jsonLine, within: .seconds(300))
     let result = try response.decode(KeyResponse.self)
     if json {
       StandardOutput.write(response.text + "\n")
     } else {
-      let header = ["NAME", request.action == .list ? "KEYS" : "RESULT"]
-      let rows = result.members.map { [$0.name, $0.error.map { "failed: \($0)" } ?? describe($0)] }
+      let header = ["NAME", action == .list ? "KEYS" : "RESULT"]
+      let success: String? = [.install: "installed", .use: "in use", .remove: "removed"][action]
+      let rows = result.members.map {
+        [$0.name, $0.error.map { "failed: \($0)" } ?? success ?? $0.keys.joined(separator: ", ")]
+      }
       StandardOutput.write(TextTable([header] + rows).text)
     }
     for warning in result.warnings { StandardError.write("warning: \(UntrustedText.excerpt(warning, limit: 8000))\n") }

@@ -9,35 +9,17 @@ import RetryJoin
 
 /// Runs `dkron discover`: looks up all entries at the same time, and writes each result as soon as it is known.
 struct DiscoverRun: Sendable {
-  private let entries: [JoinEntry]
-  private let session: DiscoverySession
-  private let timeout: Duration?
-  private let port: UInt16?
-  private let isProbing: Bool
-  private let dialer: SeedDialer
-  private let output: DiscoverOutput
-
-  /// Creates a run.
-  ///
-  /// - Parameters:
-  ///   - timeout: the time limit for each entry, instead of its own.
-  ///   - port: the port of seeds without one. A probe needs it.
-  ///   - isProbing: whether to test the port of each seed.
-  ///   - profile: determines the timeout of a probe.
-  init(
-    _ entries: [JoinEntry], session: DiscoverySession, timeout: Duration?, port: UInt16?, isProbing: Bool,
-    profile: TimingProfile, output: DiscoverOutput
-  ) {
-    self.entries = entries
-    self.session = session
-    self.timeout = timeout
-    self.port = port
-    self.isProbing = isProbing
-    // The entries share the limit, because their seeds are probed at the same time.
-    let limit = max(1, SeedDialer.defaultLimit / max(1, entries.count))
-    dialer = SeedDialer(connectTimeout: profile.gossip.connectTimeout, limit: limit)
-    self.output = output
-  }
+  let entries: [JoinEntry]
+  let session: DiscoverySession
+  /// The time limit for each entry, instead of its own.
+  let timeout: Duration?
+  /// The port of seeds without one. A probe needs it.
+  let port: UInt16?
+  /// Whether to test the port of each seed.
+  let isProbing: Bool
+  /// Determines the timeout of a probe.
+  let profile: TimingProfile
+  let output: DiscoverOutput
 
   /// Returns whether all lookups are complete, and a probe has succeeded if any was made.
   ///
@@ -46,14 +28,7 @@ struct DiscoverRun: Sendable {
   /// - Parameter allowsPartial: whether one address is enough, even if a lookup has failed or is incomplete.
   func run(allowsPartial: Bool) async -> Bool {
     await output.begin(entryCount: entries.count)
-    let reports = await withTaskGroup(of: (Int, EntryReport).self) { group in
-      for (index, entry) in entries.enumerated() {
-        group.addTask { (index, await lookUp(entry)) }
-      }
-      var reports = [EntryReport?](repeating: nil, count: entries.count)
-      for await (index, report) in group { reports[index] = report }
-      return reports.compactMap { $0 }
-    }
+    let reports = await entries.concurrentMap { await lookUp($0) }
     await output.end(reports)
     let isComplete = reports.allSatisfy { $0.error == nil && !$0.isIncomplete }
     if reports.allSatisfy({ $0.found == 0 }) { return isComplete && output.format != .ip }
@@ -66,6 +41,9 @@ struct DiscoverRun: Sendable {
   }
 
   private func lookUp(_ entry: JoinEntry) async -> EntryReport {
+    // The entries share the limit, because their seeds are probed at the same time.
+    let limit = max(1, SeedDialer.defaultLimit / entries.count)
+    let dialer = SeedDialer(connectTimeout: profile.gossip.connectTimeout, limit: limit)
     let text = entry.redacted(using: session.registry)
     let report = await session.lookUp(entry, timeout: timeout) { page in
       await output.updateProgress(page)

@@ -47,7 +47,15 @@ struct SettingFlags<Section: HelpSection>: ParsableArguments, CustomReflectable 
 
   var customMirror: Mirror {
     let options = Settings.all(in: Section.self).map { setting -> Mirror.Child in
-      let option: Any = setting.isRepeatable ? Option<[String]>(setting) : Option<String?>(setting)
+      let name: NameSpecification = .customLong(setting.flag)
+      let help = ArgumentHelp(setting)
+      // A Boolean flag needs a value here, and `GoFlagSyntax` adds `=true` if it is missing. ArgumentParser supports
+      // optional values, but loses a value after `=` if another flag follows.
+      let option: Any =
+        setting.isRepeatable
+        ? Option<[String]>(
+          wrappedValue: [], name: name, parsing: .singleValue, help: help, completion: .values(of: setting))
+        : Option<String?>(name: name, help: help, completion: .values(of: setting))
       return (label: setting.key, value: option)
     }
     return Mirror(self, children: options)

@@ -23,22 +23,3 @@ extension CompletionKind {
     }
   }
 }
-
-extension Option where Value == String? {
-  /// Creates the flag for a setting with a single value.
-  ///
-  /// A Boolean flag needs a value here, and `GoFlagSyntax` adds `=true` if it is missing. ArgumentParser supports
-  /// optional values, but loses a value after `=` if another flag follows.
-  init(_ setting: AnySetting) {
-    self.init(name: .customLong(setting.flag), help: ArgumentHelp(setting), completion: .values(of: setting))
-  }
-}
-
-extension Option where Value == [String] {
-  /// Creates the flag for a setting with several values.
-  init(_ setting: AnySetting) {
-    self.init(
-      wrappedValue: [], name: .customLong(setting.flag), parsing: .singleValue, help: ArgumentHelp(setting),
-      completion: .values(of: setting))
-  }
-}

@@ -1,7 +1,6 @@
 import ArgumentParser
 import Dispatch
 import DkronAgent
-import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
@@ -34,14 +33,15 @@ struct MemberFilter {
     for text in options.tags {
       let parts: [Substring] = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       guard parts.count == 2, !parts[0].isEmpty else {
-        throw Self.failure("--tag", text, "is not a name with a pattern; write it like role=web")
+        throw CommandFailure("--tag", value: text, "is not a name with a pattern; write it like role=web")
       }
       tags[String(parts[0])] = try Self.expression(String(parts[1]), of: "--tag")
     }
     self.tags = tags
     // An empty list for a misspelled `failed` would say that all is well.
     if let status, !Member.Status.allCases.contains(where: { Self.matches(status, $0.rawValue) }) {
-      throw Self.failure("--status", options.status ?? "", "matches no status; use alive, leaving, left or failed")
+      throw CommandFailure(
+        "--status", value: options.status ?? "", "matches no status; use alive, leaving, left or failed")
     }
   }
 
@@ -82,11 +82,7 @@ struct MemberFilter {
     do {
       return try Regex(goSyntax: pattern)
     } catch {
-      throw failure(flag, pattern, "is not a usable regular expression, such as 'web-.*': \(error)")
+      throw CommandFailure(flag, value: pattern, "is not a usable regular expression, such as 'web-.*': \(error)")
     }
-  }
-
-  private static func failure(_ flag: String, _ value: String, _ problem: String) -> CommandFailure {
-    CommandFailure(.configuration, "\(flag): '\(UntrustedText.excerpt(value, limit: 60))' \(problem)")
   }
 }
