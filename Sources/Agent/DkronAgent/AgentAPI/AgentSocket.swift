@@ -1,4 +1,3 @@
-internal import FoundationEssentials
 internal import Glibc
 internal import JoinPrimitives
 internal import LocalSystem
@@ -20,13 +19,23 @@ package struct AgentSocket: Sendable {
 
   /// Creates a folder that only its owner can open, unless it exists. Throws if this user cannot write to it.
   static func createFolder(_ folder: String) throws(AgentSocketError) {
-    do {
-      try FileManager.default.createDirectory(
-        atPath: folder, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
-    } catch {
-      throw findError(for: folder)
+    var path = folder.hasPrefix("/") ? "" : "."
+    var status = stat()
+    for name in folder.split(separator: "/") {
+      let parent = path.isEmpty ? "/" : path
+      path += "/\(name)"
+      if stat(path, &status) == 0 {
+        if status.st_mode & S_IFMT != S_IFDIR { throw .notAFolder(path) }
+        if access(path, X_OK) != 0 { throw .permissionDenied(path) }
+      } else if mkdir(path, 0o700) == 0 {
+        // The umask may have removed some of the owner's permissions.
+        chmod(path, 0o700)
+      } else if case let code = errno, stat(path, &status) != 0 {
+        // The second `stat` succeeds if another agent has just created the folder.
+        throw findWriteError(for: parent) ?? .notCreated(path, code: code)
+      }
     }
-    guard access(folder, W_OK | X_OK) == 0 else { throw findError(for: folder) }
+    if let error = findWriteError(for: folder) { throw error }
   }
 
   /// Whether the file exists. Blocks the thread.
@@ -39,29 +48,6 @@ package struct AgentSocket: Sendable {
 
   package func remove() {
     unlink(path)
-  }
-
-  /// Returns the reason why a folder cannot be created or used. Foundation's errors differ from version to version, so
-  /// this checks each folder of the path.
-  private static func findError(for folder: String) -> AgentSocketError {
-    var path = folder.hasPrefix("/") ? "" : "."
-    var status = stat()
-    for name in folder.split(separator: "/") {
-      let parent = path.isEmpty ? "/" : path
-      path += "/\(name)"
-      if stat(path, &status) == 0 {
-        if status.st_mode & S_IFMT != S_IFDIR { return .notAFolder(path) }
-        if access(path, X_OK) != 0 { return .permissionDenied(path) }
-      } else {
-        return findWriteError(for: parent) ?? findCreationError(for: path)
-      }
-    }
-    return findWriteError(for: folder) ?? findCreationError(for: folder)
-  }
-
-  /// Returns why a folder cannot be created although its parent is writable, for example because the disk is full.
-  private static func findCreationError(for folder: String) -> AgentSocketError {
-    .notCreated(folder, code: mkdir(folder, 0o700) == 0 ? EAGAIN : errno)
   }
 
   /// Returns the reason why this user cannot write to an existing folder, or nil if that is possible.
