@@ -21,9 +21,9 @@ struct FindingText {
       let findings = diagnosis.findings.filter { $0.severity == severity }
       for finding in findings.prefix(Self.limit).map({ printed.withoutRepeats($0) }) {
         lines.append(head(of: finding))
-        lines += finding.detailLines.map { wrapped($0, after: "  - ") }
-        lines += (finding.overrides ?? []).map { wrapped($0, after: "  - ") }
-        if let remedy = finding.remedy { lines.append(wrapped("remedy: \(remedy)", after: "  ")) }
+        lines += finding.detailLines.map { "  - " + $0.shown(in: width) }
+        lines += (finding.overrides ?? []).map { "  - " + $0.shown(in: width) }
+        if let remedy = finding.remedy { lines.append("  " + "remedy: \(remedy)".shown(in: width)) }
         // Print the quoted lines of a file unchanged, because wrapping would move the marker that points at the error.
         // They need no escaping, since they contain no text from the network.
         if let quote = finding.quote { lines.append(quote) }
@@ -36,14 +36,8 @@ struct FindingText {
   private func head(of finding: Finding) -> String {
     let label = finding.severity.rawValue
     let age = finding.seconds.map { $0 > 0 ? " (for \(GoDuration.format(.seconds($0))))" : "" } ?? ""
-    let line = wrapped("\(label): \(finding.summary)\(age)", after: "")
+    let line = "\(label): \(finding.summary)\(age)".shown(in: width)
     return palette.paint(label, as: finding.severity) + line.dropFirst(label.count)
-  }
-
-  /// Makes a line free of control characters, wraps it to `width`, and puts `prefix` in front. Continuation lines are
-  /// indented.
-  private func wrapped(_ line: String, after prefix: String) -> String {
-    prefix + UntrustedText.excerpt(line, limit: 4000).wrapped(to: width, indent: "    ")
   }
 }
 
@@ -79,6 +73,9 @@ private struct PrintedAdvice {
 }
 
 extension String {
+  /// Returns this line without control characters, which may come from the network, and wrapped to `width` columns.
+  func shown(in width: Int?) -> String { UntrustedText.excerpt(self, limit: 4000).wrapped(to: width, indent: "    ") }
+
   /// Wraps this string to `width` columns, and indents the continuation lines. Returns the string unchanged if `width`
   /// is nil.
   ///

@@ -1,5 +1,4 @@
 import DkronAgent
-import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import LocalSystem
@@ -15,21 +14,16 @@ struct JoinStatusText {
   var text: String {
     let diagnosis = status.diagnosis
     // A line break after a long name would separate it from the state.
-    let headline = status.node.count > 50 ? status.headline.excerpt(limit: 4000) : cleaned(status.headline)
+    let headline = status.node.count > 50 ? status.headline.excerpt(limit: 4000) : status.headline.shown(in: width)
     var lines = [palette.paint(headline, as: diagnosis.severity)]
     for (text, hasFailed) in status.entryLines {
-      let line = cleaned(text)
+      let line = text.shown(in: width)
       lines.append("  " + (hasFailed ? palette.paint(line, as: diagnosis.severity ?? .note) : line))
     }
-    if let seeds = status.seedLine { lines.append("  " + cleaned(seeds)) }
-    lines += status.votes.map { cleaned($0.summary) }
+    if let seeds = status.seedLine { lines.append("  " + seeds.shown(in: width)) }
+    lines += status.votes.map { $0.summary.shown(in: width) }
     let next = status.isOutside && diagnosis.severity != nil ? "'\(ProgramName.current) doctor' tests all seeds.\n" : ""
     return lines.map { $0 + "\n" }.joined() + FindingText(palette: palette, width: width).text(of: diagnosis)
       + suggestions.completing(next)
-  }
-
-  /// Names and errors come from the network, and may contain control characters.
-  private func cleaned(_ line: String) -> String {
-    UntrustedText.excerpt(line, limit: 4000).wrapped(to: width, indent: "    ")
   }
 }
