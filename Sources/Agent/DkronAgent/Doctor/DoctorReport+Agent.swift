@@ -9,8 +9,8 @@ extension DoctorReport {
   ///   - hasOtherSettings: whether the tests used settings that differ from the agent's. Entries do not count here.
   mutating func add(_ agent: JoinStatus, isTrial: Bool, hasOtherSettings: Bool = false) {
     let haveTestsPassed = !hasProblem
-    // The tests have their own notes about the configuration.
-    var known = agent.diagnosis.findings.filter { $0.kind != .configuration }
+    // If the tests have read a configuration, they have their own notes about it.
+    var known = agent.diagnosis.findings.filter { $0.kind != .configuration || membership == nil }
     // The agent is not in its cluster, but has not reported a problem yet. Turn its pending findings that block the
     // join into problems, unless a test with the agent's own settings and entries has already found a problem.
     if agent.isOutside, agent.diagnosis.problems.isEmpty, haveTestsPassed || isTrial {
@@ -21,14 +21,17 @@ extension DoctorReport {
     }
     let tested = findings.lazy.filter { $0.severity == .problem }.compactMap(\.details.first?.about.first).first
     for index in known.indices {
+      let twin: Finding? = findings.first { $0.kind == known[index].kind }
       // JSON has no subjects. So assume that a finding without any is about the same as a test's finding of its kind.
-      if known[index].subject == nil, known[index].about.isEmpty,
-        let twin = findings.first(where: { $0.kind == known[index].kind })
-      {
+      if let twin, known[index].subject == nil, known[index].about.isEmpty {
         known[index].subject = twin.subject
         known[index].about = twin.about
       }
-      if hasOtherSettings {
+      if hasOtherSettings, let twin, !twin.about.isEmpty, twin.about == known[index].about {
+        // The other settings have the same kind of fault. Without its age, the agent's finding merges into the test's,
+        // whose words describe those settings.
+        known[index].seconds = nil
+      } else if hasOtherSettings {
         // The tests used other settings, so their findings cannot explain the agent's. Clearing the subjects keeps the
         // two from being merged.
         known[index].about = []

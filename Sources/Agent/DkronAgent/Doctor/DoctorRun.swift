@@ -142,10 +142,7 @@ package struct DoctorRun {
     } catch let failure as CommandFailure {
       doctor.report.findings += failure.reasons.map { Finding(.configuration, $0) }
     }
-    if let status = await agent?.status() {
-      let hasOtherSettings = request.flags.contains { $0.key != Settings.dataDirectory.key }
-      doctor.report.add(status, isTrial: true, hasOtherSettings: hasOtherSettings)
-    }
+    if let status = await agent?.status() { doctor.report.add(status, isTrial: true, hasOtherSettings: true) }
     return doctor.report
   }
 
