@@ -28,11 +28,17 @@ package struct SocketTransport: RequestTransport {
 
   package func send(_ request: StreamRequest) async throws -> StreamRequest.Answer {
     let stopwatch: Stopwatch = .start(clock)
-    do {
-      return try await request.send(connectTimeout: timeouts.connect, timeout: timeouts.answer, clock: clock)
-    } catch StreamRequest.Failure.unreachable where stopwatch.elapsed > connectTimeout {
-      // Linux reports a silent machine of its own subnet as unreachable after 3 s. A join has timed out by then.
-      throw StreamRequest.Failure.timedOut
+    var mayRepeat: Bool = timeouts.connect > connectTimeout
+    while true {
+      do {
+        return try await request.send(connectTimeout: timeouts.connect, timeout: timeouts.answer, clock: clock)
+      } catch StreamRequest.Failure.unreachable where stopwatch.elapsed > connectTimeout {
+        // Linux reports a silent machine of its own subnet as unreachable after 3 s. A join has timed out by then.
+        throw StreamRequest.Failure.timedOut
+      } catch StreamRequest.Failure.unreachable where mayRepeat {
+        // Those 3 s may have begun with an earlier dial of the agent. A second connection gets all of them.
+        mayRepeat = false
+      }
     }
   }
 
