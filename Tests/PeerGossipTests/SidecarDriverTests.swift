@@ -69,9 +69,10 @@ struct SidecarDriverTests {
     "An answer that is no gossip, or too long, is an error with the remedy",
     arguments: [
       (
-        "HTTP/1.1 400 Bad Request\r\n\r\n", "the answer is not gossip (it is HTTP); set sidecar-addr to its gossip port"
+        "HTTP/1.1 400 Bad Request\r\n\r\n",
+        "the answer is not gossip (it is HTTP); set sidecar-addr to its gossip address, such as :8946"
       ),
-      ("220 mail.example\r\n", "; set sidecar-addr to its gossip port"),
+      ("220 mail.example\r\n", "; set sidecar-addr to its gossip address, such as :8946"),
       // The header of an encrypted message with 2 GB.
       ("\n\u{7F}\0\0\0", "its state has more than 20 MiB or 131,072 members; make the state smaller"),
     ])

@@ -74,7 +74,7 @@ package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
     case .readOnly(let path):
       "'\(path.escapingControls)' is on a read-only file system; mount a writable volume, or use another folder"
     case .permissionDenied(let path):
-      "permission denied for '\(path.escapingControls)'; change its permissions, or use another folder"
+      "permission denied for '\(path.escapingControls)'; let the user \(geteuid()) write to it, or use another folder"
     case .notCreated(let path, let code):
       "cannot create the folder '\(path.escapingControls)': \(String(cString: strerror(code)))"
         .withRemedy(PrivateFile.Failure(call: "mkdir", code: code).remedy)

@@ -22,12 +22,12 @@ extension StreamRequest.Failure {
       case .silent where ![.serf, .memberlist].contains(product):
         "restart it if it hangs, or set sidecar-addr to its gossip address"
       case .silent:
-        "set sidecar-addr to its gossip port, \(Product.usualPorts), turn off \(Self.gossipOverTLS), or restart it "
+        "set sidecar-addr to its gossip address, \(Self.usualAddresses), turn off \(Self.gossipOverTLS), or restart it "
           + "if it hangs"
       case .closed:
-        "set cluster-label to its label, and sidecar-addr to its gossip port, \(Product.usualPorts), or turn off "
+        "set cluster-label to its label, and sidecar-addr to its gossip address, \(Self.usualAddresses), or turn off "
           + Self.gossipOverTLS
-      case .notGossip: "set sidecar-addr to its gossip port, \(Product.usualPorts)"
+      case .notGossip: "set sidecar-addr to its gossip address, \(Self.usualAddresses)"
       case .otherKey, .encrypted, .rejected:
         keys.withOrigin(keys.remedyForOtherKey)
           + (product == .dkron ? "" : "; if it has a label, set cluster-label to it")
@@ -97,6 +97,8 @@ extension StreamRequest.Failure {
     return "restart the node there if it hangs\(tls); otherwise \(port.remedy)"
   }
 
+  /// Values that `sidecar-addr` accepts as they stand here.
+  private static let usualAddresses: String = "such as :8946 for Dkron, :8301 for Consul or :9094 for Alertmanager"
   private static let startRemedy: String = "start it, or set sidecar-addr to its gossip address"
   private static let gossipOverTLS: String = "gossip over TLS, which the sidecar does not support"
   static let sizeRemedy: String = "make the state smaller, for example by removing silences of Alertmanager"

@@ -29,7 +29,7 @@ package struct GossipPort: Sendable {
 
 extension Product {
   /// Examples of gossip ports, for use in a message when the product has no default port.
-  package static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
+  static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
 
   /// The default gossip port; nil for `serf` and `memberlist`, which each cover several programs.
   package var usualPort: UInt16? {
