@@ -6,8 +6,6 @@ internal import JoinPrimitives
 ///
 /// Source: https://www.alibabacloud.com/help/en/sdk/product-overview/v3-request-structure-and-signature
 package struct ACS3: Sendable {
-  private static let algorithm = "ACS3-HMAC-SHA256"
-
   private let key: AccessKey
   private let apiVersion: String
 
@@ -33,14 +31,6 @@ package struct ACS3: Sendable {
 
     let request = CanonicalRequest(
       method: method, url: url, headers: headers, bodyHash: bodyHash, encodesPathTwice: false)
-    let stringToSign = "\(Self.algorithm)\n\(Hex.encode(Digest.sha256(Array(request.text.utf8))))"
-    let signature = Hex.encode(
-      MessageAuthentication.hmacSHA256(key: Array(key.secret.reveal().utf8), message: Array(stringToSign.utf8)))
-    let authorization =
-      "\(Self.algorithm) Credential=\(key.id),SignedHeaders=\(request.signedHeaders),Signature=\(signature)"
-    headers.append((name: "Authorization", value: authorization))
-    return SignedRequest(
-      canonicalRequest: request.text, stringToSign: stringToSign, signature: signature, headers: headers,
-      secrets: [Secret(signature), key.sessionToken].compactMap(\.self))
+    return request.signed(by: key, algorithm: "ACS3-HMAC-SHA256", headers: headers)
   }
 }

@@ -61,6 +61,32 @@ struct CanonicalRequest {
     ].joined(separator: "\n")
   }
 
+  /// Signs the request, and adds `Authorization` to the headers that are sent.
+  ///
+  /// With a scope, the signing key is derived from the secret, and is valid only for the day and service in its parts.
+  func signed(
+    by key: AccessKey, algorithm: String, scope: (secretPrefix: String, timestamp: String, parts: [String])? = nil,
+    headers: [(name: String, value: String)]
+  ) -> SignedRequest {
+    let parts = scope?.parts ?? []
+    let scopeLines = scope.map { [$0.timestamp, parts.joined(separator: "/")] } ?? []
+    let hash = Hex.encode(Digest.sha256(Array(text.utf8)))
+    let stringToSign = ([algorithm] + scopeLines + [hash]).joined(separator: "\n")
+    var digest = Array("\(scope?.secretPrefix ?? "")\(key.secret.reveal())".utf8)
+    for message in parts + [stringToSign] {
+      digest = MessageAuthentication.hmacSHA256(key: digest, message: Array(message.utf8))
+    }
+    let signature = Hex.encode(digest)
+
+    let credential = ([key.id] + parts).joined(separator: "/")
+    let fields = ["Credential=\(credential)", "SignedHeaders=\(signedHeaders)", "Signature=\(signature)"]
+    let authorization = "\(algorithm) \(fields.joined(separator: scope == nil ? "," : ", "))"
+    return SignedRequest(
+      canonicalRequest: text, stringToSign: stringToSign, signature: signature,
+      headers: headers + [("Authorization", authorization)],
+      secrets: [Secret(signature), key.sessionToken].compactMap(\.self))
+  }
+
   /// Returns the sorted headers as lines, and their names separated by semicolons.
   private static func canonical(_ headers: [(name: String, value: String)]) -> (lines: String, names: String) {
     var values: [String: String] = [:]

@@ -30,26 +30,7 @@ package struct SigV4: Sendable {
 
     let request = CanonicalRequest(
       method: method, url: url, headers: headers, bodyHash: Hex.encode(Digest.sha256(body)), encodesPathTwice: true)
-    let day = String(timestamp.prefix(8))
-    let scope = "\(day)/\(region)/\(service)/aws4_request"
-    let requestHash = Hex.encode(Digest.sha256(Array(request.text.utf8)))
-    let stringToSign = "AWS4-HMAC-SHA256\n\(timestamp)\n\(scope)\n\(requestHash)"
-    let signature = Hex.encode(
-      MessageAuthentication.hmacSHA256(key: signingKey(day: day), message: Array(stringToSign.utf8)))
-    let authorization =
-      "AWS4-HMAC-SHA256 Credential=\(key.id)/\(scope), SignedHeaders=\(request.signedHeaders), Signature=\(signature)"
-    headers.append((name: "Authorization", value: authorization))
-    return SignedRequest(
-      canonicalRequest: request.text, stringToSign: stringToSign, signature: signature, headers: headers,
-      secrets: [Secret(signature), key.sessionToken].compactMap(\.self))
-  }
-
-  /// Derives the signing key, which is valid for one day, region and service, from the secret access key.
-  private func signingKey(day: String) -> [UInt8] {
-    var signingKey = Array("AWS4\(key.secret.reveal())".utf8)
-    for part in [day, region, service, "aws4_request"] {
-      signingKey = MessageAuthentication.hmacSHA256(key: signingKey, message: Array(part.utf8))
-    }
-    return signingKey
+    let scope = [String(timestamp.prefix(8)), region, service, "aws4_request"]
+    return request.signed(by: key, algorithm: "AWS4-HMAC-SHA256", scope: ("AWS4", timestamp, scope), headers: headers)
   }
 }
