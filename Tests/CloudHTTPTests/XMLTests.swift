@@ -111,8 +111,8 @@ struct XMLEventParserTests {
       <!DOCTYPE list [<!ENTITY a "aaaaaaaaaa"><!ENTITY b "&a;&a;&a;&a;&a;&a;&a;&a;">]>
       <list><item><name>&b;</name></item></list>
       """
-    #expect(throws: XMLReadingError(.documentType)) { try read(expandingDocument) }
-    #expect(throws: XMLReadingError(.documentType)) { try read("<!DOCTYPE list SYSTEM 'file:///etc/passwd'><list/>") }
+    #expect(throws: XMLReadingError.documentType) { try read(expandingDocument) }
+    #expect(throws: XMLReadingError.documentType) { try read("<!DOCTYPE list SYSTEM 'file:///etc/passwd'><list/>") }
   }
 
   @Test("The nesting depth and the length of an element's text are limited")
@@ -121,14 +121,14 @@ struct XMLEventParserTests {
       String(repeating: "<x>", count: depth) + String(repeating: "</x>", count: depth)
     }
     #expect(try read(nested(64)).isEmpty)
-    #expect(throws: XMLReadingError(.tooDeep(limit: 64))) { try read(nested(65)) }
+    #expect(throws: XMLReadingError.tooDeep(limit: 64)) { try read(nested(65)) }
 
     func long(_ count: Int) -> String {
       "<list><item><name>\(String(repeating: "x", count: count))</name></item></list>"
     }
     let textLimit = 64 * 1024
     #expect(try read(long(textLimit)).count == 3)
-    #expect(throws: XMLReadingError(.textTooLong(limit: textLimit))) { try read(long(textLimit + 1)) }
+    #expect(throws: XMLReadingError.textTooLong(limit: textLimit)) { try read(long(textLimit + 1)) }
   }
 
   @Test(
@@ -138,7 +138,7 @@ struct XMLEventParserTests {
     ])
   func invalid(document: String, line: Int) throws {
     let error = try #require(throws: XMLReadingError.self) { try read(document) }
-    guard case .malformed(let reason, let errorLine) = error.reason else {
+    guard case .malformed(let reason, let errorLine) = error else {
       Issue.record("\(error)")
       return
     }

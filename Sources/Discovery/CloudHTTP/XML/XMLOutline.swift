@@ -43,48 +43,19 @@ package struct XMLOutline: Sendable {
     package static func typeAttribute(of name: StaticString, _ id: some RawRepresentable<UInt8>) -> Element {
       Element(name: name, id: id.rawValue, isTypeOnly: true, children: [])
     }
+
+    /// Returns the child with this name; nil if the outline has none.
+    func child(named name: UnsafeBufferPointer<UInt8>) -> Element? {
+      children.first { child in
+        child.name.utf8CodeUnitCount == name.count && name.indices.allSatisfy { child.name.utf8Start[$0] == name[$0] }
+      }
+    }
   }
 
-  struct Node {
-    let name: StaticString
-    let id: UInt8?
-    var reportsText = false
-    var isTypeOnly = false
-    var children: Range<Int>
-  }
-
-  /// All elements in breadth-first order, so that the children of a node are adjacent. The first node is the document.
-  let nodes: [Node]
+  let document: Element
 
   /// Creates an outline of documents with one of these root elements.
   package init(_ roots: [Element]) {
-    var nodes = [Node(name: "", id: nil, children: 0..<0)]
-    var queue = [(node: 0, children: roots)]
-    var next = 0
-    while next < queue.count {
-      let (parent, children) = queue[next]
-      next += 1
-      nodes[parent].children = nodes.count..<nodes.count + children.count
-      for child in children {
-        queue.append((nodes.count, child.children))
-        nodes.append(
-          Node(
-            name: child.name, id: child.id, reportsText: child.reportsText, isTypeOnly: child.isTypeOnly,
-            children: 0..<0))
-      }
-    }
-    self.nodes = nodes
-  }
-
-  /// Returns the index of the child with this name; nil if the outline has none.
-  func child(of parent: Int, named name: UnsafeBufferPointer<UInt8>) -> Int? {
-    for index in nodes[parent].children where Self.isEqual(nodes[index].name, name) { return index }
-    return nil
-  }
-
-  private static func isEqual(_ name: StaticString, _ bytes: UnsafeBufferPointer<UInt8>) -> Bool {
-    guard name.utf8CodeUnitCount == bytes.count else { return false }
-    for index in 0..<bytes.count where name.utf8Start[index] != bytes[index] { return false }
-    return true
+    document = .path("", roots)
   }
 }

@@ -91,25 +91,16 @@ final class DescribeInstancesReader: XMLEventConsumer {
     ])
   }
 
-  private static let interfaceOutline: [XMLOutline.Element] = [
-    .path("attachment", [.leaf("deviceIndex", Field.deviceIndex), .leaf("networkCardIndex", Field.cardIndex)]),
-    .path(
-      "privateIpAddressesSet",
-      [
-        .path(
-          "item",
-          [
-            .leaf("privateIpAddress", Field.privateIPv4),
-            .path("association", [.leaf("publicIp", Field.publicIPv4)]),
-          ])
-      ]),
-    .path(
-      "ipv6AddressesSet",
-      [
-        .group(
-          "item", Field.ipv6, [.leaf("ipv6Address", Field.ipv6Address), .leaf("isPrimaryIpv6", Field.isPrimary)])
-      ]),
-  ]
+  private static var interfaceOutline: [XMLOutline.Element] {
+    let association = XMLOutline.Element.path("association", [.leaf("publicIp", Field.publicIPv4)])
+    let ipv4 = XMLOutline.Element.path("item", [.leaf("privateIpAddress", Field.privateIPv4), association])
+    let ipv6 = XMLOutline.Element.group(
+      "item", Field.ipv6, [.leaf("ipv6Address", Field.ipv6Address), .leaf("isPrimaryIpv6", Field.isPrimary)])
+    return [
+      .path("attachment", [.leaf("deviceIndex", Field.deviceIndex), .leaf("networkCardIndex", Field.cardIndex)]),
+      .path("privateIpAddressesSet", [ipv4]), .path("ipv6AddressesSet", [ipv6]),
+    ]
+  }
 
   /// Returns the matching instances and the token of the next page, which is empty on the last page.
   func finish() throws(DiscoveryError) -> (page: SeedPage, nextToken: String) {

@@ -15,46 +15,28 @@ final class MachineReader: XMLEventConsumer {
     case adapter, network, isConnected, deviceKey, address, configuration, configuredAddress, prefixLength
   }
 
-  private static let adapterElement = XMLOutline.Element.group(
-    "GuestNicInfo", Tag.adapter,
-    [
-      .leaf("network", Tag.network), .leaf("connected", Tag.isConnected), .leaf("deviceConfigId", Tag.deviceKey),
-      .leaf("ipAddress", Tag.address),
-      .path(
-        "ipConfig",
-        [
-          .group(
-            "ipAddress", Tag.configuration,
-            [.leaf("ipAddress", Tag.configuredAddress), .leaf("prefixLength", Tag.prefixLength)])
-        ]),
-    ])
-  private static let resultElement = XMLOutline.Element.path(
-    "returnval",
-    [
-      .leaf("token", Tag.token),
-      .group(
-        "objects", Tag.machine,
-        [
-          .leaf("obj", Tag.id),
-          .group(
-            "propSet", Tag.property,
-            [.leaf("name", Tag.propertyName), .mixed("val", Tag.propertyValue, [adapterElement])]),
-          .path("missingSet", [.path("fault", [.typeAttribute(of: "fault", Tag.error)])]),
-        ]),
-    ])
   /// The elements of the response that a reader needs.
-  static let outline = XMLOutline([
-    .path(
-      "Envelope",
-      [
-        .path(
-          "Body",
-          [
-            .group("RetrievePropertiesExResponse", Tag.response, [resultElement]),
-            .group("ContinueRetrievePropertiesExResponse", Tag.response, [resultElement]),
-          ])
-      ])
-  ])
+  static var outline: XMLOutline {
+    typealias Element = XMLOutline.Element
+    let configuration = Element.group(
+      "ipAddress", Tag.configuration,
+      [.leaf("ipAddress", Tag.configuredAddress), .leaf("prefixLength", Tag.prefixLength)])
+    let adapter: [Element] = [
+      .leaf("network", Tag.network), .leaf("connected", Tag.isConnected), .leaf("deviceConfigId", Tag.deviceKey),
+      .leaf("ipAddress", Tag.address), .path("ipConfig", [configuration]),
+    ]
+    let value = Element.mixed("val", Tag.propertyValue, [.group("GuestNicInfo", Tag.adapter, adapter)])
+    let machine: [Element] = [
+      .leaf("obj", Tag.id), .group("propSet", Tag.property, [.leaf("name", Tag.propertyName), value]),
+      .path("missingSet", [.path("fault", [.typeAttribute(of: "fault", Tag.error)])]),
+    ]
+    let result = Element.path("returnval", [.leaf("token", Tag.token), .group("objects", Tag.machine, machine)])
+    let responses: [Element] = [
+      .group("RetrievePropertiesExResponse", Tag.response, [result]),
+      .group("ContinueRetrievePropertiesExResponse", Tag.response, [result]),
+    ]
+    return XMLOutline([.path("Envelope", [.path("Body", responses)])])
+  }
 
   private var page = MachinePage()
   private var hasResponse = false
