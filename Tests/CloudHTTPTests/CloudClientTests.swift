@@ -16,14 +16,12 @@ struct CloudClientTests {
 
   /// A client for `transport`. With the default clock, its delays take no time.
   static func client(
-    _ transport: ScriptedTransport, clock: any Clock<Duration> = ImmediateClock(), retries: RetryPolicy = seededRetries,
+    _ transport: ScriptedTransport, clock: any Clock<Duration> = ImmediateClock(), retries: RetryPolicy = .standard,
     cache: SessionCache = SessionCache(), log: LogCapture = LogCapture()
   ) -> CloudClient {
     let context = DiscoveryContext.test(clock: clock, transport: transport, cache: cache, logger: log.logger)
     return CloudClient(context, provider: "fake", retries: retries)
   }
-
-  static let seededRetries = RetryPolicy(jitterSeed: 7)
 
   /// Requests a `Reply`. Returns the error, or nil if there is none.
   static func failure(of client: CloudClient) async -> DiscoveryError? {
@@ -50,18 +48,6 @@ struct CloudClientTests {
     let delays = clock.sleeps
     #expect(delays.count == 2)
     #expect(delays[0] < .seconds(1) && delays[1] < .seconds(2))
-  }
-
-  @Test("The same seed leads to the same random delays")
-  func seed() async {
-    var delays: [[Duration]] = []
-    for _ in 0..<2 {
-      let clock = ImmediateClock()
-      _ = await Self.failure(of: Self.client(ScriptedTransport { _ in .text(500) }, clock: clock))
-      delays.append(clock.sleeps)
-    }
-    #expect(delays[0] == delays[1])
-    #expect(delays[0].count == 2)
   }
 
   struct StatusCase: Sendable {

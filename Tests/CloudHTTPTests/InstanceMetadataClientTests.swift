@@ -15,7 +15,7 @@ struct InstanceMetadataClientTests {
   ) -> InstanceMetadataClient {
     InstanceMetadataClient(
       InstanceMetadataClient.Service(
-        name: "the metadata service", url: "http://192.0.2.1/", lifetimeHeader: "X-Lifetime", tokenHeader: "X-Token",
+        name: "the metadata service", url: "http://192.0.2.1/", tokenHeader: "X-Token",
         tokenRequiredBy: variable, unreachableRemedy: "move into the cloud",
         tokenTimeoutRemedy: "raise the hop limit"),
       provider: "test", in: .test(clock: ImmediateClock(), transport: transport, wallClock: wallClock))
@@ -33,7 +33,7 @@ struct InstanceMetadataClientTests {
     #expect(transport.requests.map(\.method) == ["PUT", "GET", "GET"])
     #expect(transport.requests.map(\.url).dropFirst() == ["http://192.0.2.1/latest/a", "http://192.0.2.1/latest/b"])
     #expect(transport.requests[0].url == "http://192.0.2.1/latest/api/token")
-    #expect(transport.requests[0].header("X-Lifetime") == "21600")
+    #expect(transport.requests[0].header("X-Token-ttl-seconds") == "21600")
     #expect(transport.requests[1].header("X-Token") == "t-1")
     #expect(transport.requests.allSatisfy { $0.bypassesProxy })
     #expect(transport.requests.map(\.timeout) == [.seconds(2), .seconds(15), .seconds(15)])

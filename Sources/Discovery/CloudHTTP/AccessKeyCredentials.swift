@@ -20,56 +20,22 @@ package struct AccessKeyCredentials: Sendable {
 }
 
 extension AccessKeyCredentials {
-  private struct Response: Decodable {
-    let code: String?
-    let message: String?
-    let accessKeyID: String?
-    let secret: String?
-    let token: String?
-    let expiration: String?
-
-    /// AWS and Alibaba Cloud use different names for the secret and the session token.
-    enum CodingKeys: String, CodingKey {
-      case code = "Code"
-      case message = "Message"
-      case accessKeyID = "AccessKeyId"
-      case expiration = "Expiration"
-      case secretAccessKey = "SecretAccessKey"
-      case accessKeySecret = "AccessKeySecret"
-      case token = "Token"
-      case sessionToken = "SessionToken"
-      case securityToken = "SecurityToken"
-    }
-
-    init(from decoder: any Decoder) throws {
-      let fields = try decoder.container(keyedBy: CodingKeys.self)
-      func firstString(_ keys: CodingKeys...) throws -> String? {
-        for key in keys {
-          if let string = try fields.decodeIfPresent(String.self, forKey: key), !string.isEmpty { return string }
-        }
-        return nil
-      }
-      code = try firstString(.code)
-      message = try firstString(.message)
-      accessKeyID = try firstString(.accessKeyID)
-      secret = try firstString(.secretAccessKey, .accessKeySecret)
-      token = try firstString(.token, .sessionToken, .securityToken)
-      expiration = try firstString(.expiration)
-    }
-  }
-
   /// Decodes the JSON from a metadata service, or from a program such as the `credential_process` of an AWS profile.
   ///
   /// Errors quote only the error code and message of the response, because the rest may contain a secret. Their
   /// remedies fit only a metadata service, so a caller that runs a program throws its own error instead.
   package init(json: [UInt8], returnedBy service: String, origin: String, provider: String) throws(DiscoveryError) {
-    guard let response = try? CloudJSON.decode(Response.self, from: json, provider: provider) else {
+    guard let response = try? JSONValue(json), case .object = response else {
       throw DiscoveryError(
-        .badResponse, in: provider, "cannot read the access key from \(service): the response is not valid JSON",
-        remedy: "check the endpoint and any proxy in between")
+        unexpectedResponse: "cannot read the access key from \(service): the response is not valid JSON", in: provider)
     }
-    guard let id = response.accessKeyID, let secret = response.secret, response.code ?? "Success" == "Success" else {
-      let reason = UntrustedText.excerpt(code: response.code, message: response.message)
+    func string(_ keys: String...) -> String? { keys.compactMap { response.string($0) }.first { !$0.isEmpty } }
+    // AWS and Alibaba Cloud use different names for the secret and the session token.
+    let token = string("Token", "SessionToken", "SecurityToken")
+    guard let id = string("AccessKeyId"), let secret = string("SecretAccessKey", "AccessKeySecret"),
+      string("Code") ?? "Success" == "Success"
+    else {
+      let reason = UntrustedText.excerpt(code: string("Code"), message: string("Message"))
       throw DiscoveryError(
         .denied, in: provider,
         "\(service) returned no access key\(reason.isEmpty ? "" : ": \(reason)")",
@@ -77,8 +43,8 @@ extension AccessKeyCredentials {
           + "example EC2")
     }
     self.init(
-      key: AccessKey(id: id, secret: Secret(secret), sessionToken: response.token.map { Secret($0) }),
-      expires: response.expiration.flatMap(RFC3339Date.parse), origin: origin)
+      key: AccessKey(id: id, secret: Secret(secret), sessionToken: token.map { Secret($0) }),
+      expires: string("Expiration").flatMap(RFC3339Date.parse), origin: origin)
   }
 }
 

@@ -56,6 +56,13 @@ public struct Authorization: Sendable {
 }
 
 extension CloudRequest {
+  /// Creates a POST request with a form as its body.
+  package init(url: String, form: [FormField]) {
+    self.init(
+      method: "POST", url: url, headers: [("Content-Type", "application/x-www-form-urlencoded")], body: form.encoded,
+      secrets: form.secrets)
+  }
+
   /// Returns the request with the credentials, if there are any, in a header. Throws if they contain a character that
   /// is invalid there.
   package func authorized(
@@ -97,22 +104,19 @@ extension DiscoveryError {
 package struct FormField: Sendable {
   fileprivate let name: String
   fileprivate let value: Secret
-  fileprivate let isSecret: Bool
-
-  private init(_ name: String, _ value: Secret, isSecret: Bool) {
-    self.name = name
-    self.value = value
-    self.isSecret = isSecret
-  }
+  fileprivate var isSecret: Bool = false
 
   /// Creates a field.
   package init(_ name: String, _ value: String) {
-    self.init(name, Secret(value), isSecret: false)
+    self.name = name
+    self.value = Secret(value)
   }
 
   /// Creates a field with a secret, which is masked in error messages.
   package static func secret(_ name: String, _ value: Secret) -> FormField {
-    FormField(name, value, isSecret: true)
+    var field = FormField(name, value.reveal())
+    field.isSecret = true
+    return field
   }
 }
 

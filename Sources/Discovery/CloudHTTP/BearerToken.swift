@@ -27,14 +27,12 @@ extension BearerToken {
   package init(
     json: [UInt8], from source: String, at now: Date, provider: String
   ) throws(DiscoveryError) {
-    let response = try? CloudJSON.decode(BearerTokenResponse.self, from: json, provider: provider)
-    let lifetime = response?.lifetime(at: now) ?? Self.defaultLifetime
-    guard let response, !response.token.isEmpty, lifetime > 0 else {
-      throw DiscoveryError(
-        .badResponse, in: provider, "the response of \(source) contains no valid access token",
-        remedy: "check the endpoint and any proxy in between")
+    let response = (try? JSONValue(json)) ?? .null
+    let lifetime = Self.lifetime(in: response, at: now) ?? Self.defaultLifetime
+    guard let token = response.string("access_token"), !token.isEmpty, lifetime > 0 else {
+      throw DiscoveryError(unexpectedResponse: "the response of \(source) contains no valid access token", in: provider)
     }
-    self.init(secret: Secret(response.token), expires: now.addingTimeInterval(min(lifetime, Self.maximumLifetime)))
+    self.init(secret: Secret(token), expires: now.addingTimeInterval(min(lifetime, Self.maximumLifetime)))
   }
 }
 
@@ -58,29 +56,13 @@ extension CloudClient {
   }
 }
 
-/// The response of a token endpoint. Some services write numbers as strings, and some write `expires_on` as a date.
-private struct BearerTokenResponse: Decodable {
-  let token: String
-  private let expiresIn: Double?
-  private let expiresOn: Double?
-
-  private enum CodingKeys: String, CodingKey {
-    case token = "access_token"
-    case expiresIn = "expires_in"
-    case expiresOn = "expires_on"
-  }
-
-  init(from decoder: any Decoder) throws {
-    let fields = try decoder.container(keyedBy: CodingKeys.self)
-    token = try fields.decode(String.self, forKey: .token)
-    expiresIn = Self.number(.expiresIn, in: fields)
-    let expiryDate = try? fields.decode(String.self, forKey: .expiresOn)
-    expiresOn = Self.number(.expiresOn, in: fields) ?? expiryDate.flatMap(Self.secondsSince1970)
-  }
-
-  private static func number(_ key: CodingKeys, in fields: KeyedDecodingContainer<CodingKeys>) -> Double? {
-    if let number = try? fields.decode(Double.self, forKey: key) { return number }
-    return (try? fields.decode(String.self, forKey: key)).flatMap { Double($0) }
+extension BearerToken {
+  /// Returns the remaining lifetime in seconds; nil if the response does not contain it. Some services write numbers as
+  /// strings, and some write `expires_on` as a date.
+  private static func lifetime(in response: JSONValue, at now: Date) -> Double? {
+    let end = response["expires_on"]?.text.flatMap { Double($0) ?? secondsSince1970($0) }
+    let lifetime = response["expires_in"]?.text.flatMap { Double($0) } ?? end.map { $0 - now.timeIntervalSince1970 }
+    return lifetime.flatMap { $0.isFinite ? $0 : nil }
   }
 
   /// Converts a date in UTC to seconds since 1970. Managed identities of Azure write `1/16/2031 5:24:12 AM +00:00` on
@@ -95,15 +77,7 @@ private struct BearerTokenResponse: Decodable {
     var hour = numbers[3]
     if text.contains("AM") { hour %= 12 }
     if text.contains("PM") { hour = hour % 12 + 12 }
-    var calendar = Calendar(identifier: .gregorian)
-    calendar.timeZone = .gmt
     let date = DateComponents(year: year, month: month, day: day, hour: hour, minute: numbers[4], second: numbers[5])
-    return calendar.date(from: date)?.timeIntervalSince1970
-  }
-
-  /// Returns the remaining lifetime in seconds; nil if the response does not contain it.
-  func lifetime(at now: Date) -> Double? {
-    let lifetime = expiresIn ?? expiresOn.map { $0 - now.timeIntervalSince1970 }
-    return lifetime.flatMap { $0.isFinite ? $0 : nil }
+    return HTTPDate.calendar.date(from: date)?.timeIntervalSince1970
   }
 }

@@ -32,16 +32,13 @@ extension CloudClient {
   ) async throws(DiscoveryError) -> Value {
     let key = TokenKey(url: url, clientID: clientID, clientSecret: clientSecret, parameters: parameters, tls: tls)
     let tokens = context.cache.value("http.tokens.\(provider)") { ExpiringValues<TokenKey, Secret>(provider: provider) }
-    return try await retryingAfterRefusal { () throws(DiscoveryError) in
+    return try await tokens[key].renewingIfRefused { () throws(DiscoveryError) in
       let token = try await tokens[key].value(now: context.wallClock.now, margin: .seconds(60)) {
         () throws(DiscoveryError) in
         let token = try await requestToken(for: key)
         return (token.secret, token.expires)
       }
       return try await body(.bearer(token))
-    } recover: { _ throws(DiscoveryError) in
-      tokens[key].invalidate()
-      return true
     }
   }
 
@@ -50,10 +47,10 @@ extension CloudClient {
     // Section 2.3.1 of RFC 6749 requires this encoding.
     let credentials = Authorization.basic(
       id: PercentEncoding.encode(key.clientID), key: Secret(PercentEncoding.encode(key.clientSecret.reveal())))
-    let request = try CloudRequest(
-      method: "POST", url: key.url, headers: [("Content-Type", "application/x-www-form-urlencoded")],
-      body: fields.map { FormField($0.key, $0.value) }.encoded, secrets: [key.clientSecret], tls: key.tls
-    ).authorized(by: credentials, provider: provider)
+    var request = try CloudRequest(url: key.url, form: fields.map { FormField($0.key, $0.value) })
+      .authorized(by: credentials, provider: provider)
+    request.secrets.append(key.clientSecret)
+    request.tls = key.tls
     return try await bearerToken {
       request
     } classify: { response in

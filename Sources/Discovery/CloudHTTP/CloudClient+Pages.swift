@@ -33,23 +33,12 @@ extension CloudClient {
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil },
     read: (ListPage<Content>) async throws(DiscoveryError) -> String?
   ) async throws(DiscoveryError) {
-    var pages = PaginationGuard(provider: provider)
     var number = 0
-    var next: String? = firstURL
-    while let url = next {
+    try await PaginationGuard.forEachPage(from: firstURL, provider: provider) { url throws(DiscoveryError) in
       number += 1
-      let page = try await perform { () throws(DiscoveryError) in
-        try CloudRequest(url: url, headers: [("Accept", "application/json")] + headers, tls: tls)
-          .authorized(by: authorization, provider: provider)
-      } classify: {
-        classify($0)
-      } read: { response in
-        let bytes = try await response.body.collect(limit: Self.pageLimit)
-        let content = try CloudJSON.decode(type, from: bytes, provider: provider, rowFilter: context.rowFilter)
-        return ListPage(content: content, number: number, headers: response.headers)
-      }
-      next = try pages.advance(toURL: try await read(page), sameOriginAs: firstURL)
-      if next != nil, await !PageGate.wantsNextPage() { return }
+      let request = try CloudRequest(url: url, headers: [("Accept", "application/json")] + headers, tls: tls)
+        .authorized(by: authorization, provider: provider)
+      return try await read(page(type, number: number, { request }, classify: classify))
     }
   }
 }
@@ -107,6 +96,19 @@ package struct PaginationGuard: Sendable {
       token = try pages.advance(to: try await read(token))
       if token != nil, await !PageGate.wantsNextPage() { return }
     } while token != nil
+  }
+
+  /// Reads a list whose pages link to each other. `read` receives the URL of a page, and returns that of the next one.
+  package static func forEachPage(
+    from firstURL: String, provider: String, read: (String) async throws(DiscoveryError) -> String?
+  ) async throws(DiscoveryError) {
+    var pages = PaginationGuard(provider: provider)
+    var url = firstURL
+    while let next = try pages.advance(toURL: try await read(url), sameOriginAs: firstURL),
+      await PageGate.wantsNextPage()
+    {
+      url = next
+    }
   }
 
   private func error(_ message: String) -> DiscoveryError {

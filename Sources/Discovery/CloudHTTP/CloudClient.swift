@@ -43,9 +43,7 @@ public struct CloudClient: Sendable {
     self.context = context
     self.provider = provider
     self.retries = retries
-    budget = context.cache.value("http.retries.\(provider)") {
-      RetryBudget(jitterSeed: retries.jitterSeed ?? UInt64.random(in: .min ... .max))
-    }
+    budget = context.cache.value("http.retries.\(provider)") { RetryBudget() }
   }
 
   /// Sends a request and reads the response, with retries.
@@ -80,9 +78,9 @@ public struct CloudClient: Sendable {
       case .success(let value): return value
       case .failure(let error, let isTransient):
         let error = context.secrets.mask(error)
-        guard isTransient, attempt < retries.attempts, let delay = delay(after: error, attempt: attempt),
-          budget.takeRetry()
-        else { throw error }
+        guard isTransient, let delay = retries.delay(after: error, attempt: attempt), budget.takeRetry() else {
+          throw error
+        }
         context.logger.debug("\(provider): attempt \(attempt) failed, retrying: \(error.message)")
         do {
           try await context.clock.sleep(for: delay)
@@ -100,9 +98,18 @@ public struct CloudClient: Sendable {
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil },
     remedy: (HTTPTransportError) -> String? = { _ in nil }
   ) async throws(DiscoveryError) -> Value {
+    try await page(type, request, classify: classify, remedy: remedy).content
+  }
+
+  /// Like `json`, but also returns the headers of the response.
+  package func page<Value: Decodable & Sendable>(
+    _ type: Value.Type, number: Int = 1, _ request: () async throws(DiscoveryError) -> CloudRequest,
+    classify: (ErrorResponse) -> ErrorClassification?, remedy: (HTTPTransportError) -> String? = { _ in nil }
+  ) async throws(DiscoveryError) -> ListPage<Value> {
     try await perform(request, classify: classify, remedy: remedy) { response in
-      let bytes: [UInt8] = try await response.body.collect(limit: Self.pageLimit)
-      return try CloudJSON.decode(type, from: bytes, provider: provider, rowFilter: context.rowFilter)
+      let bytes = try await response.body.collect(limit: Self.pageLimit)
+      let content = try CloudJSON.decode(type, from: bytes, provider: provider, rowFilter: context.rowFilter)
+      return ListPage(content: content, number: number, headers: response.headers)
     }
   }
 
@@ -185,17 +192,9 @@ public struct CloudClient: Sendable {
     } catch {
       let reason = (error as? any CustomStringConvertible).map { ": \(UntrustedText.excerpt($0.description))" } ?? ""
       let error = DiscoveryError(
-        .badResponse, in: provider, "cannot read the response of \(displayURL(request))\(reason)",
-        remedy: "check the endpoint and any proxy in between")
+        unexpectedResponse: "cannot read the response of \(displayURL(request))\(reason)", in: provider)
       return .failure(error, isTransient: false)
     }
-  }
-
-  /// Returns the time to wait before the next attempt; nil if the service asks for more time than the policy allows.
-  private func delay(after error: DiscoveryError, attempt: Int) -> Duration? {
-    let jitter = budget.jitter(below: retries.maximumDelay(after: attempt))
-    guard let retryAfter = error.retryAfter else { return jitter }
-    return retryAfter <= retries.retryAfterLimit ? retryAfter + jitter : nil
   }
 
   private func displayURL(_ request: CloudRequest) -> String {

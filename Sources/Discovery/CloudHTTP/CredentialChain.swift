@@ -20,12 +20,20 @@ package struct CredentialChain<Credential: Sendable>: Sendable {
     /// Looks for credentials. Throws if they are invalid.
     package let load: @Sendable (DiscoveryContext) async throws(DiscoveryError) -> Result
 
-    /// Creates a source.
+    /// Creates a source. An error with one of `absenceCodes` means that it has no credentials.
     package init(
-      name: String, load: @escaping @Sendable (DiscoveryContext) async throws(DiscoveryError) -> Result
+      name: String, absenceCodes: [DiscoveryError.Code] = [],
+      load: @escaping @Sendable (DiscoveryContext) async throws(DiscoveryError) -> Result
     ) {
       self.name = name
-      self.load = load
+      self.load = { context throws(DiscoveryError) in
+        do throws(DiscoveryError) {
+          return try await load(context)
+        } catch {
+          guard absenceCodes.contains(error.code) else { throw error }
+          return .absent(reason: error.message)
+        }
+      }
     }
   }
 

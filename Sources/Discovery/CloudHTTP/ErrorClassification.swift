@@ -102,6 +102,11 @@ extension ErrorClassification {
 }
 
 extension DiscoveryError {
+  /// Creates the error for a response that the service itself would not send.
+  package init(unexpectedResponse message: String, in provider: String) {
+    self.init(.badResponse, in: provider, message, remedy: "check the endpoint and any proxy in between")
+  }
+
   /// Creates the error for an error response.
   package init(_ classification: ErrorClassification, for response: ErrorResponse, in provider: String) {
     let usesRetryAfterHeader = classification.isTransient || classification.code == .throttled

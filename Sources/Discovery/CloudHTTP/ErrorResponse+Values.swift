@@ -1,6 +1,6 @@
 import FoundationEssentials
 public import JoinDiscovery
-import JoinPrimitives
+package import JoinPrimitives
 
 extension ErrorResponse {
   /// Longer waits are shortened to this one.
@@ -44,9 +44,12 @@ extension ErrorResponse {
   /// The error codes and messages in a JSON body, for example `unauthorized: unknown token`; nil if it has none under
   /// the usual keys.
   private var jsonMessage: String? {
-    let texts = (try? JSONValue(body))?.errorTexts ?? []
+    let texts = document.errorTexts
     return texts.isEmpty ? nil : texts.joined(separator: ": ")
   }
+
+  /// The body as JSON; null if it is something else.
+  package var document: JSONValue { (try? JSONValue(body)) ?? .null }
 
   /// Decodes the body as JSON; nil if that fails, for example because the response is from a proxy.
   public func json<Body: Decodable>(_ type: Body.Type) -> Body? {
@@ -61,9 +64,7 @@ extension JSONValue {
     case .null, .string, .literal: return []
     case .array(let elements): return elements.flatMap(\.errorTexts)
     case .object(let fields):
-      let texts = ["code", "error", "reason", "message"].compactMap { key -> String? in
-        if case .string(let text) = self[key] { text } else { nil }
-      }
+      let texts = ["code", "error", "reason", "message"].compactMap { string($0) }
       return texts + fields.flatMap(\.value.errorTexts)
     }
   }

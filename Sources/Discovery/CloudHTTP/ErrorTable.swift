@@ -4,7 +4,7 @@ package import JoinDiscovery
 package struct ErrorTable: Sendable {
   /// Error codes with the same meaning and remedy.
   package struct Row: Sendable {
-    fileprivate enum Message: Sendable {
+    fileprivate enum Message: Sendable, Equatable {
       case throttled, unavailable, refused, forbidden, invalid
       case custom(String)
     }
@@ -71,6 +71,14 @@ package struct ErrorTable: Sendable {
     self.rows = rows
   }
 
+  /// Classifies a response by the first code that the table contains, or else by its status.
+  package func classification(
+    of response: ErrorResponse, codes: [String], serviceMessage: String, retryAfter: Duration? = nil
+  ) -> ErrorClassification {
+    classification(of: codes, serviceMessage: serviceMessage, retryAfter: retryAfter)
+      ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
+  }
+
   /// Returns the classification for the first code that the table contains; nil if it contains none. A code such as
   /// `InvalidParameter.TagKey` also matches `InvalidParameter`. `serviceMessage` is the service's own description of
   /// the error.
@@ -92,10 +100,6 @@ package struct ErrorTable: Sendable {
       }
     return ErrorClassification(
       code: row.code, message: "\(message) (\(serviceMessage))", remedy: row.remedy, isTransient: row.isTransient,
-      refusesCredentials: row.message.isCredentialRefusal, retryAfter: retryAfter)
+      refusesCredentials: row.message == .refused, retryAfter: retryAfter)
   }
-}
-
-extension ErrorTable.Row.Message {
-  fileprivate var isCredentialRefusal: Bool { if case .refused = self { true } else { false } }
 }

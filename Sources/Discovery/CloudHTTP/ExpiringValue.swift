@@ -7,20 +7,19 @@ import Synchronization
 /// If several tasks need a new value, one of them refreshes it while the others wait. If a refresh fails, the current
 /// value is used until it expires, unless further refreshes could lock an account.
 package final class ExpiringValue<Value: Sendable>: Sendable {
-  private typealias Waiter = CheckedContinuation<Result<Value, DiscoveryError>?, Never>
+  /// Has the result of a refresh, or no element if the task that refreshes is cancelled.
+  private typealias Outcome = AsyncStream<Result<Value, DiscoveryError>>
 
   private struct State {
     var current: (value: Value, expires: Date?)?
-    var isRefreshing = false
-    /// The tasks that wait for the refresh, by their ID.
-    var waiters: [Int: Waiter] = [:]
-    var lastWaiterID = 0
+    /// The tasks that wait for the refresh; nil if there is no refresh.
+    var waiters: [Outcome.Continuation]?
   }
 
   private enum Step {
     case use(Value)
     case refresh
-    case wait(id: Int)
+    case wait(Outcome)
   }
 
   private let provider: String
@@ -41,8 +40,8 @@ package final class ExpiringValue<Value: Sendable>: Sendable {
       switch nextStep(now: now, margin: margin) {
       case .use(let value): return value
       case .refresh: return try await performRefresh(now: now, refresh)
-      case .wait(let id):
-        if let result = await waitForRefresh(id: id) { return try result.get() }
+      case .wait(let outcome):
+        for await result in outcome { return try result.get() }
         // Without a result, this task tries again, unless it was cancelled.
         if Task.isCancelled {
           throw DiscoveryError(
@@ -57,18 +56,29 @@ package final class ExpiringValue<Value: Sendable>: Sendable {
     state.withLock { $0.current = nil }
   }
 
+  /// Makes a call that uses the value. If the service refuses its credentials, repeats it once with a new value.
+  package func renewingIfRefused<Output>(
+    _ call: () async throws(DiscoveryError) -> Output
+  ) async throws(DiscoveryError) -> Output {
+    try await retryingAfterRefusal(call) { _ in
+      invalidate()
+      return true
+    }
+  }
+
   private func nextStep(now: Date, margin: Duration) -> Step {
     state.withLock { state in
       if let current = state.current {
         let lifetime = current.expires?.timeIntervalSince(now) ?? .infinity
         if lifetime >= margin / .seconds(1) { return .use(current.value) }
       }
-      if !state.isRefreshing {
-        state.isRefreshing = true
+      if state.waiters == nil {
+        state.waiters = []
         return .refresh
       }
-      state.lastWaiterID += 1
-      return .wait(id: state.lastWaiterID)
+      let (outcome, waiter) = Outcome.makeStream()
+      state.waiters?.append(waiter)
+      return .wait(outcome)
     }
   }
 
@@ -98,26 +108,11 @@ package final class ExpiringValue<Value: Sendable>: Sendable {
   private func finishRefresh(_ result: Result<Value, DiscoveryError>?, change: (inout State) -> Void = { _ in }) {
     let waiters = state.withLock { state in
       change(&state)
-      state.isRefreshing = false
-      return exchange(&state.waiters, with: [:]).values
+      return state.waiters.take() ?? []
     }
-    for waiter in waiters { waiter.resume(returning: result) }
-  }
-
-  /// Waits until another task has refreshed the value. Returns nil if this task or the other one was cancelled, or if
-  /// the refresh is already over.
-  private func waitForRefresh(id: Int) async -> Result<Value, DiscoveryError>? {
-    await withTaskCancellationHandler {
-      await withCheckedContinuation { (waiter: Waiter) in
-        let isWaiting = state.withLock { state in
-          guard state.isRefreshing, !Task.isCancelled else { return false }
-          state.waiters[id] = waiter
-          return true
-        }
-        if !isWaiting { waiter.resume(returning: nil) }
-      }
-    } onCancel: {
-      state.withLock { $0.waiters.removeValue(forKey: id) }?.resume(returning: nil)
+    for waiter in waiters {
+      if let result { waiter.yield(result) }
+      waiter.finish()
     }
   }
 }
@@ -149,5 +144,31 @@ package final class ExpiringValues<Key: Hashable & Sendable, Value: Sendable>: S
   /// Removes all values, for example because one of them was refused and others were derived from it.
   package func invalidate() {
     for (_, value) in values.withLock({ $0 }) { value.invalidate() }
+  }
+}
+
+extension DiscoveryProvider {
+  /// Returns a value that all lookups of a session share. `key` is its name within this provider.
+  package static func cached<Value>(_ key: String, in context: DiscoveryContext) -> ExpiringValue<Value> {
+    context.cache.value("\(declaration.name).\(key)") { ExpiringValue(provider: declaration.name) }
+  }
+
+  /// Returns one such value for each identity, which may contain secrets.
+  package static func cached<Identity: Hashable & Sendable, Value>(
+    _ key: String, for identity: Identity, in context: DiscoveryContext
+  ) -> ExpiringValue<Value> {
+    let name = declaration.name
+    let values = context.cache.value("\(name).\(key)") { ExpiringValues<Identity, Value>(provider: name) }
+    return values[identity]
+  }
+
+  /// Returns a value that does not change, such as the region of this machine. A session loads it until it succeeds.
+  package static func constant<Value: Sendable>(
+    _ key: String, in context: DiscoveryContext, load: @Sendable () async throws(DiscoveryError) -> Value
+  ) async throws(DiscoveryError) -> Value {
+    let known: ExpiringValue<Value> = cached(key, in: context)
+    return try await known.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
+      (try await load(), expires: nil)
+    }
   }
 }

@@ -16,9 +16,7 @@ package struct InstanceMetadataClient: Sendable {
     package var name: String
     /// The URL, ending in a slash.
     package var url: String
-    /// The header for the lifetime of a new token, in seconds.
-    package var lifetimeHeader: String
-    /// The header for the token.
+    /// The header for the token. With `-ttl-seconds`, it is the one for the lifetime of a new token.
     package var tokenHeader: String
     /// The environment variable that currently forbids requests without a token; nil if none does.
     package var tokenRequiredBy: String?
@@ -30,12 +28,11 @@ package struct InstanceMetadataClient: Sendable {
 
     /// Creates a description of a metadata service.
     package init(
-      name: String, url: String, lifetimeHeader: String, tokenHeader: String, tokenRequiredBy: String?,
+      name: String, url: String, tokenHeader: String, tokenRequiredBy: String?,
       unreachableRemedy: String, tokenTimeoutRemedy: String
     ) {
       self.name = name
       self.url = url
-      self.lifetimeHeader = lifetimeHeader
       self.tokenHeader = tokenHeader
       self.tokenRequiredBy = tokenRequiredBy
       self.unreachableRemedy = unreachableRemedy
@@ -70,18 +67,11 @@ package struct InstanceMetadataClient: Sendable {
     access = context.cache.value("\(provider).metadata.access.\(service.url)") { ExpiringValue(provider: provider) }
   }
 
-  /// Returns the text at a path; nil if the path does not exist (404).
-  package func text(at path: String) async throws(DiscoveryError) -> String? {
-    try await text(at: path, hasAnswered: false)
-  }
-
-  /// `hasAnswered` is true if an earlier request has shown that the service exists.
-  private func text(at path: String, hasAnswered: Bool) async throws(DiscoveryError) -> String? {
-    try await retryingAfterRefusal { () throws(DiscoveryError) in
+  /// Returns the text at a path; nil if the path does not exist (404). `hasAnswered` is true if an earlier request has
+  /// shown that the service exists.
+  package func text(at path: String, hasAnswered: Bool = false) async throws(DiscoveryError) -> String? {
+    try await access.renewingIfRefused { () throws(DiscoveryError) in
       try await requestText(at: path, hasAnswered: hasAnswered)
-    } recover: { _ in
-      access.invalidate()
-      return true
     }
   }
 
@@ -158,7 +148,7 @@ package struct InstanceMetadataClient: Sendable {
     let now = context.wallClock.now
     // In a container, the response is often lost, and the request without a token should follow soon.
     var request = CloudRequest.metadataProbe(
-      service.url + "latest/api/token", headers: [(service.lifetimeHeader, "\(Self.tokenLifetime)")])
+      service.url + "latest/api/token", headers: [("\(service.tokenHeader)-ttl-seconds", "\(Self.tokenLifetime)")])
     request.method = "PUT"
     let token: String
     do {

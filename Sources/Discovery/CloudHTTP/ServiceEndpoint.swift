@@ -22,11 +22,6 @@ public struct ServiceEndpoint: Sendable, Equatable {
     base = parts.base + "/"
   }
 
-  /// Returns the URL of a path below the base. `path` must already be percent-encoded; this method encodes `query`.
-  package func url(_ path: String, query: [(String, String)]) -> String {
-    query.isEmpty ? base + path : "\(base)\(path)?\(PercentEncoding.query(query))"
-  }
-
   /// Returns the URL of a path below the base.
   ///
   /// - Parameters:
@@ -34,7 +29,7 @@ public struct ServiceEndpoint: Sendable, Equatable {
   ///   - query: The names and values of parameters. This method encodes them, and leaves out those whose value is nil.
   public func url(_ path: String, query: [(String, String?)] = []) -> String {
     let parameters: [(String, String)] = query.compactMap { name, value in value.map { (name, $0) } }
-    return url(path, query: parameters)
+    return parameters.isEmpty ? base + path : "\(base)\(path)?\(PercentEncoding.query(parameters))"
   }
 
   /// Returns a warning if requests send this token to another machine without encryption.
@@ -89,12 +84,12 @@ extension ProviderOption where Value == ServiceEndpoint {
     _ key: String = "endpoint", _ summary: String = "The base URL of the service.", default defaultURL: String? = nil,
     allowsHTTP: Bool = false
   ) -> Self {
-    let spec = OptionSpec(
-      key: key, summary: summary, placeholder: "URL", default: defaultURL,
+    Self(
+      key, summary, placeholder: "URL", default: defaultURL,
       expecting: allowsHTTP
         ? "an http or https URL without user and query"
-        : "an https URL without user and query, or an http URL on localhost")
-    return Self(spec) { text in
+        : "an https URL without user and query, or an http URL on localhost"
+    ) { text in
       // A single word may be a misplaced secret, which must not reach a name server.
       let isHost: Bool = !allowsHTTP && text.prefixMatch(of: /[a-z0-9-]+(\.[a-z0-9-]+)+\.?(:[0-9]+)?(\/|$)/) != nil
       return ServiceEndpoint(isHost ? "https://\(text)" : text, allowsHTTP: allowsHTTP)

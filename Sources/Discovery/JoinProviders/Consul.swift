@@ -67,7 +67,7 @@ enum Consul: DiscoveryProvider {
         guard instance.service.hasTags(tags) else { return .skipped(SkipReason.withoutTag) }
         guard instance.isPassing || !requiresPassing else { return .skipped(notPassing) }
         return instance.service.result(
-          name: instance.node.name, nodeAddress: instance.node.address, isReady: instance.isPassing)
+          name: instance.nodeName, nodeAddress: instance.nodeAddress, isReady: instance.isPassing)
       }
       var page = SeedPage(others, origin: "agent \(agent)", result: result)
       page.rowCount += failing.count
@@ -112,36 +112,19 @@ enum Consul: DiscoveryProvider {
       agentError: response, credentialsRemedy: "use a token with service:read and node:read", location: dataCenter.spec)
   }
 
-  private struct Instance: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case node = "Node"
-      case service = "Service"
-      case checks = "Checks"
-    }
-
-    struct Node: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case name = "Node"
-        case address = "Address"
-      }
-
-      let name: String?
-      let address: String?
-    }
-
-    struct Check: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case status = "Status"
-      }
-
-      let status: String?
-    }
-
-    let node: Node
+  private struct Instance: JSONObject {
+    let nodeName: String?
+    let nodeAddress: String?
     let service: ServiceInstance
-    /// The health checks of the instance and its node.
-    let checks: [Check]?
+    /// Whether all health checks of the instance and its node pass.
+    let isPassing: Bool
 
-    var isPassing: Bool { checks?.allSatisfy { $0.status == "passing" } ?? true }
+    init(_ fields: JSONFields) throws {
+      let node = try fields.requiredObject("Node")
+      nodeName = try node.string("Node")
+      nodeAddress = try node.string("Address")
+      service = try fields.required("Service")
+      isPassing = try fields.objects("Checks").allSatisfy { try $0.string("Status") == "passing" }
+    }
   }
 }

@@ -7,20 +7,10 @@ package import JoinPrimitives
 ///
 /// API: https://developer.hashicorp.com/consul/api-docs/agent
 package struct ConsulAgent: Sendable {
-  private struct Description: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case member = "Member"
-    }
+  private struct Description: JSONObject {
+    let name: String
 
-    struct Member: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case name = "Name"
-      }
-
-      let name: String
-    }
-
-    let member: Member
+    init(_ fields: JSONFields) throws { name = try fields.requiredObject("Member").requiredString("Name") }
   }
 
   private let session: DiscoverySession
@@ -32,7 +22,7 @@ package struct ConsulAgent: Sendable {
   /// Returns the agent's name in the gossip of its datacenter. It needs the permission `agent:read`.
   package func nodeName() async throws(DiscoveryError) -> String {
     try await send("GET", "v1/agent/self") { client, request throws(DiscoveryError) in
-      try await client.json(Description.self) { request }.member.name
+      try await client.json(Description.self) { request }.name
     }
   }
 

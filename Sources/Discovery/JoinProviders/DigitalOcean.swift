@@ -56,7 +56,7 @@ enum DigitalOcean: DiscoveryProvider {
       }
       try await report(seedPage)
       // The link itself leads to api.digitalocean.com, even if `endpoint` is a proxy.
-      return page.content.links?.pages?.next == nil ? nil : pageURL(page.number + 1)
+      return page.content.hasNext ? pageURL(page.number + 1) : nil
     }
   }
 
@@ -81,26 +81,17 @@ enum DigitalOcean: DiscoveryProvider {
 // MARK: - Responses
 
 extension DigitalOcean {
-  private struct Page: Decodable, Sendable {
-    struct Links: Decodable, Sendable {
-      let pages: Pages?
-    }
-
-    struct Pages: Decodable, Sendable {
-      let next: String?
-    }
-
+  private struct Page: JSONObject {
     let droplets: LossyArray<Droplet>
-    let links: Links?
+    let hasNext: Bool
+
+    init(_ fields: JSONFields) throws {
+      droplets = try fields.required("droplets")
+      hasNext = try fields.object("links")?.object("pages")?.string("next") != nil
+    }
   }
 
-  private struct Droplet: Decodable, Sendable {
-    /// The keys of the droplet and of the objects in it.
-    private enum Key: String, CodingKey {
-      case name, status, region, slug, tags, networks, v4, v6, type
-      case address = "ip_address"
-    }
-
+  private struct Droplet: JSONObject {
     let name: String?
     let status: String?
     let region: String?
@@ -109,16 +100,15 @@ extension DigitalOcean {
     private(set) var privateAddresses: [IPAddress] = []
     private(set) var publicAddresses: [IPAddress] = []
 
-    init(from decoder: any Decoder) throws {
-      let fields = try decoder.container(keyedBy: Key.self)
-      name = try fields.string(.name)
-      status = try fields.string(.status)
-      region = try fields.object(.region)?.string(.slug)
-      tags = try fields.strings(.tags).map { $0.lowercased() }
-      guard let networks = try fields.object(.networks) else { return }
-      for network in try networks.objects(.v4) + networks.objects(.v6) {
-        let addresses = IPAddress.all(in: [try network.string(.address)])
-        switch try network.string(.type) {
+    init(_ fields: JSONFields) throws {
+      name = try fields.string("name")
+      status = try fields.string("status")
+      region = try fields.object("region")?.string("slug")
+      tags = try fields.strings("tags").map { $0.lowercased() }
+      guard let networks = try fields.object("networks") else { return }
+      for network in try networks.objects("v4") + networks.objects("v6") {
+        let addresses = IPAddress.all(in: [try network.string("ip_address")])
+        switch try network.string("type") {
         case "private": privateAddresses += addresses
         case "public": publicAddresses += addresses
         default: break

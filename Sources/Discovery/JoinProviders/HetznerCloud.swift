@@ -23,9 +23,8 @@ enum HetznerCloud: DiscoveryProvider {
     "label_selector", #"The labels of the servers, in quotes: label_selector="env=test,role in (a,b)". Default: any."#)
   static let location = ProviderOption.text("location", "The location, for example fsn1. Default: all.")
   static let network = ProviderOption(
-    OptionSpec(
-      key: "network", summary: "The ID of the private network that the address must belong to. Default: any.",
-      placeholder: "ID", expecting: "a numeric ID")
+    "network", "The ID of the private network that the address must belong to. Default: any.", placeholder: "ID",
+    expecting: "a numeric ID"
   ) { Int($0) }
   static let apiToken = ProviderOption.secret("api_token", "An API token of the project. It may be read-only.")
     .required.environment("HCLOUD_TOKEN")
@@ -60,20 +59,19 @@ enum HetznerCloud: DiscoveryProvider {
     ) { page throws(DiscoveryError) in
       let seedPage = SeedPage(page.content.servers, origin: "token from \(options.origin(of: apiToken))") { server in
         guard filter.accepts(tags: server.labels) else { return .skipped(SkipReason.withoutLabel) }
-        let serverLocation = (server.location ?? server.datacenter?.location)?.name
-        guard serverLocation == location ?? serverLocation else { return .skipped(otherLocation) }
+        guard server.location == location ?? server.location else { return .skipped(otherLocation) }
         guard server.status == "running" else { return .skipped(SkipReason.notRunning) }
-        let privateAddresses = server.privateNetworks?.filter { $0.network == options[network] ?? $0.network }.map(\.ip)
+        let privateAddresses = server.privateNetworks.filter { $0.id == options[network] ?? $0.id }.map(\.address)
         let result = filter.result(
           name: server.name, privateAddresses: IPAddress.all(in: privateAddresses),
-          publicAddresses: IPAddress.all(in: server.publicNetwork?.addresses))
-        if case .skipped = result, privateAddresses?.isEmpty == true, server.privateNetworks?.isEmpty == false {
+          publicAddresses: server.publicAddresses)
+        if case .skipped = result, privateAddresses.isEmpty, !server.privateNetworks.isEmpty {
           return .skipped(SkipReason.otherNetwork)
         }
         return result
       }
       try await report(seedPage)
-      return page.content.meta?["pagination"]?.nextPage.map(pageURL)
+      return page.content.next.map(pageURL)
     }
   }
 
@@ -92,54 +90,36 @@ enum HetznerCloud: DiscoveryProvider {
     return classification
   }
 
-  private struct Page: Decodable, Sendable {
-    struct Pagination: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case nextPage = "next_page"
-      }
-
-      let nextPage: Int?
-    }
-
+  private struct Page: JSONObject {
     let servers: LossyArray<Server>
-    let meta: [String: Pagination]?
+    let next: Int?
+
+    init(_ fields: JSONFields) throws {
+      servers = try fields.required("servers")
+      next = try fields.object("meta")?.object("pagination")?.int("next_page")
+    }
   }
 
-  private struct Server: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case name, status, labels, location, datacenter
-      case publicNetwork = "public_net"
-      case privateNetworks = "private_net"
-    }
-
-    struct Location: Decodable, Sendable {
-      let name: String
-    }
-
-    struct DataCenter: Decodable, Sendable {
-      let location: Location
-    }
-
-    struct PublicNetwork: Decodable, Sendable {
-      let ipv4: Address?
-      let ipv6: Address?
-
-      /// The IPv4 address, and the first address of the IPv6 network, which is that of the server by default.
-      var addresses: [String?] { [ipv4?.ip, ipv6?.ip.replacing("::/64", with: "::1")] }
-    }
-
-    struct Address: Decodable, Sendable {
-      let ip: String
-      let network: Int?
-    }
-
+  private struct Server: JSONObject {
     let name: String
     let status: String
     let labels: [String: String]?
-    let location: Location?
-    /// The object that contained the location before July 2026.
-    let datacenter: DataCenter?
-    let publicNetwork: PublicNetwork?
-    let privateNetworks: [Address]?
+    let location: String?
+    let publicAddresses: [IPAddress]
+    let privateNetworks: [(id: Int?, address: String)]
+
+    init(_ fields: JSONFields) throws {
+      name = try fields.requiredString("name")
+      status = try fields.requiredString("status")
+      labels = try fields.dictionary("labels")
+      // Before July 2026, `datacenter` contained the location.
+      location = try (fields.object("location") ?? fields.object("datacenter")?.requiredObject("location"))?
+        .requiredString("name")
+      privateNetworks = try fields.objects("private_net").map { (try $0.int("network"), try $0.requiredString("ip")) }
+      let network = try fields.object("public_net")
+      // By default, a server has the first address of its IPv6 network.
+      let ipv6 = try network?.object("ipv6")?.requiredString("ip").replacing("::/64", with: "::1")
+      publicAddresses = IPAddress.all(in: [try network?.object("ipv4")?.requiredString("ip"), ipv6])
+    }
   }
 }

@@ -26,10 +26,8 @@ enum Linode: DiscoveryProvider {
     .required.environment("LINODE_TOKEN")
   static let addressType: ProviderOption<AddressType> = {
     let common = ProviderOption<AddressType>.addressType
-    var spec: OptionSpec = common.spec
-    spec.choices.append(vpcAddressType)
-    spec.expectation = "one of \(spec.choices.joined(separator: ", "))"
-    return ProviderOption(spec) { $0 == vpcAddressType ? .privateV4 : common.parse($0) }
+    return ProviderOption<AddressType>(common.spec) { $0 == vpcAddressType ? .privateV4 : common.parse($0) }
+      .choosing(from: common.spec.choices + [vpcAddressType])
   }()
   static let vpc = ProviderOption.flag(
     "vpc", "Whether to prefer addresses in VPCs to other private ones. Then the token also needs ips:read_only.")
@@ -94,7 +92,7 @@ enum Linode: DiscoveryProvider {
     func pageURL(_ number: Int) -> String {
       endpoint.url("\(version)/\(path)", query: [("page_size", "500"), ("page", "\(number)")])
     }
-    let filter = String(decoding: try CloudJSON.encode(conditions, provider: declaration.name), as: UTF8.self)
+    let filter = JSONValue.object(conditions.map { ($0.key, .string($0.value)) }).compactText
     try await CloudClient(context, provider: declaration.name).pages(
       of: Page<Row>.self, from: pageURL(1), headers: [("X-Filter", filter)],
       authorizedBy: .bearer(try options.require(apiToken)),

@@ -75,37 +75,30 @@ enum Packet: DiscoveryProvider {
       number += 1
       let request = try CloudRequest(url: pageURL(number), headers: [("Accept", "application/json")])
         .authorized(by: authorization, provider: declaration.name)
-      let page = try await self.page(for: request, from: client, isPublicService: isPublicService)
+      // Only a failure that shows the end of the public service gets the remedy for that.
+      let page = try await client.json(Page.self) { () -> CloudRequest in
+        request
+      } classify: { response in
+        var classification = classify(response)
+        if isPublicService, [404, 410].contains(response.status) { classification.remedy = shutdownRemedy }
+        return classification
+      } remedy: { error in
+        let isGone = error.isMissingName || error.code == .refused && error.cause != .noRoute
+        return isPublicService && isGone ? shutdownRemedy : nil
+      }
       let origin = "project \(project), token from \(options.origin(of: authToken))"
       let seedPage = SeedPage(page.devices, origin: origin) { device in
-        guard tags.map(device.hasAny) ?? true, filter.accepts(tags: device.tags) else {
+        guard tags?.contains(where: device.tags.contains) ?? true, filter.accepts(tags: device.tags) else {
           return .skipped(SkipReason.withoutTag)
         }
-        if let facilities, !facilities.contains(device.facility?.code ?? "") { return .skipped(otherFacility) }
-        if let metros, !metros.contains(device.metro?.code ?? "") { return .skipped(otherMetro) }
+        if let facilities, !facilities.contains(device.facility) { return .skipped(otherFacility) }
+        if let metros, !metros.contains(device.metro) { return .skipped(otherMetro) }
         guard device.state == "active" else { return .skipped(SkipReason.notRunning) }
         return filter.result(
-          name: device.hostname, privateAddresses: device.addresses(arePublic: false),
-          publicAddresses: device.addresses(arePublic: true))
+          name: device.hostname, privateAddresses: device.privateAddresses, publicAddresses: device.publicAddresses)
       }
       try await report(seedPage)
-      return page.meta?.hasNext == true ? "\(number + 1)" : nil
-    }
-  }
-
-  /// Requests a page. Only a failure that shows the end of the public service gets the remedy for that.
-  private static func page(
-    for request: CloudRequest, from client: CloudClient, isPublicService: Bool
-  ) async throws(DiscoveryError) -> Page {
-    try await client.json(Page.self) { () -> CloudRequest in
-      request
-    } classify: { response in
-      var classification = classify(response)
-      if isPublicService, [404, 410].contains(response.status) { classification.remedy = shutdownRemedy }
-      return classification
-    } remedy: { error in
-      let isGone = error.isMissingName || error.code == .refused && error.cause != .noRoute
-      return isPublicService && isGone ? shutdownRemedy : nil
+      return page.hasNext ? "\(number + 1)" : nil
     }
   }
 
@@ -114,12 +107,9 @@ enum Packet: DiscoveryProvider {
   /// The header `X-RateLimit-Reset` is ignored, because it may be later than the next allowed request. Packet's Go
   /// client does not wait for it either.
   static func classify(_ response: ErrorResponse) -> ErrorClassification {
-    struct Body: Decodable {
-      let errors: [String]?
-      let error: String?
-    }
-    let body = response.json(Body.self)
-    let message = ((body?.errors ?? []) + [body?.error].compactMap(\.self)).joined(separator: "; ")
+    let body = response.document
+    let errors = (body["errors"]?.elements ?? []).map { $0.string() } + [body.string("error")]
+    let message = errors.compactMap(\.self).joined(separator: "; ")
     var classification = ErrorClassification(
       statusOf: response, serviceMessage: message.isEmpty ? nil : UntrustedText.excerpt(message))
     switch response.status {
@@ -143,67 +133,41 @@ enum Packet: DiscoveryProvider {
 // MARK: - Responses
 
 extension Packet {
-  private struct Page: Decodable, Sendable {
-    struct Meta: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case current = "current_page"
-        case last = "last_page"
-        case next
-      }
-
-      struct Link: Decodable, Sendable {
-        let href: String?
-      }
-
-      let current: Int?
-      let last: Int?
-      let next: Link?
-
-      var hasNext: Bool { next?.href != nil || (current ?? 1) < (last ?? 1) }
-    }
-
+  private struct Page: JSONObject {
     let devices: LossyArray<Device>
-    let meta: Meta?
+    let hasNext: Bool
+
+    init(_ fields: JSONFields) throws {
+      devices = try fields.required("devices")
+      let meta = try fields.object("meta")
+      let current = try meta?.int("current_page") ?? 1
+      let last = try meta?.int("last_page") ?? 1
+      hasNext = try meta?.object("next")?.string("href") != nil || current < last
+    }
   }
 
-  private struct Device: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case hostname, state, tags, facility, metro
-      case addresses = "ip_addresses"
-    }
-
-    struct Location: Decodable, Sendable {
-      let code: String?
-    }
-
-    struct Address: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case address
-        case isPublic = "public"
-        case isManagement = "management"
-      }
-
-      let address: String?
-      let isPublic: Bool?
-      /// False for an elastic address, which can move to another device.
-      let isManagement: Bool?
-    }
-
+  private struct Device: JSONObject {
     let hostname: String?
     let state: String?
-    let tags: [String]?
-    let facility: Location?
-    let metro: Location?
-    let addresses: [Address]?
+    let tags: [String]
+    let facility: String
+    let metro: String
+    let privateAddresses: [IPAddress]
+    let publicAddresses: [IPAddress]
 
-    /// Returns whether the device has at least one of the tags.
-    func hasAny(of tags: [String]) -> Bool { !Set(tags).isDisjoint(with: self.tags ?? []) }
-
-    /// Returns the public or private addresses. Management addresses are first, because they stay with the device.
-    func addresses(arePublic: Bool) -> [IPAddress] {
-      let matching = addresses?.filter { $0.isPublic == arePublic } ?? []
-      let ordered = matching.filter { $0.isManagement == true } + matching.filter { $0.isManagement != true }
-      return IPAddress.all(in: ordered.map(\.address))
+    init(_ fields: JSONFields) throws {
+      hostname = try fields.string("hostname")
+      state = try fields.string("state")
+      tags = try fields.strings("tags")
+      facility = try fields.object("facility")?.string("code") ?? ""
+      metro = try fields.object("metro")?.string("code") ?? ""
+      // Management addresses stay with the device, whereas elastic ones can move to another.
+      let all = try fields.objects("ip_addresses").movingToFront { try $0.bool("management") == true }
+      func addresses(arePublic: Bool) throws -> [IPAddress] {
+        IPAddress.all(in: try all.filter { try $0.bool("public") == arePublic }.map { try $0.string("address") })
+      }
+      privateAddresses = try addresses(arePublic: false)
+      publicAddresses = try addresses(arePublic: true)
     }
   }
 }

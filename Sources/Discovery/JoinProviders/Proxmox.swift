@@ -86,16 +86,10 @@ extension Proxmox {
     }
 
     private struct AgentResponse: Decodable, Sendable {
-      private enum CodingKeys: CodingKey {
-        case result
-      }
-
       /// The network interfaces; nil if the guest agent returned an error instead.
       let interfaces: [Interface]?
 
-      init(from decoder: any Decoder) throws {
-        interfaces = try? decoder.container(keyedBy: CodingKeys.self).decode([Interface].self, forKey: .result)
-      }
+      init(from decoder: any Decoder) { interfaces = try? JSONFields(from: decoder).value("result") }
     }
 
     private let client: CloudClient
@@ -109,21 +103,18 @@ extension Proxmox {
     }
 
     func get<Value: Decodable & Sendable>(
-      _ type: Value.Type, at path: String, query: [(String, String)] = []
+      _ type: Value.Type, at path: String, query: [(String, String?)] = []
     ) async throws(DiscoveryError) -> Value {
-      try await client.json(Response<Value>.self) { () throws(DiscoveryError) in
-        try CloudRequest(
-          url: endpoint.url("api2/json/\(path)", query: query), headers: [("Accept", "application/json")]
-        ).authorized(by: authorization, provider: declaration.name)
-      } classify: {
-        classify($0)
-      }.data
+      let request = CloudRequest(
+        url: endpoint.url("api2/json/\(path)", query: query), headers: [("Accept", "application/json")])
+      return try await client.json(Response<Value>.self, from: request, authorizedBy: authorization, classify: classify)
+        .data
     }
 
     /// Returns the addresses that other machines may be able to reach; nil if the guest agent of a virtual machine
     /// returned an error.
     func addresses(of machine: Machine, includingTunnels: Bool) async throws(DiscoveryError) -> [IPAddress]? {
-      let path = "nodes/\(PercentEncoding.encode(machine.node))/\(PercentEncoding.encode(machine.type))/\(machine.id)"
+      let path = "nodes/\(PercentEncoding.encode(machine.node))/\(PercentEncoding.encode(machine.type))/\(machine.vmid)"
       let interfaces: [Interface]?
       if machine.type == "lxc" {
         // The list is null if the container has just been stopped.
@@ -149,14 +140,12 @@ extension Proxmox {
 
   /// Returns why a machine is skipped if the error response is about this machine or its node; nil for other errors.
   private static func skipReason(for response: ErrorResponse) -> String? {
-    struct Body: Decodable {
-      let message: String?
-    }
     // The node that received the request uses these statuses if it cannot reach the node of the machine.
     if (595...599).contains(response.status) { return unreachableNode }
-    guard response.status == 500, let body = response.json(Body.self) else { return nil }
+    let body = response.document
+    guard response.status == 500, case .object = body else { return nil }
     // Old versions of Proxmox VE send the message only in the status line.
-    guard let message = body.message else { return unexplainedError }
+    guard let message = body.string("message") else { return unexplainedError }
     if message.contains("No QEMU guest agent configured") { return disabledAgent }
     // `QEMU guest agent is not running`, or `VM 100 qmp command 'guest-network-get-interfaces' failed - got timeout`.
     if message.contains("guest") { return silentAgent }
@@ -169,12 +158,7 @@ extension Proxmox {
 
 extension Proxmox {
   private struct Machine: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case id = "vmid"
-      case type, node, name, status, tags
-    }
-
-    let id: Int
+    let vmid: Int
     /// `qemu` for a virtual machine, `lxc` for a container.
     let type: String
     let node: String
@@ -193,29 +177,16 @@ extension Proxmox {
     }
   }
 
-  private struct Interface: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case name, inet, inet6
-      case ipAddresses = "ip-addresses"
-    }
-
-    struct Address: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case text = "ip-address"
-      }
-
-      let text: String?
-    }
-
-    let name: String?
-    let ipAddresses: [Address]?
-    /// An address with its prefix length. Before version 8.4, containers have only this property and `inet6`.
-    let inet: String?
-    let inet6: String?
-
+  private struct Interface: JSONObject {
     /// The kind of the interface, if software in the machine has created it.
-    var kind: VirtualInterface? { name.flatMap(VirtualInterface.init) }
+    let kind: VirtualInterface?
+    let addresses: [IPAddress]
 
-    var addresses: [IPAddress] { IPAddress.all(in: ipAddresses?.map(\.text) ?? [inet, inet6]) }
+    init(_ fields: JSONFields) throws {
+      kind = try fields.string("name").flatMap(VirtualInterface.init)
+      let listed = try fields.objects("ip-addresses").map { try $0.string("ip-address") }
+      // Before version 8.4, containers have only `inet` and `inet6`.
+      addresses = IPAddress.all(in: try listed.isEmpty ? [fields.string("inet"), fields.string("inet6")] : listed)
+    }
   }
 }

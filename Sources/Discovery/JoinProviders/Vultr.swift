@@ -82,7 +82,7 @@ extension Vultr {
         let addresses: [String: [String?]] = Dictionary(lists) { first, _ in first }
         try await report(
           SeedPage(page.content.instances, origin: origin) { result(for: $0, inVPCs: addresses[$0.id ?? ""] ?? []) })
-        let cursor = page.content.meta.links.next
+        let cursor = page.content.cursor
         return cursor.isEmpty ? nil : pageURL(cursor: cursor)
       }
       if let failure { throw failure }
@@ -102,7 +102,7 @@ extension Vultr {
       let url: String = endpoint.url("instances/\(PercentEncoding.encode(id))/vpcs", query: [("per_page", "500")])
       let request = CloudRequest(url: url, headers: [("Accept", "application/json")])
       return try await client.json(VPCList.self, from: request, authorizedBy: authorization, classify: classify)
-        .vpcs?.map(\.address) ?? []
+        .addresses
     }
 
     private func skipReason(for instance: Instance) -> String? {
@@ -133,30 +133,21 @@ extension Vultr {
 // MARK: - Responses
 
 extension Vultr {
-  private struct VPCList: Decodable, Sendable {
-    struct VPC: Decodable, Sendable {
-      private enum CodingKeys: String, CodingKey {
-        case address = "ip_address"
-      }
+  private struct VPCList: JSONObject {
+    let addresses: [String?]
 
-      let address: String?
-    }
-
-    let vpcs: [VPC]?
+    init(_ fields: JSONFields) throws { addresses = try fields.objects("vpcs").map { try $0.string("ip_address") } }
   }
 
-  private struct Page: Decodable, Sendable {
-    struct Meta: Decodable, Sendable {
-      let links: Links
-    }
-
-    struct Links: Decodable, Sendable {
-      /// The cursor of the next page; empty on the last page.
-      let next: String
-    }
-
+  private struct Page: JSONObject {
     let instances: LossyArray<Instance>
-    let meta: Meta
+    /// The cursor of the next page; empty on the last page.
+    let cursor: String
+
+    init(_ fields: JSONFields) throws {
+      instances = try fields.required("instances")
+      cursor = try fields.requiredObject("meta").requiredObject("links").requiredString("next")
+    }
   }
 
   private struct Instance: Decodable, Sendable {

@@ -11,11 +11,11 @@ struct JSONWebTokenTests {
   func example() throws {
     let token = try JSONWebToken.sign(
       [
-        ("iss", .text("dk@example-project.iam.gserviceaccount.com")),
-        ("scope", .text("https://www.googleapis.com/auth/compute.readonly")),
-        ("aud", .text("https://oauth2.googleapis.com/token")), ("exp", .number(1_795_521_590)),
-        ("iat", .number(1_795_517_990)),
-      ], header: [("kid", .text("0123456789abcdef0123456789abcdef01234567"))], by: .rs256,
+        ("iss", .string("dk@example-project.iam.gserviceaccount.com")),
+        ("scope", .string("https://www.googleapis.com/auth/compute.readonly")),
+        ("aud", .string("https://oauth2.googleapis.com/token")), ("exp", 1_795_521_590),
+        ("iat", 1_795_517_990),
+      ], header: [("kid", .string("0123456789abcdef0123456789abcdef01234567"))], by: .rs256,
       with: SigningFixture.key("jwt-key.pem"))
     #expect(token.reveal() + "\n" == (try SigningFixture.text("jwt.txt")))
     #expect("\(token)" == "<secret>")
@@ -38,7 +38,7 @@ struct JSONWebTokenTests {
   func specialCharacters() throws {
     let text = "a\"b\\c\nd\u{1}é😀/"
     let token = try JSONWebToken.sign(
-      [("sub", .text(text)), ("aud", .list([text, ""]))], by: .ps256, with: SigningFixture.key("jwt-key.pem"))
+      [("sub", .string(text)), ("aud", [.string(text), ""])], by: .ps256, with: SigningFixture.key("jwt-key.pem"))
     #expect(
       try JSONDecoder().decode(Claims.self, from: part(1, of: token.reveal())) == Claims(sub: text, aud: [text, ""]))
     #expect(String(decoding: try part(0, of: token.reveal()), as: UTF8.self) == #"{"alg":"PS256","typ":"JWT"}"#)
@@ -47,7 +47,7 @@ struct JSONWebTokenTests {
   @Test("An RSA-PSS signature is valid only for its own token")
   func rsaPSS() throws {
     let token = try JSONWebToken.sign(
-      [("sub", .text("a"))], by: .ps256, with: SigningFixture.key("jwt-key.pem")
+      [("sub", .string("a"))], by: .ps256, with: SigningFixture.key("jwt-key.pem")
     ).reveal()
     let signature = Array(try part(2, of: token))
     let signedPart = Array(token.utf8.prefix(upTo: try #require(token.lastIndex(of: "."))))

@@ -4,65 +4,31 @@ package import JoinPrimitives
 
 /// Creates signed JSON web tokens (RFC 7519), which clients exchange for access tokens.
 package enum JSONWebToken {
-  /// A value in the header or the claims.
-  package enum Value: Sendable, Hashable {
-    /// A string.
-    case text(String)
-    /// An integer. Dates are seconds since 1970.
-    case number(Int)
-    /// A list of strings.
-    case list([String])
-  }
-
   /// The signature algorithm.
   package enum Algorithm: String, Sendable, Hashable {
     /// RSASSA-PKCS1-v1_5 with SHA-256.
     case rs256 = "RS256"
     /// RSASSA-PSS with SHA-256.
     case ps256 = "PS256"
-
-    var signatureAlgorithm: SignatureAlgorithm {
-      switch self {
-      case .rs256: .rsaPKCS1(.sha256)
-      case .ps256: .rsaPSS(.sha256)
-      }
-    }
   }
 
   /// Returns a signed token with these claims. `header` contains the fields in addition to `alg` and `typ`, for example
   /// `kid`.
   package static func sign(
-    _ claims: [(name: String, value: Value)], header: [(name: String, value: Value)] = [], by algorithm: Algorithm,
+    _ claims: [(name: String, value: JSONValue)], header: [(name: String, value: JSONValue)] = [],
+    by algorithm: Algorithm,
     with key: PrivateKey
   ) throws(KeyError) -> Secret {
-    let header = json([("alg", .text(algorithm.rawValue)), ("typ", .text("JWT"))] + header)
+    let header = json([("alg", .string(algorithm.rawValue)), ("typ", .string("JWT"))] + header)
     let signedPart = [header, json(claims)].map { Base64.encodeURLSafe(Array($0.utf8)) }.joined(separator: ".")
-    let signature = try key.signature(of: Array(signedPart.utf8), by: algorithm.signatureAlgorithm)
+    let signature = try key.signature(
+      of: Array(signedPart.utf8), by: algorithm == .rs256 ? .rsaPKCS1(.sha256) : .rsaPSS(.sha256))
     return Secret("\(signedPart).\(Base64.encodeURLSafe(signature))")
   }
 
-  private static func json(_ fields: [(name: String, value: Value)]) -> String {
-    "{" + fields.map { "\(quoted($0.name)):\(json($0.value))" }.joined(separator: ",") + "}"
-  }
-
-  private static func json(_ value: Value) -> String {
-    switch value {
-    case .text(let text): quoted(text)
-    case .number(let number): "\(number)"
-    case .list(let texts): "[" + texts.map(quoted).joined(separator: ",") + "]"
-    }
-  }
-
-  private static func quoted(_ text: String) -> String {
-    var quoted = "\""
-    for scalar in text.unicodeScalars {
-      switch scalar {
-      case "\"", "\\": quoted += "\\\(scalar)"
-      case _ where scalar.value < 0x20: quoted += "\\u00\(Hex.encode([UInt8(scalar.value)]))"
-      default: quoted.unicodeScalars.append(scalar)
-      }
-    }
-    return quoted + "\""
+  /// Returns an object with the fields in their order.
+  private static func json(_ fields: [(name: String, value: JSONValue)]) -> String {
+    "{" + fields.map { "\($0.name.jsonString):\($0.value.compactText)" }.joined(separator: ",") + "}"
   }
 }
 

@@ -2,7 +2,7 @@ import FoundationEssentials
 package import JoinDiscovery
 import JoinPrimitives
 
-/// Decodes and encodes JSON, with errors for the operator.
+/// Decodes JSON, with errors for the operator.
 package enum CloudJSON {
   /// Decodes a response. Errors name the key that is missing or invalid. The decoded type may throw a
   /// `DiscoveryError` itself, if the response reports an error. Its rows get `rowFilter` from their decoder.
@@ -21,21 +21,7 @@ package enum CloudJSON {
     } catch is CancellationError {
       throw DiscoveryError(HTTPTransportError(.cancelled, "decoding the response was cancelled"), in: provider)
     } catch {
-      throw DiscoveryError(
-        .badResponse, in: provider, "\(message(for: error, in: bytes))\(excerpt(of: bytes))",
-        remedy: "check the endpoint and any proxy in between")
-    }
-  }
-
-  /// Encodes the body of a request with sorted keys, so that equal values give equal bytes.
-  package static func encode(_ value: some Encodable, provider: String) throws(DiscoveryError) -> [UInt8] {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    do {
-      return Array(try encoder.encode(value))
-    } catch {
-      throw DiscoveryError(
-        .configuration, in: provider, "cannot encode the request as JSON", remedy: "report this as a bug")
+      throw DiscoveryError(unexpectedResponse: "\(message(for: error, in: bytes))\(excerpt(of: bytes))", in: provider)
     }
   }
 

@@ -1,5 +1,5 @@
 import FoundationEssentials
-import JoinPrimitives
+package import JoinPrimitives
 
 extension JSONValue {
   /// The depth from which values are read as null. The decoder tells the type of a value only by errors for the wrong
@@ -70,4 +70,36 @@ extension JSONValue {
       return "\u{FFFD}"
     }
   }
+}
+
+extension JSONValue {
+  /// The text of a string, number or Boolean; nil for any other value.
+  package var text: String? {
+    switch self {
+    case .string(let text), .literal(let text): text
+    case .null, .array, .object: nil
+    }
+  }
+
+  /// The keys and values of an object; empty for any other value.
+  package var fields: [(key: String, value: JSONValue)] { if case .object(let fields) = self { fields } else { [] } }
+
+  /// The elements of an array; empty for any other value.
+  package var elements: [JSONValue] { if case .array(let elements) = self { elements } else { [] } }
+
+  /// Returns the string to which some keys lead; nil if there is none, or another type of value.
+  package func string(_ keys: String...) -> String? {
+    let value: JSONValue? = keys.reduce(Optional(self)) { $0?[$1] }
+    return if case .string(let text)? = value { text } else { nil }
+  }
+
+  /// The value as the body of a request.
+  package var bytes: [UInt8] { Array(compactText.utf8) }
+
+  /// Returns an object with the fields that have a value.
+  package static func omittingNil(_ fields: KeyValuePairs<String, JSONValue?>) -> JSONValue {
+    .object(fields.compactMap { key, value in value.map { (key, $0) } })
+  }
+
+  package static func strings(_ texts: [String]) -> JSONValue { .array(texts.map(JSONValue.string)) }
 }

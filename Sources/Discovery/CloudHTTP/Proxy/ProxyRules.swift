@@ -69,25 +69,18 @@ enum NoProxyEntry: Sendable, Equatable {
     if text.isEmpty { return nil }
     if text == "*" {
       self = .everything
-      return
-    }
-    if text.contains("/") {
-      guard let subnet = Subnet(text) else { return nil }
+    } else if let subnet = text.contains("/") ? Subnet(text) : nil {
       self = .subnet(subnet)
-      return
-    }
-    if let address = IPAddress(text) {
+    } else if let address = IPAddress(text) {
       self = .address(address, port: nil)
-      return
+    } else {
+      guard let (host, port) = URLParts.parseHostAndPort(text[...]) else { return nil }
+      let name: String = host.dropFirst(host.hasPrefix("*.") ? 1 : 0).withoutFinalDot
+      let includesDomain = !name.hasPrefix(".")
+      self =
+        IPAddress(host).map { .address($0, port: port) }
+        ?? .domain(suffix: includesDomain ? ".\(name)" : name, includesDomain: includesDomain, port: port)
     }
-    guard let (host, port) = URLParts.parseHostAndPort(text[...]) else { return nil }
-    if let address = IPAddress(host) {
-      self = .address(address, port: port)
-      return
-    }
-    let name: String = host.dropFirst(host.hasPrefix("*.") ? 1 : 0).withoutFinalDot
-    let includesDomain = !name.hasPrefix(".")
-    self = .domain(suffix: includesDomain ? ".\(name)" : name, includesDomain: includesDomain, port: port)
   }
 
   /// Returns whether the entry applies to a host, which must be lowercase.

@@ -96,10 +96,12 @@ package final class CurlTransport: HTTPTransport {
   /// Sends a request, and waits for the head of the response.
   private func exchange(on route: Route) async throws(HTTPTransportError) -> HTTPResponse {
     guard let turn = await Self.turns.take(), !Task.isCancelled else { throw route.cancellationError }
-    let (events, exchange) = Exchange.make(on: route, turn: turn, wake: loop.wake)
+    let (events, input) = AsyncStream.makeStream(of: Exchange.Event.self)
+    let exchange = Exchange(on: route, events: input, turn: turn, wake: loop.wake)
     PendingRequests.current?.add { [weak exchange] in exchange?.awaited }
     try loop.start(exchange)
-    var response: HTTPResponse = try await ResponseReader(events, of: exchange, keeping: self).response()
+    var response: HTTPResponse = try await ResponseReader(events: events, exchange: exchange, transport: self)
+      .response()
     if let proxy = route.forwarder {
       try proxy.check(response, of: route.host)
       response.proxy = (proxy.address, proxy.basicCredentials)

@@ -30,28 +30,19 @@ final class Exchange: Sendable {
   private let wake: @Sendable () -> Void
   private let state: Mutex<State>
 
-  private init(
-    route: Route, events: AsyncStream<Event>.Continuation, turn: Turns.Turn, wake: @escaping @Sendable () -> Void
-  ) {
+  /// Creates an exchange. It is abandoned when its events are released, or when a task that awaits one is cancelled.
+  /// `wake` makes the thread of libcurl look at it again.
+  init(on route: Route, events: AsyncStream<Event>.Continuation, turn: Turns.Turn, wake: @escaping @Sendable () -> Void)
+  {
     self.route = route
     self.events = events
     self.wake = wake
     state = Mutex(State(turn: turn))
-  }
-
-  /// Creates an exchange. It is abandoned when its events are released, or when a task that awaits one is cancelled.
-  /// `wake` makes the thread of libcurl look at it again.
-  static func make(
-    on route: Route, turn: Turns.Turn, wake: @escaping @Sendable () -> Void
-  ) -> (events: AsyncStream<Event>, exchange: Exchange) {
-    let (events, input) = AsyncStream.makeStream(of: Event.self)
-    let exchange = Exchange(route: route, events: input, turn: turn, wake: wake)
-    input.onTermination = { [weak exchange] reason in
+    events.onTermination = { [weak self] reason in
       guard reason == .cancelled else { return }
-      exchange?.state.withLock { $0.isAbandoned = true }
+      self?.state.withLock { $0.isAbandoned = true }
       wake()
     }
-    return (events, exchange)
   }
 
   var isAbandoned: Bool { state.withLock { $0.isAbandoned } }

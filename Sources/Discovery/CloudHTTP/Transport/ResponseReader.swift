@@ -4,16 +4,10 @@ import LocalSystem
 
 /// Makes a response of the events of an exchange. Its body is decompressed, and ends at the limit of the request.
 struct ResponseReader: Sendable {
-  private let events: AsyncStream<Exchange.Event>
-  private let exchange: Exchange
+  let events: AsyncStream<Exchange.Event>
+  let exchange: Exchange
   /// A transport closes its connections when it is released.
-  private let transport: CurlTransport
-
-  init(_ events: AsyncStream<Exchange.Event>, of exchange: Exchange, keeping transport: CurlTransport) {
-    self.events = events
-    self.exchange = exchange
-    self.transport = transport
-  }
+  let transport: CurlTransport
 
   /// Waits for the status and headers.
   func response() async throws(HTTPTransportError) -> HTTPResponse {

@@ -42,11 +42,7 @@ package struct HTTPBody: AsyncSequence, Sendable {
   package init(_ bytes: [UInt8]) {
     makeReader = {
       var unread: [UInt8]? = bytes.isEmpty ? nil : bytes
-      return {
-        let chunk = unread
-        unread = nil
-        return chunk
-      }
+      return { unread.take() }
     }
   }
 
@@ -163,7 +159,7 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
   /// The kind of error.
   package let code: Code
   /// The exact cause; nil if the code says enough.
-  package private(set) var cause: Cause?
+  package let cause: Cause?
   /// The failure and its cause, without secrets and query strings.
   package let message: String
 
@@ -176,15 +172,10 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
   }
 
   /// Creates an error.
-  package init(_ code: Code, _ message: String) {
+  package init(_ code: Code, _ message: String, cause: Cause? = nil) {
     self.code = code
-    self.message = message
-  }
-
-  /// Creates an error with its exact cause.
-  package init(_ code: Code, _ message: String, cause: Cause?) {
-    self.init(code, message)
     self.cause = cause
+    self.message = message
   }
 
   /// Returns whether the codes and messages of two errors are equal.

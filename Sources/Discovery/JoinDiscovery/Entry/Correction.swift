@@ -28,7 +28,7 @@ extension EntryValidator {
   /// Returns the error with its correction if that is valid, and otherwise without it.
   package func checkingCorrection(of error: EntryError) -> EntryError {
     guard let text = error.correctedText, !accepts(text.reveal()) else { return error }
-    return EntryError(withoutCorrection: error)
+    return error.withoutCorrection
   }
 
   /// Returns whether all entries of a text are valid. Reads no files, because a FIFO gives its content only once.

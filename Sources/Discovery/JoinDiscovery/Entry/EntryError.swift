@@ -35,9 +35,9 @@ public struct EntryError: Error, Sendable, Hashable {
   /// The column of the mistake in the excerpt, counted from 1; nil if the mistake has no single position.
   public let column: Int?
   /// The entry with the mistake corrected; nil if the correction is not certain, or the entry has other mistakes.
-  public let corrected: String?
+  public private(set) var corrected: String?
   /// The same with its secrets.
-  let correctedText: Secret?
+  private(set) var correctedText: Secret?
   /// The remedy, on one line; empty if there is none.
   public let remedy: String
 
@@ -54,15 +54,12 @@ public struct EntryError: Error, Sendable, Hashable {
     self.remedy = remedy.escapingControls
   }
 
-  /// Creates a copy without the corrected entry.
-  init(withoutCorrection error: EntryError) {
-    code = error.code
-    message = error.message
-    excerpt = error.excerpt
-    column = error.column
-    corrected = nil
-    correctedText = nil
-    remedy = error.remedy
+  /// A copy without the corrected entry.
+  var withoutCorrection: EntryError {
+    var error = self
+    error.corrected = nil
+    error.correctedText = nil
+    return error
   }
 
   /// Whether a reference cannot be read. It may work later or on another machine.

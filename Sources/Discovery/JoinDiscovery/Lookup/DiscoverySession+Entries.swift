@@ -183,34 +183,26 @@ extension DiscoverySession {
   private func reportAddresses(
     of hosts: [HostPort], timeLimit: Duration, report: @escaping Lookup.PageHandler
   ) async throws(DiscoveryError) {
-    let error = await withTaskGroup(of: DiscoveryError?.self) { group in
-      var remaining = hosts.makeIterator()
-      func startNext() {
-        guard let host = remaining.next() else { return }
-        // The resolver never blocks, and a switch between the threads of `BlockingExecutor` costs more than a name.
-        group.addTask(executorPreference: globalConcurrentExecutor) {
-          do throws(DiscoveryError) {
-            try await reportAddresses(of: host, timeLimit: timeLimit, report: report)
-            return nil
-          } catch {
-            return error
-          }
-        }
-      }
-      for _ in 0..<Self.concurrentHostLimit { startNext() }
-      var firstError: DiscoveryError?
-      while let error = await group.next() {
-        // The lookup was cancelled, or has found enough addresses.
-        if error?.code == .cancelled {
-          group.cancelAll()
+    if hosts.isEmpty { return }
+    var firstError: DiscoveryError?
+    // The resolver never blocks, and a switch between the threads of `BlockingExecutor` costs more than a name.
+    await withTaskExecutorPreference(globalConcurrentExecutor) {
+      try? await hosts.concurrently(limit: Self.concurrentHostLimit) { host -> DiscoveryError? in
+        do throws(DiscoveryError) {
+          try await reportAddresses(of: host, timeLimit: timeLimit, report: report)
+          return nil
+        } catch {
           return error
         }
+      } receive: { _, error in
         firstError = firstError ?? error
-        startNext()
+        // The lookup was cancelled, or has found enough addresses.
+        guard let error, error.code == .cancelled else { return }
+        firstError = error
+        throw error
       }
-      return firstError
     }
-    if let error { throw error }
+    if let firstError { throw firstError }
   }
 
   // MARK: - Templates

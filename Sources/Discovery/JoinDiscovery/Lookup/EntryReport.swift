@@ -9,6 +9,12 @@ package struct EntryReport: Sendable, Equatable {
     case partial
   }
 
+  /// The number of rows that were skipped for one reason.
+  package struct SkippedRows: Sendable, Equatable {
+    package let reason: String
+    package let count: Int
+  }
+
   /// The entry without secrets.
   package let entry: String
   /// The number of seeds that were found, without duplicates.
@@ -18,7 +24,7 @@ package struct EntryReport: Sendable, Equatable {
   /// What one row contains, in the singular, for example `machine`.
   package let rowNoun: String
   /// The reasons why rows were skipped, each with the number of rows, the most frequent first.
-  package let skipped: [(reason: String, count: Int)]
+  package let skipped: [SkippedRows]
   /// The source of the results, for example `region eu-west-1, credentials from the environment`.
   package let origin: String?
   /// Warnings for the operator.
@@ -53,10 +59,8 @@ package struct EntryReport: Sendable, Equatable {
     self.found = found
     self.rowCount = rowCount
     self.rowNoun = rowNoun
-    self.skipped = skipped.map { (reason: $0.key, count: $0.value) }
-      .sorted { left, right in
-        left.count == right.count ? left.reason < right.reason : left.count > right.count
-      }
+    self.skipped = skipped.map { SkippedRows(reason: $0.key, count: $0.value) }
+      .sorted { ($1.count, $0.reason) < ($0.count, $1.reason) }
     self.origin = origin
     let explanation: String? = found == 0 && error == nil ? explanation : nil
     self.explanation = explanation
@@ -65,18 +69,6 @@ package struct EntryReport: Sendable, Equatable {
     self.elapsed = elapsed
     self.hasSkippedPages = hasSkippedPages
     self.listsMachines = listsMachines
-  }
-
-  /// Compares all properties.
-  package static func == (left: EntryReport, right: EntryReport) -> Bool {
-    left.entry == right.entry && left.found == right.found && left.rowCount == right.rowCount
-      && left.rowNoun == right.rowNoun
-      && left.skipped.elementsEqual(right.skipped, by: ==) && left.origin == right.origin
-      && left.warnings == right.warnings && left.error == right.error && left.elapsed == right.elapsed
-      && left.hasSkippedPages == right.hasSkippedPages && left.explanation == right.explanation
-      && left.listsMachines == right.listsMachines && left.defaults == right.defaults
-      && left.narrowingVariables == right.narrowingVariables
-      && left.coverage == right.coverage && left.isIncomplete == right.isIncomplete
   }
 
   /// The result for a log line, for example `7 found (12 machines read; 5 not running; region eu-west-1)`.

@@ -62,7 +62,11 @@ final class ResultCollector: Sendable {
       if duplicates > 0 { newPage.skip("repeated", count: duplicates) }
       if let maximum { newPage.seeds = Array(newPage.seeds.prefix(maximum - results.found)) }
       if results.found + newPage.seeds.count > Self.seedLimit {
-        throw stop(&results, "the response has more than \(Self.seedLimit) addresses")
+        let error = DiscoveryError(
+          .badResponse, in: source, "the response has more than \(Self.seedLimit) addresses",
+          remedy: "narrow the query so that it matches the members of one cluster")
+        results.error = error
+        throw error
       }
       results.found += newPage.seeds.count
       if page.isPartial, !page.isOnlyInDoubt { results.hasGap = true }
@@ -90,12 +94,5 @@ final class ResultCollector: Sendable {
       results.error = error
       results.unansweredName = name
     }
-  }
-
-  private func stop(_ results: inout Results, _ message: String) -> DiscoveryError {
-    let error = DiscoveryError(
-      .badResponse, in: source, message, remedy: "narrow the query so that it matches the members of one cluster")
-    results.error = error
-    return error
   }
 }

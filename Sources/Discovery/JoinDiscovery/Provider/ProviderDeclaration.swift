@@ -73,11 +73,9 @@ public struct ProviderDeclaration: Sendable {
   /// The option for the kind of the seeds' addresses.
   package static let addressType: ProviderOption<AddressType> = {
     let types = AddressType.allCases.filter { $0 != .hostname }.map(\.rawValue)
-    var spec = OptionSpec(
-      key: "addr_type", summary: "The kind of addresses to use. Default: all.",
-      expecting: "one of \(types.joined(separator: ", "))")
-    spec.choices = types
-    return ProviderOption(spec) { types.contains($0) ? AddressType(rawValue: $0) : nil }.alias("address_type")
+    return ProviderOption<AddressType>("addr_type", "The kind of addresses to use. Default: all.") {
+      types.contains($0) ? AddressType(rawValue: $0) : nil
+    }.choosing(from: types).alias("address_type")
   }()
   /// The option for the subnets of the seeds.
   package static let subnets = ProviderOption.list(
@@ -86,9 +84,8 @@ public struct ProviderDeclaration: Sendable {
   ) { Subnet($0) }
   /// The option for the gossip port of the seeds.
   package static let port = ProviderOption(
-    OptionSpec(
-      key: "port", summary: "The gossip port of the members. Default: the port in the results, if any, or join-port.",
-      placeholder: "PORT", expecting: "a port from 1 to 65535")
+    "port", "The gossip port of the members. Default: the port in the results, if any, or join-port.",
+    placeholder: "PORT", expecting: "a port from 1 to 65535"
   ) { UInt16($0).flatMap { $0 > 0 ? $0 : nil } }
   /// The option for the maximum number of seeds.
   package static let maximum = ProviderOption.positiveInteger(

@@ -26,6 +26,15 @@ public struct ProviderOption<Value: Sendable>: Sendable {
     self.parse = parse
   }
 
+  /// Creates an option of any type from the parts of its `OptionSpec`.
+  package init(
+    _ key: String, _ summary: String, placeholder: String = "TEXT", default value: String? = nil,
+    expecting text: String = "a value", parse: @escaping @Sendable (String) -> Value?
+  ) {
+    self.init(
+      OptionSpec(key: key, summary: summary, placeholder: placeholder, default: value, expecting: text), parse: parse)
+  }
+
   /// A copy of the option, marked as required.
   public var required: Self { with { $0.isRequired = true } }
 
@@ -55,6 +64,11 @@ public struct ProviderOption<Value: Sendable>: Sendable {
   /// Returns a copy of the option with a description of valid values, for example `an http or https URL`. Error
   /// messages contain it.
   public func expecting(_ description: String) -> Self { with { $0.expectation = description } }
+
+  /// Returns a copy of the option whose help and errors list these values.
+  package func choosing(from choices: [String]) -> Self {
+    expecting("one of \(choices.joined(separator: ", "))").with { $0.choices = choices }
+  }
 
   private func with(_ change: (inout OptionSpec) -> Void) -> Self {
     var copy = self
@@ -169,41 +183,34 @@ extension ProviderOption where Value == Secret {
 extension ProviderOption where Value: CaseIterable & RawRepresentable, Value.RawValue == String {
   /// Creates an option whose value is the raw value of a case of an enumeration.
   public static func choice(_ key: String, _ summary: String, default defaultValue: Value) -> Self {
-    let choices = Value.allCases.map(\.rawValue)
-    var spec = OptionSpec(
-      key: key, summary: summary, default: defaultValue.rawValue,
-      expecting: "one of \(choices.joined(separator: ", "))")
-    spec.choices = choices
-    return Self(spec) { Value(rawValue: $0) }
+    Self(key, summary, default: defaultValue.rawValue) { Value(rawValue: $0) }.choosing(
+      from: Value.allCases.map(\.rawValue))
   }
 }
 
 extension ProviderOption where Value == Bool {
   /// Creates an option whose value is a Boolean, such as `true`, `False` or `1`.
   public static func flag(_ key: String, _ summary: String, default defaultValue: Bool = false) -> Self {
-    let spec = OptionSpec(
-      key: key, summary: summary, placeholder: "BOOL", default: "\(defaultValue)", expecting: "true or false")
-    return Self(spec) { GoBool.parse($0) }
+    Self(key, summary, placeholder: "BOOL", default: "\(defaultValue)", expecting: "true or false") { GoBool.parse($0) }
   }
 }
 
 extension ProviderOption where Value == Int {
   /// Creates an option whose value is a whole number of at least 1.
   public static func positiveInteger(_ key: String, _ summary: String, default defaultValue: Int? = nil) -> Self {
-    let spec = OptionSpec(
-      key: key, summary: summary, placeholder: "NUMBER", default: defaultValue.map(String.init),
-      expecting: "a positive number")
-    return Self(spec) { Int($0).flatMap { $0 > 0 ? $0 : nil } }
+    Self(
+      key, summary, placeholder: "NUMBER", default: defaultValue.map(String.init), expecting: "a positive number"
+    ) { Int($0).flatMap { $0 > 0 ? $0 : nil } }
   }
 }
 
 extension ProviderOption where Value == Duration {
   /// Creates an option whose value is a positive duration such as `30s` or `1m30s`.
   public static func duration(_ key: String, _ summary: String, default defaultValue: Duration? = nil) -> Self {
-    let spec = OptionSpec(
-      key: key, summary: summary, placeholder: "DURATION", default: defaultValue.map(GoDuration.format),
-      expecting: "a positive duration such as 30s or 1m30s")
-    return Self(spec) { GoDuration.parse($0).flatMap { $0 > .zero ? $0 : nil } }
+    Self(
+      key, summary, placeholder: "DURATION", default: defaultValue.map(GoDuration.format),
+      expecting: "a positive duration such as 30s or 1m30s"
+    ) { GoDuration.parse($0).flatMap { $0 > .zero ? $0 : nil } }
   }
 }
 

@@ -11,11 +11,7 @@ package struct ProviderRegistry: Sendable {
   package static let traitRemedy: String = "add \"Clouds\" to the traits of the dependency on dkron in Package.swift"
 
   /// Creates a registry. Two providers with the same name are a programming error.
-  package init(_ providers: [any DiscoveryProvider.Type]) {
-    self.init(providers, needingTrait: [])
-  }
-
-  package init(_ providers: [any DiscoveryProvider.Type], needingTrait: Set<String>) {
+  package init(_ providers: [any DiscoveryProvider.Type], needingTrait: Set<String> = []) {
     self.providers = providers
     self.needingTrait = needingTrait
     precondition(Set(names).count == names.count, "two providers have the same name: \(names)")

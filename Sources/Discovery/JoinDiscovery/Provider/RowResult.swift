@@ -15,7 +15,7 @@ public enum RowResult: Sendable, Equatable {
 extension SeedPage {
   /// Moves the seeds that are ready before the others.
   package mutating func sortByReadiness() {
-    seeds = seeds.filter(\.isReady) + seeds.filter { !$0.isReady }
+    seeds = seeds.movingToFront(where: \.isReady)
   }
 
   /// Adds the result for a row that `rowCount` already includes.
@@ -25,5 +25,12 @@ extension SeedPage {
     case .host(let host): hosts.append(host)
     case .skipped(let reason): skip(reason)
     }
+  }
+}
+
+extension Array {
+  /// Returns the elements that satisfy a condition, and then the others. Both keep their order.
+  package func movingToFront(where isFirst: (Element) throws -> Bool) rethrows -> [Element] {
+    count < 2 ? self : try filter(isFirst) + filter { try !isFirst($0) }
   }
 }

@@ -41,10 +41,8 @@ enum AWS: DiscoveryProvider {
     "ecs_cluster", "The name or ARN of the cluster. Default: all clusters of the region.")
   static let family = ProviderOption.text("ecs_family", "The family of the task definitions. Default: any.")
   static let region = ProviderOption(
-    OptionSpec(
-      key: "region", summary: "The region to search. Default: the region of the profile, ECS task or EC2 instance.",
-      expecting: "a region such as eu-west-1"),
-    parse: AWSRegion.init
+    "region", "The region to search. Default: the region of the profile, ECS task or EC2 instance.",
+    expecting: "a region such as eu-west-1", parse: AWSRegion.init
   ).environment("AWS_REGION", "AWS_DEFAULT_REGION").narrowing
   static let regions = ProviderOption.list(
     "regions", "Several regions to search at the same time.",
@@ -64,10 +62,8 @@ enum AWS: DiscoveryProvider {
     "profile",
     "The profile in the AWS config and credentials files. Default: AWS_PROFILE, AWS_DEFAULT_PROFILE, or default.")
   static let role = ProviderOption(
-    OptionSpec(
-      key: "role_arn", summary: "The role to assume before the search, for example to search another account.",
-      expecting: "the ARN of a role, such as arn:aws:iam::123456789012:role/dkron"),
-    parse: AWSRole.init(arn:))
+    "role_arn", "The role to assume before the search, for example to search another account.",
+    expecting: "the ARN of a role, such as arn:aws:iam::123456789012:role/dkron", parse: AWSRole.init(arn:))
   static let externalID = ProviderOption.secret("external_id", "The external ID that the role requires.")
   static let dualStack = ProviderOption.flag(
     "use_dualstack", "Whether to use endpoints with IPv6 and IPv4 addresses. A machine without IPv4 needs them."
@@ -75,12 +71,10 @@ enum AWS: DiscoveryProvider {
   // `AWSEndpoint` reads the environment variables, because AWS_IGNORE_CONFIGURED_ENDPOINT_URLS disables them, but not
   // this option.
   static let endpoint = ProviderOption(
-    OptionSpec(
-      key: "endpoint",
-      summary: "The URL of EC2 or ECS. Default: AWS_ENDPOINT_URL_EC2 or AWS_ENDPOINT_URL_ECS, AWS_ENDPOINT_URL, "
-        + "the URL in the profile, or the URL of the region.",
-      placeholder: "URL", expecting: "an http or https URL without a user name or query"),
-    parse: AWSEndpoint.init(custom:))
+    "endpoint",
+    "The URL of EC2 or ECS. Default: AWS_ENDPOINT_URL_EC2 or AWS_ENDPOINT_URL_ECS, AWS_ENDPOINT_URL, "
+      + "the URL in the profile, or the URL of the region.", placeholder: "URL",
+    expecting: "an http or https URL without a user name or query", parse: AWSEndpoint.init(custom:))
   static let tls: TLSSettings = .init(additionalRoots: "AWS_CA_BUNDLE")
 
   /// ECS lists a task only while its containers run. EC2 lists an instance, with the tag of its Auto Scaling group,

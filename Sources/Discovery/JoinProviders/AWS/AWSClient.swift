@@ -105,19 +105,15 @@ struct AWSClient: Sendable {
 
 /// A client for one AWS service that signs its requests. It renews its credentials when they expire or are refused.
 struct AWSSession: Sendable {
-  private let client: AWSClient
-  private let credentials: AWSCredentialsProvider
+  let client: AWSClient
+  let credentials: AWSCredentialsProvider
+}
 
-  init(_ client: AWSClient, credentials: @escaping AWSCredentialsProvider) {
-    self.client = client
-    self.credentials = credentials
-  }
-
+extension AWSSession {
   /// Creates a session with the endpoint and the credentials of an entry.
   init(_ service: AWS.Service, _ options: ResolvedOptions, in aws: AWSContext) throws(DiscoveryError) {
-    self.init(
-      try AWSClient(service.rawValue, endpoint: options[AWS.endpoint], in: aws),
-      credentials: AWSCredentialSources.credentialsProvider(options, in: aws))
+    client = try AWSClient(service.rawValue, endpoint: options[AWS.endpoint], in: aws)
+    credentials = AWSCredentialSources.credentialsProvider(options, in: aws)
   }
 
   /// The origin of the results: `region eu-west-1, credentials from profile ops`.

@@ -90,10 +90,9 @@ struct AWSContext: Sendable {
         .configuration, "the region '\(UntrustedText.excerpt(name, limit: 80))' in \(profile) is invalid",
         remedy: "correct it, or add region=… to the entry")
     }
-    let cached = context.cache.value("aws.region") { ExpiringValue<AWSRegion>(provider: AWS.declaration.name) }
     do {
-      return try await cached.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
-        (try await currentRegion(metadata, in: context), expires: nil)
+      return try await AWS.constant("region", in: context) { () throws(DiscoveryError) in
+        try await currentRegion(metadata, in: context)
       }
     } catch {
       throw AWS.error(
@@ -109,8 +108,8 @@ struct AWSContext: Sendable {
     _ metadata: EC2Metadata?, in context: DiscoveryContext
   ) async throws(DiscoveryError) -> AWSRegion {
     let region: AWSRegion?
-    if let task = try ECSTaskMetadata(in: context) {
-      region = try await task.region()
+    if let task = try await ECSTaskMetadata.read(in: context) {
+      region = task.region
     } else if let metadata {
       region = try await metadata.region()
     } else {

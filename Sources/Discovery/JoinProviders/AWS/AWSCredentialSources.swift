@@ -28,14 +28,7 @@ enum AWSCredentialSources {
     let externalID = options[AWS.externalID]
     guard var role = options[AWS.role] else { return credentials }
     role.externalID = externalID
-    return roleCredentialsProvider(role, assumedWith: credentials, in: aws)
-  }
-
-  /// Creates the credentials provider for the role in an entry.
-  private static func roleCredentialsProvider(
-    _ role: AWSRole, assumedWith credentials: @escaping AWSCredentialsProvider, in aws: AWSContext
-  ) -> AWSCredentialsProvider {
-    { () throws(DiscoveryError) in
+    return { [role] () throws(DiscoveryError) in
       let current = try await credentials()
       let source = "access key \(current.key.id), role \(role.arn), region \(aws.region)"
       return try await aws.cachedCredentials(from: source) { () throws(DiscoveryError) in
@@ -93,17 +86,12 @@ enum AWSCredentialSources {
 
   /// Creates the source for the role of the EC2 instance.
   static func instance(in aws: AWSContext) -> Source {
-    Source(name: "the instance's role") { (_) throws(DiscoveryError) in
+    Source(name: "the instance's role", absenceCodes: [.unreachable, .noCredentials]) { (_) throws(DiscoveryError) in
       guard let metadata = aws.metadata else { return .absent(reason: "AWS_EC2_METADATA_DISABLED is true") }
-      do throws(DiscoveryError) {
-        let credentials = try await aws.cachedCredentials(from: "instance") { () throws(DiscoveryError) in
-          try await metadata.credentials()
-        }
-        return .found(credentials, origin: credentials.origin)
-      } catch {
-        guard [.unreachable, .noCredentials].contains(error.code) else { throw error }
-        return .absent(reason: error.message)
+      let credentials = try await aws.cachedCredentials(from: "instance") { () throws(DiscoveryError) in
+        try await metadata.credentials()
       }
+      return .found(credentials, origin: credentials.origin)
     }
   }
 

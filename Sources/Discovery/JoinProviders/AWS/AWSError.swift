@@ -13,21 +13,11 @@ struct AWSError: Sendable {
 
   /// Reads the JSON of ECS, or the XML of EC2 and STS.
   init(_ response: ErrorResponse) {
-    struct Body: Decodable {
-      let type: String?
-      let message: String?
-      let capitalizedMessage: String?
-
-      enum CodingKeys: String, CodingKey {
-        case type = "__type"
-        case message
-        case capitalizedMessage = "Message"
-      }
-    }
     let codeInHeader = Self.code(ofType: response.header("x-amzn-ErrorType"))
-    if let body = response.json(Body.self) {
-      code = Self.code(ofType: body.type) ?? codeInHeader
-      message = Self.excerpt(body.message ?? body.capitalizedMessage)
+    let body = response.document
+    if case .object = body {
+      code = Self.code(ofType: body.string("__type")) ?? codeInHeader
+      message = Self.excerpt(body.string("message") ?? body.string("Message"))
     } else {
       let root = try? XMLElement(parsing: response.body, allowsIncomplete: true)
       let error = root?["Errors"]?["Error"] ?? root?["Error"]
@@ -58,8 +48,7 @@ struct AWSError: Sendable {
     let milliseconds = response.header("x-amz-retry-after").flatMap { UInt32($0) }
     let retryAfter = milliseconds.map { min(.milliseconds($0), Self.retryAfterLimit) }
     return Self.table(response, request, identity, region).classification(
-      of: [code], serviceMessage: serviceMessage, retryAfter: retryAfter)
-      ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
+      of: response, codes: [code], serviceMessage: serviceMessage, retryAfter: retryAfter)
   }
 
   /// Returns the remedy if AWS names the kind of policy that refuses a request, and a permission for the user or role

@@ -27,8 +27,7 @@ struct EC2Metadata: Sendable {
     // the cause.
     let enablingRemedy = "enable the metadata service if this is an EC2 instance"
     let service = InstanceMetadataClient.Service(
-      name: "the metadata service of EC2", url: try Self.url(environment),
-      lifetimeHeader: "X-aws-ec2-metadata-token-ttl-seconds", tokenHeader: "X-aws-ec2-metadata-token",
+      name: "the metadata service of EC2", url: try Self.url(environment), tokenHeader: "X-aws-ec2-metadata-token",
       tokenRequiredBy: requiresToken ? v1DisabledVariable : nil,
       unreachableRemedy: requiresToken ? "\(enablingRemedy); \(hopLimitRemedy)" : enablingRemedy,
       tokenTimeoutRemedy: "\(hopLimitRemedy), or run the container on the host network")
@@ -37,15 +36,10 @@ struct EC2Metadata: Sendable {
 
   private static func url(_ environment: Environment) throws(DiscoveryError) -> String {
     let endpointVariable = "AWS_EC2_METADATA_SERVICE_ENDPOINT"
-    if let url = environment[endpointVariable] {
-      guard let parts = URLParts(url), parts.query == nil else {
-        throw AWS.error(
-          .configuration,
-          "\(endpointVariable), or the same setting in the profile, must be an http or https URL without a query",
-          remedy: "correct it, for example to http://169.254.169.254")
-      }
-      return parts.originAndPath.hasSuffix("/") ? parts.originAndPath : parts.originAndPath + "/"
-    }
+    let url = try AWS.serviceURL(
+      in: endpointVariable, of: environment, subject: "\(endpointVariable), or the same setting in the profile,",
+      remedy: "correct it, for example to http://169.254.169.254")
+    if let url { return url.base + "/" }
     let modeVariable = "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"
     switch environment[modeVariable]?.lowercased() {
     case nil, "ipv4": return "http://169.254.169.254/"
@@ -87,41 +81,26 @@ struct EC2Metadata: Sendable {
   }
 }
 
-/// A client for the metadata service of an ECS task.
+/// The description of the ECS task in which this process runs.
 ///
 /// API: https://docs.aws.amazon.com/AmazonECS/latest/developerguide/task-metadata-endpoint-v4.html
-struct ECSTaskMetadata: Sendable {
-  private struct Task: Decodable {
-    let arn: String
+struct ECSTaskMetadata: JSONObject {
+  /// Nil if the service does not return a valid region.
+  let region: AWSRegion?
 
-    enum CodingKeys: String, CodingKey {
-      case arn = "TaskARN"
-    }
-  }
-
-  private let url: String
-  private let context: DiscoveryContext
-
-  /// Creates a client; nil if this process does not run in a task.
-  init?(in context: DiscoveryContext) throws(DiscoveryError) {
-    let variable = "ECS_CONTAINER_METADATA_URI_V4"
-    guard let text = context.environment[variable] else { return nil }
-    guard let parts = URLParts(text), parts.query == nil else {
-      throw AWS.error(
-        .configuration, "\(variable) must be an http or https URL without a query",
-        remedy: "keep the value that ECS sets, or unset it")
-    }
-    url = parts.originAndPath
-    self.context = context
-  }
-
-  /// Returns the region of the task; nil if the service does not return a valid one.
-  func region() async throws(DiscoveryError) -> AWSRegion? {
-    let client = CloudClient(context, provider: AWS.declaration.name, retries: .metadata)
-    let task = try await client.json(Task.self) { .metadata(url + "/task", in: context) }
+  init(_ fields: JSONFields) throws {
     // The ARN has the form arn:aws:ecs:REGION:ACCOUNT:task/CLUSTER/ID.
-    let parts = task.arn.split(separator: ":", omittingEmptySubsequences: false)
-    return parts.count == 6 ? AWSRegion(String(parts[3])) : nil
+    let parts = try fields.requiredString("TaskARN").split(separator: ":", omittingEmptySubsequences: false)
+    region = parts.count == 6 ? AWSRegion(String(parts[3])) : nil
+  }
+
+  /// Asks the metadata service of the task; nil if this process does not run in one.
+  static func read(in context: DiscoveryContext) async throws(DiscoveryError) -> ECSTaskMetadata? {
+    let url = try AWS.serviceURL(
+      in: "ECS_CONTAINER_METADATA_URI_V4", of: context.environment, remedy: "keep the value that ECS sets, or unset it")
+    guard let url else { return nil }
+    let client = CloudClient(context, provider: AWS.declaration.name, retries: .metadata)
+    return try await client.json(Self.self) { .metadata(url.originAndPath + "/task", in: context) }
   }
 }
 

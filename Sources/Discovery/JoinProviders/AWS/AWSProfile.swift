@@ -5,7 +5,7 @@ import LocalSystem
 
 /// A profile in the files `~/.aws/credentials` and `~/.aws/config`, which all AWS tools share.
 struct AWSProfile: Sendable, CustomStringConvertible {
-  let name: String
+  private(set) var name: String
   /// Whether the entry names the profile. If so, its credentials take precedence over those in the environment.
   let isFromEntry: Bool
   /// The credentials file and the config file. Settings in the credentials file take precedence.
@@ -32,12 +32,6 @@ struct AWSProfile: Sendable, CustomStringConvertible {
         .configuration, "\(self) does not exist: \(reason)",
         remedy: "correct \(setting ?? "profile="), or the paths in AWS_CONFIG_FILE and AWS_SHARED_CREDENTIALS_FILE")
     }
-  }
-
-  private init(name: String, isFromEntry: Bool, files: [AWSSharedFile]) {
-    self.name = name
-    self.isFromEntry = isFromEntry
-    self.files = files
   }
 
   private var sections: [[String: Secret]] { files.compactMap { $0.sections["profile \(name)"] } }
@@ -85,7 +79,8 @@ struct AWSProfile: Sendable, CustomStringConvertible {
   var source: AWSProfile? {
     get throws(DiscoveryError) {
       guard let name = self["source_profile"] else { return nil }
-      let source = AWSProfile(name: name, isFromEntry: isFromEntry, files: files)
+      var source = self
+      source.name = name
       if let reason = source.absenceReason {
         throw AWS.error(
           .configuration, "\(source), the source_profile of \(self), does not exist: \(reason)",

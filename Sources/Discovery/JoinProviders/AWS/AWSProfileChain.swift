@@ -31,14 +31,9 @@ struct AWSProfileChain: Sendable, Equatable {
   let base: Base
   /// The roles in the order in which they are assumed.
   let roles: [AWSRole]
+}
 
-  private init(profile: String, baseProfile: String, base: Base, roles: [AWSRole]) {
-    self.profile = profile
-    self.baseProfile = baseProfile
-    self.base = base
-    self.roles = roles
-  }
-
+extension AWSProfileChain {
   /// Follows the `source_profile` settings to the base, as botocore does; nil if the profile has no settings for
   /// credentials.
   init?(_ profile: AWSProfile) throws(DiscoveryError) {

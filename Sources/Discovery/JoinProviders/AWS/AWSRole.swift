@@ -65,7 +65,7 @@ struct AWSRole: Sendable, Equatable {
       permissionRemedy: "allow sts:AssumeRole on \(arn) in the IAM policy of the access key's user or role, and name "
         + "that user or role in the trust policy of \(arn); if both allow it, check the ARN and the external ID",
       settingsToCheck: "role_arn and external_id, and role_session_name and duration_seconds in the profile")
-    let session = AWSSession(try AWSClient("sts", in: aws), credentials: signingCredentials)
+    let session = AWSSession(client: try AWSClient("sts", in: aws), credentials: signingCredentials)
     return try await session.send(request) { try await Self.credentials(in: $0, operation: operation, origin: origin) }
   }
 
@@ -126,13 +126,9 @@ struct WebIdentity: Sendable, Equatable {
   let tokenFile: String
   /// The name of the setting that contains the path, for errors.
   let setting: String
+}
 
-  init(role: AWSRole, tokenFile: String, setting: String) {
-    self.role = role
-    self.tokenFile = tokenFile
-    self.setting = setting
-  }
-
+extension WebIdentity {
   /// Creates the identity from the environment variables; nil if AWS_WEB_IDENTITY_TOKEN_FILE is not set.
   init?(_ environment: Environment) throws(DiscoveryError) {
     setting = "AWS_WEB_IDENTITY_TOKEN_FILE"

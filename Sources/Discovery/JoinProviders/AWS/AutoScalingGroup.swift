@@ -9,10 +9,9 @@ enum AutoScalingGroup {
 
   /// Returns the name of the group that this instance belongs to. The cache of the context keeps it.
   static func current(_ options: ResolvedOptions, in aws: AWSContext) async throws(DiscoveryError) -> String {
-    let cached = aws.context.cache.value("aws.group") { ExpiringValue<String>(provider: AWS.declaration.name) }
     do {
-      return try await cached.value(now: aws.context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
-        (try await load(options, in: aws), expires: nil)
+      return try await AWS.constant("group", in: aws.context) { () throws(DiscoveryError) in
+        try await load(options, in: aws)
       }
     } catch var error {
       error.message = "cannot determine the Auto Scaling group of this instance: \(error.message)"

@@ -34,13 +34,6 @@ struct CredentialProcess: Sendable, Equatable {
   private func run(
     origin: String, in context: DiscoveryContext
   ) async throws(DiscoveryError) -> AccessKeyCredentials {
-    struct FormatVersion: Decodable {
-      let version: Int
-
-      enum CodingKeys: String, CodingKey {
-        case version = "Version"
-      }
-    }
     let json: [UInt8]
     do {
       json = try await context.commands.run(
@@ -53,7 +46,7 @@ struct CredentialProcess: Sendable, Equatable {
           ?? "run the program by hand as the user of this process, and correct it or its command line")
     }
     let provider = AWS.declaration.name
-    guard (try? CloudJSON.decode(FormatVersion.self, from: json, provider: provider))?.version == 1,
+    guard case .literal("1")? = (try? JSONValue(json))?["Version"],
       let credentials = try? AccessKeyCredentials(json: json, returnedBy: program, origin: origin, provider: provider)
     else {
       throw AWS.error(

@@ -4,8 +4,11 @@ import JoinPrimitives
 
 /// A search for the ECS tasks that are meant to run, with ListClusters, ListTasks and DescribeTasks.
 struct ECSSearch: Sendable {
+  private typealias Parameters = KeyValuePairs<String, JSONValue?>
+
   /// The maximum number of clusters or tasks per request.
   private static let pageSize = 100
+  private static let maxResults: JSONValue = .literal("\(pageSize)")
   /// The reason to skip a task whose network mode is not `awsvpc`.
   static let withoutInterface: String = "without a dedicated network interface"
 
@@ -31,7 +34,9 @@ struct ECSSearch: Sendable {
       try await search(cluster, report: report)
     } else {
       try await PaginationGuard.forEachPage(provider: AWS.declaration.name) { (token) throws(DiscoveryError) in
-        let list = try await send("ListClusters", ListClusters(nextToken: token), as: ClusterList.self)
+        let list = try await send(
+          "ListClusters", ["maxResults": Self.maxResults, "nextToken": token.map(JSONValue.string)],
+          as: ClusterList.self)
         for cluster in list.clusterArns { try await search(cluster, report: report) }
         return list.nextToken
       }
@@ -53,7 +58,10 @@ struct ECSSearch: Sendable {
     try await PaginationGuard.forEachPage(provider: AWS.declaration.name) { (token) throws(DiscoveryError) in
       let list: TaskList
       do throws(DiscoveryError) {
-        let request = ListTasks(cluster: cluster, family: family, nextToken: token)
+        let request: Parameters = [
+          "cluster": .string(cluster), "family": family.map(JSONValue.string), "desiredStatus": "RUNNING",
+          "maxResults": Self.maxResults, "nextToken": token.map(JSONValue.string),
+        ]
         list = try await send("ListTasks", request, as: TaskList.self)
       } catch {
         // Unless the entry names the cluster, it may have been deleted after it was listed.
@@ -62,7 +70,9 @@ struct ECSSearch: Sendable {
       }
       for start in stride(from: 0, to: list.taskArns.count, by: Self.pageSize) {
         let tasks = Array(list.taskArns.dropFirst(start).prefix(Self.pageSize))
-        let request = DescribeTasks(cluster: cluster, tasks: tasks)
+        let request: Parameters = [
+          "cluster": .string(cluster), "tasks": .strings(tasks), "include": .strings(["TAGS"]),
+        ]
         try await report(seeds(in: try await send("DescribeTasks", request, as: TaskDescriptions.self)))
       }
       return list.nextToken
@@ -96,14 +106,14 @@ struct ECSSearch: Sendable {
 
   /// Calls an ECS operation, for example `ListTasks`, and decodes the response.
   private func send<Response: Decodable & Sendable>(
-    _ operation: String, _ body: some Encodable, as type: Response.Type
+    _ operation: String, _ parameters: Parameters, as type: Response.Type
   ) async throws(DiscoveryError) -> Response {
     let request = AWSRequest(
       headers: [
         ("Content-Type", "application/x-amz-json-1.1"),
         ("X-Amz-Target", "AmazonEC2ContainerServiceV20141113.\(operation)"),
       ],
-      body: try CloudJSON.encode(body, provider: AWS.declaration.name), action: "search for tasks",
+      body: JSONValue.omittingNil(parameters).bytes, action: "search for tasks",
       permissionRemedy: "allow ecs:\(operation) in the IAM policy of the access key's user or role",
       settingsToCheck: "ecs_cluster and ecs_family in the entry")
     return try await session.send(request) { response in
@@ -113,36 +123,17 @@ struct ECSSearch: Sendable {
   }
 }
 
-// MARK: - Requests and responses
+// MARK: - Responses
 
 extension ECSSearch {
-  private struct ListClusters: Encodable {
-    let maxResults = pageSize
-    let nextToken: String?
-  }
-
   private struct ClusterList: Decodable, Sendable {
     let clusterArns: [String]
-    let nextToken: String?
-  }
-
-  private struct ListTasks: Encodable {
-    let cluster: String
-    let family: String?
-    let desiredStatus = "RUNNING"
-    let maxResults = pageSize
     let nextToken: String?
   }
 
   private struct TaskList: Decodable, Sendable {
     let taskArns: [String]
     let nextToken: String?
-  }
-
-  private struct DescribeTasks: Encodable {
-    let cluster: String
-    let tasks: [String]
-    let include = ["TAGS"]
   }
 
   private struct TaskDescriptions: Decodable, Sendable {
@@ -154,65 +145,40 @@ extension ECSSearch {
     let failures: [Failure]?
   }
 
-  private struct Task: Decodable, Sendable {
-    struct Tag: Decodable, Sendable {
-      let key: String?
-      let value: String?
-    }
-
-    struct Attachment: Decodable, Sendable {
-      struct Detail: Decodable, Sendable {
-        let name: String?
-        let value: String?
-      }
-
-      let type: String?
-      let status: String?
-      let details: [Detail]?
-    }
-
-    struct Container: Decodable, Sendable {
-      struct NetworkInterface: Decodable, Sendable {
-        let privateIpv4Address: String?
-        let ipv6Address: String?
-      }
-
-      let networkInterfaces: [NetworkInterface]?
-    }
-
-    let taskArn: String?
+  private struct Task: JSONObject {
+    let id: String?
     let desiredStatus: String?
     let lastStatus: String?
+    /// Whether the task has a network interface of its own, which may not be attached yet.
+    let hasInterface: Bool
+    let ipv4Addresses: [IPAddress]
+    let ipv6Addresses: [IPAddress]
+    let hostName: String?
     /// The tags of the task, not of its service.
-    let tags: [Tag]?
-    let attachments: [Attachment]?
-    let containers: [Container]?
+    private let tags: [(key: String?, value: String)]
 
-    var id: String? { taskArn?.split(separator: "/").last.map(String.init) }
+    init(_ fields: JSONFields) throws {
+      id = try fields.string("taskArn")?.split(separator: "/").last.map(String.init)
+      desiredStatus = try fields.string("desiredStatus")
+      lastStatus = try fields.string("lastStatus")
+      tags = try fields.objects("tags").map { (try $0.string("key"), try $0.string("value") ?? "") }
+
+      let own = try fields.objects("attachments").filter { try $0.string("type") == "ElasticNetworkInterface" }
+      let attached = try own.filter { try $0.string("status") ?? "ATTACHED" == "ATTACHED" }
+      let details = try attached.flatMap { try $0.objects("details") }
+      func values(_ name: String) throws -> [String] {
+        try details.filter { try $0.string("name") == name }.compactMap { try $0.string("value") }
+      }
+      let interfaces = try fields.objects("containers").flatMap { try $0.objects("networkInterfaces") }
+      let ofContainers = try interfaces.compactMap { try $0.string("privateIpv4Address") }
+      hasInterface = !own.isEmpty
+      ipv4Addresses = IPAddress.all(in: try values("privateIPv4Address") + ofContainers)
+      ipv6Addresses = IPAddress.all(in: try interfaces.map { try $0.string("ipv6Address") })
+      hostName = try values("privateDnsName").first
+    }
 
     func hasTag(_ key: String, values: [String]) -> Bool {
-      tags?.contains { $0.key == key && values.contains($0.value ?? "") } ?? false
-    }
-
-    /// Whether the task has a network interface of its own, which may not be attached yet.
-    var hasInterface: Bool { attachments?.contains { $0.type == "ElasticNetworkInterface" } ?? false }
-
-    var ipv4Addresses: [IPAddress] {
-      IPAddress.all(in: details("privateIPv4Address") + interfaces.map(\.privateIpv4Address))
-    }
-
-    var ipv6Addresses: [IPAddress] { IPAddress.all(in: interfaces.map(\.ipv6Address)) }
-
-    var hostName: String? { details("privateDnsName").lazy.compactMap(\.self).first }
-
-    private var interfaces: [Container.NetworkInterface] { (containers ?? []).flatMap { $0.networkInterfaces ?? [] } }
-
-    /// Returns the values with this name of all network interfaces that are attached to the task.
-    private func details(_ name: String) -> [String?] {
-      let attachedInterfaces = (attachments ?? []).filter { attachment in
-        attachment.type == "ElasticNetworkInterface" && (attachment.status ?? "ATTACHED") == "ATTACHED"
-      }
-      return attachedInterfaces.flatMap { $0.details ?? [] }.filter { $0.name == name }.map(\.value)
+      tags.contains { $0.key == key && values.contains($0.value) }
     }
   }
 }

@@ -14,13 +14,8 @@ struct RegionSearch: Sendable {
     case end(AWSRegion, DiscoveryError?)
   }
 
-  private let regions: [AWSRegion]
-  private let search: Search
-
-  init(regions: [AWSRegion], search: @escaping Search) {
-    self.regions = regions
-    self.search = search
-  }
+  let regions: [AWSRegion]
+  let search: Search
 
   /// Searches all regions. If some of them fail, the results of the others are reported before the error is thrown.
   func run(report: (SeedPage) async throws(DiscoveryError) -> Void) async throws(DiscoveryError) {

@@ -79,24 +79,13 @@ struct AliyunClient {
 // MARK: - Errors
 
 extension AliyunClient {
-  private struct ErrorBody: Decodable {
-    enum CodingKeys: String, CodingKey {
-      case code = "Code"
-      case message = "Message"
-      case requestID = "RequestId"
-    }
-
-    let code: String
-    let message: String?
-    let requestID: String?
-  }
-
   /// Returns the meaning of an error response and its remedy; nil if the response is not from Alibaba Cloud. `origin`
   /// is the source of the access key.
   static func classify(_ response: ErrorResponse, region: String, origin: String) -> ErrorClassification? {
-    guard let body = response.json(ErrorBody.self) else { return nil }
-    let requestID = body.requestID.map { "; request ID \(UntrustedText.excerpt($0))" } ?? ""
-    let serviceMessage = UntrustedText.excerpt(code: body.code, message: body.message, limit: 300) + requestID
+    let body = response.document
+    guard let code = body.string("Code") else { return nil }
+    let requestID = body.string("RequestId").map { "; request ID \(UntrustedText.excerpt($0))" } ?? ""
+    let serviceMessage = UntrustedText.excerpt(code: code, message: body.string("Message"), limit: 300) + requestID
     let table = ErrorTable(
       service: "region \(region)", credentials: "the access key from \(origin)", action: "search for instances",
       rows: [
@@ -141,7 +130,6 @@ extension AliyunClient {
           remedy: "check tag_key=, tag_value= and tag.NAME= in the entry"),
         .invalid(["InvalidNextToken"], remedy: ErrorClassification.retryRemedy("narrow the query")),
       ])
-    return table.classification(of: [body.code], serviceMessage: serviceMessage)
-      ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
+    return table.classification(of: response, codes: [code], serviceMessage: serviceMessage)
   }
 }

@@ -17,12 +17,11 @@ struct AliyunCredentials: Sendable {
   private let context: DiscoveryContext
 
   init(_ options: ResolvedOptions, in context: DiscoveryContext) async throws(DiscoveryError) {
-    let provider = Aliyun.declaration.name
     let role = options[Aliyun.role]
     self.context = context
-    cachedRoleCredentials = context.cache.value("aliyun.role.\(role ?? "")") { ExpiringValue(provider: provider) }
+    cachedRoleCredentials = Aliyun.cached("role.\(role ?? "")", in: context)
     chain = CredentialChain(
-      provider: provider,
+      provider: Aliyun.declaration.name,
       sources: [Self.entry(options), Self.environment, Self.instanceRole(role, cache: cachedRoleCredentials)],
       remedy: "add access_key_id= and access_key_secret= to the entry, or give the instance a RAM role that allows "
         + "ecs:DescribeInstances")
@@ -69,28 +68,23 @@ struct AliyunCredentials: Sendable {
   }
 
   private static func instanceRole(_ role: String?, cache: CachedCredentials) -> Source {
-    Source(name: "the instance's role") { context throws(DiscoveryError) in
+    Source(name: "the instance's role", absenceCodes: [.unreachable]) { context throws(DiscoveryError) in
       if context.environment.isTrue("ALIBABA_CLOUD_ECS_METADATA_DISABLED") {
         return .absent(reason: "ALIBABA_CLOUD_ECS_METADATA_DISABLED is true")
       }
       let metadata = metadataClient(in: context)
       let now = context.wallClock.now
       let rolesPath = "latest/meta-data/ram/security-credentials/"
-      do throws(DiscoveryError) {
-        // The access key is renewed ten minutes before it expires, so that it stays valid during the lookup.
-        let credentials = try await cache.value(now: now, margin: .seconds(600)) { () throws(DiscoveryError) in
-          guard let credentials = try await metadata.roleCredentials(role, at: rolesPath) else {
-            // Try again in the next lookup, because the instance may have a role by then.
-            return (nil, expires: now)
-          }
-          return (credentials, expires: credentials.expires)
+      // The access key is renewed ten minutes before it expires, so that it stays valid during the lookup.
+      let credentials = try await cache.value(now: now, margin: .seconds(600)) { () throws(DiscoveryError) in
+        guard let credentials = try await metadata.roleCredentials(role, at: rolesPath) else {
+          // Try again in the next lookup, because the instance may have a role by then.
+          return (nil, expires: now)
         }
-        guard let credentials else { return .absent(reason: "the instance has no role") }
-        return .found(credentials.key, origin: credentials.origin)
-      } catch {
-        if error.code == .unreachable { return .absent(reason: error.message) }
-        throw error
+        return (credentials, expires: credentials.expires)
       }
+      guard let credentials else { return .absent(reason: "the instance has no role") }
+      return .found(credentials.key, origin: credentials.origin)
     }
   }
 
@@ -99,8 +93,7 @@ struct AliyunCredentials: Sendable {
     let v1DisabledVariable = "ALIBABA_CLOUD_IMDSV1_DISABLED"
     let remedy = "run this program on an ECS instance; in a container, use the host network"
     let service = InstanceMetadataClient.Service(
-      name: "the metadata service of ECS", url: "http://100.100.100.200/",
-      lifetimeHeader: "X-aliyun-ecs-metadata-token-ttl-seconds", tokenHeader: "X-aliyun-ecs-metadata-token",
+      name: "the metadata service of ECS", url: "http://100.100.100.200/", tokenHeader: "X-aliyun-ecs-metadata-token",
       tokenRequiredBy: context.environment.isTrue(v1DisabledVariable) ? v1DisabledVariable : nil,
       unreachableRemedy: remedy, tokenTimeoutRemedy: remedy)
     return InstanceMetadataClient(service, provider: Aliyun.declaration.name, in: context)

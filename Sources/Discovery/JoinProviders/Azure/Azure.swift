@@ -62,9 +62,7 @@ enum Azure: DiscoveryProvider {
     default: .worldwide
   ).environment("ARM_ENVIRONMENT", "AZURE_ENVIRONMENT")
   static let authorityHost = ProviderOption(
-    OptionSpec(
-      key: "authority_host", summary: "The host of Microsoft Entra ID for sign-ins. Default: that of the cloud.",
-      placeholder: "HOST"),
+    "authority_host", "The host of Microsoft Entra ID for sign-ins. Default: that of the cloud.", placeholder: "HOST",
     parse: { ServiceEndpoint($0.contains("://") ? $0 : "https://\($0)") }
   ).environment("AZURE_AUTHORITY_HOST").expecting("a host, or an https URL such as https://login.microsoftonline.us")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(

@@ -34,10 +34,9 @@ struct AzureApplication: Sendable, Hashable {
       let form =
         [FormField("grant_type", "client_credentials"), FormField("client_id", clientID)]
         + (try credentialFields(for: url, in: context)) + [FormField("scope", "\(cloud.audience)/.default")]
-      return CloudRequest(
-        method: "POST", url: url,
-        headers: [("Content-Type", "application/x-www-form-urlencoded"), ("Accept", "application/json")],
-        body: form.encoded, secrets: form.secrets)
+      var request = CloudRequest(url: url, form: form)
+      request.headers.append(("Accept", "application/json"))
+      return request
     } classify: {
       classify($0)
     }
@@ -132,25 +131,16 @@ extension AzureApplication {
       ])
     // The message begins with the error code: `AADSTS7000222: The provided client secret keys are expired.`
     let code = String(message.prefix { $0 != ":" })
-    return table.classification(of: [code, "\(response.status)"], serviceMessage: message)
-      ?? ErrorClassification(statusOf: response, serviceMessage: message)
+    return table.classification(of: response, codes: [code, "\(response.status)"], serviceMessage: message)
   }
 }
 
 extension ErrorResponse {
   /// The error message of Microsoft Entra ID or a managed identity, without the trace ID and date at its end.
   var entraMessage: String? {
-    struct Body: Decodable {
-      enum CodingKeys: String, CodingKey {
-        case code = "error"
-        case description = "error_description"
-      }
-
-      let code: String
-      let description: String?
-    }
-    guard let body = json(Body.self) else { return nil }
-    let message = (body.description ?? body.code).replacing(/\s+Trace ID:.*/.dotMatchesNewlines(), with: "")
+    let body = document
+    guard let code = body.string("error") else { return nil }
+    let message = (body.string("error_description") ?? code).replacing(/\s+Trace ID:.*/.dotMatchesNewlines(), with: "")
     return UntrustedText.excerpt(message, limit: 300)
   }
 }

@@ -41,18 +41,18 @@ struct AzureCertificate: Sendable {
     clientID: String, audience: String, at now: Date, nonce: String, sendsChain: Bool
   ) throws(KeyError) -> Secret {
     let seconds = Int(now.timeIntervalSince1970)
-    var header: [(name: String, value: JSONWebToken.Value)] = [
+    var header: [(name: String, value: JSONValue)] = [
       // Like Microsoft's library for Go, this uses padded Base64 and not base64url.
-      ("x5t#S256", .text(Base64.encode(try certificate.thumbprint(.sha256))))
+      ("x5t#S256", .string(Base64.encode(try certificate.thumbprint(.sha256))))
     ]
     if sendsChain {
       let certificates = [certificate] + chain.filter { $0 != certificate }
-      header.append(("x5c", .list(certificates.map { Base64.encode($0.der) })))
+      header.append(("x5c", .strings(certificates.map { Base64.encode($0.der) })))
     }
     return try JSONWebToken.sign(
       [
-        ("aud", .text(audience)), ("iss", .text(clientID)), ("sub", .text(clientID)), ("jti", .text(nonce)),
-        ("nbf", .number(seconds)), ("exp", .number(seconds + Self.lifetime)),
+        ("aud", .string(audience)), ("iss", .string(clientID)), ("sub", .string(clientID)), ("jti", .string(nonce)),
+        ("nbf", .literal("\(seconds)")), ("exp", .literal("\(seconds + Self.lifetime)")),
       ], header: header, by: .ps256, with: key)
   }
 }

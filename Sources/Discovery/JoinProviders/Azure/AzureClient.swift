@@ -33,13 +33,11 @@ struct AzureClient: Sendable {
     of row: Row.Type, at path: String, read: (LossyArray<Row>) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
     let firstURL = "\(cloud.endpoint)subscriptions/\(subscription)/\(path)"
-    var pages = PaginationGuard(provider: Azure.declaration.name)
-    var next: String? = firstURL
-    while let url = next {
+    try await PaginationGuard.forEachPage(from: firstURL, provider: Azure.declaration.name) {
+      url throws(DiscoveryError) in
       let page: Page<Row> = try await get(url)
       try await read(page.value)
-      next = try pages.advance(toURL: page.nextLink, sameOriginAs: firstURL)
-      if next != nil, await !PageGate.wantsNextPage() { return }
+      return page.nextLink
     }
   }
 
@@ -85,7 +83,8 @@ struct AzureClient: Sendable {
         Self.classify($0, subscription: subscription, credentialOrigin: credentialOrigin)
       }
     } recover: { _ throws(DiscoveryError) in
-      token = try await credential.renewedToken(for: cloud, in: http.context.forOtherHosts)
+      credential.cachedToken(for: cloud, in: http.context).invalidate()
+      token = try await credential.token(for: cloud, in: http.context.forOtherHosts)
       // Repeat the request with the new token.
       return true
     }
@@ -95,23 +94,15 @@ struct AzureClient: Sendable {
 // MARK: - Errors
 
 extension AzureClient {
-  private struct ErrorBody: Decodable {
-    struct Error: Decodable {
-      let code: String
-      let message: String?
-    }
-
-    let error: Error
-  }
-
   /// Explains an error response; nil if it is not from the Azure Resource Manager.
   static func classify(
     _ response: ErrorResponse, subscription: String, credentialOrigin origin: String
   ) -> ErrorClassification? {
-    guard let error = response.json(ErrorBody.self)?.error else { return nil }
+    guard let error = response.document["error"], let code = error.string("code") else { return nil }
     let correlationID = response.header("x-ms-correlation-request-id")
       .map { "; correlation ID \(UntrustedText.excerpt($0))" }
-    let excerpt = UntrustedText.excerpt(code: error.code, message: error.message, limit: 300) + (correlationID ?? "")
+    let excerpt =
+      UntrustedText.excerpt(code: code, message: error.string("message"), limit: 300) + (correlationID ?? "")
     let isForScaleSet = response.url.contains("/resourceGroups/")
     let table = ErrorTable(
       service: "subscription \(subscription)", credentials: "the credentials from \(origin)",
@@ -157,8 +148,7 @@ extension AzureClient {
           ], statusPage: "the Azure status page"),
       ])
     return table.classification(
-      of: [error.code, "\(response.status)"], serviceMessage: excerpt, retryAfter: exactRetryAfter(response))
-      ?? ErrorClassification(statusOf: response, serviceMessage: excerpt)
+      of: response, codes: [code, "\(response.status)"], serviceMessage: excerpt, retryAfter: exactRetryAfter(response))
   }
 
   /// Returns the delay in milliseconds that some services send in addition to `Retry-After`, but at most an hour.

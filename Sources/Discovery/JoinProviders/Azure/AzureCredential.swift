@@ -38,17 +38,8 @@ extension AzureCredential {
     return token.secret
   }
 
-  /// Requests a new access token, because a service refused the cached one.
-  func renewedToken(for cloud: AzureCloud, in context: DiscoveryContext) async throws(DiscoveryError) -> Secret {
-    cachedToken(for: cloud, in: context).invalidate()
-    return try await token(for: cloud, in: context)
-  }
-
-  private func cachedToken(for cloud: AzureCloud, in context: DiscoveryContext) -> ExpiringValue<BearerToken> {
-    let tokens = context.cache.value("azure.tokens") {
-      ExpiringValues<CacheKey, BearerToken>(provider: Azure.declaration.name)
-    }
-    return tokens[CacheKey(credential: self, cloud: cloud)]
+  func cachedToken(for cloud: AzureCloud, in context: DiscoveryContext) -> ExpiringValue<BearerToken> {
+    Azure.cached("tokens", for: CacheKey(credential: self, cloud: cloud), in: context)
   }
 }
 

@@ -1,46 +1,38 @@
 import CloudHTTP
+import JoinDiscovery
 import LocalSystem
 
 /// A network interface of a virtual machine or of another resource, such as a load balancer.
-struct AzureInterface: Decodable, Sendable {
-  struct Reference: Decodable, Sendable {
-    let id: String?
-  }
-
-  struct Properties: Decodable, Sendable {
-    let primary: Bool?
-    let virtualMachine: Reference?
-    let dnsSettings: DNSSettings?
-    let ipConfigurations: [Configuration]?
-  }
-
-  struct DNSSettings: Decodable, Sendable {
-    let internalFqdn: String?
-    let internalDomainNameSuffix: String?
-  }
-
-  struct Configuration: Decodable, Sendable {
-    let properties: ConfigurationProperties?
-  }
-
-  struct ConfigurationProperties: Decodable, Sendable {
-    let primary: Bool?
-    let privateIPAddress: String?
-    let publicIPAddress: Reference?
-  }
-
+struct AzureInterface: JSONObject {
   let tags: RowTags?
-  private let properties: Properties?
-
   /// Whether this is the primary interface of its machine.
-  var isPrimary: Bool { properties?.primary == true }
+  let isPrimary: Bool
+  /// The ID of the virtual machine.
+  let machine: String?
+  /// The private addresses and the IDs of the public ones, each with that of the primary IP configuration first.
+  let privateAddresses: [String?]
+  let publicAddressIDs: [String]
+  private let fullName: String?
+  private let domain: String?
 
-  var virtualMachine: Reference? { properties?.virtualMachine }
+  init(_ fields: JSONFields) throws {
+    tags = try fields.value("tags")
+    let properties = try fields.object("properties")
+    isPrimary = try properties?.bool("primary") == true
+    machine = try properties?.object("virtualMachine")?.string("id")
+    let dns = try properties?.object("dnsSettings")
+    fullName = try dns?.string("internalFqdn")
+    domain = try dns?.string("internalDomainNameSuffix")
+    let all = try properties?.objects("ipConfigurations").compactMap { try $0.object("properties") } ?? []
+    let configurations = try all.movingToFront { try $0.bool("primary") == true }
+    privateAddresses = try configurations.map { try $0.string("privateIPAddress") }
+    publicAddressIDs = try configurations.compactMap { try $0.object("publicIPAddress")?.string("id") }
+  }
 
   /// The name of the machine, for example `web-1`, or `workers_3` in a scale set.
   var machineName: String? {
     // The ID ends in `virtualMachines/NAME`, which in a scale set follows `virtualMachineScaleSets/NAME`.
-    let parts: [String] = (virtualMachine?.id ?? "").utf8.split(separator: UInt8(ascii: "/")).suffix(4).map {
+    let parts: [String] = (machine ?? "").utf8.split(separator: UInt8(ascii: "/")).suffix(4).map {
       String(decoding: $0, as: UTF8.self)
     }
     guard parts.count == 4, parts[0].lowercased() == "virtualmachinescalesets" else { return parts.last }
@@ -49,49 +41,31 @@ struct AzureInterface: Decodable, Sendable {
 
   /// The name of the machine in Azure's internal DNS; nil if it is unknown.
   var hostName: String? {
-    if let name = properties?.dnsSettings?.internalFqdn { return name }
+    if let fullName { return fullName }
     // Azure creates this name for the primary interface. In a scale set, the name of a machine is not its host name. It
     // contains an underscore, so it is not a DNS label.
-    guard isPrimary, let suffix = properties?.dnsSettings?.internalDomainNameSuffix,
-      let name = machineName?.lowercased(), name.isDNSLabel
-    else { return nil }
-    return "\(name).\(suffix)"
-  }
-
-  /// The IP configurations, the primary one first.
-  var configurations: [ConfigurationProperties] {
-    let all = (properties?.ipConfigurations ?? []).compactMap { $0.properties }
-    return all.filter { $0.primary == true } + all.filter { $0.primary != true }
+    guard isPrimary, let domain, let name = machineName?.lowercased(), name.isDNSLabel else { return nil }
+    return "\(name).\(domain)"
   }
 }
 
 /// A virtual machine. Its list has either tags or power states.
-struct AzureMachine: Decodable, Sendable {
-  struct Properties: Decodable, Sendable {
-    let instanceView: InstanceView?
-    let virtualMachineScaleSet: AzureInterface.Reference?
-  }
-
-  struct InstanceView: Decodable, Sendable {
-    let statuses: [Status]?
-  }
-
-  struct Status: Decodable, Sendable {
-    let code: String?
-  }
-
+struct AzureMachine: JSONObject {
   let id: String
   let tags: RowTags?
-  private let properties: Properties?
-
   /// The ID of the machine's scale set, if that has flexible orchestration.
-  var scaleSet: String? { properties?.virtualMachineScaleSet?.id }
-
+  let scaleSet: String?
   /// Whether the machine is known to be neither running nor starting.
-  var isStopped: Bool {
-    let codes = (properties?.instanceView?.statuses ?? []).compactMap { $0.code?.lowercased() }
-    guard let state = codes.first(where: { $0.hasPrefix("powerstate/") }) else { return false }
-    return !["powerstate/running", "powerstate/starting", "powerstate/unknown"].contains(state)
+  let isStopped: Bool
+
+  init(_ fields: JSONFields) throws {
+    id = try fields.requiredString("id")
+    tags = try fields.value("tags")
+    let properties = try fields.object("properties")
+    scaleSet = try properties?.object("virtualMachineScaleSet")?.string("id")
+    let statuses = try properties?.object("instanceView")?.objects("statuses") ?? []
+    let state = try statuses.compactMap { try $0.string("code")?.lowercased() }.first { $0.hasPrefix("powerstate/") }
+    isStopped = ![nil, "powerstate/running", "powerstate/starting", "powerstate/unknown"].contains(state)
   }
 }
 

@@ -114,7 +114,7 @@ struct AzureSearch {
 
   /// Returns why the entry does not ask for an interface; nil if it does.
   private func mismatch(of interface: AzureInterface) -> String? {
-    var isSelected: Bool { interface.virtualMachine?.id.map { selectedMachines.contains($0.lowercased()) } ?? false }
+    var isSelected: Bool { interface.machine.map { selectedMachines.contains($0.lowercased()) } ?? false }
     return switch target {
     case .tags(let tags):
       tags.resource != .vm && tags.areAll(in: interface.tags) || isSelected ? nil : SkipReason.withoutTag
@@ -133,14 +133,13 @@ struct AzureSearch {
       return .skipped(reason)
     }
     hasMatch = true
-    guard let machine = interface.virtualMachine?.id?.lowercased() else { return .skipped(Self.withoutMachine) }
+    guard let machine = interface.machine?.lowercased() else { return .skipped(Self.withoutMachine) }
     guard stoppedMachines?.contains(machine) != true else { return .skipped(Self.ofStoppedMachine) }
-    let addresses = interface.configurations
     let result = filter.result(
       // Without a host name, the filter would use the name of the machine, which may not be a host name.
       name: interface.machineName, hostName: filter.addressType == .hostname ? interface.hostName ?? "" : nil,
-      privateAddresses: IPAddress.all(in: addresses.map { $0.privateIPAddress }),
-      publicAddresses: addresses.compactMap { $0.publicIPAddress?.id }.compactMap { publicAddresses[$0.lowercased()] })
+      privateAddresses: IPAddress.all(in: interface.privateAddresses),
+      publicAddresses: interface.publicAddressIDs.compactMap { publicAddresses[$0.lowercased()] })
     if case .skipped = result { return result }
     return machinesWithSeed.insert(machine).inserted ? result : .skipped("of a machine already found")
   }

@@ -82,13 +82,8 @@ struct ManagedIdentity: Sendable, Hashable {
 
   /// Returns the URL in an environment variable without a slash at its end, or nil if the variable is not set.
   private static func url(in variable: String, of environment: Environment) throws(DiscoveryError) -> String? {
-    guard let url = environment[variable] else { return nil }
-    guard let parts = URLParts(url), parts.query == nil else {
-      throw Azure.error(
-        .configuration, "\(variable) must be an http or https URL without a query",
-        remedy: "use the value that the platform sets, or unset \(variable)")
-    }
-    return parts.base
+    let remedy = "use the value that the platform sets, or unset \(variable)"
+    return try Azure.serviceURL(in: variable, of: environment, remedy: remedy)?.base
   }
 
   /// The name of the identity in messages.
@@ -120,9 +115,7 @@ struct ManagedIdentity: Sendable, Hashable {
   /// platform. Only the first lookup of a session asks.
   func environment(in context: DiscoveryContext) async throws(DiscoveryError) -> AzureEnvironment {
     guard platform == .virtualMachine else { return .worldwide }
-    let known = context.cache.value("azure.environment") {
-      ExpiringValue<AzureEnvironment>(provider: Azure.declaration.name)
-    }
+    let known: ExpiringValue<AzureEnvironment> = Azure.cached("environment", in: context)
     let now = context.wallClock.now
     return try await known.value(now: now, margin: .zero) { () throws(DiscoveryError) in
       let query: String = "/metadata/instance/compute/azEnvironment?api-version=2018-10-01&format=text"

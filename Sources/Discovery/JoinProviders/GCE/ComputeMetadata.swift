@@ -21,8 +21,7 @@ struct ComputeMetadata: Sendable {
   /// The IPv4 and the IPv6 address of the server, if the firmware is Google's. An instance may have only one family.
   private let addresses: AlternativeHosts?
   private let context: DiscoveryContext
-  private let cachedToken: ExpiringValue<Secret?>
-  private let cachedProjectID: ExpiringValue<String>
+  let cachedToken: ExpiringValue<Secret?>
 
   init(in context: DiscoveryContext) {
     let variable = context.environment["GCE_METADATA_HOST"]
@@ -30,8 +29,7 @@ struct ComputeMetadata: Sendable {
     isLikelyAvailable = variable != nil || ["Google", "Google Compute Engine"].contains(context.files.productName)
     addresses = isLikelyAvailable && variable == nil ? .of(host, or: "[fd20:ce::254]", in: context) : nil
     self.context = context
-    cachedToken = context.cache.value("gce.metadata.token.\(host)") { ExpiringValue(provider: Self.provider) }
-    cachedProjectID = context.cache.value("gce.metadata.project.\(host)") { ExpiringValue(provider: Self.provider) }
+    cachedToken = GCE.cached("metadata.token.\(host)", in: context)
   }
 
   /// Returns an access token of the instance's service account, or nil if the instance has no service account.
@@ -45,31 +43,23 @@ struct ComputeMetadata: Sendable {
     }
   }
 
-  /// Removes the token from the cache, after a service has refused it.
-  func invalidateToken() {
-    cachedToken.invalidate()
-  }
-
   func projectID() async throws(DiscoveryError) -> String {
-    try await cachedProjectID.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
+    try await GCE.constant("metadata.project.\(host)", in: context) { () throws(DiscoveryError) in
       guard let id = try await text(at: "project/project-id"), !id.isEmpty else {
         throw GCE.error(
           .badResponse, "the metadata server returned no project ID", remedy: "add project_name=… to the entry")
       }
-      return (id, nil)
+      return id
     }
   }
 
   /// Returns the domain of the APIs for the service account of the instance (https://google.aip.dev/auth/4120).
   func universeDomain() async throws(DiscoveryError) -> String {
-    let cached: ExpiringValue<String> = context.cache.value("gce.metadata.universe.\(host)") {
-      ExpiringValue(provider: Self.provider)
-    }
-    return try await cached.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
+    try await GCE.constant("metadata.universe.\(host)", in: context) { () throws(DiscoveryError) in
       let domain: Substring = try await text(at: "universe/universe-domain")?.trimming(while: \.isWhitespace) ?? ""
       // Some emulators answer every request with the token.
       let isDomain: Bool = !domain.isEmpty && !domain.hasPrefix("{")
-      return (isDomain ? String(domain) : GoogleCredentials.defaultUniverseDomain, nil)
+      return isDomain ? String(domain) : GoogleCredentials.defaultUniverseDomain
     }
   }
 
@@ -103,15 +93,13 @@ struct ComputeMetadata: Sendable {
 
   /// Throws if no server answers. A token can take long, so the request for one cannot show that quickly.
   private func probe() async throws(DiscoveryError) {
-    let hasAnswered = context.cache.value("gce.metadata.probe.\(host)") { ExpiringValue<Bool>(provider: Self.provider) }
     let client = CloudClient(context, provider: Self.provider, retries: .none)
-    _ = try await hasAnswered.value(now: context.wallClock.now, margin: .zero) { () throws(DiscoveryError) in
+    try await GCE.constant("metadata.probe.\(host)", in: context) { () throws(DiscoveryError) in
       do throws(DiscoveryError) {
         _ = try await client.text { .metadataProbe(Self.base(host), headers: Self.headers) }
       } catch {
         if error.response == nil { throw error }
       }
-      return (true, nil)
     }
   }
 

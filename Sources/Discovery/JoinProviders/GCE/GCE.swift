@@ -22,32 +22,25 @@ enum GCE: DiscoveryProvider {
 
   // The formats of these options also ensure that a value cannot add quotes or operators to the filter of the request.
   static let tagValue = ProviderOption(
-    OptionSpec(key: "tag_value", summary: "The network tag of the instances, or the value of the label in tag_key."),
+    "tag_value", "The network tag of the instances, or the value of the label in tag_key.",
     parse: { $0.wholeMatch(of: /[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?/).map { String($0.output) } }
   ).expecting("a network tag: at most 63 lower-case letters, digits and inner hyphens, starting with a letter")
   static let labelKey = ProviderOption(
-    OptionSpec(
-      key: "label_key",
-      summary: "The key of a label that the instances must have, alone or in addition to tag_value. For several "
-        + "labels, use tag.KEY=VALUE."),
-    parse: { isLabel($0) ? $0 : nil }
+    "label_key",
+    "The key of a label that the instances must have, alone or in addition to tag_value. For several "
+      + "labels, use tag.KEY=VALUE.", parse: { isLabel($0) ? $0 : nil }
   ).expecting("the key of a label: at most 63 letters, digits, hyphens and underscores")
   static let labelValue = ProviderOption(
-    OptionSpec(key: "label_value", summary: "The exact value of the label. It may be empty (\"\")."),
-    parse: { isLabel($0) ? $0 : nil }
+    "label_value", "The exact value of the label. It may be empty (\"\").", parse: { isLabel($0) ? $0 : nil }
   ).allowingEmpty.expecting("the value of a label: at most 63 letters, digits, hyphens and underscores")
   static let projectName = ProviderOption(
-    OptionSpec(
-      key: "project_name",
-      summary: "The ID of the project. Default: the project of this instance, GOOGLE_CLOUD_PROJECT, or the project in "
-        + "the credentials file."),
-    parse: { isProjectID($0) ? $0 : nil }
+    "project_name",
+    "The ID of the project. Default: the project of this instance, GOOGLE_CLOUD_PROJECT, or the project in "
+      + "the credentials file.", parse: { isProjectID($0) ? $0 : nil }
   ).expecting("the ID of a project, such as example-project-1")
   static let zonePattern = ProviderOption(
-    OptionSpec(
-      key: "zone_pattern",
-      summary: "A regular expression (RE2) that must match the whole name of a zone, such as us-(west|east).*"),
-    parse: ZonePattern.init
+    "zone_pattern", "A regular expression (RE2) that must match the whole name of a zone, such as us-(west|east).*",
+    parse: { $0.utf8.allSatisfy { $0.isVisibleASCII && !"\"'".utf8.contains($0) } ? $0 : nil }
   ).expecting("a regular expression without spaces, quotes or non-ASCII characters")
   // In a network without IPv4, an instance has only IPv6 addresses.
   static let addressType = ProviderOption<AddressType>.addressType(

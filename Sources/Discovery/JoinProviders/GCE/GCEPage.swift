@@ -78,13 +78,7 @@ struct GCEPage: Decodable, Sendable {
   }
 }
 
-struct GCEInstance: Decodable, Sendable {
-  /// The keys of the instance and of the objects in it.
-  private enum Key: String, CodingKey {
-    case name, status, tags, items, labels
-    case networkInterfaces, networkIP, ipv6Address, accessConfigs, natIP, ipv6AccessConfigs, externalIpv6
-  }
-
+struct GCEInstance: JSONObject {
   /// The reason to skip an instance that `zone_pattern` excludes.
   static let inOtherZone: String = "in another zone"
 
@@ -95,18 +89,19 @@ struct GCEInstance: Decodable, Sendable {
   private let privateAddresses: [IPAddress]
   private let publicAddresses: [IPAddress]
 
-  init(from decoder: any Decoder) throws {
-    let fields = try decoder.container(keyedBy: Key.self)
-    name = try fields.string(.name)
-    status = try fields.string(.status)
-    tags = try fields.object(.tags)?.strings(.items) ?? []
-    labels = try fields.decodeIfPresent([String: String].self, forKey: .labels)
-    let interfaces = try fields.objects(.networkInterfaces)
-    let privateIPv4 = try interfaces.map { try $0.string(.networkIP) }
-    let privateIPv6 = try interfaces.map { try $0.string(.ipv6Address) }
+  init(_ fields: JSONFields) throws {
+    name = try fields.string("name")
+    status = try fields.string("status")
+    tags = try fields.object("tags")?.strings("items") ?? []
+    labels = try fields.dictionary("labels")
+    let interfaces = try fields.objects("networkInterfaces")
+    let privateIPv4 = try interfaces.map { try $0.string("networkIP") }
+    let privateIPv6 = try interfaces.map { try $0.string("ipv6Address") }
     privateAddresses = IPAddress.all(in: privateIPv4 + privateIPv6)
-    let publicIPv4 = try interfaces.flatMap { try $0.objects(.accessConfigs) }.map { try $0.string(.natIP) }
-    let publicIPv6 = try interfaces.flatMap { try $0.objects(.ipv6AccessConfigs) }.map { try $0.string(.externalIpv6) }
+    let publicIPv4 = try interfaces.flatMap { try $0.objects("accessConfigs") }.map { try $0.string("natIP") }
+    let publicIPv6 = try interfaces.flatMap { try $0.objects("ipv6AccessConfigs") }.map {
+      try $0.string("externalIpv6")
+    }
     publicAddresses = IPAddress.all(in: publicIPv4 + publicIPv6)
   }
 

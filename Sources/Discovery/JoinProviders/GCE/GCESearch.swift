@@ -49,7 +49,7 @@ struct GCESearch {
       let isLastPage = page.nextPageToken?.isEmpty ?? true
       if isLastPage, let pattern = selection.zonePattern, !zoneNames.isEmpty, !zoneNames.contains(where: includesZone) {
         seedPage.warnOfMissingMachines(
-          "zone_pattern=\(pattern.text) matches none of the project's \(zoneNames.count) zones; it must match the "
+          "zone_pattern=\(pattern) matches none of the project's \(zoneNames.count) zones; it must match the "
             + "whole name of a zone")
       }
       try await report(seedPage)
@@ -67,10 +67,10 @@ struct GCESearch {
       // The filter only makes the response smaller. `GCEInstance` compares the tags and labels again.
       let filter = selection.alternativeFilters.first { !refused.contains($0) }
       let fields = refused.contains(selection.fields) ? nil : selection.fields
-      var query = [("maxResults", Self.pageSize), ("returnPartialSuccess", "true")]
-      if let filter { query.append(("filter", filter)) }
-      if let fields { query.append(("fields", fields)) }
-      if let pageToken { query.append(("pageToken", pageToken)) }
+      let query = [
+        ("maxResults", Self.pageSize), ("returnPartialSuccess", "true"), ("filter", filter), ("fields", fields),
+        ("pageToken", pageToken),
+      ]
       do {
         return try await get("aggregated/instances", query: query, resource: "instances")
       } catch {
@@ -94,27 +94,27 @@ struct GCESearch {
     guard let pattern = selection.zonePattern else { return { _ in true } }
     // The service supports all of RE2, and explains what is wrong with an invalid pattern.
     // It also needs no backtracking, with which a repeated group can take minutes for one name.
-    guard !pattern.text.contains(/\)[*+{]/), let regex = try? Regex(goSyntax: pattern.text) else {
+    guard !pattern.contains(/\)[*+{]/), let regex = try? Regex(goSyntax: pattern) else {
       return try await zoneNames(matching: pattern).contains
     }
     return { $0.utf8.count <= Self.zoneNameLimit && $0.wholeMatch(of: regex) != nil }
   }
 
   /// Asks the service for the names of the zones that match a pattern.
-  private func zoneNames(matching pattern: ZonePattern) async throws(DiscoveryError) -> Set<String> {
+  private func zoneNames(matching pattern: String) async throws(DiscoveryError) -> Set<String> {
     var names: Set<String> = []
     try await PaginationGuard.forEachPage(provider: GCE.declaration.name) { (pageToken) throws(DiscoveryError) in
-      var query = [
-        ("filter", "name eq \(pattern.text)"), ("maxResults", Self.pageSize), ("fields", "nextPageToken,items/name"),
+      let query = [
+        ("filter", "name eq \(pattern)"), ("maxResults", Self.pageSize), ("fields", "nextPageToken,items/name"),
+        ("pageToken", pageToken),
       ]
-      if let pageToken { query.append(("pageToken", pageToken)) }
       let page: ZonePage
       do throws(DiscoveryError) {
         page = try await get("zones", query: query, resource: "zones")
       } catch {
         guard error.response?.status == 400, error.message.contains("filter") else { throw error }
         throw GCE.error(
-          .configuration, "zone_pattern=\(pattern.text) is invalid: \(error.message)",
+          .configuration, "zone_pattern=\(pattern) is invalid: \(error.message)",
           remedy: "write a regular expression in RE2 syntax, such as us-(west|east).*")
       }
       names.formUnion((page.items?.elements ?? []).map(\.name))
@@ -126,7 +126,7 @@ struct GCESearch {
   // MARK: - Requests
 
   private func get<Content: Decodable & Sendable>(
-    _ path: String, query: [(String, String)], resource: String
+    _ path: String, query: [(String, String?)], resource: String
   ) async throws(DiscoveryError) -> Content {
     let query = query + [("prettyPrint", "false")]
     let url = endpoint.url("compute/v1/projects/\(PercentEncoding.encode(project))/\(path)", query: query)
@@ -154,7 +154,8 @@ struct GCESearch {
 /// The instances to find, and which of their addresses to use.
 struct GCESelection: Sendable {
   let tag: String?
-  let zonePattern: ZonePattern?
+  /// A regular expression for the names of zones.
+  let zonePattern: String?
   /// The required labels, and which address to use.
   let filter: MachineFilter
 
@@ -194,18 +195,5 @@ struct GCESelection: Sendable {
 
   private static func joined(_ filters: [String], by operation: String) -> String {
     filters.count == 1 ? filters[0] : filters.map { "(\($0))" }.joined(separator: " \(operation) ")
-  }
-}
-
-/// A regular expression for the names of zones.
-struct ZonePattern: Sendable {
-  let text: String
-
-  /// Creates a pattern; nil if the text has characters that the filter of a request cannot contain.
-  init?(_ text: String) {
-    guard text.utf8.allSatisfy({ (0x21...0x7E).contains($0) }), !text.contains("\""), !text.contains("'") else {
-      return nil
-    }
-    self.text = text
   }
 }

@@ -46,10 +46,10 @@ struct ServiceAccountKey: Sendable {
     let issued = Int(now.timeIntervalSince1970) - 10
     return try JSONWebToken.sign(
       [
-        ("iss", .text(email)), ("scope", .text(scope)),
-        isAccessToken ? ("sub", .text(email)) : ("aud", .text(tokenURL)), ("exp", .number(issued + 3600)),
-        ("iat", .number(issued)),
-      ], header: keyID.map { [("kid", .text($0))] } ?? [], by: .rs256, with: key)
+        ("iss", .string(email)), ("scope", .string(scope)),
+        isAccessToken ? ("sub", .string(email)) : ("aud", .string(tokenURL)), ("exp", .literal("\(issued + 3600)")),
+        ("iat", .literal("\(issued)")),
+      ], header: keyID.map { [("kid", .string($0))] } ?? [], by: .rs256, with: key)
   }
 }
 
@@ -154,14 +154,9 @@ extension GoogleCredentials {
   }
 
   private static func instance(_ metadata: ComputeMetadata) -> Chain.Source {
-    Chain.Source(name: "the instance") { (_) throws(DiscoveryError) in
-      do throws(DiscoveryError) {
-        guard try await metadata.token() != nil else { return .absent(reason: "it has no service account") }
-        return .found(GoogleCredentials(), origin: "the instance's service account")
-      } catch {
-        if error.code == .unreachable { return .absent(reason: error.message) }
-        throw error
-      }
+    Chain.Source(name: "the instance", absenceCodes: [.unreachable]) { (_) throws(DiscoveryError) in
+      guard try await metadata.token() != nil else { return .absent(reason: "it has no service account") }
+      return .found(GoogleCredentials(), origin: "the instance's service account")
     }
   }
 }

@@ -3,47 +3,18 @@ import JoinDiscovery
 import JoinPrimitives
 
 /// The error in a response of a Google API or token endpoint.
-struct GoogleError: Decodable {
-  private struct APIError: Decodable {
-    struct Item: Decodable {
-      let reason: String?
-    }
-
-    let message: String?
-    let status: String?
-    let errors: [Item]?
-    let details: [Item]?
-  }
-
-  private enum CodingKeys: String, CodingKey {
-    case error
-    case description = "error_description"
-  }
-
-  /// The error codes, the most specific one first.
-  private let codes: [String]
-  private let message: String?
-
-  init(from decoder: any Decoder) throws {
-    let fields = try decoder.container(keyedBy: CodingKeys.self)
-    // Token endpoints return a code and a description (RFC 6749, section 5.2). APIs return an object.
-    if let code = try? fields.decode(String.self, forKey: .error) {
-      codes = [code]
-      message = try fields.decodeIfPresent(String.self, forKey: .description)
-    } else {
-      let error = try fields.decode(APIError.self, forKey: .error)
-      codes = ((error.details ?? []) + (error.errors ?? [])).compactMap(\.reason) + [error.status].compactMap(\.self)
-      message = error.message
-    }
-  }
-
+enum GoogleError {
   /// Explains an error response; nil if it is not from Google.
   static func classify(_ response: ErrorResponse, by table: ErrorTable) -> ErrorClassification? {
-    guard let error = response.json(GoogleError.self) else { return nil }
-    let excerpt = UntrustedText.excerpt(code: error.codes.first, message: error.message)
-    guard !excerpt.isEmpty else { return nil }
-    return table.classification(of: error.codes, serviceMessage: excerpt)
-      ?? ErrorClassification(statusOf: response, serviceMessage: excerpt)
+    let body = response.document
+    guard let error = body["error"] else { return nil }
+    // Token endpoints return a code and a description (RFC 6749, section 5.2). APIs return an object.
+    let items = (error["details"]?.elements ?? []) + (error["errors"]?.elements ?? [])
+    // The most specific code is the first.
+    let codes = (items.map { $0.string("reason") } + [error.string("status") ?? error.string()]).compactMap(\.self)
+    let message = error.string("message") ?? body.string("error_description")
+    let excerpt = UntrustedText.excerpt(code: codes.first, message: message)
+    return excerpt.isEmpty ? nil : table.classification(of: response, codes: codes, serviceMessage: excerpt)
   }
 }
 

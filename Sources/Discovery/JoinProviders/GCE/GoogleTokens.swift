@@ -22,8 +22,7 @@ struct GoogleTokens: Sendable {
     self.metadata = metadata
     self.context = context
     client = CloudClient(context, provider: GCE.declaration.name)
-    let tokens = context.cache.value("gce.tokens") { ExpiringValues<String, Secret>(provider: GCE.declaration.name) }
-    cachedToken = tokens[credentials.digest]
+    cachedToken = GCE.cached("tokens", for: credentials.digest, in: context)
   }
 
   /// Adds the token and the quota project to a request.
@@ -40,7 +39,7 @@ struct GoogleTokens: Sendable {
   /// Removes the token from the cache, after the service has refused it.
   func invalidate() {
     cachedToken.invalidate()
-    metadata.invalidateToken()
+    metadata.cachedToken.invalidate()
   }
 
   private func currentToken() async throws(DiscoveryError) -> Secret {
@@ -115,8 +114,7 @@ struct GoogleTokens: Sendable {
       FormField("scope", scope),
     ]
     if let project = account.userProject, account.client == nil {
-      let options = try CloudJSON.encode(["userProject": project], provider: GCE.declaration.name)
-      form.append(FormField("options", String(decoding: options, as: UTF8.self)))
+      form.append(FormField("options", JSONValue.object([("userProject", .string(project))]).compactText))
     }
     return try await requestToken(
       at: account.tokenURL, for: account.audience, grant: .subjectToken, form: form,
@@ -129,11 +127,7 @@ struct GoogleTokens: Sendable {
     authorization: Authorization? = nil
   ) async throws(DiscoveryError) -> BearerToken {
     try await client.bearerToken { () throws(DiscoveryError) in
-      let request = CloudRequest(
-        method: "POST", url: url, headers: [("Content-Type", "application/x-www-form-urlencoded")], body: form.encoded,
-        secrets: form.secrets)
-      guard let authorization else { return request }
-      return try request.authorized(by: authorization, provider: GCE.declaration.name)
+      try CloudRequest(url: url, form: form).authorized(by: authorization, provider: GCE.declaration.name)
     } classify: {
       GoogleError.classify($0, by: .tokenEndpoint($0.url, account: account, grant: grant))
     }
@@ -144,19 +138,14 @@ struct GoogleTokens: Sendable {
   private func requestToken(
     for impersonation: Impersonation, scope: String, with sourceToken: Secret
   ) async throws(DiscoveryError) -> BearerToken {
-    struct Parameters: Encodable {
-      let delegates: [String]?
-      let lifetime: String
-      let scope: [String]
-    }
     struct Response: Decodable {
       let accessToken: String
       let expireTime: String
     }
-    let parameters = Parameters(
-      delegates: impersonation.delegates.isEmpty ? nil : impersonation.delegates,
-      lifetime: "\(impersonation.lifetime)s", scope: [scope])
-    let body = try CloudJSON.encode(parameters, provider: GCE.declaration.name)
+    let body = JSONValue.omittingNil([
+      "delegates": impersonation.delegates.isEmpty ? nil : .strings(impersonation.delegates),
+      "lifetime": .string("\(impersonation.lifetime)s"), "scope": .strings([scope]),
+    ]).bytes
     let now = context.wallClock.now
     let response = try await client.json(Response.self) { () throws(DiscoveryError) in
       try CloudRequest(

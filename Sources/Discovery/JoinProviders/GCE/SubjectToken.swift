@@ -5,15 +5,6 @@ import JoinPrimitives
 import LocalSystem
 
 extension ExternalAccount {
-  /// A JSON value of any type. `value` is nil unless it is a string.
-  private struct OptionalString: Decodable {
-    let value: String?
-
-    init(from decoder: any Decoder) throws {
-      value = try? decoder.singleValueContainer().decode(String.self)
-    }
-  }
-
   /// Returns the subject token from its source.
   func subjectToken(in context: DiscoveryContext) async throws(DiscoveryError) -> Secret {
     let text: String
@@ -41,11 +32,8 @@ extension ExternalAccount {
     case .program(let program): return try await program.run(for: self, in: context)
     }
 
-    var token: String? = text
-    if let subjectTokenField {
-      let fields = try? JSONDecoder().decode([String: OptionalString].self, from: Data(text.utf8))
-      token = fields?[subjectTokenField]?.value
-    }
+    let token: String? =
+      if let subjectTokenField { (try? JSONValue(Array(text.utf8)))?.string(subjectTokenField) } else { text }
     guard let token = token?.trimming(while: \.isWhitespace), !token.isEmpty else {
       let field = subjectTokenField.map { " in the field '\(UntrustedText.excerpt($0, limit: 60))'" } ?? ""
       throw GCE.subjectTokenError(
@@ -90,17 +78,6 @@ extension CloudClient {
 /// The subject token of a workload on AWS: a signed `GetCallerIdentity` request. Google sends it to AWS to check the
 /// identity.
 struct AWSSubjectToken: Sendable {
-  private struct Request: Encodable {
-    struct Header: Encodable {
-      let key: String
-      let value: String
-    }
-
-    let url: String
-    let method = "POST"
-    let headers: [Header]
-  }
-
   /// The URL that returns the instance's availability zone.
   let zoneURL: String?
   /// The URL that returns the name of the instance's role. With `/` and that name appended, it returns the access key.
@@ -121,11 +98,12 @@ struct AWSSubjectToken: Sendable {
     let signed = SigV4(key: key, region: region, service: "sts").sign(
       method: "POST", url: url.origin + url.target, headers: [("x-goog-cloud-target-resource", audience)], body: [],
       date: context.wallClock.now)
-    let headers = (signed.headers + [("host", url.authority)])
-      .map { Request.Header(key: $0.name.lowercased(), value: $0.value) }.sorted { $0.key < $1.key }
-    let json = try CloudJSON.encode(
-      Request(url: url.origin + url.target, headers: headers), provider: GCE.declaration.name)
-    return Secret(PercentEncoding.encode(String(decoding: json, as: UTF8.self)))
+    let headers = (signed.headers + [("host", url.authority)]).map { ($0.name.lowercased(), $0.value) }.sorted(by: <)
+    let request: JSONValue = [
+      "url": .string(url.origin + url.target), "method": "POST",
+      "headers": .array(headers.map { ["key": .string($0), "value": .string($1)] }),
+    ]
+    return Secret(PercentEncoding.encode(request.compactText))
   }
 
   /// Reads the region and the access key from the environment, or else from the metadata service of the instance.
@@ -175,26 +153,6 @@ struct AWSSubjectToken: Sendable {
 
 /// A program that prints a subject token.
 struct SubjectTokenProgram: Sendable {
-  private struct Response: Decodable {
-    let version: Int
-    let success: Bool
-    let tokenType: String?
-    let idToken: String?
-    let samlResponse: String?
-    /// The expiry date in seconds since 1970.
-    let expirationTime: Double?
-    let code: String?
-    let message: String?
-
-    /// Returns the token, or nil if it is missing or has expired.
-    func token(at now: Date) -> Secret? {
-      let token = tokenType?.hasSuffix(":saml2") == true ? samlResponse : idToken
-      guard success, let token, !token.isEmpty else { return nil }
-      if let expirationTime, expirationTime <= now.timeIntervalSince1970 { return nil }
-      return Secret(token)
-    }
-  }
-
   /// The program and its arguments. `run` adds the environment.
   let command: Command
   /// The file in which the program may save its response.
@@ -211,7 +169,7 @@ struct SubjectTokenProgram: Sendable {
     }
     let now = context.wallClock.now
     if let outputFile, let bytes = try? context.files.read(outputFile, limit: CloudClient.textLimit),
-      let response = response(bytes), response.expirationTime != nil, let token = response.token(at: now)
+      let response = response(bytes), response["expiration_time"]?.text != nil, let token = token(in: response, at: now)
     {
       return token
     }
@@ -231,8 +189,8 @@ struct SubjectTokenProgram: Sendable {
       throw GCE.subjectTokenError(
         "the output of \(command.program) is not a JSON object with version 1", remedy: "correct the program")
     }
-    if let token = response.token(at: now) { return token }
-    let message = [response.code, response.message].compactMap(\.self).joined(separator: ": ").prefix(4096)
+    if let token = token(in: response, at: now) { return token }
+    let message = ["code", "message"].compactMap { response.string($0) }.joined(separator: ": ").prefix(4096)
     let reason = UntrustedText.excerpt(Secret.withoutTokens(String(message)))
     throw GCE.subjectTokenError(
       "\(command.program) returned no valid token\(reason.isEmpty ? "" : ": \(reason)")",
@@ -240,9 +198,19 @@ struct SubjectTokenProgram: Sendable {
   }
 
   /// Decodes a response, or returns nil if it is invalid.
-  private func response(_ bytes: [UInt8]) -> Response? {
-    let response = try? JSONDecoder.snakeCase.decode(Response.self, from: Data(bytes))
-    return response?.version == 1 ? response : nil
+  private func response(_ bytes: [UInt8]) -> JSONValue? {
+    guard let response = try? JSONValue(bytes), response["version"]?.compactText == "1", response["success"] != nil
+    else { return nil }
+    return response
+  }
+
+  /// Returns the token in a response, or nil if it is missing or has expired.
+  private func token(in response: JSONValue, at now: Date) -> Secret? {
+    let token = response.string(
+      response.string("token_type")?.hasSuffix(":saml2") == true ? "saml_response" : "id_token")
+    guard response["success"]?.compactText == "true", let token, !token.isEmpty else { return nil }
+    if let end = response["expiration_time"]?.text, Double(end) ?? 0 <= now.timeIntervalSince1970 { return nil }
+    return Secret(token)
   }
 
   /// Returns the environment variables that describe the request to the program.

@@ -85,7 +85,7 @@ struct Cluster: Sendable {
     case .none, .token, .basic: return false
     case .tokenFile: return true  // Each request reads the file.
     case .plugin(let plugin):
-      plugin.discardCredential(in: context)
+      plugin.cachedCredential(in: context).invalidate()
       return true
     }
   }

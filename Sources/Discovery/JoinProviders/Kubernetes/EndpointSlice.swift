@@ -5,30 +5,23 @@ import JoinPrimitives
 ///
 /// API: https://kubernetes.io/docs/reference/kubernetes-api/service-resources/endpoint-slice-v1/
 struct EndpointSlice: KubernetesObject {
-  struct Endpoint: Decodable, Sendable {
-    let addresses: [String]?
-    let conditions: Conditions?
+  private struct Endpoint: Sendable {
+    let addresses: [IPAddress]
+    let podName: String?
     /// The host name of the pod, if the service publishes it in DNS.
     let hostname: String?
-    let targetRef: Target?
-  }
+    let isReady: Bool
+    let isTerminating: Bool
 
-  struct Conditions: Decodable, Sendable {
-    let ready: Bool?
-    let serving: Bool?
-    let terminating: Bool?
-
-    /// Whether the pod is ready. With `publishNotReadyAddresses`, `ready` is always true, but `serving` is not.
-    var isReady: Bool { serving ?? ready ?? true }
-  }
-
-  struct Target: Decodable, Sendable {
-    let name: String?
-  }
-
-  struct Port: Decodable, Sendable {
-    let name: String?
-    let port: Int?
+    init(_ fields: JSONFields) throws {
+      addresses = IPAddress.all(in: try fields.strings("addresses"))
+      podName = try fields.object("targetRef")?.string("name")
+      hostname = try fields.string("hostname")
+      let conditions = try fields.object("conditions")
+      // With `publishNotReadyAddresses`, `ready` is always true, but `serving` is not.
+      isReady = try conditions?.bool("serving") ?? conditions?.bool("ready") ?? true
+      isTerminating = try conditions?.bool("terminating") == true
+    }
   }
 
   /// The label that contains the name of the service.
@@ -38,25 +31,27 @@ struct EndpointSlice: KubernetesObject {
   static let resourceName = "endpointslices"
 
   let metadata: ObjectMetadata?
-  let endpoints: [Endpoint]?
-  let ports: [Port]?
+  private let endpoints: [Endpoint]
+  /// The ports whose names contain `serf` or `gossip`, for example `serf-tcp`. Gossip uses the same number for TCP and
+  /// UDP. The order is not that of the service.
+  private let gossipPorts: [UInt16]
+
+  init(_ fields: JSONFields) throws {
+    metadata = try fields.object("metadata").map(ObjectMetadata.init)
+    endpoints = try fields.objects("endpoints").map(Endpoint.init)
+    gossipPorts = try fields.objects("ports").filter { try $0.string("name")?.contains(/serf|gossip/) == true }
+      .compactMap { try $0.int("port").flatMap(UInt16.init(exactly:)) }.filter { $0 > 0 }
+  }
 
   func results(for selection: PodSelection) -> [RowResult] {
     let port = gossipPorts.first { $0 == selection.joinPort } ?? gossipPorts.min()
     selection.recordPodAddress(but: "label_selector= with host_network=true", gives: "those of their hosts")
-    return (endpoints ?? []).map { endpoint in
-      if endpoint.conditions?.terminating == true { return .skipped(PodSelection.terminating) }
+    return endpoints.map { endpoint in
+      if endpoint.isTerminating { return .skipped(PodSelection.terminating) }
       return selection.result(
-        name: metadata?.qualifiedName(ofPod: endpoint.targetRef?.name),
+        name: metadata?.qualifiedName(ofPod: endpoint.podName),
         hostName: metadata?.dnsName(hostname: endpoint.hostname, subdomain: metadata?.labels?[Self.serviceLabel]),
-        addresses: IPAddress.all(in: endpoint.addresses), port: port, isReady: endpoint.conditions?.isReady ?? true)
+        addresses: endpoint.addresses, port: port, isReady: endpoint.isReady)
     }
-  }
-
-  /// The ports whose names contain `serf` or `gossip`, for example `serf-tcp`. Gossip uses the same number for TCP and
-  /// UDP. The order is not that of the service.
-  private var gossipPorts: [UInt16] {
-    (ports ?? []).filter { $0.name?.contains(/serf|gossip/) == true }
-      .compactMap { $0.port.flatMap(UInt16.init(exactly:)) }.filter { $0 > 0 }
   }
 }

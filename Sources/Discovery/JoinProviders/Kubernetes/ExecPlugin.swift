@@ -1,5 +1,6 @@
 import CloudHTTP
 import FoundationEssentials
+import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
@@ -42,13 +43,12 @@ struct ExecPlugin: Sendable, Hashable {
     self.apiVersion = apiVersion
     installHint = try exec.text("installHint")
     try Self.checkInteractiveMode(of: exec, apiVersion: apiVersion)
-    var description: ClusterDescription?
-    if try exec.flag("provideClusterInfo") ?? false {
-      description = try ClusterDescription(cluster, section: clusterSection)
-    }
-    let info = ExecInput(apiVersion: apiVersion, spec: ExecInput.Spec(cluster: description))
-    let json = try CloudJSON.encode(info, provider: Kubernetes.declaration.name)
-    execInfo = Secret(String(decoding: json, as: UTF8.self))
+    // Format: https://kubernetes.io/docs/reference/config-api/client-authentication.v1/
+    let description =
+      try exec.flag("provideClusterInfo") == true ? Self.description(of: cluster, in: clusterSection) : nil
+    let spec = JSONValue.omittingNil(["interactive": false, "cluster": description])
+    let info: JSONValue = ["apiVersion": .string(apiVersion), "kind": "ExecCredential", "spec": spec]
+    execInfo = Secret(info.compactText)
   }
 
   /// Throws if the program needs a terminal. Version v1 requires `interactiveMode`, and v1beta1 does not.
@@ -74,16 +74,8 @@ struct ExecPlugin: Sendable, Hashable {
     }
   }
 
-  /// Discards a credential that the server refused.
-  func discardCredential(in context: DiscoveryContext) {
-    cachedCredential(in: context).invalidate()
-  }
-
-  private func cachedCredential(in context: DiscoveryContext) -> ExpiringValue<ExecCredential> {
-    let cachedCredentials = context.cache.value("k8s.exec") {
-      ExpiringValues<ExecPlugin, ExecCredential>(provider: Kubernetes.declaration.name)
-    }
-    return cachedCredentials[self]
+  func cachedCredential(in context: DiscoveryContext) -> ExpiringValue<ExecCredential> {
+    Kubernetes.cached("exec", for: self, in: context)
   }
 
   private func run(in context: DiscoveryContext) async throws(DiscoveryError) -> ExecCredential {
@@ -117,19 +109,6 @@ struct ExecPlugin: Sendable, Hashable {
 
 /// The credential that a plugin printed: a token, a client certificate or both.
 struct ExecCredential: Sendable {
-  private struct Response: Decodable {
-    struct Status: Decodable {
-      let expirationTimestamp: String?
-      let token: String?
-      let clientCertificateData: String?
-      let clientKeyData: String?
-    }
-
-    let apiVersion: String?
-    let kind: String?
-    let status: Status?
-  }
-
   let token: Secret?
   /// The certificate chain and the private key in PEM format.
   let certificate: (chain: String, key: Secret)?
@@ -143,101 +122,62 @@ struct ExecCredential: Sendable {
     ) -> DiscoveryError {
       Kubernetes.error(.noCredentials, "the credential plugin \(program.escapingControls) \(problem)", remedy: remedy)
     }
-    let response = try? CloudJSON.decode(Response.self, from: json, provider: Kubernetes.declaration.name)
-    guard let response, response.kind == "ExecCredential" else { throw error("printed no ExecCredential") }
-    guard response.apiVersion == apiVersion else {
-      let version = ExecPlugin.apiVersions.first { $0 == response.apiVersion }
+    let response = (try? JSONValue(json)) ?? .null
+    guard response.string("kind") == "ExecCredential" else { throw error("printed no ExecCredential") }
+    guard response.string("apiVersion") == apiVersion else {
+      let version = ExecPlugin.apiVersions.first { $0 == response.string("apiVersion") }
       throw error(
         "printed an apiVersion other than \(apiVersion)",
         remedy: version.map { "set apiVersion of exec in the kubeconfig to \($0)" } ?? "update the program")
     }
-    guard let status = response.status else { throw error("printed no status") }
-    token = status.token.flatMap { $0.isEmpty ? nil : Secret($0) }
-    let chain = status.clientCertificateData ?? ""
-    let key = status.clientKeyData ?? ""
+    guard let status = response["status"], case .object = status else { throw error("printed no status") }
+    token = status.string("token").flatMap { $0.isEmpty ? nil : Secret($0) }
+    let chain = status.string("clientCertificateData") ?? ""
+    let key = status.string("clientKeyData") ?? ""
     guard chain.isEmpty == key.isEmpty else {
       throw error("printed a certificate without its key, or a key without its certificate")
     }
     certificate = chain.isEmpty ? nil : (chain, Secret(key))
     guard token != nil || certificate != nil else { throw error("printed neither a token nor a certificate") }
-    expires = status.expirationTimestamp.flatMap(RFC3339Date.parse)
-    if expires == nil, status.expirationTimestamp != nil { throw error("printed an invalid expirationTimestamp") }
+    expires = status["expirationTimestamp"]?.text.flatMap(RFC3339Date.parse)
+    if expires == nil, status["expirationTimestamp"]?.text != nil {
+      throw error("printed an invalid expirationTimestamp")
+    }
   }
 }
 
 // MARK: - Input
 
-/// The input of a plugin, in the variable `KUBERNETES_EXEC_INFO`
-/// (https://kubernetes.io/docs/reference/config-api/client-authentication.v1/).
-private struct ExecInput: Encodable {
-  struct Spec: Encodable {
-    let interactive = false
-    let cluster: ClusterDescription?
-  }
-
-  let apiVersion: String
-  let kind = "ExecCredential"
-  let spec: Spec
-}
-
-/// The description of a cluster, for plugins that issue credentials for several clusters.
-private struct ClusterDescription: Encodable {
-  private enum CodingKeys: String, CodingKey {
-    case server, config
-    case tlsServerName = "tls-server-name"
-    case skipsVerification = "insecure-skip-tls-verify"
-    case roots = "certificate-authority-data"
-    case proxy = "proxy-url"
-    case disablesCompression = "disable-compression"
-  }
-
-  let server: String
-  let tlsServerName: String?
-  let skipsVerification: Bool?
-  let roots: Data?
-  let proxy: String?
-  let disablesCompression: Bool?
-  /// The settings for the plugin in the `extensions` of the cluster.
-  private(set) var config: ExtensionValue?
-
-  init(_ cluster: Cluster, section: YAMLSection) throws(DiscoveryError) {
-    server = cluster.server
-    tlsServerName = cluster.tls.serverName
-    skipsVerification = cluster.tls.isInsecure ? true : nil
-    roots = cluster.tls.rootsPEM.map { Data($0.utf8) }
-    proxy = cluster.proxy?.url.reveal()
-    disablesCompression = try section.flag("disable-compression") == true ? true : nil
-    for item in try section.sections("extensions")
-    where try item.text("name") == "client.authentication.k8s.io/exec" {
-      config = item.node["extension"].map { ExtensionValue(node: $0) }
+extension ExecPlugin {
+  /// Describes a cluster, for plugins that issue credentials for several clusters.
+  private static func description(of cluster: Cluster, in section: YAMLSection) throws(DiscoveryError) -> JSONValue {
+    var config: JSONValue?
+    for item in try section.sections("extensions") where try item.text("name") == "client.authentication.k8s.io/exec" {
+      config = item.node["extension"].map(json)
     }
+    let disablesCompression = try section.flag("disable-compression") == true
+    return .omittingNil([
+      "server": .string(cluster.server), "tls-server-name": cluster.tls.serverName.map(JSONValue.string),
+      "insecure-skip-tls-verify": cluster.tls.isInsecure ? .literal("true") : nil,
+      "certificate-authority-data": cluster.tls.rootsPEM.map { JSONValue.string(Base64.encode(Array($0.utf8))) },
+      "proxy-url": cluster.proxy.map { JSONValue.string($0.url.reveal()) },
+      "disable-compression": disablesCompression ? .literal("true") : nil, "config": config,
+    ])
   }
-}
 
-/// A value of the kubeconfig that is encoded as JSON. A scalar without quotes can be a number or a Boolean
-/// (https://yaml.org/spec/1.2.2/#103-core-schema).
-private struct ExtensionValue: Encodable {
-  let node: YAMLNode
-
-  func encode(to encoder: any Encoder) throws {
-    var container = encoder.singleValueContainer()
+  /// Converts a value of the kubeconfig. A scalar without quotes can be a number or a Boolean
+  /// (https://yaml.org/spec/1.2.2/#103-core-schema).
+  private static func json(_ node: YAMLNode) -> JSONValue {
     switch node.content {
-    case .null: try container.encodeNil()
+    case .null: return .null
     case .scalar(let text):
-      if !node.isPlain {
-        try container.encode(text)
-      } else if ["true", "True", "TRUE", "false", "False", "FALSE"].contains(text) {
-        try container.encode(text.lowercased() == "true")
-      } else if let number = Int(text) {
-        try container.encode(number)
-      } else if let number = Double(text), number.isFinite {
-        try container.encode(number)
-      } else {
-        try container.encode(text)
-      }
-    case .sequence(let items): try container.encode(items.map { ExtensionValue(node: $0) })
+      guard node.isPlain else { return .string(text) }
+      if ["true", "True", "TRUE", "false", "False", "FALSE"].contains(text) { return .literal(text.lowercased()) }
+      guard let number = Double(text), number.isFinite else { return .string(text) }
+      return .literal((Int(text) ?? Int(exactly: number))?.description ?? number.description)
+    case .sequence(let items): return .array(items.map(json))
     case .mapping(let fields):
-      try container.encode(Dictionary(fields.map { ($0.key, ExtensionValue(node: $0.value)) }) { first, _ in first })
+      return .object(Array(Dictionary(fields.map { ($0.key, json($0.value)) }) { first, _ in first }))
     }
   }
 }

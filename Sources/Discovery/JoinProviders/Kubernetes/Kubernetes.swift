@@ -21,24 +21,18 @@ enum Kubernetes: DiscoveryProvider {
     "kubeconfig",
     "The kubeconfig file. Default: the service account of the pod, else the files in KUBECONFIG, else ~/.kube/config.")
   static let namespace = ProviderOption(
-    OptionSpec(
-      key: "namespace",
-      summary: "The namespace to search. Default: all, or if that is forbidden, the one that kubectl uses.")
+    "namespace", "The namespace to search. Default: all, or if that is forbidden, the one that kubectl uses."
   ) { $0.isDNSLabel ? $0 : nil }.expecting("the name of a namespace")
   static let labelSelector = ProviderOption.text(
     "label_selector", #"The labels of the pods, in quotes: label_selector="app=dkron,tier in (a,b)"."#)
   static let fieldSelector = ProviderOption.text(
     "field_selector", #"The fields of the pods, in quotes: field_selector="spec.nodeName=node-1"."#)
   static let service = ProviderOption(
-    OptionSpec(key: "service", summary: "The service that the pods belong to, instead of selectors.")
+    "service", "The service that the pods belong to, instead of selectors."
   ) { $0.isDNSLabel ? $0 : nil }.expecting("the name of a service")
-  static let ready: ProviderOption<Bool> = {
-    var spec = OptionSpec(
-      key: "ready", summary: "Which pods to use: only ready ones (true), or all, with the ready ones first (any).",
-      default: "any", expecting: "any or true")
-    spec.choices = ["any", "true"]
-    return ProviderOption(spec) { $0 == "any" ? false : GoBool.parse($0) }
-  }()
+  static let ready = ProviderOption<Bool>(
+    "ready", "Which pods to use: only ready ones (true), or all, with the ready ones first (any).", default: "any"
+  ) { $0 == "any" ? false : GoBool.parse($0) }.choosing(from: ["any", "true"]).expecting("any or true")
   static let hostNetwork = ProviderOption.flag(
     "host_network", "Whether to use the address and ports of the pod's host.")
   static let addressType = ProviderOption<AddressType>.addressType(default: "the primary address of the pod")

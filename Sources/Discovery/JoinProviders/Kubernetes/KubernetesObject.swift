@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinPrimitives
 
 /// A type of objects that contain the addresses of pods.
-protocol KubernetesObject: Decodable, Sendable {
+protocol KubernetesObject: JSONObject {
   /// The path of the API that contains the type, for example `/api/v1`.
   static var apiPath: String { get }
   /// The plural name of the type in URLs and permissions, for example `pods`.
@@ -16,25 +16,26 @@ protocol KubernetesObject: Decodable, Sendable {
 }
 
 /// The metadata that all types of objects have.
-struct ObjectMetadata: Decodable, Sendable {
-  struct Annotations: Decodable, Sendable {
-    private enum CodingKeys: String, CodingKey {
-      case dkronPort = "dkron.hashicorp.com/auto-join-port"
-      case consulPort = "consul.hashicorp.com/auto-join-port"
-    }
-
-    private let dkronPort: String?
-    private let consulPort: String?
-
-    /// The annotation that sets the port of a pod. An empty one counts as missing.
-    var port: String? { [dkronPort, consulPort].first { $0?.isEmpty == false } ?? nil }
-  }
+struct ObjectMetadata: Sendable {
+  private static let portAnnotations: [String] = [
+    "dkron.hashicorp.com/auto-join-port", "consul.hashicorp.com/auto-join-port",
+  ]
 
   let name: String?
   let namespace: String?
   let labels: [String: String]?
-  let annotations: Annotations?
-  let deletionTimestamp: String?
+  /// The annotation that sets the port of a pod. An empty one counts as missing.
+  let portAnnotation: String?
+  let isTerminating: Bool
+
+  init(_ fields: JSONFields) throws {
+    name = try fields.string("name")
+    namespace = try fields.string("namespace")
+    labels = try fields.dictionary("labels")
+    let annotations = try fields.object("annotations")
+    portAnnotation = try Self.portAnnotations.compactMap { try annotations?.string($0) }.first { !$0.isEmpty }
+    isTerminating = try fields.string("deletionTimestamp") != nil
+  }
 
   /// Returns the name of a pod with the namespace of this object, as in `jobs/dkron-0`.
   func qualifiedName(ofPod name: String?) -> String? {
@@ -50,25 +51,15 @@ struct ObjectMetadata: Decodable, Sendable {
 }
 
 /// A page of a list of objects.
-struct ObjectList<Object: KubernetesObject>: Decodable, Sendable {
-  struct Metadata: Decodable, Sendable {
-    /// The token of the next page; empty on the last page.
-    let `continue`: String?
-  }
-
-  private enum CodingKeys: CodingKey {
-    case metadata, items
-  }
-
-  let metadata: Metadata?
+struct ObjectList<Object: KubernetesObject>: JSONObject {
   let items: LossyArray<Object>
+  /// The token of the next page; empty on the last page.
+  let nextToken: String?
 
-  init(from decoder: any Decoder) throws {
-    let fields = try decoder.container(keyedBy: CodingKeys.self)
-    metadata = try fields.decodeIfPresent(Metadata.self, forKey: .metadata)
+  init(_ fields: JSONFields) throws {
+    nextToken = try fields.object("metadata")?.string("continue")
     // The items of an empty list may be null. A response without `items` is not a list.
-    let isNull = try fields.decodeNil(forKey: .items)
-    items = isNull ? LossyArray([]) : try fields.decode(LossyArray<Object>.self, forKey: .items)
+    items = try fields.isNull("items") ? LossyArray([]) : fields.required("items")
   }
 }
 

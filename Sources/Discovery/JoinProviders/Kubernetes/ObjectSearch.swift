@@ -92,7 +92,7 @@ struct ObjectSearch<Object: KubernetesObject> {
             + "add label_selector=")
       }
       try await report(page)
-      return list.metadata?.continue
+      return list.nextToken
     }
   }
 
@@ -145,8 +145,9 @@ struct ObjectSearch<Object: KubernetesObject> {
   // MARK: - Errors
 
   private func classify(_ response: ErrorResponse) -> ErrorClassification {
-    let status = response.json(ErrorStatus.self)
-    let statusText = UntrustedText.excerpt(code: status?.reason, message: status?.message, limit: 300)
+    // Format: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status/
+    let status = response.document
+    let statusText = UntrustedText.excerpt(code: status.string("reason"), message: status.string("message"), limit: 300)
     let serviceMessage = statusText.isEmpty ? response.excerpt : statusText
     let reason = serviceMessage ?? "no explanation"
     let objects = Object.resourceName
@@ -159,7 +160,7 @@ struct ObjectSearch<Object: KubernetesObject> {
       classification.message =
         "\(cluster.server) does not allow the credentials from \(origin) to list \(objects) in \(place) (\(reason))"
       // A response without a status is not from the API server, so no role would help.
-      classification.remedy = statusText.isEmpty ? "" : permissionRemedy(for: status?.message ?? "")
+      classification.remedy = statusText.isEmpty ? "" : permissionRemedy(for: status.string("message") ?? "")
     case 400, 422:
       classification.code = .configuration
       if statusText.isEmpty { break }
@@ -174,8 +175,8 @@ struct ObjectSearch<Object: KubernetesObject> {
       classification.remedy = ErrorClassification.retryRemedy("narrow the selectors")
     case 429, 500..<600:
       // Wait an hour at most.
-      let seconds = status?.details?.retryAfterSeconds.map { Duration.seconds(min(max($0, 0), 3600)) }
-      classification.retryAfter = response.retryAfter ?? seconds
+      let seconds = status["details"]?["retryAfterSeconds"]?.text.flatMap { Int($0) }
+      classification.retryAfter = response.retryAfter ?? seconds.map { .seconds(min(max($0, 0), 3600)) }
     default: break
     }
     if !cluster.usesTLS, response.status == 401 || response.status == 403 {
@@ -237,15 +238,4 @@ struct ObjectSearch<Object: KubernetesObject> {
     default: nil
     }
   }
-}
-
-/// The body of an error response (https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status/).
-private struct ErrorStatus: Decodable {
-  struct Details: Decodable {
-    let retryAfterSeconds: Int?
-  }
-
-  let reason: String?
-  let message: String?
-  let details: Details?
 }

@@ -1,3 +1,4 @@
+import CloudHTTP
 import JoinPrimitives
 
 /// The hosts and groups in an inventory of Ansible, in the format INI or YAML.
@@ -50,7 +51,7 @@ struct AnsibleInventory: Sendable {
   init?(_ document: JSONValue) {
     guard Self.isInventory(document) else { return nil }
     func members(_ list: JSONValue?) -> [(key: String, value: JSONValue)] {
-      if case .array(let names)? = list { names.compactMap(\.text).map { ($0, .null) } } else { list?.fields ?? [] }
+      (list?.fields ?? []) + (list?.elements ?? []).compactMap(\.text).map { ($0, .null) }
     }
     func address(in variables: JSONValue) -> String? {
       (variables["ansible_host"] ?? variables["ansible_ssh_host"])?.text

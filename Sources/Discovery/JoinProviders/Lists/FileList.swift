@@ -10,9 +10,7 @@ enum FileList: DiscoveryProvider {
 
   /// Unlike the path of a credential, this one is always shown: nobody gives a secret in its place.
   static let file = ProviderOption<String>(
-    OptionSpec(
-      key: "file", summary: "The file with the hosts. It is YAML if its name ends in .yaml or .yml.",
-      placeholder: "FILE")
+    "file", "The file with the hosts. It is YAML if its name ends in .yaml or .yml.", placeholder: "FILE"
   ) { $0 }.required
 
   static func discover(

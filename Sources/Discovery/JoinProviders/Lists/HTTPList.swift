@@ -12,8 +12,7 @@ enum HTTPList: DiscoveryProvider {
   ).whenEmpty { _ in .members("check that the response lists the hosts of the members") }
 
   static let url = ProviderOption<URLParts>(
-    OptionSpec(
-      key: "url", summary: "The URL of the list.", placeholder: "URL", expecting: "an http or https URL without a user")
+    "url", "The URL of the list.", placeholder: "URL", expecting: "an http or https URL without a user"
   ) { text in
     guard let url = URLParts(withAnyTarget: text) else { return nil }
     // A path can have an `@`, but so can a token with a slash before the host. Its start must not reach a name server.

@@ -11,12 +11,9 @@ import YAMLTree
 struct HostList: Sendable {
   /// The option for the position of the hosts in JSON, YAML or a table.
   static let path = ProviderOption<[String]>(
-    OptionSpec(
-      key: "path",
-      summary:
-        "The keys that lead to the hosts in JSON or YAML, such as data.nodes.address, a table's column, or a group of "
-        + "Ansible.",
-      placeholder: "KEYS", expecting: "a list of keys with dots between them, such as data.nodes.address")
+    "path",
+    "The keys that lead to the hosts in JSON or YAML, such as data.nodes.address, a table's column, or a group of "
+      + "Ansible.", placeholder: "KEYS", expecting: "a list of keys with dots between them, such as data.nodes.address"
   ) { text in
     let keys = text.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     return keys.contains { $0.isEmpty || $0.contains(/[\[\]$]/) } ? nil : keys

@@ -1,3 +1,4 @@
+import CloudHTTP
 import JoinPrimitives
 import YAMLTree
 
@@ -43,17 +44,6 @@ struct HostsInDocument: IteratorProtocol {
 }
 
 extension JSONValue {
-  /// The text of a string, number or Boolean; nil for any other value.
-  var text: String? {
-    switch self {
-    case .string(let text), .literal(let text): text
-    case .null, .array, .object: nil
-    }
-  }
-
-  /// The keys and values of an object; empty for any other value.
-  var fields: [(key: String, value: JSONValue)] { if case .object(let fields) = self { fields } else { [] } }
-
   /// The value for a key, or else for the same key in another letter case or with spaces around it.
   fileprivate subscript(anyCaseOf key: String) -> JSONValue? {
     self[key]

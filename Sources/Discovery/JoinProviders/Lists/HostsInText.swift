@@ -3,12 +3,6 @@ import JoinPrimitives
 /// Reads the hosts in plain text without comments, one at a time. The text is a list of hosts or a hosts file,
 /// each with or without a title.
 struct HostsInText: IteratorProtocol {
-  private enum Layout {
-    case list
-    /// Each line has one address and its names, as in `/etc/hosts`.
-    case hostsFile
-  }
-
   /// The number of lines that decide the layout.
   static let sampleSize: Int = 1000
   /// The maximum number of lines above the hosts.
@@ -20,7 +14,8 @@ struct HostsInText: IteratorProtocol {
 
   /// The parts of the text that could have another meaning.
   private(set) var warnings: [String] = []
-  private var layout: Layout = .list
+  /// Whether each line has one address and its names, as in `/etc/hosts`.
+  private var isHostsFile: Bool = false
   private var lines: TextLine.Reader
   /// The remaining hosts of the current line.
   private var pending: any IteratorProtocol<ListedHost> = [].makeIterator()
@@ -45,12 +40,13 @@ struct HostsInText: IteratorProtocol {
     while true {
       if let host = pending.next() { return host }
       guard let line = lines.next() else { return nil }
-      switch layout {
-      // A very long line is not a sentence, and is read piece by piece.
-      case .list where line.whole.utf8.count > 4096:
+      if isHostsFile {
+        pending = Self.host(inHostsFile: line).makeIterator()
+      } else if line.whole.utf8.count > 4096 {
+        // A very long line is not a sentence, and is read piece by piece.
         pending = line.words.lazy.map { ListedHost(host: $0, line: line.number) }.makeIterator()
-      case .list: pending = Self.hosts(in: line).makeIterator()
-      case .hostsFile: pending = Self.host(inHostsFile: line).makeIterator()
+      } else {
+        pending = Self.hosts(in: line).makeIterator()
       }
     }
   }
@@ -105,7 +101,7 @@ struct HostsInText: IteratorProtocol {
     }
     guard let mixed else { return }
     if Self.isHostsFile(lines), lines.count > 1 || mixed.content.contains("\t") || mixed.content.contains("  ") {
-      layout = .hostsFile
+      isHostsFile = true
     } else {
       // Programs print lists like this, but the other words may also describe the address.
       warnings.append(

@@ -128,11 +128,8 @@ struct TextLine: Sendable {
 
   /// Returns whether a word is an IP address, with or without a port or a prefix length.
   static func isAddress(_ word: String) -> Bool {
-    if case .address? = (try? HostPort(parsing: String(word.prefix(100).prefix { $0 != "/" })))?.host {
-      true
-    } else {
-      false
-    }
+    let host = try? HostPort(parsing: String(word.prefix(100).prefix { $0 != "/" })).host
+    return if case .address? = host { true } else { false }
   }
 }
 

@@ -42,7 +42,7 @@ enum OCI: DiscoveryProvider {
   static let tenancy = ocid("tenancy", "The OCID of the tenancy. Default: that of the profile.")
   static let user = ocid("user", "The OCID of the user who owns the API key.")
   static let fingerprint = ProviderOption(
-    OptionSpec(key: "fingerprint", summary: "The fingerprint of the API key.", expecting: "a fingerprint: 20:3b:…")
+    "fingerprint", "The fingerprint of the API key.", expecting: "a fingerprint: 20:3b:…"
   ) { $0.wholeMatch(of: /([0-9A-Fa-f]{2}:)+[0-9A-Fa-f]{2}/) == nil ? nil : $0 }
   static let keyFile = ProviderOption.file("key_file", "The PEM file with the private API key.")
   static let endpoint = ProviderOption<ServiceEndpoint>.endpoint(
@@ -52,7 +52,7 @@ enum OCI: DiscoveryProvider {
 
   /// Creates an option for an Oracle Cloud ID.
   private static func ocid(_ key: String, _ summary: String) -> ProviderOption<String> {
-    ProviderOption(OptionSpec(key: key, summary: summary, expecting: "an OCID, which begins with ocid1")) {
+    ProviderOption(key, summary, expecting: "an OCID, which begins with ocid1") {
       $0.wholeMatch(of: /ocid[\w.:-]+/) == nil ? nil : $0
     }
   }

@@ -47,10 +47,9 @@ struct OCIClient: Sendable {
   ) async throws(DiscoveryError) {
     try await PaginationGuard.forEachPage(provider: OCI.declaration.name) { token throws(DiscoveryError) in
       let pageQuery = query + [("limit", "1000")] + (token.map { [("page", $0)] } ?? [])
-      let (rows, nextToken) = try await send(
-        LossyArray<Row>.self, path: "\(path)?\(PercentEncoding.query(pageQuery))")
-      try await read(rows)
-      return nextToken
+      let page = try await send(LossyArray<Row>.self, path: "\(path)?\(PercentEncoding.query(pageQuery))")
+      try await read(page.content)
+      return page.header("opc-next-page")
     }
   }
 
@@ -61,18 +60,14 @@ struct OCIClient: Sendable {
 
   private func send<Content: Decodable & Sendable>(
     _ type: Content.Type, path: String
-  ) async throws(DiscoveryError) -> (content: Content, nextToken: String?) {
+  ) async throws(DiscoveryError) -> ListPage<Content> {
     try await retryingAfterRefusal { () throws(DiscoveryError) in
-      try await http.perform { () throws(DiscoveryError) in
+      try await http.page(type) { () throws(DiscoveryError) in
         try credentials.sign(
           CloudRequest(url: baseURL + path, headers: [("Accept", "application/json")]),
           at: clockSkew.serviceDate(from: http.context.wallClock))
       } classify: {
         Self.classify($0, origin: credentialsOrigin, hasAPIKey: credentials.token == nil)
-      } read: { response in
-        let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
-        let content = try CloudJSON.decode(type, from: bytes, provider: OCI.declaration.name)
-        return (content, response.header("opc-next-page"))
       }
     } recover: { error in
       if clockSkew.adjust(after: error) { return true }
@@ -84,13 +79,10 @@ struct OCIClient: Sendable {
   /// Classifies an error response; returns nil if it is not from Oracle Cloud. `origin` is the source of the
   /// credentials.
   static func classify(_ response: ErrorResponse, origin: String, hasAPIKey: Bool = true) -> ErrorClassification? {
-    struct Body: Decodable {
-      let code: String
-      let message: String?
-    }
-    guard let body = response.json(Body.self) else { return nil }
+    let body = response.document
+    guard let code = body.string("code") else { return nil }
     let requestID = response.header("opc-request-id").map { "; request ID \(UntrustedText.excerpt($0))" } ?? ""
-    let serviceMessage = UntrustedText.excerpt(code: body.code, message: body.message) + requestID
+    let serviceMessage = UntrustedText.excerpt(code: code, message: body.string("message")) + requestID
     let keyCheck = hasAPIKey ? "that the API key belongs to the user and has this fingerprint, and " : ""
     let errors = ErrorTable(
       service: "Oracle Cloud", credentials: "the credentials from \(origin)", action: "list instances and their VNICs",
@@ -106,7 +98,6 @@ struct OCIClient: Sendable {
             + "virtual-network-family' in an IAM policy"),
         .invalid(["InvalidParameter", "MissingParameter"], remedy: "check compartment_id= and region="),
       ])
-    return errors.classification(of: [body.code], serviceMessage: serviceMessage)
-      ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
+    return errors.classification(of: response, codes: [code], serviceMessage: serviceMessage)
   }
 }

@@ -21,13 +21,6 @@ struct OCIInstancePrincipal: Sendable {
     let regionInfo: Region?
   }
 
-  private struct TokenRequest: Encodable {
-    let certificate: String
-    let intermediateCertificates: [String]
-    let publicKey: String
-    let fingerprintAlgorithm = "SHA256"
-  }
-
   private struct TokenResponse: Decodable, Sendable {
     let token: String
   }
@@ -41,7 +34,7 @@ struct OCIInstancePrincipal: Sendable {
   init(in context: DiscoveryContext) {
     self.context = context
     clockSkew = .of(OCI.declaration.name, service: "Oracle Cloud", in: context)
-    cachedCredentials = context.cache.value("oci.instance") { ExpiringValue(provider: OCI.declaration.name) }
+    cachedCredentials = OCI.cached("instance", in: context)
   }
 
   /// Returns whether an error means that the metadata service has not described an instance of Oracle Cloud.
@@ -73,10 +66,11 @@ struct OCIInstancePrincipal: Sendable {
       let certificate = try Certificate.all(in: certificates)[0]
       let fingerprint = Digest.sha256(certificate.der).map { Hex.encode([$0]) }.joined(separator: ":")
       let (key, publicKey) = try await BlockingExecutor.run { () throws(KeyError) in try PrivateKey.generateRSA() }
-      let request = TokenRequest(
-        certificate: Base64.encode(certificate.der),
-        intermediateCertificates: try Certificate.all(in: intermediateCertificates).map { Base64.encode($0.der) },
-        publicKey: Base64.encode(publicKey))
+      let intermediates = try Certificate.all(in: intermediateCertificates).map { Base64.encode($0.der) }
+      let request: JSONValue = [
+        "certificate": .string(Base64.encode(certificate.der)), "intermediateCertificates": .strings(intermediates),
+        "publicKey": .string(Base64.encode(publicKey)), "fingerprintAlgorithm": "SHA256",
+      ]
       let named: Substring? = certificate.subject.compactMap { $0.wholeMatch(of: /opc-(?:tenant|identity):(.+)/)?.1 }
         .first
       let instanceCredentials = OCICredentials(
@@ -100,14 +94,14 @@ struct OCIInstancePrincipal: Sendable {
   }
 
   private func token(
-    for request: TokenRequest, from url: String, signedBy credentials: OCICredentials
+    for request: JSONValue, from url: String, signedBy credentials: OCICredentials
   ) async throws(DiscoveryError) -> Secret {
-    let body = try CloudJSON.encode(request, provider: OCI.declaration.name)
     let client = CloudClient(context, provider: OCI.declaration.name)
     let response = try await retryingAfterRefusal { () throws(DiscoveryError) in
       try await client.json(TokenResponse.self) { () throws(DiscoveryError) in
         try credentials.sign(
-          CloudRequest(method: "POST", url: url, body: body), at: clockSkew.serviceDate(from: context.wallClock))
+          CloudRequest(method: "POST", url: url, body: request.bytes),
+          at: clockSkew.serviceDate(from: context.wallClock))
       } classify: { response in
         var classification = OCIClient.classify(response, origin: "the identity of this instance")
         // Neither an option nor a policy has a part in this request.

@@ -82,7 +82,7 @@ struct OCINetwork: Sendable {
     // an error if it is true of all VNICs.
     let isEmpty = vnics.isEmpty && interfaces.isEmpty
     failure = failure ?? failures.first { isEmpty || $0.response?.status != 404 }
-    for (instance, vnic) in vnics.filter({ $1.isPrimary == true }) + vnics.filter({ $1.isPrimary != true }) {
+    for (instance, vnic) in vnics.movingToFront(where: { $1.isPrimary == true }) {
       let ipv6Addresses = IPAddress.all(in: vnic.ipv6Addresses)
       let interface = OCIInterface(
         privateAddresses: IPAddress.all(in: [vnic.privateIp]) + ipv6Addresses.filter(\.isPrivate),

@@ -11,7 +11,7 @@ struct Keystone: Sendable {
   private let tokenRequest: KeystoneTokenRequest
   private let settings: OpenStackSettings
   private let client: CloudClient
-  private let cachedToken: ExpiringValue<KeystoneToken>
+  let cachedToken: ExpiringValue<KeystoneToken>
 
   init(_ settings: OpenStackSettings, in context: DiscoveryContext) async throws(DiscoveryError) {
     var project = settings.project
@@ -25,10 +25,7 @@ struct Keystone: Sendable {
       authURL: settings.authURL, credentials: settings.credentials, project: project)
     self.settings = settings
     client = CloudClient(context, provider: OpenStack.declaration.name)
-    let cachedTokens = context.cache.value("os.tokens") {
-      ExpiringValues<KeystoneTokenRequest, KeystoneToken>(provider: OpenStack.declaration.name)
-    }
-    cachedToken = cachedTokens[tokenRequest]
+    cachedToken = OpenStack.cached("tokens", for: tokenRequest, in: context)
   }
 
   /// Returns a token that is valid for at least a minute.
@@ -37,11 +34,6 @@ struct Keystone: Sendable {
       let token = try await newToken()
       return (token, token.expires)
     }
-  }
-
-  /// Discards the cached token. Call this after a service has refused it.
-  func invalidateToken() {
-    cachedToken.invalidate()
   }
 
   // MARK: - Tokens
@@ -79,7 +71,7 @@ struct Keystone: Sendable {
       try OpenStack.checkHeaderValue(secret, from: "token from \(settings.origin)")
       let request = try request("GET", "\(url)/auth/tokens", token: secret)
         .authorized(by: .token(secret, in: "X-Subject-Token"), provider: OpenStack.declaration.name)
-      token = KeystoneToken(secret, try await send(request, for: TokenResponseV3.self).body)
+      token = try await send(request, for: TokenResponseV3.self).content.token(secret)
     } else {
       token = try await tokenV3(for: tokenRequest, at: url)
     }
@@ -95,9 +87,9 @@ struct Keystone: Sendable {
     for tokenRequest: KeystoneTokenRequest, at url: String
   ) async throws(DiscoveryError) -> KeystoneToken {
     let request = try request("POST", "\(url)/auth/tokens", body: tokenRequest.bodyV3())
-    let (response, token) = try await send(request, for: TokenResponseV3.self, project: tokenRequest.project)
-    guard let token, !token.isEmpty else { throw Self.missingToken }
-    return KeystoneToken(token, response)
+    let response = try await send(request, for: TokenResponseV3.self, project: tokenRequest.project)
+    guard let token = response.header("X-Subject-Token"), !token.isEmpty else { throw Self.missingToken }
+    return response.content.token(Secret(token))
   }
 
   private func tokenV2(at url: String) async throws(DiscoveryError) -> KeystoneToken {
@@ -107,9 +99,9 @@ struct Keystone: Sendable {
         remedy: "use username= and password=, or an auth_url that ends in /v3")
     }
     let request = try request("POST", "\(url)/tokens", body: body)
-    let response = try await send(request, for: TokenResponseV2.self, project: tokenRequest.project).body
-    guard !response.access.token.id.isEmpty else { throw Self.missingToken }
-    return KeystoneToken(response)
+    let token = try await send(request, for: TokenResponseV2.self, project: tokenRequest.project).content.token
+    guard !token.secret.isEmpty else { throw Self.missingToken }
+    return token
   }
 
   private static let missingToken = OpenStack.error(
@@ -128,7 +120,7 @@ struct Keystone: Sendable {
       let projects: [Project]
     }
     let request = try request("GET", "\(url)/auth/projects", token: token)
-    let projects = try await send(request, for: ProjectList.self).body.projects
+    let projects = try await send(request, for: ProjectList.self).content.projects
     guard let project = projects.first else {
       throw OpenStack.error(
         .configuration, "the user has no project", remedy: "give the user a role in the project to search")
@@ -142,15 +134,13 @@ struct Keystone: Sendable {
 
   /// Returns the project of the server on which this process runs; nil outside of OpenStack.
   private static func instanceProject(in context: DiscoveryContext) async throws(DiscoveryError) -> KeystoneReference? {
-    struct Metadata: Decodable, Sendable {
+    struct Metadata: JSONObject {
       let projectID: String?
 
-      private enum CodingKeys: String, CodingKey {
-        case projectID = "project_id"
-      }
+      init(_ fields: JSONFields) throws { projectID = try fields.string("project_id") }
     }
     let provider = OpenStack.declaration.name
-    let cache = context.cache.value("os.project") { ExpiringValue<KeystoneReference?>(provider: provider) }
+    let cache: ExpiringValue<KeystoneReference?> = OpenStack.cached("project", in: context)
     let now = context.wallClock.now
     return try await cache.value(now: now, margin: .zero) { () throws(DiscoveryError) in
       do throws(DiscoveryError) {
@@ -187,19 +177,11 @@ struct Keystone: Sendable {
     return try request.authorized(by: .token(token, in: "X-Auth-Token"), provider: OpenStack.declaration.name)
   }
 
-  /// Sends a request, and returns the decoded body of the response and the token in its header. `project` is the one
-  /// that the request asks for.
+  /// Sends a request, and decodes the response. `project` is the one that the request asks for.
   private func send<Body: Decodable & Sendable>(
     _ request: CloudRequest, for type: Body.Type, project: KeystoneReference? = nil
-  ) async throws(DiscoveryError) -> (body: Body, token: Secret?) {
-    try await client.perform {
-      request
-    } classify: {
-      ErrorClassification(keystone: $0, settings, project: project)
-    } read: { response in
-      let body = try await response.body.collect(limit: CloudClient.pageLimit)
-      let token = response.header("X-Subject-Token").map { Secret($0) }
-      return (try CloudJSON.decode(type, from: body, provider: OpenStack.declaration.name), token)
-    }
+  ) async throws(DiscoveryError) -> ListPage<Body> {
+    try await client.page(
+      type, { request }, classify: { ErrorClassification(keystone: $0, settings, project: project) })
   }
 }

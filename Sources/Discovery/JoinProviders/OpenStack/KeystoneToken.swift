@@ -76,7 +76,7 @@ struct KeystoneTokenRequest: Sendable, Hashable {
   }
 
   private static func body(_ auth: [(key: String, value: JSONValue)]) -> [UInt8] {
-    Array(JSONValue.object([("auth", .object(auth))]).compactText.utf8)
+    JSONValue.object([("auth", .object(auth))]).bytes
   }
 }
 
@@ -90,30 +90,6 @@ struct KeystoneToken: Sendable {
   let isScoped: Bool
   /// The endpoints of Nova. Those of the service type `compute` come first.
   let computeEndpoints: [ComputeEndpoint]
-
-  init(_ secret: Secret, _ response: TokenResponseV3) {
-    self.secret = secret
-    expires = response.token.expires.flatMap(RFC3339Date.parse)
-    // Keystone returns a catalog only for a token with a scope.
-    isScoped = response.token.project != nil || response.token.catalog != nil
-    // Some catalogs list other versions of Nova's API as services with their own types.
-    computeEndpoints = ["compute", "computev21", "compute_legacy"].flatMap { type in
-      (response.token.catalog ?? []).filter { $0.type == type }.flatMap { $0.endpoints?.elements ?? [] }
-    }
-  }
-
-  init(_ response: TokenResponseV2) {
-    secret = Secret(response.access.token.id)
-    expires = response.access.token.expires.flatMap(RFC3339Date.parse)
-    isScoped = true  // This has no effect, because only tokens of version 3 are checked for a scope.
-    let services = (response.access.serviceCatalog ?? []).filter { $0.type == "compute" }
-    computeEndpoints = services.flatMap { $0.endpoints ?? [] }.flatMap { endpoint in
-      let urls = [("public", endpoint.publicURL), ("internal", endpoint.internalURL), ("admin", endpoint.adminURL)]
-      return urls.compactMap { interface, url in
-        url.map { ComputeEndpoint(interface: interface, regionID: endpoint.region, url: $0) }
-      }
-    }
-  }
 }
 
 /// An endpoint of Nova, the compute service.
@@ -134,52 +110,48 @@ struct ComputeEndpoint: Decodable, Sendable {
 }
 
 /// A response with a token in version 3 of the API. The token itself is in a header.
-struct TokenResponseV3: Decodable, Sendable {
-  struct Token: Decodable, Sendable {
-    let expires: String?
-    let project: Project?
-    let catalog: [Service]?
+struct TokenResponseV3: JSONObject {
+  private let expires: Date?
+  private let isScoped: Bool
+  private var endpoints: [ComputeEndpoint] = []
 
-    private enum CodingKeys: String, CodingKey {
-      case expires = "expires_at"
-      case project, catalog
+  init(_ fields: JSONFields) throws {
+    let token = try fields.requiredObject("token")
+    expires = try token.string("expires_at").flatMap(RFC3339Date.parse)
+    // Keystone returns a catalog only for a token with a scope.
+    isScoped = try token.object("project") != nil || token.list("catalog") != nil
+    // Some catalogs list other versions of Nova's API as services with their own types.
+    for type in ["compute", "computev21", "compute_legacy"] {
+      for service in try token.objects("catalog") where try service.string("type") == type {
+        let listed: LossyArray<ComputeEndpoint>? = try service.value("endpoints")
+        endpoints += listed?.elements ?? []
+      }
     }
   }
 
-  /// An object whose presence shows that the token belongs to a project.
-  struct Project: Decodable, Sendable {}
-
-  struct Service: Decodable, Sendable {
-    let type: String?
-    let endpoints: LossyArray<ComputeEndpoint>?
+  func token(_ secret: Secret) -> KeystoneToken {
+    KeystoneToken(secret: secret, expires: expires, isScoped: isScoped, computeEndpoints: endpoints)
   }
-
-  let token: Token
 }
 
 /// A response with a token in version 2 of the API.
-struct TokenResponseV2: Decodable, Sendable {
-  struct Access: Decodable, Sendable {
-    let token: Token
-    let serviceCatalog: [Service]?
-  }
+struct TokenResponseV2: JSONObject {
+  let token: KeystoneToken
 
-  struct Token: Decodable, Sendable {
-    let id: String
-    let expires: String?
+  init(_ fields: JSONFields) throws {
+    let access = try fields.requiredObject("access")
+    let token = try access.requiredObject("token")
+    let services = try access.objects("serviceCatalog").filter { try $0.string("type") == "compute" }
+    var endpoints: [ComputeEndpoint] = []
+    for endpoint in try services.flatMap({ try $0.objects("endpoints") }) {
+      for interface in ["public", "internal", "admin"] {
+        guard let url = try endpoint.string("\(interface)URL") else { continue }
+        endpoints.append(ComputeEndpoint(interface: interface, regionID: try endpoint.string("region"), url: url))
+      }
+    }
+    // Only tokens of version 3 are checked for a scope.
+    self.token = KeystoneToken(
+      secret: Secret(try token.requiredString("id")), expires: try token.string("expires").flatMap(RFC3339Date.parse),
+      isScoped: true, computeEndpoints: endpoints)
   }
-
-  struct Service: Decodable, Sendable {
-    let type: String?
-    let endpoints: [Endpoint]?
-  }
-
-  struct Endpoint: Decodable, Sendable {
-    let region: String?
-    let publicURL: String?
-    let internalURL: String?
-    let adminURL: String?
-  }
-
-  let access: Access
 }

@@ -28,10 +28,10 @@ struct Nova: Sendable {
   /// Returns a page of servers, and the endpoint that sent it. `marker` comes from the previous page; nil requests
   /// the first one.
   func servers(after marker: String?) async throws(DiscoveryError) -> (page: Page, endpoint: ComputeEndpoint) {
-    try await retryingAfterRefusal { () throws(DiscoveryError) in
+    try await keystone.cachedToken.renewingIfRefused { () throws(DiscoveryError) in
       let token = try await keystone.token()
       let endpoint = try endpoint(in: token.computeEndpoints)
-      let query = [("status", "ACTIVE"), ("limit", "\(Self.pageSize)")] + (marker.map { [("marker", $0)] } ?? [])
+      let query = [("status", "ACTIVE"), ("limit", "\(Self.pageSize)"), ("marker", marker)]
       guard let base = ServiceEndpoint(endpoint.url, allowsHTTP: true) else { throw Self.invalidURL }
       let page: Page = try await base.trying(apiPath: "v2.1") { base throws(DiscoveryError) in
         try await client.json(
@@ -41,9 +41,6 @@ struct Nova: Sendable {
         ) { ErrorClassification(nova: $0, settings) }
       }
       return (page, endpoint)
-    } recover: { _ in
-      keystone.invalidateToken()
-      return true
     }
   }
 
@@ -120,18 +117,13 @@ struct Nova: Sendable {
 
 extension Nova {
   /// A page of the list of servers.
-  struct Page: Decodable, Sendable {
-    struct Link: Decodable, Sendable {
-      let rel: String?
-      let href: String?
-    }
-
+  struct Page: JSONObject {
     let servers: LossyArray<Server>
-    let links: [Link]?
+    private let link: String?
 
-    private enum CodingKeys: String, CodingKey {
-      case servers
-      case links = "servers_links"
+    init(_ fields: JSONFields) throws {
+      servers = try fields.required("servers")
+      link = try fields.objects("servers_links").first { try $0.string("rel") == "next" }?.string("href")
     }
 
     /// The marker to request the next page with; nil on the last page.
@@ -140,7 +132,7 @@ extension Nova {
     /// receive the token.
     var nextMarker: String? {
       get throws(DiscoveryError) {
-        guard let link = links?.first(where: { $0.rel == "next" })?.href else { return nil }
+        guard let link else { return nil }
         let parameters = link.drop { $0 != "?" }.dropFirst().split(separator: "&")
         let marker = parameters.first { $0.hasPrefix("marker=") }?.dropFirst("marker=".count)
         guard let marker = marker.flatMap({ PercentEncoding.decode($0) }), !marker.isEmpty else {
@@ -184,7 +176,7 @@ extension Nova {
       let floating = IPAddress.all(in: items.filter { $0.type == "floating" }.map(\.text))
       // In some networks, all fixed addresses are public. Other servers can reach them as well as private ones.
       return filter.result(
-        name: name ?? id, privateAddresses: fixed.filter(\.isPrivate) + fixed.filter { !$0.isPrivate },
+        name: name ?? id, privateAddresses: fixed.movingToFront(where: \.isPrivate),
         publicAddresses: floating + fixed.filter(\.isPublic))
     }
   }

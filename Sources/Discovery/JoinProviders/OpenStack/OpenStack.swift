@@ -90,9 +90,7 @@ enum OpenStack: DiscoveryProvider {
   }
 
   private static func url(_ key: String, _ summary: String) -> ProviderOption<String> {
-    var spec = OptionSpec(key: key, summary: summary)
-    spec.placeholder = "URL"
-    return ProviderOption(spec) { text in
+    ProviderOption(key, summary, placeholder: "URL") { text in
       URLParts(text).flatMap { $0.query == nil && !text.contains("@") ? text : nil }
     }.expecting("an http or https URL without a user name or query")
   }

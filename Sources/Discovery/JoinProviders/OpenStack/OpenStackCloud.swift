@@ -55,18 +55,13 @@ struct OpenStackCloud: Sendable {
   }
 
   /// Returns the string for a key; nil if it is missing or empty.
-  func text(_ key: String) throws(DiscoveryError) -> String? {
-    for section in sections {
-      if let value = try section.text(key) { return value }
-    }
-    return nil
-  }
+  func text(_ key: String) throws(DiscoveryError) -> String? { try section(with: key)?.text(key) }
 
   /// Returns the Boolean for a key; nil if it is missing.
-  func flag(_ key: String) throws(DiscoveryError) -> Bool? {
-    for section in sections {
-      if let value = try section.flag(key) { return value }
-    }
+  func flag(_ key: String) throws(DiscoveryError) -> Bool? { try section(with: key)?.flag(key) }
+
+  private func section(with key: String) throws(DiscoveryError) -> YAMLSection? {
+    for section in sections where try section.text(key) != nil { return section }
     return nil
   }
 

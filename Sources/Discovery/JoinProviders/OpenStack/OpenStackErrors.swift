@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
+import JoinPrimitives
 
 extension ErrorClassification {
   /// Explains an error response from Keystone. `project` is the one that the request has asked for.
@@ -67,11 +68,9 @@ extension ErrorClassification {
 extension ErrorResponse {
   /// The message in a body such as `{"itemNotFound": {"code": 404, "message": "…"}}`. The outer key varies.
   fileprivate var openStackMessage: String? {
-    struct ServiceError: Decodable {
-      let message: String?
-    }
-    guard let errors = json([String: ServiceError].self), errors.count == 1 else { return nil }
-    return errors.first?.value.message.map { UntrustedText.excerpt($0, limit: 300) }
+    let errors = document.fields
+    guard errors.count == 1 else { return nil }
+    return errors[0].value.string("message").map { UntrustedText.excerpt($0, limit: 300) }
   }
 }
 

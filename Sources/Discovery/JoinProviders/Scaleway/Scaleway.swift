@@ -19,8 +19,7 @@ enum Scaleway: DiscoveryProvider {
   ).whenEmpty { .machines(withPlainTags: $0, "check the spelling and case of the tag, the region and the project") }
 
   static let region = ProviderOption(
-    OptionSpec(
-      key: "region", summary: "A zone such as fr-par-1, a region such as fr-par, or the word all for all regions."),
+    "region", "A zone such as fr-par-1, a region such as fr-par, or the word all for all regions.",
     parse: ScalewayRegion.init
   ).required.environment("SCW_DEFAULT_ZONE", "SCW_DEFAULT_REGION", "SCALEWAY_REGION", "SCW_REGION").narrowing
     .expecting("a zone such as fr-par-1, a region such as fr-par, or all")

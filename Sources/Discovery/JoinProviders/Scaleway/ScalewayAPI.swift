@@ -144,20 +144,15 @@ struct ScalewayAPI {
       case total = "total_count"
     }
 
-    struct Address: Decodable, Sendable {
-      private enum Key: String, CodingKey {
-        case id, address, resource
-      }
-
+    struct Address: JSONObject {
       /// The IDs of the address and of its network interface.
       let ids: [String]
       /// The address; empty if it is invalid.
       let addresses: [IPAddress]
 
-      init(from decoder: any Decoder) throws {
-        let fields = try decoder.container(keyedBy: Key.self)
-        ids = try [fields.string(.id), fields.object(.resource)?.string(.id)].compactMap { $0 }
-        addresses = IPAddress.all(in: [try fields.decode(String.self, forKey: .address)])
+      init(_ fields: JSONFields) throws {
+        ids = try [fields.string("id"), fields.object("resource")?.string("id")].compactMap { $0 }
+        addresses = IPAddress.all(in: [try fields.requiredString("address")])
       }
     }
 
@@ -175,14 +170,11 @@ struct ScalewayAPI {
 
   /// Classifies the error response to a request that needs `permission`; returns nil if its body is not a JSON object.
   static func classify(_ response: ErrorResponse, permission: String, project: String? = nil) -> ErrorClassification? {
-    struct Body: Decodable {
-      let message: String?
-      let type: String?
-    }
-    guard let body = response.json(Body.self) else { return nil }
-    let message = UntrustedText.excerpt(code: body.type, message: body.message)
+    let body = response.document
+    guard case .object = body else { return nil }
+    let message = UntrustedText.excerpt(code: body.string("type"), message: body.string("message"))
     var classification = ErrorClassification(statusOf: response, serviceMessage: message.isEmpty ? nil : message)
-    switch (response.status, body.type) {
+    switch (response.status, body.string("type")) {
     case (_, "permissions_denied"):
       classification.code = .denied
       let id = project.map { " \(UntrustedText.excerpt($0, limit: 40))" } ?? ""

@@ -3,7 +3,7 @@ import JoinDiscovery
 import JoinPrimitives
 
 /// An Instance (a virtual machine) in an API response.
-struct ScalewayServer: Decodable, Sendable {
+struct ScalewayServer: JSONObject {
   struct Page: Decodable, Sendable {
     private enum CodingKeys: String, CodingKey {
       case servers
@@ -12,17 +12,6 @@ struct ScalewayServer: Decodable, Sendable {
 
     let servers: LossyArray<ScalewayServer>
     let total: Int?
-  }
-
-  /// The keys of the Instance and of the objects in it.
-  private enum Key: String, CodingKey {
-    case id, name, state, tags, project, ipv6, address
-    case privateIP = "private_ip"
-    case publicIP = "public_ip"
-    case publicIPs = "public_ips"
-    case interfaces = "private_nics"
-    case network = "private_network_id"
-    case addressIDs = "ipam_ip_ids"
   }
 
   /// The connection of an Instance to a private network.
@@ -56,21 +45,21 @@ struct ScalewayServer: Decodable, Sendable {
   /// The private address of an old Instance. Newer Instances have private addresses on their network interfaces.
   private let privateIP: String?
 
-  init(from decoder: any Decoder) throws {
-    let fields = try decoder.container(keyedBy: Key.self)
-    name = try fields.string(.name)
-    state = try fields.string(.state)
-    tags = try fields.strings(.tags)
-    privateIP = try fields.string(.privateIP)
-    let project = try fields.string(.project)
-    interfaces = try fields.objects(.interfaces).map { interface in
-      let id = try interface.string(.id)
+  init(_ fields: JSONFields) throws {
+    name = try fields.string("name")
+    state = try fields.string("state")
+    tags = try fields.strings("tags")
+    privateIP = try fields.string("private_ip")
+    let project = try fields.string("project")
+    interfaces = try fields.objects("private_nics").map { interface in
+      let id = try interface.string("id")
       return Interface(
-        parameter: id == nil ? .addressIDs : .interfaceIDs, ids: try id.map { [$0] } ?? interface.strings(.addressIDs),
-        network: try interface.string(.network), project: project)
+        parameter: id == nil ? .addressIDs : .interfaceIDs,
+        ids: try id.map { [$0] } ?? interface.strings("ipam_ip_ids"),
+        network: try interface.string("private_network_id"), project: project)
     }
-    let listed = try fields.objects(.publicIPs).map { try $0.string(.address) }
-    let older = try [Key.publicIP, .ipv6].map { try fields.object($0)?.string(.address) }
+    let listed = try fields.objects("public_ips").map { try $0.string("address") }
+    let older = try ["public_ip", "ipv6"].map { try fields.object($0)?.string("address") }
     publicAddresses = IPAddress.all(in: listed + older)
   }
 

@@ -22,10 +22,10 @@ struct AgentAddress: Sendable, CustomStringConvertible {
 
   /// Creates the option `url`.
   static func option(_ summary: String, default defaultURL: String) -> ProviderOption<AgentAddress> {
-    let spec = OptionSpec(
-      key: "url", summary: summary, placeholder: "URL", default: defaultURL,
-      expecting: "an http or https URL without user and query, or unix:// with a path of up to \(pathLimit) bytes")
-    return ProviderOption(spec, parse: AgentAddress.init)
+    ProviderOption(
+      "url", summary, placeholder: "URL", default: defaultURL,
+      expecting: "an http or https URL without user and query, or unix:// with a path of up to \(pathLimit) bytes",
+      parse: AgentAddress.init)
   }
 
   /// Replaces http with https, except for a socket.

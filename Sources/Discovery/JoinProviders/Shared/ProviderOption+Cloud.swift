@@ -11,8 +11,7 @@ extension ProviderOption where Value == AddressType {
     option.spec.summary += " Default: \(description)."
     if let name {
       let parse = option.parse
-      option.spec.choices.insert(name, at: 0)
-      option.spec.expectation = "one of \(option.spec.choices.joined(separator: ", "))"
+      option = option.choosing(from: [name] + option.spec.choices)
       option.spec.accepts = { $0 == name || parse($0) != nil }
     }
     return option
@@ -24,7 +23,7 @@ extension ProviderOption where Value == String {
   /// than `limit` characters is probably the secret itself, so it is refused before any request contains it, unless it
   /// begins with one of the vendor's `prefixes` for IDs.
   static func credentialID(_ key: String, _ summary: String, limit: Int, prefixes: [String] = []) -> Self {
-    ProviderOption(OptionSpec(key: key, summary: summary)) { text in
+    ProviderOption(key, summary) { text in
       let isValid = text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }
       return isValid && text.count <= (prefixes.contains(where: text.hasPrefix) ? 128 : limit) ? text : nil
     }.expecting("an ID of up to \(limit) letters, digits, hyphens, dots and underscores")
@@ -34,7 +33,8 @@ extension ProviderOption where Value == String {
   /// Returns the option for a region whose name becomes part of a host name or header, so that some characters are
   /// invalid. `example` is the name of a region.
   static func region(_ summary: String, example: String) -> Self {
-    let spec = OptionSpec(key: "region", summary: summary, expecting: "a region such as \(example)")
-    return Self(spec) { $0.lowercased().isDNSLabel ? $0.lowercased() : nil }
+    Self("region", summary, expecting: "a region such as \(example)") {
+      $0.lowercased().isDNSLabel ? $0.lowercased() : nil
+    }
   }
 }

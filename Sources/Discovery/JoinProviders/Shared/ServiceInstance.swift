@@ -3,24 +3,24 @@ import JoinDiscovery
 import JoinPrimitives
 
 /// An instance of a service that is registered in Consul or Nomad.
-struct ServiceInstance: Decodable, Sendable {
-  private enum CodingKeys: String, CodingKey {
-    case address = "Address"
-    case port = "Port"
-    case tags = "Tags"
-    case allocationID = "AllocID"
-  }
-
+struct ServiceInstance: JSONObject {
   /// The IP address or host name. In Consul, it is empty if the instance has the address of its node.
   private let address: String?
   private let port: Int?
-  private let tags: [String]?
+  private let tags: [String]
   /// The ID of the allocation, which is a running copy of a job's task group; nil in Consul.
   let allocationID: String?
 
+  init(_ fields: JSONFields) throws {
+    address = try fields.string("Address")
+    port = try fields.int("Port")
+    tags = try fields.strings("Tags")
+    allocationID = try fields.string("AllocID")
+  }
+
   /// Returns whether the instance has all of the tags. Letter case does not matter, as in Consul.
   func hasTags(_ required: [String]) -> Bool {
-    let tags = Set((tags ?? []).map { $0.lowercased() })
+    let tags = Set(tags.map { $0.lowercased() })
     return required.allSatisfy { tags.contains($0.lowercased()) }
   }
 

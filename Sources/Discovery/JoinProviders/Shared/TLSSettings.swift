@@ -14,17 +14,14 @@ struct TLSSettings: Sendable {
   var certificate: ProviderOption<String> = .file("cert", "A PEM file with a client certificate.")
   var key: ProviderOption<String> = .file("key", "A PEM file with the key of the client certificate.")
   var serverName: ProviderOption<String> = ProviderOption(
-    OptionSpec(
-      key: "tls_server_name", summary: "The name in the certificate of the service. Default: the host of its URL.",
-      placeholder: "NAME", expecting: "a host name")
+    "tls_server_name", "The name in the certificate of the service. Default: the host of its URL.", placeholder: "NAME",
+    expecting: "a host name"
   ) { text in
     guard let host = try? HostPort(parsing: text), host.port == nil else { return nil }
     return "\(host)".withoutFinalDot
   }
   var insecure: ProviderOption<Bool> = ProviderOption(
-    OptionSpec(
-      key: "insecure", summary: "Whether to accept any certificate.", placeholder: "BOOL", default: "false",
-      expecting: "true or false"),
+    "insecure", "Whether to accept any certificate.", placeholder: "BOOL", default: "false", expecting: "true or false",
     parse: parseFlag)
   /// A variable that turns the check off only with this value, in a spelling that Go accepts.
   private var insecureVariable: (name: String, value: Bool)?

@@ -11,18 +11,14 @@ struct YAMLSection: Sendable {
   /// The maximum size of a file, in bytes.
   static let fileLimit = 4 << 20
 
-  /// The path of the file.
-  let path: String
   /// The mapping with its position in the file.
   let node: YAMLNode
-  private let provider: String
+  /// The path of the file.
+  let path: String
+  fileprivate let provider: String
+}
 
-  private init(_ node: YAMLNode, path: String, provider: String) {
-    self.path = path
-    self.node = node
-    self.provider = provider
-  }
-
+extension YAMLSection {
   /// Reads a file. Returns nil if it does not exist. An empty file is a mapping without keys.
   init?(file path: String, provider: String, in files: any FileSystem) throws(DiscoveryError) {
     let bytes: [UInt8]
@@ -35,7 +31,7 @@ struct YAMLSection: Sendable {
     }
     do throws(YAMLError) {
       let root = try YAMLReader.read(bytes) ?? YAMLNode(.null, at: FilePosition(line: 1, column: 1))
-      self.init(root, path: path, provider: provider)
+      self.init(node: root, path: path, provider: provider)
     } catch {
       throw DiscoveryError(
         .configuration, in: provider, "\(path.escapingControls):\(error.position): \(error.message)",
@@ -77,7 +73,7 @@ struct YAMLSection: Sendable {
   func section(_ key: String) throws(DiscoveryError) -> YAMLSection? {
     guard let value = node[key], value.content != .null else { return nil }
     try requireMapping(value, name: key)
-    return YAMLSection(value, path: path, provider: provider)
+    return YAMLSection(node: value, path: path, provider: provider)
   }
 
   /// Returns the list of mappings for a key; empty if it is missing. With `keyForScalars`, an item may also be a single
@@ -89,7 +85,7 @@ struct YAMLSection: Sendable {
         item = YAMLNode(.mapping([YAMLField(key: keyForScalars, at: item.position, value: item)]), at: item.position)
       }
       try requireMapping(item, name: "an item of \(key)")
-      return YAMLSection(item, path: path, provider: provider)
+      return YAMLSection(node: item, path: path, provider: provider)
     }
   }
 

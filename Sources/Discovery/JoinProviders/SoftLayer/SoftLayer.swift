@@ -21,9 +21,8 @@ enum SoftLayer: DiscoveryProvider {
   static let datacenter = ProviderOption.text(
     "datacenter", "The name of the data center, for example dal10. Default: all.")
   static let tagValue = ProviderOption.text("tag_value", "The tag of the servers, or the VALUE for tag_key.")
-  static let username = ProviderOption(
-    OptionSpec(key: "username", summary: "The user of the API, or the word apikey for an IBM Cloud API key.")
-  ) { text in
+  static let username = ProviderOption("username", "The user of the API, or the word apikey for an IBM Cloud API key.")
+  { text in
     // An API key has at least 44 characters. A value of that length is probably a key that was given by mistake.
     let isUserName = text.count < 44 || text.contains("@")
     return isUserName ? text : nil
@@ -65,7 +64,7 @@ enum SoftLayer: DiscoveryProvider {
     let tag = options[tagValue]
     let filter = try MachineFilter(options, addressType: addressType)
     let objectMask = SoftLayerServer.objectMask(withIPv6: filter.addressType?.family != .v4)
-    let objectFilter = try objectFilter(datacenter: datacenter, tag: tag)
+    let objectFilter = objectFilter(datacenter: datacenter, tag: tag)
     func pageURL(offset: Int) -> String {
       endpoint.url(
         "SoftLayer_Account/getVirtualGuests.json",
@@ -101,18 +100,15 @@ enum SoftLayer: DiscoveryProvider {
   }
 
   /// Returns a JSON filter for the data center and the tag. It also sorts by ID, because unsorted pages may overlap.
-  private static func objectFilter(datacenter: String?, tag: String?) throws(DiscoveryError) -> String {
-    var properties: [String] = []
-    if let datacenter { properties.append(#""datacenter":{"name":\#(try equalityFilter(datacenter))}"#) }
-    properties.append(#""id":{"operation":"orderBy","options":[{"name":"sort","value":["ASC"]}]}"#)
-    if let tag { properties.append(#""tagReferences":{"tag":{"name":\#(try equalityFilter(tag))}}"#) }
-    return #"{"virtualGuests":{\#(properties.joined(separator: ","))}}"#
-  }
-
-  /// Returns a JSON filter for properties that are equal to a value, in any letter case.
-  private static func equalityFilter(_ value: String) throws(DiscoveryError) -> String {
-    let json = try CloudJSON.encode("_= \(value)", provider: declaration.name)
-    return #"{"operation":\#(String(decoding: json, as: UTF8.self))}"#
+  private static func objectFilter(datacenter: String?, tag: String?) -> String {
+    // The operator `_=` ignores letter case.
+    func name(_ value: String) -> JSONValue { ["name": ["operation": .string("_= \(value)")]] }
+    let order: JSONValue = ["operation": "orderBy", "options": [["name": "sort", "value": ["ASC"]]]]
+    let properties = JSONValue.omittingNil([
+      "datacenter": datacenter.map(name), "id": order,
+      "tagReferences": tag.map { JSONValue.object([("tag", name($0))]) },
+    ])
+    return JSONValue.object([("virtualGuests", properties)]).compactText
   }
 }
 

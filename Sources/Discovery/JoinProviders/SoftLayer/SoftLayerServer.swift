@@ -2,14 +2,7 @@ import JoinDiscovery
 import JoinPrimitives
 
 /// A virtual server in a response of SoftLayer's API.
-struct SoftLayerServer: Decodable, Sendable {
-  /// The keys of the server and of the objects in it.
-  private enum Key: String, CodingKey {
-    case id, hostname, primaryBackendIpAddress, primaryIpAddress
-    case primaryNetworkComponent, primaryVersion6IpAddressRecord, ipAddress
-    case powerState, keyName, datacenter, tagReferences, tag, name
-  }
-
+struct SoftLayerServer: JSONObject {
   let id: Int?
   let hostname: String?
   let isRunning: Bool
@@ -27,15 +20,15 @@ struct SoftLayerServer: Decodable, Sendable {
       + "powerState[keyName],datacenter[name],tagReferences[id,tag[name]]]"
   }
 
-  init(from decoder: any Decoder) throws {
-    let fields = try decoder.container(keyedBy: Key.self)
-    id = try fields.decodeIfPresent(Int.self, forKey: .id)
-    hostname = try fields.string(.hostname)
-    isRunning = try fields.object(.powerState)?.string(.keyName) == "RUNNING"
-    datacenter = try fields.object(.datacenter)?.string(.name)?.lowercased()
-    tags = try fields.objects(.tagReferences).compactMap { try $0.object(.tag)?.string(.name)?.lowercased() }
-    privateAddresses = IPAddress.all(in: [try fields.string(.primaryBackendIpAddress)])
-    let ipv6 = try fields.object(.primaryNetworkComponent)?.object(.primaryVersion6IpAddressRecord)?.string(.ipAddress)
-    publicAddresses = IPAddress.all(in: [try fields.string(.primaryIpAddress), ipv6])
+  init(_ fields: JSONFields) throws {
+    id = try fields.int("id")
+    hostname = try fields.string("hostname")
+    isRunning = try fields.object("powerState")?.string("keyName") == "RUNNING"
+    datacenter = try fields.object("datacenter")?.string("name")?.lowercased()
+    tags = try fields.objects("tagReferences").compactMap { try $0.object("tag")?.string("name")?.lowercased() }
+    privateAddresses = IPAddress.all(in: [try fields.string("primaryBackendIpAddress")])
+    let ipv6 = try fields.object("primaryNetworkComponent")?.object("primaryVersion6IpAddressRecord")?.string(
+      "ipAddress")
+    publicAddresses = IPAddress.all(in: [try fields.string("primaryIpAddress"), ipv6])
   }
 }

@@ -53,41 +53,22 @@ struct TencentClient: Sendable {
 
   // MARK: - Requests
 
-  private struct Query: Encodable {
-    struct Filter: Encodable {
-      enum CodingKeys: String, CodingKey {
-        case name = "Name"
-        case values = "Values"
-      }
-
-      let name: String
-      let values: [String]
-    }
-
-    enum CodingKeys: String, CodingKey {
-      case filters = "Filters"
-      case limit = "Limit"
-      case offset = "Offset"
-    }
-
-    let filters: [Filter]
-    let limit: Int
-    let offset: Int
-  }
-
   /// Returns a page of the running instances with these tags. If there are more tags or values than the service can
   /// filter by, the page also contains other instances.
   func instances(
     withTags tags: [(key: String, values: [String])], offset: Int
   ) async throws(DiscoveryError) -> TencentPage {
-    let tagFilters = tags.filter { $0.values.count <= Self.filterLimit.values }
-      .map { Query.Filter(name: "tag:\($0.key)", values: $0.values) }
-    let filters = [Query.Filter(name: "instance-state", values: ["RUNNING"])] + tagFilters
-    let query = Query(filters: Array(filters.prefix(Self.filterLimit.filters)), limit: Self.pageSize, offset: offset)
-    let body = try CloudJSON.encode(query, provider: TencentCloud.declaration.name)
+    let tagFilters = tags.filter { $0.values.count <= Self.filterLimit.values }.map { ("tag:\($0.key)", $0.values) }
+    let filters = ([("instance-state", ["RUNNING"])] + tagFilters).prefix(Self.filterLimit.filters).map {
+      name, values -> JSONValue in
+      ["Name": .string(name), "Values": .strings(values)]
+    }
+    let query: JSONValue = [
+      "Filters": .array(filters), "Limit": .literal("\(Self.pageSize)"), "Offset": .literal("\(offset)"),
+    ]
 
     return try await retryingAfterRefusal { () throws(DiscoveryError) in
-      try await describeInstances(body)
+      try await describeInstances(query.bytes)
     } recover: { error in
       clockSkew.adjust(after: error)
     }
@@ -106,9 +87,7 @@ struct TencentClient: Sendable {
       classify($0)
     } read: { response in
       let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
-      let page = try CloudJSON.decode(
-        ResponseBody<TencentPage>.self, from: bytes, provider: TencentCloud.declaration.name
-      ).response
+      let page = try CloudJSON.decode(TencentPage.self, from: bytes, provider: TencentCloud.declaration.name)
       if page.instances != nil { return page }
       // The service reports most errors with the HTTP status 200, and without a list.
       let errorResponse = ErrorResponse(
@@ -123,41 +102,11 @@ struct TencentClient: Sendable {
 
   // MARK: - Errors
 
-  /// The object around the content of every response.
-  private struct ResponseBody<Content: Decodable & Sendable>: Decodable, Sendable {
-    enum CodingKeys: String, CodingKey {
-      case response = "Response"
-    }
-
-    let response: Content
-  }
-
-  private struct Failure: Decodable, Sendable {
-    struct Details: Decodable, Sendable {
-      enum CodingKeys: String, CodingKey {
-        case code = "Code"
-        case message = "Message"
-      }
-
-      let code: String
-      let message: String?
-    }
-
-    enum CodingKeys: String, CodingKey {
-      case error = "Error"
-      case requestID = "RequestId"
-    }
-
-    let error: Details
-    let requestID: String?
-  }
-
   /// Classifies a response; returns nil if it does not contain an error of Tencent Cloud.
   func classify(_ response: ErrorResponse) -> ErrorClassification? {
-    guard let failure = response.json(ResponseBody<Failure>.self)?.response else { return nil }
-    let requestID = failure.requestID.map { "; request ID \(UntrustedText.excerpt($0))" } ?? ""
-    let serviceMessage =
-      UntrustedText.excerpt(code: failure.error.code, message: failure.error.message, limit: 300) + requestID
+    guard let body = response.document["Response"], let code = body.string("Error", "Code") else { return nil }
+    let requestID = body.string("RequestId").map { "; request ID \(UntrustedText.excerpt($0))" } ?? ""
+    let message = UntrustedText.excerpt(code: code, message: body.string("Error", "Message"), limit: 300)
     let errors = ErrorTable(
       service: "region \(region)", credentials: "the access key from \(keyOrigin)", action: "search for instances",
       rows: [
@@ -180,7 +129,6 @@ struct TencentClient: Sendable {
           ["InvalidParameter", "InvalidParameterValue", "InvalidFilter", "MissingParameter"],
           remedy: "check the tags in the entry"),
       ])
-    return errors.classification(of: [failure.error.code], serviceMessage: serviceMessage)
-      ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
+    return errors.classification(of: response, codes: [code], serviceMessage: message + requestID)
   }
 }

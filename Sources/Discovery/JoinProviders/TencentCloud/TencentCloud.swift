@@ -46,12 +46,8 @@ enum TencentCloud: DiscoveryProvider {
       var seedPage = SeedPage(page.instances ?? LossyArray([]), origin: client.origin) { instance in
         guard filter.accepts(tags: instance.tagValues) else { return .skipped(SkipReason.withoutTag) }
         guard instance.state == "RUNNING" else { return .skipped(SkipReason.notRunning) }
-        let ipv6Addresses = IPAddress.all(in: instance.ipv6Addresses)
         return filter.result(
-          name: instance.name,
-          privateAddresses: IPAddress.all(in: instance.privateAddresses) + ipv6Addresses.filter(\.isPrivate),
-          publicAddresses: IPAddress.all(in: instance.publicAddresses) + IPAddress.all(in: instance.publicIPv6Addresses)
-            + ipv6Addresses.filter(\.isPublic))
+          name: instance.name, privateAddresses: instance.privateAddresses, publicAddresses: instance.publicAddresses)
       }
       if let warning = client.clockSkew.takeWarning() { seedPage.warnings.append(warning) }
       try await report(seedPage)
@@ -61,48 +57,36 @@ enum TencentCloud: DiscoveryProvider {
 }
 
 /// A page of the response to DescribeInstances.
-struct TencentPage: Decodable, Sendable {
-  struct Instance: Decodable, Sendable {
-    struct Tag: Decodable, Sendable {
-      enum CodingKeys: String, CodingKey {
-        case key = "Key"
-        case value = "Value"
-      }
-
-      let key: String
-      let value: String?
-    }
-
-    enum CodingKeys: String, CodingKey {
-      case name = "InstanceName"
-      case state = "InstanceState"
-      case tags = "Tags"
-      case privateAddresses = "PrivateIpAddresses"
-      case publicAddresses = "PublicIpAddresses"
-      case ipv6Addresses = "IPv6Addresses"
-      case publicIPv6Addresses = "PublicIPv6Addresses"
-    }
-
+struct TencentPage: JSONObject {
+  struct Instance: JSONObject {
     let name: String?
     let state: String?
-    let tags: [Tag]?
-    let privateAddresses: [String]?
-    let publicAddresses: [String]?
-    let ipv6Addresses: [String]?
-    let publicIPv6Addresses: [String]?
-
     /// The values of the tags by key.
-    var tagValues: [String: String] {
-      Dictionary((tags ?? []).map { ($0.key, $0.value ?? "") }) { first, _ in first }
-    }
-  }
+    let tagValues: [String: String]
+    let privateAddresses: [IPAddress]
+    let publicAddresses: [IPAddress]
 
-  enum CodingKeys: String, CodingKey {
-    case instances = "InstanceSet"
-    case total = "TotalCount"
+    init(_ fields: JSONFields) throws {
+      name = try fields.string("InstanceName")
+      state = try fields.string("InstanceState")
+      let tags = try fields.objects("Tags").map { (try $0.requiredString("Key"), try $0.string("Value") ?? "") }
+      tagValues = Dictionary(tags) { first, _ in first }
+      func addresses(_ keys: String...) throws -> [IPAddress] {
+        try keys.flatMap { IPAddress.all(in: try fields.strings($0)) }
+      }
+      let ipv6 = try addresses("IPv6Addresses")
+      privateAddresses = try addresses("PrivateIpAddresses") + ipv6.filter(\.isPrivate)
+      publicAddresses = try addresses("PublicIpAddresses", "PublicIPv6Addresses") + ipv6.filter(\.isPublic)
+    }
   }
 
   let instances: LossyArray<Instance>?
   /// The number of instances on all pages.
   let total: Int?
+
+  init(_ fields: JSONFields) throws {
+    let response = try fields.requiredObject("Response")
+    instances = try response.value("InstanceSet")
+    total = try response.int("TotalCount")
+  }
 }

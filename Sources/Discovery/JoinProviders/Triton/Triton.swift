@@ -28,8 +28,7 @@ enum Triton: DiscoveryProvider {
   static let url = ProviderOption<ServiceEndpoint>.endpoint("url", "The URL of the data center's CloudAPI.")
     .required.environment("TRITON_URL", "SDC_URL").narrowing
   static let keyID = ProviderOption(
-    OptionSpec(key: "key_id", summary: "The fingerprint of an SSH key of the account, as ssh-keygen -l prints it."),
-    parse: TritonKeyID.init
+    "key_id", "The fingerprint of an SSH key of the account, as ssh-keygen -l prints it.", parse: TritonKeyID.init
   ).required.environment("TRITON_KEY_ID", "SDC_KEY_ID")
     .expecting("a fingerprint such as SHA256:ExiA/k… or b4:fd:fa:…")
   static let tagKey = ProviderOption.text("tag_key", "The name of a tag that the machines have. Default: all machines.")
@@ -52,7 +51,7 @@ enum Triton: DiscoveryProvider {
   /// Creates an option for a login name. The `Authorization` header contains it without encoding, so some characters
   /// are invalid.
   private static func loginName(_ key: String, _ summary: String) -> ProviderOption<String> {
-    ProviderOption(OptionSpec(key: key, summary: summary)) { text in
+    ProviderOption(key, summary) { text in
       text.utf8.allSatisfy { $0.isVisibleASCII && !"\"/\\?#%".utf8.contains($0) } ? text : nil
     }.expecting("a login name")
   }
@@ -64,8 +63,9 @@ enum Triton: DiscoveryProvider {
   static func discover(
     _ options: ResolvedOptions, in context: DiscoveryContext, report: (SeedPage) async throws(DiscoveryError) -> Void
   ) async throws(DiscoveryError) {
-    let context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
+    var context: DiscoveryContext = try await tls.apply(options, to: context, report: report)
     let filter = try MachineFilter(options, addressType: addressType, tagKey: tagKey, tagValue: tagValue)
+    context.rowFilter = filter
     let account = try options.require(account)
     let endpoint = try options.require(url)
     let agent = context.environment["SSH_AUTH_SOCK"].map { SSHAgentSocket(path: $0) }
@@ -75,35 +75,32 @@ enum Triton: DiscoveryProvider {
     let clockSkew = ClockSkew.of(declaration.name, service: "the service", in: context)
 
     // CloudAPI can search for a tag only together with a single value. `seedPage` checks all tags.
-    let tags = filter.tags.filter { $0.values.count == 1 }.map { ("tag.\($0.key)", $0.values[0]) }
+    let tags: [(String, String?)] = filter.tags.filter { $0.values.count == 1 }.map { ("tag.\($0.key)", $0.values[0]) }
     var count: Int = 0
     try await PaginationGuard.forEachPage(provider: declaration.name) { offset throws(DiscoveryError) in
       let url = endpoint.url(
         "\(PercentEncoding.encode(account))/machines",
         query: [("state", "running")] + tags + [("limit", "\(pageSize)"), ("offset", offset ?? "0")])
-      let (machines, limit) = try await retryingAfterRefusal { () throws(DiscoveryError) in
-        try await client.perform { () throws(DiscoveryError) in
+      let response = try await retryingAfterRefusal { () throws(DiscoveryError) in
+        try await client.page(LossyArray<TritonMachine>.self) { () throws(DiscoveryError) in
           // The version ~8 is any version 8 of CloudAPI.
           let headers = [(name: "Accept", value: "application/json"), (name: "Accept-Version", value: "~8")]
           return try await signer.sign(
             CloudRequest(url: url, headers: headers), at: clockSkew.serviceDate(from: context.wallClock))
         } classify: {
           classify($0, signer: signer.name, isSubUser: signer.user != nil)
-        } read: { response in
-          let bytes = try await response.body.collect(limit: CloudClient.pageLimit)
-          let machines = try CloudJSON.decode(
-            LossyArray<TritonMachine>.self, from: bytes, provider: declaration.name, rowFilter: filter)
-          return (machines, response.header("x-query-limit").flatMap { Int($0) } ?? pageSize)
         }
       } recover: { error in
         clockSkew.adjust(after: error)
       }
 
+      let machines = response.content
       var page = seedPage(of: machines, filter, origin: "\(signer.name), key from \(keyOrigin)")
       if let warning = clockSkew.takeWarning() { page.warnings.append(warning) }
       try await report(page)
       // CloudAPI has no total: `x-resource-count` is the length of this page.
       count += machines.countIncludingInvalid
+      let limit = response.header("x-query-limit").flatMap { Int($0) } ?? pageSize
       return machines.countIncludingInvalid >= max(limit, 1) ? "\(count)" : nil
     }
   }
@@ -133,17 +130,14 @@ enum Triton: DiscoveryProvider {
 
   /// Classifies an error response; nil if it is not from CloudAPI. `signer` is the name of the account or user.
   static func classify(_ response: ErrorResponse, signer: String, isSubUser: Bool = false) -> ErrorClassification? {
-    struct Body: Decodable {
-      let code: String
-      let message: String?
-    }
-    let body = response.json(Body.self)
+    let body = response.document
+    let code = body.string("code")
     // CloudAPI uses the status 420 for too many requests. Such a response may have no body.
-    guard body != nil || response.status == 420 else { return nil }
+    guard code != nil || response.status == 420 else { return nil }
     let accountRemedy = "check account: it is the login name, not the email address"
     // An SSH agent always uses SHA-384 for a key on the curve P-384.
     let signatureRemedy =
-      body?.message?.lowercased().contains("sha384") == true
+      body.string("message")?.lowercased().contains("sha384") == true
       ? "an SSH agent cannot sign for this service with a P-384 key: set key_file= to its file, or use another key"
       : "check that key_id is a key of \(signer), and that account and url belong together" + response.clockRemedy
     let errors = ErrorTable(
@@ -167,9 +161,9 @@ enum Triton: DiscoveryProvider {
           remedy: "ask its operator for an update"),
         .invalid(["InvalidArgument"], remedy: "check tag_key, tag_value and tag.NAME"),
       ])
-    let serviceMessage = body.map { UntrustedText.excerpt(code: $0.code, message: $0.message) }
+    let serviceMessage = code.map { UntrustedText.excerpt(code: $0, message: body.string("message")) }
     return errors.classification(
-      of: [body?.code, "\(response.status)"].compactMap(\.self), serviceMessage: serviceMessage ?? "\(response.status)")
+      of: [code, "\(response.status)"].compactMap(\.self), serviceMessage: serviceMessage ?? "\(response.status)")
       ?? ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
   }
 }

@@ -68,7 +68,7 @@ struct TaggingSession: Sendable {
     let tags = try await send(
       [String].self, "POST", api.isLegacy ? "tag/\(pathComponent(categoryID))" : "tag",
       action: "list-tags-for-category",
-      body: try CloudJSON.encode(["category_id": categoryID], provider: VSphere.declaration.name))
+      body: JSONValue.object([("category_id", .string(categoryID))]).bytes)
     guard let tagID = try await id(named: tag, in: tags ?? [], path: "tag") else {
       throw notFound("tag '\(tag)' in the category '\(category)'", option: VSphere.tagName.spec)
     }
@@ -83,21 +83,11 @@ struct TaggingSession: Sendable {
   private func id(named name: String, in ids: [String], path: String) async throws(DiscoveryError) -> String? {
     for start in stride(from: 0, to: ids.count, by: Self.concurrentRequests) {
       let batch = ids[start..<min(start + Self.concurrentRequests, ids.count)]
-      let results = await withTaskGroup(of: Result<String?, DiscoveryError>.self) { group in
-        for id in batch {
-          group.addTask {
-            do throws(DiscoveryError) {
-              return .success(try await self.name(at: "\(path)/\(pathComponent(id))") == name ? id : nil)
-            } catch {
-              return .failure(error)
-            }
-          }
-        }
-        return await group.reduce(into: []) { $0.append($1) }
+      let (matches, failures) = try await batch.concurrentMap { id throws(DiscoveryError) -> String? in
+        try await self.name(at: "\(path)/\(pathComponent(id))") == name ? id : nil
       }
-      for result in results {
-        if let id = try result.get() { return id }
-      }
+      if let id = matches.compactMap(\.self).first { return id }
+      if let failure = failures.first { throw failure }
     }
     return nil
   }
@@ -126,8 +116,7 @@ struct TaggingSession: Sendable {
   private func send<Value: Decodable & Sendable>(
     _ type: Value.Type, _ method: String, _ path: String, action: String? = nil, body: [UInt8] = []
   ) async throws(DiscoveryError) -> Value? {
-    let query = action.map { [(api.actionParameter, $0)] } ?? []
-    let request = try request(method, "\(api.taggingPath)/\(path)", query: query, body: body)
+    let request = try request(method, "\(api.taggingPath)/\(path)", query: [(api.actionParameter, action)], body: body)
     return try await center.send(request) {
       ErrorClassification(vSphereTags: $0, user: center.user)
     } read: { response in
@@ -137,7 +126,7 @@ struct TaggingSession: Sendable {
   }
 
   private func request(
-    _ method: String, _ path: String, query: [(String, String)] = [], body: [UInt8] = []
+    _ method: String, _ path: String, query: [(String, String?)] = [], body: [UInt8] = []
   ) throws(DiscoveryError) -> CloudRequest {
     var request = CloudRequest(
       method: method, url: center.endpoint.url(path, query: query), headers: [("Accept", "application/json")],
@@ -152,36 +141,28 @@ struct TaggingSession: Sendable {
 }
 
 /// The differences between the two versions of the REST API.
-private struct RESTAPI: Sendable {
-  let isLegacy: Bool
-  let sessionPath: String
-  let taggingPath: String
-  /// The query parameter for the action of a POST request.
-  let actionParameter: String
-  /// The prefix of IDs in paths.
-  let idPrefix: String
-
+private enum RESTAPI: Sendable {
   /// The API since vSphere 7.0 Update 2.
-  static let current = Self(
-    isLegacy: false, sessionPath: "api/session", taggingPath: "api/cis/tagging", actionParameter: "action",
-    idPrefix: "")
+  case current
   /// The older API, which exists since vSphere 6.5.
-  static let legacy = Self(
-    isLegacy: true, sessionPath: "rest/com/vmware/cis/session", taggingPath: "rest/com/vmware/cis/tagging",
-    actionParameter: "~action", idPrefix: "id:")
+  case legacy
+
+  var isLegacy: Bool { self == .legacy }
+  var sessionPath: String { isLegacy ? "rest/com/vmware/cis/session" : "api/session" }
+  var taggingPath: String { isLegacy ? "rest/com/vmware/cis/tagging" : "api/cis/tagging" }
+  /// The query parameter for the action of a POST request.
+  var actionParameter: String { isLegacy ? "~action" : "action" }
+  /// The prefix of IDs in paths.
+  var idPrefix: String { isLegacy ? "id:" : "" }
 }
 
 /// The value in a response. The legacy API wraps it in an object, and sends null for an empty list.
 private struct ResponseBody<Value: Decodable & Sendable>: Decodable, Sendable {
-  private enum CodingKeys: String, CodingKey {
-    case value
-  }
-
   let value: Value?
 
   init(from decoder: any Decoder) throws {
-    if let wrapper = try? decoder.container(keyedBy: CodingKeys.self), wrapper.contains(.value) {
-      value = try wrapper.decodeIfPresent(Value.self, forKey: .value)
+    if let wrapper = try? JSONFields(from: decoder), wrapper.contains("value") {
+      value = try wrapper.value("value")
     } else {
       value = try Value(from: decoder)
     }

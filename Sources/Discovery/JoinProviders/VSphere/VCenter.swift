@@ -31,13 +31,8 @@ struct VCenter: Sendable {
     _ request: CloudRequest, retries: RetryPolicy = .standard,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }, read: (HTTPResponse) async throws -> Value
   ) async throws(DiscoveryError) -> Value {
-    try await CloudClient(context, provider: VSphere.declaration.name, retries: retries).perform {
-      request
-    } classify: {
-      classify($0)
-    } read: {
-      try await read($0)
-    }
+    let client = CloudClient(context, provider: VSphere.declaration.name, retries: retries)
+    return try await client.perform({ request }, classify: classify, read: read)
   }
 
   /// Runs `body` in a session that is already open, and then sends the request `logout`, even if `body` throws.

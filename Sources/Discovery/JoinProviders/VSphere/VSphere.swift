@@ -26,8 +26,7 @@ enum VSphere: DiscoveryProvider {
   static let tagName = ProviderOption.text("tag_name", "The name of the tag.").required
   static let categoryName = ProviderOption.text("category_name", "The name of the tag's category.").required
   static let host = ProviderOption(
-    OptionSpec(key: "host", summary: "The host of the vCenter, with its port unless that is 443.", placeholder: "HOST"),
-    parse: endpoint
+    "host", "The host of the vCenter, with its port unless that is 443.", placeholder: "HOST", parse: endpoint
   ).required.environment("VSPHERE_SERVER").expecting("a host, host:port, or an https URL")
   static let user = ProviderOption.text("user", "The user with its domain, for example dkron@vsphere.local.").required
     .environment("VSPHERE_USER")

@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
+import JoinPrimitives
 
 extension VCenter {
   static let hostRemedy = "check that host= is a vCenter of version 6.5 or later; a standalone ESXi host has no tags"
@@ -88,31 +89,11 @@ extension ErrorClassification {
 extension ErrorResponse {
   /// The type and message of a REST API error, for example `NOT_FOUND: The tag was not found`.
   fileprivate var vSphereMessage: String? {
-    struct Message: Decodable {
-      let text: String?
-
-      private enum CodingKeys: String, CodingKey {
-        case text = "default_message"
-      }
-    }
-    struct Value: Decodable {
-      let messages: [Message]?
-    }
-    /// The legacy API has the keys `type`, such as `com.vmware.vapi.std.errors.not_found`, and `value`.
-    struct Body: Decodable {
-      let errorType: String?
-      let messages: [Message]?
-      let type: String?
-      let value: Value?
-
-      private enum CodingKeys: String, CodingKey {
-        case messages, type, value
-        case errorType = "error_type"
-      }
-    }
-    let body = json(Body.self)
-    let type = body?.errorType ?? body?.type?.split(separator: ".").last?.uppercased()
-    let message = (body?.messages ?? body?.value?.messages)?.lazy.compactMap(\.text).first
+    let body = document
+    // The legacy API has the keys `type`, such as `com.vmware.vapi.std.errors.not_found`, and `value`.
+    let type = body.string("error_type") ?? body.string("type")?.split(separator: ".").last?.uppercased()
+    let messages = (body["messages"] ?? body["value"]?["messages"])?.elements ?? []
+    let message = messages.compactMap { $0.string("default_message") }.first
     let text = UntrustedText.excerpt(code: type, message: message)
     return text.isEmpty ? nil : text
   }

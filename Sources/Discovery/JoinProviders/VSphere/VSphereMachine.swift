@@ -104,14 +104,14 @@ struct VSphereMachine: Sendable {
     if let primary = IPAddress(primaryAddress), !adapters.contains(where: { $0.has(primary) }) {
       devices.append(Adapter(addresses: [primaryAddress]))
     }
-    return devices.filter(isPrimary) + devices.filter { !isPrimary($0) }
+    return devices.movingToFront(where: isPrimary)
   }
 
   /// Returns the addresses of a device of the guest OS. The primary one is first, before any virtual IP address.
   private func usableAddresses(of device: Adapter) -> [IPAddress] {
     if device.routableAddresses.contains(where: { Self.localBridgeAddresses.contains("\($0)") }) { return [] }
     let primary: IPAddress? = IPAddress(primaryAddress)
-    return device.routableAddresses.filter { $0 == primary } + device.routableAddresses.filter { $0 != primary }
+    return device.routableAddresses.movingToFront { $0 == primary }
   }
 
   /// Returns whether an adapter has the primary address, unless that is known to be a local one.

@@ -5,9 +5,8 @@ import LocalSystem
 struct NameLookup: Sendable {
   /// The option for the name server.
   static let resolver = ProviderOption<HostPort>(
-    OptionSpec(
-      key: "resolver", summary: "The name server to ask. Default: those of this machine.", placeholder: "ADDRESS",
-      expecting: "an IP address with an optional port, such as 10.0.0.2:53")
+    "resolver", "The name server to ask. Default: those of this machine.", placeholder: "ADDRESS",
+    expecting: "an IP address with an optional port, such as 10.0.0.2:53"
   ) { text in
     guard let server = try? HostPort(parsing: text), case .address = server.host else { return nil }
     return server
@@ -157,9 +156,7 @@ extension [DNSRecord] {
 extension ProviderOption where Value == DNSName {
   /// Creates an option for a domain name.
   static func domainName(_ key: String, _ summary: String, default defaultValue: String? = nil) -> Self {
-    let spec = OptionSpec(
-      key: key, summary: summary, placeholder: "NAME", default: defaultValue, expecting: "a domain name")
-    return Self(spec) { text in
+    Self(key, summary, placeholder: "NAME", default: defaultValue, expecting: "a domain name") { text in
       guard let host = try? HostPort(parsing: text), host.port == nil, case .name(let name) = host.host else {
         return nil
       }

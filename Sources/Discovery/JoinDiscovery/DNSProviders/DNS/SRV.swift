@@ -26,8 +26,7 @@ enum SRV: DiscoveryProvider {
     -> ProviderOption<[String]>
   {
     ProviderOption(
-      OptionSpec(
-        key: key, summary: summary, default: defaultValue, expecting: "letters, digits, hyphens, underscores and dots")
+      key, summary, default: defaultValue, expecting: "letters, digits, hyphens, underscores and dots"
     ) { text in
       let labels: [String]? = DNSName(text.hasPrefix("_") ? text : "_\(text)")?.labels
       return labels?.allSatisfy { $0 != "_" && $0.replacing("_", with: "a").isDNSLabel } == true ? labels : nil

@@ -70,9 +70,8 @@ enum MulticastDNS: DiscoveryProvider {
   private static func name(
     _ key: String, _ summary: String, default defaultValue: String? = nil
   ) -> ProviderOption<DNSName> {
-    let spec = OptionSpec(
-      key: key, summary: summary, placeholder: "NAME", default: defaultValue,
-      expecting: "a name with 1 to 63 bytes between its dots")
-    return ProviderOption(spec) { DNSName(String($0.trimming { $0 == "." })) }
+    ProviderOption(
+      key, summary, placeholder: "NAME", default: defaultValue, expecting: "a name with 1 to 63 bytes between its dots"
+    ) { DNSName(String($0.trimming { $0 == "." })) }
   }
 }
