@@ -1,8 +1,8 @@
-import JoinDiscovery
 import JoinPrimitives
 import Testing
 
 @testable import AgentConfiguration
+@testable import JoinDiscovery
 
 @Suite("Precedence")
 struct PrecedenceTests {

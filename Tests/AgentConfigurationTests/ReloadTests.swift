@@ -1,8 +1,8 @@
 import Foundation
-import JoinDiscovery
 import Testing
 
 @testable import AgentConfiguration
+@testable import JoinDiscovery
 
 @Suite("Reload")
 struct ReloadTests {

@@ -1,7 +1,7 @@
-import JoinDiscovery
 import Testing
 
 @testable import AgentConfiguration
+@testable import JoinDiscovery
 
 @Suite("Environment variables")
 struct VariableTests {

@@ -1,8 +1,9 @@
-import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("Lists with several pages")
 struct PaginationTests {

@@ -1,10 +1,11 @@
-import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Logging
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("No part of a proxy's login is shown", .realTime)
 struct ProxyLoginTests {

@@ -1,8 +1,9 @@
-import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("The choice of a proxy")
 struct ProxyRulesTests {

@@ -1,8 +1,9 @@
-import CloudHTTP
 import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("URLs and dates")
 struct URLAndDateTests {

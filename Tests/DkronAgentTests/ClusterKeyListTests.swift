@@ -1,10 +1,10 @@
 import GossipCore
 import JoinMembership
 import JoinPrimitives
-import PeerGossip
 import Testing
 
 @testable import DkronAgent
+@testable import PeerGossip
 
 @Suite("Checks before a change of the gossip keys")
 struct ClusterKeyListTests {

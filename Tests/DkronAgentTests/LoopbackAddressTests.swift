@@ -1,4 +1,3 @@
-import AgentConfiguration
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
@@ -7,6 +6,7 @@ import LocalSystem
 import RetryJoin
 import Testing
 
+@testable import AgentConfiguration
 @testable import DkronAgent
 @testable import PeerDiscovery
 

@@ -1,6 +1,7 @@
-import DkronAgent
 import FoundationEssentials
 import Testing
+
+@testable import DkronAgent
 
 @Suite("Commands that a text suggests")
 struct SuggestedCommandsTests {

@@ -1,7 +1,7 @@
-import JoinMembership
 import Testing
 
 @testable import DkronAgent
+@testable import JoinMembership
 @testable import dkron
 
 @Suite("The output of dkron doctor")

@@ -1,8 +1,8 @@
-import DkronAgent
 import JoinMembership
 import JoinPrimitives
 import Testing
 
+@testable import DkronAgent
 @testable import dkron
 
 @Suite("Warnings of force-leave")

@@ -1,10 +1,10 @@
 import ArgumentParser
-import DkronAgent
 import FoundationEssentials
 import JoinMembership
 import JoinPrimitives
 import Testing
 
+@testable import DkronAgent
 @testable import dkron
 
 @Suite("The selection of dkron members")

@@ -4,8 +4,9 @@ import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import Logging
-import PeerGossip
 import Testing
+
+@testable import PeerGossip
 
 @Suite("Encrypted gossip with Serf agents", .realTime, .ownAddresses, .needsSerf)
 struct GossipEncryptionTests {

@@ -2,8 +2,9 @@ import GossipCore
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import PeerGossip
 import Testing
+
+@testable import PeerGossip
 
 /// A gossip node that runs in the process of the tests.
 struct GossipTestNode: Sendable {

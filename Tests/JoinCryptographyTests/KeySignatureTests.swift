@@ -1,5 +1,6 @@
-import JoinCryptography
 import Testing
+
+@testable import JoinCryptography
 
 @Suite("SSH signatures and public keys")
 struct KeySignatureTests {

@@ -1,6 +1,7 @@
 import Foundation
-import JoinMembership
 import Testing
+
+@testable import JoinMembership
 
 @Suite("Merging and ordering findings")
 struct DiagnosisTests {

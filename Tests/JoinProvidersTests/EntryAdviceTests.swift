@@ -1,5 +1,6 @@
-import JoinDiscovery
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("Advice about the entries of the built-in providers")
 struct EntryAdviceTests {

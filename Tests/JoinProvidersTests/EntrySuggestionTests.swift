@@ -1,5 +1,6 @@
-import JoinDiscovery
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("Suggestions for the entries of the built-in providers")
 struct EntrySuggestionTests {

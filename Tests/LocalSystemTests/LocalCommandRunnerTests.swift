@@ -1,8 +1,9 @@
 import Foundation
 import JoinDiscovery
 import JoinTestKit
-import LocalSystem
 import Testing
+
+@testable import LocalSystem
 
 @Suite("Running programs", .realTime)
 struct LocalCommandRunnerTests {

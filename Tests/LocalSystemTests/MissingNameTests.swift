@@ -1,6 +1,7 @@
 import JoinPrimitives
-import LocalSystem
 import Testing
+
+@testable import LocalSystem
 
 @Suite("The remedy for a name that cannot be resolved")
 struct MissingNameTests {

@@ -3,9 +3,9 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Testing
 
+@testable import LocalSystem
 @testable import RetryJoin
 
 /// A provider whose service never answers.

@@ -22,10 +22,10 @@ package struct AgentChoice: Sendable {
   var brokenFile: String?
 
   /// Whether the user has named the agent. A command without that name may reach another one.
-  package var isNamed: Bool { isFolderNamed || configFile != nil }
+  var isNamed: Bool { isFolderNamed || configFile != nil }
 
   /// The agents that the rule leaves.
-  package var candidates: [FoundAgent] {
+  var candidates: [FoundAgent] {
     // Without a process, the named folder is all that is known about an agent.
     if configFile != nil { return agents.filter { $0.runsWithFile || isFolderNamed && $0.processID == nil } }
     let local: [FoundAgent] = agents.filter { $0.place == .currentFolder }

@@ -16,9 +16,9 @@ package struct BearerToken: Sendable, Hashable {
   }
 
   /// The assumed lifetime of a token in seconds, if the response does not contain it.
-  package static let defaultLifetime = 300.0
+  static let defaultLifetime = 300.0
   /// The maximum lifetime in seconds. A token that claims to be valid for longer is renewed after this time.
-  package static let maximumLifetime = 86_400.0
+  static let maximumLifetime = 86_400.0
 }
 
 extension BearerToken {

@@ -48,7 +48,7 @@ extension CloudClient {
 /// A page token is the value that requests the next page: a token from the service, an offset or a URL.
 package struct PaginationGuard: Sendable {
   /// The maximum number of pages of one list.
-  package static let pageLimit = 1000
+  static let pageLimit = 1000
 
   private let provider: String
   /// The hashes of all page tokens, which need less memory than the tokens.
@@ -61,7 +61,7 @@ package struct PaginationGuard: Sendable {
 
   /// Returns the token if there is a next page; nil if the token is nil or empty, which means the end of the list.
   /// Throws if the token has been used before, or if the list has more than `pageLimit` pages.
-  package mutating func advance(to token: String?) throws(DiscoveryError) -> String? {
+  mutating func advance(to token: String?) throws(DiscoveryError) -> String? {
     guard let token, !token.isEmpty else { return nil }
     guard seenHashes.insert(token.hashValue).inserted else {
       throw error("page \(seenHashes.count + 1) of the list points to a page that was already read")

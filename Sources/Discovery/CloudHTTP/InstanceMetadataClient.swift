@@ -19,12 +19,12 @@ package struct InstanceMetadataClient: Sendable {
     /// The header for the token. With `-ttl-seconds`, it is the one for the lifetime of a new token.
     package var tokenHeader: String
     /// The environment variable that currently forbids requests without a token; nil if none does.
-    package var tokenRequiredBy: String?
+    var tokenRequiredBy: String?
     /// The remedy if no service answers.
-    package var unreachableRemedy: String
+    var unreachableRemedy: String
     /// The remedy if only the response with the token is lost. This happens in containers: the service sends the token
     /// with an IP hop limit, which is often 1.
-    package var tokenTimeoutRemedy: String
+    var tokenTimeoutRemedy: String
 
     /// Creates a description of a metadata service.
     package init(

@@ -52,7 +52,7 @@ package struct URLParts: Sendable, Hashable {
   }
 
   /// The host and port, for messages.
-  package var hostAndPort: String { "\(host.bracketed):\(port)" }
+  var hostAndPort: String { "\(host.bracketed):\(port)" }
 
   /// The scheme, host and port.
   package var origin: String {

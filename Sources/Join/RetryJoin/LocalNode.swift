@@ -8,7 +8,7 @@ package struct LocalNode: Sendable, Equatable {
   package var joinPort: UInt16?
   /// The default port of members. Set only if this node listens on a different port, and `joinPort` is merely assumed
   /// to be that different port.
-  package var usualPort: UInt16?
+  var usualPort: UInt16?
   /// The addresses of this node.
   package var addresses: LocalAddresses
 

@@ -88,7 +88,7 @@ actor ManualJoin {
 package struct EntryOutcome: Sendable, Equatable {
   fileprivate let source: LoopEntry
   /// The result of the lookup.
-  package fileprivate(set) var lookup = AttemptReport.EntryResult.running(found: 0)
+  fileprivate(set) var lookup = AttemptReport.EntryResult.running(found: 0)
   /// The members that were joined.
   package fileprivate(set) var peers: [AttemptReport.Peer] = []
   /// The results of the seeds.

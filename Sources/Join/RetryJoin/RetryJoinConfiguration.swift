@@ -12,21 +12,21 @@ package struct RetryJoinConfiguration: Sendable, Equatable {
 
   /// The usual wait between two attempts; the first waits may be shorter. The interval is also the maximum time that an
   /// attempt waits for slow entries. The minimum value is 100 ms.
-  package var interval: Duration {
+  var interval: Duration {
     didSet { interval = max(interval, Self.shortestInterval) }
   }
   /// The maximum number of failed attempts before the first join; 0 for no limit.
-  package var maxAttempts: Int
+  var maxAttempts: Int
   /// The time within which the first join must succeed; zero for no limit.
   package var deadline: Duration
   /// The interval of rejoin checks, in which a joined node looks up its entries again; zero turns the checks off. About
   /// eight nodes of a cluster take part in each check.
-  package var rejoinInterval: Duration
+  var rejoinInterval: Duration
   /// What the loop does when `maxAttempts` or `deadline` is reached.
-  package var onExhausted: ExhaustedPolicy
+  var onExhausted: ExhaustedPolicy
   /// Whether the node makes only one attempt, as it does for the option `join`. A failure of that attempt is only
   /// logged as a warning.
-  package var isOneShot = false
+  var isOneShot = false
   /// Whether the node may follow new servers although its lost servers may still run.
   package var followsWithoutEvidence: Bool = false
 

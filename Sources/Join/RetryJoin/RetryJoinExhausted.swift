@@ -22,7 +22,7 @@ public struct RetryJoinExhausted: Error, Sendable, Equatable, CustomStringConver
   public let seeds: String
 
   /// Whether only one attempt was allowed, as for the option `join`.
-  package let isOneShot: Bool
+  let isOneShot: Bool
   /// The remedies for seed results that do not include their own remedy, such as `refused`.
   var seedRemedies: [String] = []
 

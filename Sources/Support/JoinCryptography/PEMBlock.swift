@@ -72,7 +72,7 @@ package struct PEMBlock: Sendable {
   package var text: String { String(decoding: lines.flatMap { $0 + [UInt8(ascii: "\n")] }, as: UTF8.self) }
 
   /// The content in one line.
-  package var base64: String {
+  var base64: String {
     var content: [UInt8] = []
     content.reserveCapacity(lines.reduce(0) { $0 + $1.count })
     for index in 1..<lines.count - 1 { lines[index].withUnsafeBufferPointer { content += $0 } }

@@ -54,7 +54,7 @@ package struct SSHWriter: Sendable {
   }
 
   /// Writes a non-negative integer of any length, given in big-endian order.
-  package mutating func integer(_ bytes: [UInt8]) { string(DER.twosComplement(bytes)) }
+  mutating func integer(_ bytes: [UInt8]) { string(DER.twosComplement(bytes)) }
 }
 
 /// A public key in the binary format of SSH (RFC 4253, section 6.6).

@@ -4,7 +4,7 @@ import JoinPrimitives
 /// Reads a YAML file with libyaml.
 package struct YAMLReader {
   /// The maximum number of values in a file with settings.
-  package static let valueLimit: Int = 100_000
+  static let valueLimit: Int = 100_000
   private static let nullSpellings: Set<String> = ["", "~", "null", "Null", "NULL"]
 
   private var tree: YAMLTreeBuilder

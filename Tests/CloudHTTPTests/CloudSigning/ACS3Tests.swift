@@ -1,7 +1,8 @@
-import CloudHTTP
 import FoundationEssentials
 import JoinPrimitives
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("Alibaba Cloud signatures (ACS3)")
 struct ACS3Tests {

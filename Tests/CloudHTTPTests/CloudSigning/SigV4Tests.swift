@@ -1,7 +1,8 @@
-import CloudHTTP
 import Foundation
 import JoinPrimitives
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("AWS Signature Version 4")
 struct SigV4Tests {

@@ -1,7 +1,8 @@
-import CloudHTTP
 import FoundationEssentials
 import JoinPrimitives
 import Testing
+
+@testable import CloudHTTP
 
 @Suite("Tencent Cloud signatures (TC3)")
 struct TC3Tests {

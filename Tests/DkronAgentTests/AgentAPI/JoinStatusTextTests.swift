@@ -1,6 +1,7 @@
-import DkronAgent
 import JoinMembership
 import Testing
+
+@testable import DkronAgent
 
 @Suite("The headline of join-status")
 struct JoinStatusTextTests {

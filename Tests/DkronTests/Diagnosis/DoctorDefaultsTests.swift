@@ -2,11 +2,11 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import JoinTestKit
-import PeerGossip
 import RetryJoin
 import Testing
 
 @testable import DkronAgent
+@testable import PeerGossip
 
 @Suite("Doctor shows the defaults that may explain a missing join")
 struct DoctorDefaultsTests {

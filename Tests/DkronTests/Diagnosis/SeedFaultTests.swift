@@ -1,11 +1,11 @@
-import JoinMembership
 import JoinPrimitives
-import RetryJoin
 import Testing
 
 @testable import DkronAgent
 @testable import GossipCore
+@testable import JoinMembership
 @testable import PeerGossip
+@testable import RetryJoin
 
 @Suite("The loop and doctor say the same about a seed")
 struct SeedFaultTests {

@@ -2,9 +2,9 @@ import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import PeerGossip
-import RetryJoin
 
 @testable import DkronAgent
+@testable import RetryJoin
 
 // Each row breaks something, and so knows the truth.
 extension Situation {

@@ -1,6 +1,7 @@
-import AgentConfiguration
-import JoinDiscovery
 import JoinPrimitives
+
+@testable import AgentConfiguration
+@testable import JoinDiscovery
 
 /// The JSON schema `config/dkron.schema.json`, with which editors check and complete the configuration file.
 ///

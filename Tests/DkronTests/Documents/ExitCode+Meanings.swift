@@ -1,4 +1,4 @@
-import DkronAgent
+@testable import DkronAgent
 
 extension ExitCode {
   /// When a command ends with this code, in Markdown. The manual page and `docs/commands.md` show these texts.

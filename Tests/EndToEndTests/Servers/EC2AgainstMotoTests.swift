@@ -1,7 +1,8 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import Testing
+
+@testable import JoinDiscovery
 
 /// To list a thousand instances, moto needs much of the time that a request may take. So these tests run alone.
 @Suite("EC2 lookups against a moto server that checks signatures", .alone, .needs(Moto.python))

@@ -1,7 +1,8 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("ECS lookups against a moto server that checks signatures", .realTime, .needs(Moto.python))
 struct ECSAgainstMotoTests {

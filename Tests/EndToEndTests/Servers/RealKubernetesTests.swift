@@ -1,9 +1,10 @@
 import CloudHTTP
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite(
   "Kubernetes lookups against a real API server",

@@ -1,9 +1,10 @@
 import CloudHTTP
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("vSphere lookups against the vCenter simulator of govmomi", .realTime, .needs(VCSim.program, "openssl"))
 struct VSphereAgainstVCSimTests {

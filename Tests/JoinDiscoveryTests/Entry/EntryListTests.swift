@@ -1,5 +1,6 @@
-import JoinDiscovery
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("Entry lists")
 struct EntryListTests {

@@ -1,7 +1,8 @@
-import JoinDiscovery
 import JoinTestKit
 import LocalSystem
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("References to variables and files")
 struct ValueReferenceTests {

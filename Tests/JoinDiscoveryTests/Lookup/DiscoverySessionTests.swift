@@ -1,9 +1,10 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Synchronization
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("Entry lookups")
 struct DiscoverySessionTests {

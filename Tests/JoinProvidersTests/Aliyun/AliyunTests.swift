@@ -1,10 +1,10 @@
 import CloudHTTP
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import JoinDiscovery
 @testable import JoinProviders
 
 @Suite("Alibaba Cloud")

@@ -1,8 +1,9 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import Testing
+
+@testable import JoinDiscovery
 
 @Suite("Azure options")
 struct AzureOptionTests {

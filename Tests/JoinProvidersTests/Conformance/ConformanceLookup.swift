@@ -1,8 +1,9 @@
 import CloudHTTP
 import Foundation
-import JoinDiscovery
 import JoinTestKit
 import Testing
+
+@testable import JoinDiscovery
 
 /// The result of looking up the entry of a conformance case.
 struct ConformanceLookup {

@@ -1,7 +1,8 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import Testing
+
+@testable import JoinDiscovery
 
 /// A `retry-join` entry for a provider that does not use HTTP, and the addresses that it must find.
 struct LocalSourceCase: Sendable, CustomTestStringConvertible {

@@ -1,9 +1,10 @@
-import CloudHTTP
 import Foundation
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import Testing
+
+@testable import CloudHTTP
 
 /// Tests how every provider reads the paged list of machines from its API.
 @Suite struct PagingConformanceTests {

@@ -1,9 +1,9 @@
-import CloudHTTP
 import JoinDiscovery
 import JoinTestKit
 import LocalSystem
 import Testing
 
+@testable import CloudHTTP
 @testable import JoinProviders
 
 /// Tests the remedies for files, programs and sockets on this machine.

@@ -1,6 +1,7 @@
 import JoinPrimitives
-import LocalSystem
 import Testing
+
+@testable import LocalSystem
 
 /// Creates an interface. Each address is a string with its prefix length.
 private func interface(

@@ -1,6 +1,7 @@
 import JoinPrimitives
-import LocalSystem
 import Testing
+
+@testable import LocalSystem
 
 @Suite("The threads of the system's resolver")
 struct LookupQueueTests {

@@ -2,9 +2,10 @@ import Glibc
 import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
-import LocalSystem
 import Synchronization
 import Testing
+
+@testable import LocalSystem
 
 @Suite("The system resolver", .realTime)
 struct SystemResolverTests {

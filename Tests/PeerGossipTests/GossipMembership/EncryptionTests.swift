@@ -1,8 +1,8 @@
-import GossipCore
 import JoinCryptography
 import JoinPrimitives
 import Testing
 
+@testable import GossipCore
 @testable import PeerGossip
 
 @Suite("Gossip encryption")

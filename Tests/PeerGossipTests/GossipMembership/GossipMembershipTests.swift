@@ -2,8 +2,9 @@ import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
-import PeerGossip
 import Testing
+
+@testable import PeerGossip
 
 @Suite("Gossip driver", .realTime)
 struct GossipMembershipTests {

@@ -1,7 +1,8 @@
 import Foundation
 import JoinPrimitives
-import PeerGossip
 import Testing
+
+@testable import PeerGossip
 
 @Suite("Key ring")
 struct KeyRingTests {

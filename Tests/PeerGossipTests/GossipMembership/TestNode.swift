@@ -3,7 +3,8 @@ import JoinMembership
 import JoinPrimitives
 import JoinTestKit
 import Logging
-import PeerGossip
+
+@testable import PeerGossip
 
 /// A node on loopback with short intervals.
 struct TestNode: Sendable {

@@ -74,7 +74,7 @@ package struct ConfiguredEntry: Sendable, Equatable {
   package let origin: SettingOrigin
 
   /// Creates an entry.
-  package init(_ entry: JoinEntry, at origin: SettingOrigin) {
+  init(_ entry: JoinEntry, at origin: SettingOrigin) {
     self.entry = entry
     self.origin = origin
   }

@@ -9,7 +9,7 @@ package struct ConfigurationProblem: Error, Sendable, Hashable {
   /// The error, in one line.
   package let message: String
   /// The probable correct spelling of a misspelled word.
-  package let suggestion: String?
+  let suggestion: String?
   /// The remedy, in one line.
   package let remedy: String
   /// More lines, for example an excerpt of an entry with a caret under the error.

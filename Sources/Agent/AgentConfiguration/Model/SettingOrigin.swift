@@ -13,7 +13,7 @@ package enum SettingOrigin: Sendable, Hashable {
   case `default`
 
   /// Whether the value is on the command line, where every user of the machine can read it.
-  package var isFlag: Bool { if case .flag = self { true } else { false } }
+  var isFlag: Bool { if case .flag = self { true } else { false } }
 
   /// Whether the value is in the configuration file.
   package var isFile: Bool { if case .file = self { true } else { false } }

@@ -15,7 +15,7 @@ package struct AnySetting: Sendable {
   /// The kind of value.
   package let kind: ValueKind
   /// Other words for the values of a choice, such as `warning` for `warn`.
-  package internal(set) var valueAliases: [String] = []
+  var valueAliases: [String] = []
   /// Whether a reload applies a new value. Otherwise, it needs a restart.
   package internal(set) var isReloadable = false
   /// The values of `membership` with which the setting has an effect.

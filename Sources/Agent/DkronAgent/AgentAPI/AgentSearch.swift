@@ -5,7 +5,7 @@ internal import JoinPrimitives
 internal import LocalSystem
 
 /// Finds the agents on this machine. It stores nothing, and sends no request.
-package struct AgentSearch: Sendable {
+struct AgentSearch: Sendable {
   /// The time that a search may take. A folder on a mount that hangs would hold it up for ever.
   private static let timeLimit: Duration = .seconds(5)
   private static let localFolder: String = Settings.dataDirectory.defaultValue
@@ -15,7 +15,7 @@ package struct AgentSearch: Sendable {
   /// The `data-dir` of the command's flags, variables or file.
   private let givenFolder: String?
 
-  package init(configFile: String?, givenFolder: String?) {
+  init(configFile: String?, givenFolder: String?) {
     self.configFile = configFile
     self.givenFolder = givenFolder
   }
@@ -23,7 +23,7 @@ package struct AgentSearch: Sendable {
   /// Returns the agents, and the folder in which an agent would be if there is none.
   ///
   /// - Parameter isFolderNamed: looks only in the given folder.
-  package func run(isFolderNamed: Bool) async throws(CommandFailure) -> (agents: [FoundAgent], expectedFolder: String) {
+  func run(isFolderNamed: Bool) async throws(CommandFailure) -> (agents: [FoundAgent], expectedFolder: String) {
     let result: ([FoundAgent], String)?? = try? await withTimeLimit(Self.timeLimit, clock: ContinuousClock()) {
       try await DetachedThread.result {
         (isFolderNamed ? [agent(in: expectedFolder)].compactMap(\.self) : allAgents, expectedFolder)

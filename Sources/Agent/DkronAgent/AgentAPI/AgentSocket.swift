@@ -3,14 +3,14 @@ internal import JoinPrimitives
 internal import LocalSystem
 
 /// The agent's socket in its data folder, through which commands reach the agent.
-package struct AgentSocket: Sendable {
+struct AgentSocket: Sendable {
   /// The maximum length of the path in bytes. Linux allows 108, with a final NUL.
   static let pathLimit = 107
 
-  package let path: String
+  let path: String
 
   /// Creates the folder if necessary, and removes the socket of an earlier agent.
-  package init(folder: String) throws(AgentSocketError) {
+  init(folder: String) throws(AgentSocketError) {
     path = LocalAgent.socketPath(in: folder)
     guard path.utf8.count <= Self.pathLimit else { throw .tooLong(bytes: path.utf8.count) }
     try Self.createFolder(folder)
@@ -39,14 +39,14 @@ package struct AgentSocket: Sendable {
   }
 
   /// Whether the file exists. Blocks the thread.
-  package var exists: Bool { access(path, F_OK) == 0 }
+  var exists: Bool { access(path, F_OK) == 0 }
 
   /// Allows only the owner to connect.
-  package func restrictAccess() {
+  func restrictAccess() {
     chmod(path, 0o600)
   }
 
-  package func remove() {
+  func remove() {
     unlink(path)
   }
 
@@ -58,7 +58,7 @@ package struct AgentSocket: Sendable {
 }
 
 /// The reason why the data folder cannot contain the agent's socket.
-package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
+enum AgentSocketError: Error, Equatable, CustomStringConvertible {
   case tooLong(bytes: Int)
   case notAFolder(String)
   case readOnly(String)
@@ -66,7 +66,7 @@ package enum AgentSocketError: Error, Equatable, CustomStringConvertible {
   case notCreated(String, code: Int32)
 
   /// The reason and the remedy.
-  package var description: String {
+  var description: String {
     switch self {
     case .tooLong(let bytes):
       "the path of the socket has \(bytes) bytes, but the limit is \(AgentSocket.pathLimit); use a shorter path"

@@ -9,13 +9,13 @@ package struct CommandFailure: Error, Sendable {
     /// Further lines, which are indented. They show the place of a mistake, or list the choices.
     package let lines: [String]
 
-    package init(_ explanation: Explanation, lines: [String] = []) {
+    init(_ explanation: Explanation, lines: [String] = []) {
       self.explanation = explanation
       self.lines = lines
     }
 
     /// Creates a reason whose lines show the place of a mistake.
-    package init(_ explanation: Explanation, details: [String]) {
+    init(_ explanation: Explanation, details: [String]) {
       self.init(explanation, lines: details.map { "    \($0)" })
     }
 
@@ -25,7 +25,7 @@ package struct CommandFailure: Error, Sendable {
   /// The exit code of the process.
   package let code: ExitCode
   /// Empty if the problems were already reported.
-  package let reasons: [Reason]
+  let reasons: [Reason]
   /// The format for the problems of an invalid configuration, as far as `log-format` could be read; nil for other
   /// failures.
   package let logFormat: LogFormat?
@@ -55,7 +55,7 @@ package struct CommandFailure: Error, Sendable {
   package var problems: [String] { reasons.map(\.description) }
 
   /// The cause of the first problem, without its remedy.
-  package var firstCause: String { reasons.first?.explanation.cause ?? "" }
+  var firstCause: String { reasons.first?.explanation.cause ?? "" }
 
   /// All problems, each on its own lines.
   package var message: String { problems.joined(separator: "\n") }

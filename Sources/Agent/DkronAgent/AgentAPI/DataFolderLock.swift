@@ -4,7 +4,7 @@ package import Logging
 /// Reserves a data folder for one agent. Two agents would overwrite each other's socket, keys and peers.
 ///
 /// The kernel releases the lock when the process ends, even if it crashes.
-package final class DataFolderLock: Sendable {
+final class DataFolderLock: Sendable {
   /// The name of the lock file in the data folder. The file contains the process ID of the agent.
   static let fileName = "dkron.lock"
 
@@ -21,7 +21,7 @@ package final class DataFolderLock: Sendable {
   /// Locks a data folder. Throws if another agent uses it.
   ///
   /// Returns nil if the folder cannot be locked, because the agent can run without a lock.
-  package static func acquire(in folder: String, logger: Logger) throws(CommandFailure) -> DataFolderLock? {
+  static func acquire(in folder: String, logger: Logger) throws(CommandFailure) -> DataFolderLock? {
     do {
       try AgentSocket.createFolder(folder)
     } catch {
@@ -58,7 +58,7 @@ package final class DataFolderLock: Sendable {
   static func path(in folder: String) -> String { "\(folder)/\(fileName)" }
 
   /// Returns whether the locked file is still in the folder. Blocks the thread.
-  package func protects(_ folder: String) -> Bool {
+  func protects(_ folder: String) -> Bool {
     var locked = stat()
     return fstat(descriptor, &locked) == 0 && FileID(locked) == FileID(at: Self.path(in: folder))
   }

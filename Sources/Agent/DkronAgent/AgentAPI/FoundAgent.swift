@@ -1,6 +1,6 @@
 /// An agent on this machine that a command may mean, even if it has ended.
-package struct FoundAgent: Sendable, Equatable {
-  package enum Place: Sendable {
+struct FoundAgent: Sendable, Equatable {
+  enum Place: Sendable {
     /// The agent's data folder is the default one in the current folder, or the current folder itself.
     case currentFolder
     /// The agent's data folder is that of the systemd service.
@@ -8,7 +8,7 @@ package struct FoundAgent: Sendable, Equatable {
     case elsewhere
   }
 
-  package enum State: Sendable, Equatable {
+  enum State: Sendable, Equatable {
     case running
     /// The agent has ended. It no longer counts once the user has deleted `remains`: its data folder, or only its lock
     /// file if the folder also has other files.
@@ -18,15 +18,15 @@ package struct FoundAgent: Sendable, Equatable {
   }
 
   /// A path that leads from this process to the agent's data folder; nil if none is known.
-  package var folder: String?
-  package var place: Place = .elsewhere
-  package var state: State = .running
+  var folder: String?
+  var place: Place = .elsewhere
+  var state: State = .running
   /// The ID of its process; nil if this process cannot see it.
-  package var processID: Int32?
+  var processID: Int32?
   /// Whether it runs with the file of the command's `--config`.
-  package var runsWithFile: Bool = false
+  var runsWithFile: Bool = false
   /// Whether it runs in another network namespace, as in a container.
-  package var hasOtherNetwork: Bool = false
+  var hasOtherNetwork: Bool = false
 
-  package var hasEnded: Bool { if case .ended = state { true } else { false } }
+  var hasEnded: Bool { if case .ended = state { true } else { false } }
 }

@@ -33,7 +33,7 @@ package struct LocalAgent: Sendable {
     }
 
     /// Whether the agent has rejected the request with a reason. It gives none for a path that it does not know.
-    package var isRejection: Bool { status != 200 && status != 404 }
+    var isRejection: Bool { status != 200 && status != 404 }
 
     /// Decodes the body. Throws the agent's error message if the agent has rejected the request.
     package func decode<Document: Decodable>(_ type: Document.Type) throws(CommandFailure) -> Document {
@@ -56,20 +56,20 @@ package struct LocalAgent: Sendable {
   package let suggestions: SuggestedCommands
 
   /// The data folder of the systemd service.
-  package static let serviceDirectory: String = "/var/lib/\(ProgramName.current)"
+  static let serviceDirectory: String = "/var/lib/\(ProgramName.current)"
   /// What to do if the systemd service does not run.
-  package static let serviceRemedy: String =
+  static let serviceRemedy: String =
     "start it with 'sudo systemctl start \(ProgramName.current)'; "
     + "if it has failed, 'sudo journalctl -u \(ProgramName.current)' says why"
 
   /// The name of the socket file inside the data folder.
-  package static let socketName = "dkron.sock"
+  static let socketName = "dkron.sock"
 
   /// The time limit of a request that the agent answers until it stops: a century.
   private static let forever: Duration = .seconds(100 * 365 * 86_400)
 
   /// Creates a client for the agent with this data folder. `timeout` limits each request.
-  package init(dataDirectory: String, timeout: Duration = .seconds(10), suggestions: SuggestedCommands = .unchanged) {
+  init(dataDirectory: String, timeout: Duration = .seconds(10), suggestions: SuggestedCommands = .unchanged) {
     self.suggestions = suggestions
     self.timeout = timeout
     folder = dataDirectory
@@ -77,7 +77,7 @@ package struct LocalAgent: Sendable {
   }
 
   /// Returns the path of the socket in a data folder.
-  package static func socketPath(in dataDirectory: String) -> String {
+  static func socketPath(in dataDirectory: String) -> String {
     dataDirectory.hasSuffix("/") ? dataDirectory + socketName : "\(dataDirectory)/\(socketName)"
   }
 

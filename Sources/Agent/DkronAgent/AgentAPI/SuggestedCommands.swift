@@ -18,7 +18,7 @@ package struct SuggestedCommands: Sendable {
   private let suffix: String
 
   /// Creates the completion for a data folder. Without a folder, the commands find their agent themselves.
-  package init(folder: String?, needsSudo: Bool = false) {
+  init(folder: String?, needsSudo: Bool = false) {
     prefix = needsSudo ? "sudo " : ""
     suffix = folder.map { " " + LocalAgent.flag(for: $0) } ?? ""
   }
@@ -34,7 +34,7 @@ package struct SuggestedCommands: Sendable {
   package func completing(_ text: String) -> String { completing(text, with: suffix) }
 
   /// Returns a JSON document with complete commands in its strings.
-  package func completing(json: String) -> String {
+  func completing(json: String) -> String {
     completing(json, with: String(JSONValue.string(suffix).compactText.dropFirst().dropLast()))
   }
 

@@ -6,7 +6,7 @@ internal import NIOHTTP1
 internal import NIOHTTP2
 
 /// Asks Dkron servers for their voters with the gRPC method `RaftGetConfiguration`, which changes nothing.
-package struct VoteClient: Sendable {
+struct VoteClient: Sendable {
   /// The maximum number of servers to ask in each group.
   private static let serverLimit: Int = 16
   /// The names of the service in Dkron 4.1, and in earlier versions.
@@ -20,16 +20,16 @@ package struct VoteClient: Sendable {
   private let clock: any Clock<Duration>
 
   /// Creates a client for the network in which a connect takes at most `connectTimeout`.
-  package init(connectTimeout: Duration, clock: any Clock<Duration> = ContinuousClock()) {
+  init(connectTimeout: Duration, clock: any Clock<Duration> = ContinuousClock()) {
     timeout = connectTimeout + .seconds(2)
     self.clock = clock
   }
 
   /// Asks the live servers of a group at the same time. Servers of Consul and Nomad are not asked.
-  @Sendable package func ask(_ group: ServerGroup) async -> VoteAnswers { await ask(servers: group.live) }
+  @Sendable func ask(_ group: ServerGroup) async -> VoteAnswers { await ask(servers: group.live) }
 
   /// Asks those of the members that are Dkron servers, at the same time.
-  @Sendable package func ask(servers: [Member]) async -> VoteAnswers {
+  @Sendable func ask(servers: [Member]) async -> VoteAnswers {
     var answers: VoteAnswers = [:]
     await servers.filter(\.isDkronServer).prefix(Self.serverLimit).concurrently(answer) { answers[$0.name] = $1 }
     return answers

@@ -61,7 +61,7 @@ package struct DoctorReport: Codable, Sendable {
     /// The cause and the remedy.
     package var message: String
     /// The seeds, members or entries that have this problem.
-    package var affected: [String] = []
+    var affected: [String] = []
   }
 
   private enum CodingKeys: CodingKey {
@@ -72,7 +72,7 @@ package struct DoctorReport: Codable, Sendable {
   /// A phrase that tells the user whose settings were tested: the running agent's or the command's.
   package var settings: String = ""
   /// Whether the tests ran inside the running agent.
-  package var examinesAgent: Bool = false
+  var examinesAgent: Bool = false
   /// True if an agent is running, but the current user has no permission to query it; otherwise nil.
   package var isAgentDenied: Bool?
   /// The configuration file; nil if there is none.
@@ -91,7 +91,7 @@ package struct DoctorReport: Codable, Sendable {
   package private(set) var diagnosis: Diagnosis = .init([], calmHeadline: "")
   /// The messages of all notes and pending findings, from both the tests and the agent. Unlike in `diagnosis`,
   /// symptoms stay beside their causes. Warnings do not affect the exit code.
-  package private(set) var warnings: [String] = []
+  private(set) var warnings: [String] = []
   /// All problems, from both the tests and the agent. Unlike in `diagnosis`, symptoms stay beside their causes.
   package private(set) var problems: [Problem] = []
   /// A phrase that lists what the tests skipped, and what cannot be tested from this machine.

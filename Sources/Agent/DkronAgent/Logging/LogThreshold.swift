@@ -12,7 +12,7 @@ package final class LogThreshold: Sendable {
   }
 
   /// The current level.
-  package var level: Logger.Level { current.withLock { $0 } }
+  var level: Logger.Level { current.withLock { $0 } }
 
   /// Changes the level.
   package func set(_ level: LogLevel) {

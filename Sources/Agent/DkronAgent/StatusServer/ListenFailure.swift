@@ -3,15 +3,15 @@ internal import JoinPrimitives
 internal import NIOCore
 
 /// The reason why the status server cannot listen at an address.
-package struct ListenFailure: Error, Sendable, CustomStringConvertible {
+struct ListenFailure: Error, Sendable, CustomStringConvertible {
   /// The cause.
-  package let reason: String
+  let reason: String
   /// The suggested remedy; empty if the error points to none.
-  package let remedy: String
-  package private(set) var isAddressInUse: Bool = false
+  let remedy: String
+  private(set) var isAddressInUse: Bool = false
 
   /// The reason with the remedy.
-  package var description: String { reason.withRemedy(remedy) }
+  var description: String { reason.withRemedy(remedy) }
 
   /// Creates a failure from the error of SwiftNIO.
   init(_ error: any Error) {

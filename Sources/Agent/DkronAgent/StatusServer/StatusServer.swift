@@ -16,9 +16,9 @@ internal import ServiceLifecycle
 ///
 /// All callers may read `/health`, `/ready` and `/metrics`. Only this machine and the allowed networks may see the page
 /// and the members. Commands need the Unix socket.
-package struct StatusServer: Sendable {
+struct StatusServer: Sendable {
   /// The address to listen on.
-  package enum Address: Sendable, Hashable, CustomStringConvertible {
+  enum Address: Sendable, Hashable, CustomStringConvertible {
     /// An IP address and a port; port 0 is any free port.
     case tcp(host: String, port: Int)
     /// The path of a new socket file.
@@ -28,12 +28,12 @@ package struct StatusServer: Sendable {
     case abstractSocket(name: String, showsMembers: Bool)
 
     /// Returns the address with the port that was bound.
-    package func with(port: Int?) -> Address {
+    func with(port: Int?) -> Address {
       if case .tcp(let host, _) = self, let port { .tcp(host: host, port: port) } else { self }
     }
 
     /// The address for log lines.
-    package var description: String {
+    var description: String {
       switch self {
       case .tcp(let host, let port): host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
       case .socket(let path): path
@@ -62,7 +62,7 @@ package struct StatusServer: Sendable {
   ///   - logger: receives a warning if connections cannot be accepted.
   ///   - reload: reloads the configuration for a command. Throws `RequestRejection`.
   ///   - onListening: receives the port that was bound; nil for a socket.
-  package init(
+  init(
     address: Address, source: any StatusSource, allowedNetworks: [Subnet] = [],
     ownNames: @escaping @Sendable () async -> Set<String> = { [] }, servesMetrics: Bool = false,
     suggestions: SuggestedCommands = .unchanged, logger: Logger? = nil,
@@ -83,7 +83,7 @@ package struct StatusServer: Sendable {
   }
 
   /// Serves until cancellation or graceful shutdown. Throws `ListenFailure` if it cannot listen.
-  package func run() async throws {
+  func run() async throws {
     let bind: BindAddress =
       switch address {
       case .tcp(let host, let port): .hostname(host, port: port)

@@ -24,7 +24,7 @@ package protocol StatusSource: Sendable {
 }
 
 /// The reason why the agent rejects a request, with the remedy.
-package enum RequestRejection: Error, Sendable {
+enum RequestRejection: Error, Sendable {
   /// The request is invalid.
   case invalid(String)
   /// The agent cannot serve the request now.

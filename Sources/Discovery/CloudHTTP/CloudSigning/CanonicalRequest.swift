@@ -4,11 +4,11 @@ package import JoinPrimitives
 /// A request with its signature.
 package struct SignedRequest: Sendable {
   /// The canonical request, which the service rebuilds to check the signature. It can contain a session token.
-  package let canonicalRequest: String
+  let canonicalRequest: String
   /// The string that was signed.
-  package let stringToSign: String
+  let stringToSign: String
   /// The signature, 64 hexadecimal digits.
-  package let signature: String
+  let signature: String
   /// The headers to send, except `Host`. `Authorization` is the last.
   package let headers: [(name: String, value: String)]
   /// The secrets in the headers.

@@ -17,7 +17,7 @@ public struct LossyArray<Element: Decodable & Sendable>: Decodable, Sendable {
   /// The number of elements, including those that could not be decoded.
   public private(set) var countIncludingInvalid = 0
   /// Why the first invalid element could not be decoded, without its values; nil if this is unknown or all are valid.
-  package private(set) var firstMistake: String?
+  private(set) var firstMistake: String?
 
   /// Creates an array from elements that have all been decoded.
   package init(_ elements: [Element]) {

@@ -4,14 +4,14 @@ package import LocalSystem
 
 /// Chooses the proxy for a URL by the same rules as Go's net/http, except that connections to metadata services and
 /// link-local addresses are direct.
-package struct ProxyRules: Sendable {
+struct ProxyRules: Sendable {
   private let httpProxy: Result<ProxyServer, HTTPTransportError>?
   private let httpsProxy: Result<ProxyServer, HTTPTransportError>?
   private let noProxyEntries: [NoProxyEntry]
 
   /// Reads `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`, or their lowercase names. An invalid proxy is only an error for
   /// requests that need it.
-  package init(_ environment: Environment) {
+  init(_ environment: Environment) {
     httpProxy = Self.server("HTTP_PROXY", in: environment)
     httpsProxy = Self.server("HTTPS_PROXY", in: environment)
     let list = environment.first(of: ["NO_PROXY", "no_proxy"]) ?? ""
@@ -19,7 +19,7 @@ package struct ProxyRules: Sendable {
   }
 
   /// Returns the proxy for a URL; nil for a direct connection.
-  package func proxy(for url: URLParts) throws(HTTPTransportError) -> ProxyServer? {
+  func proxy(for url: URLParts) throws(HTTPTransportError) -> ProxyServer? {
     guard let server = url.scheme == "https" ? httpsProxy : httpProxy, !Self.isNeverProxied(url.host) else {
       return nil
     }

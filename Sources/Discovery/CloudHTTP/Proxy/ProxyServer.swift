@@ -3,9 +3,9 @@ package import JoinDiscovery
 package import JoinPrimitives
 
 /// A proxy server.
-package struct ProxyServer: Sendable, Hashable {
+struct ProxyServer: Sendable, Hashable {
   /// The protocol between client and proxy.
-  package enum Kind: String, Sendable, Hashable {
+  enum Kind: String, Sendable, Hashable {
     /// HTTP without TLS.
     case http
     /// HTTP with TLS.
@@ -23,21 +23,21 @@ package struct ProxyServer: Sendable, Hashable {
   }
 
   /// The protocol between client and proxy.
-  package let kind: Kind
+  let kind: Kind
   /// The host, without brackets.
-  package let host: String
+  let host: String
   /// The port.
-  package let port: UInt16
+  let port: UInt16
   /// The user name; nil if none is given.
-  package let user: String?
+  let user: String?
   /// The password; nil if none is given.
-  package let password: Secret?
+  let password: Secret?
   /// The environment variable or setting that names the proxy.
-  package let source: String
+  let source: String
 
   /// Parses `host:port` or a URL with the scheme http, https, socks5 or socks5h. Errors do not show the value, because
   /// it may contain a password.
-  package init(_ text: String, from source: String) throws(HTTPTransportError) {
+  init(_ text: String, from source: String) throws(HTTPTransportError) {
     let separator = text.firstRange(of: "://")
     switch separator.map({ text[..<$0.lowerBound].lowercased() }) {
     case nil, "http": kind = .http
@@ -74,10 +74,10 @@ package struct ProxyServer: Sendable, Hashable {
   }
 
   /// The host and port.
-  package var address: String { "\(host.bracketed):\(port)" }
+  var address: String { "\(host.bracketed):\(port)" }
 
   /// The credentials for the header `Proxy-Authorization: Basic`, in base64; nil without a user name.
-  package var basicCredentials: Secret? {
+  var basicCredentials: Secret? {
     guard let user else { return nil }
     return Secret(Data("\(user):\(password?.reveal() ?? "")".utf8).base64EncodedString())
   }

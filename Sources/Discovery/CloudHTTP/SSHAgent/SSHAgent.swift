@@ -90,7 +90,7 @@ package struct SSHAgentError: Error, Sendable, Equatable, CustomStringConvertibl
   package let message: String
 
   /// Creates an error.
-  package init(_ code: Code, _ message: String) {
+  init(_ code: Code, _ message: String) {
     self.code = code
     self.message = message
   }

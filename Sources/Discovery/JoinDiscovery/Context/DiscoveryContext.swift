@@ -9,7 +9,7 @@ public struct DiscoveryContext: Sendable {
   /// Sends HTTP requests.
   package var http: any HTTPTransport
   /// Resolves host names.
-  package var resolver: any NameResolver
+  var resolver: any NameResolver
   /// Sends DNS queries.
   package var dns: any DNSClient
   /// Reads files.
@@ -121,7 +121,7 @@ package final class UsedSecrets: Sendable {
   private let isPasswordSent = Atomic(false)
 
   /// Creates a set that contains these secrets.
-  package init(_ secrets: [Secret] = [], passwords: [Secret] = []) {
+  init(_ secrets: [Secret] = [], passwords: [Secret] = []) {
     self.passwords = passwords
     self.secrets = Mutex(Set(secrets))
   }

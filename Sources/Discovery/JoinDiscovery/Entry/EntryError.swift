@@ -63,7 +63,7 @@ public struct EntryError: Error, Sendable, Hashable {
   }
 
   /// Whether a reference cannot be read. It may work later or on another machine.
-  package var isBrokenReference: Bool { code == .badReference || code == .referenceTimedOut }
+  var isBrokenReference: Bool { code == .badReference || code == .referenceTimedOut }
 
   /// The message and the remedy, for logs.
   public var summary: String { message.withRemedy(remedy) }

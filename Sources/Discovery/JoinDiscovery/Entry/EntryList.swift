@@ -2,7 +2,7 @@ import FoundationEssentials
 import JoinPrimitives
 
 /// Splits the value of `retry-join` into entries.
-package enum EntryList {
+enum EntryList {
   /// Returns the entries of a JSON array, or of a string with one entry per line or with commas between entries.
   ///
   /// A comma inside a query or template does not end the entry. With `splitsTrailingHosts`, hosts after a query are
@@ -12,7 +12,7 @@ package enum EntryList {
   ///
   /// Empty entries are kept, so that the caller can warn about them. Errors show only values that are not secret
   /// according to `registry`.
-  package static func parse(
+  static func parse(
     _ value: String, using registry: ProviderRegistry = ProviderRegistry([]), splitsTrailingHosts: Bool = false
   ) throws(EntryError) -> [String] {
     let text = EntrySyntax.trimmed(value)

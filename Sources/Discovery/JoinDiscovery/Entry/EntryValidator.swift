@@ -21,7 +21,7 @@ package struct EntryValidator: Sendable {
 
   /// Returns all mistakes in an entry, including `@env:` and `@file:` references that cannot be read. A host
   /// is always valid, even if its name cannot be resolved yet.
-  package func problems(in entry: JoinEntry) -> [EntryError] {
+  func problems(in entry: JoinEntry) -> [EntryError] {
     problemsWithUncheckedCorrections(in: entry).map(checkingCorrection)
   }
 

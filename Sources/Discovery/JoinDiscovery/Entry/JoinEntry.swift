@@ -17,7 +17,7 @@ package struct JoinEntry: Sendable, Hashable {
   }
 
   /// The maximum size of an entry, in bytes.
-  package static let sizeLimit = 16384
+  static let sizeLimit = 16384
 
   /// The kind of the entry.
   package let kind: Kind
@@ -45,7 +45,7 @@ package struct JoinEntry: Sendable, Hashable {
 
   /// The entry in its canonical form, **including its secrets**. Parsing it returns the same entry. Never print it:
   /// print `redacted(using:)` instead.
-  package var revealedText: String {
+  var revealedText: String {
     switch kind {
     case .host(let host): host.description
     case .query(_, let pairs): pairs.map(\.queryText).joined(separator: " ")

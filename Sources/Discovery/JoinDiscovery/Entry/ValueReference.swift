@@ -14,7 +14,7 @@ package enum ValueReference: Sendable, Hashable {
   case file(String)
 
   /// The maximum size of a file, in bytes.
-  package static let fileLimit = 65536
+  static let fileLimit = 65536
 
   private static let environmentPrefix = "@env:"
   private static let filePrefix = "@file:"

@@ -8,7 +8,7 @@ import Logging
 /// configuration.
 package struct DiscoverySession: Sendable {
   /// How long the lookup of a host or template may take.
-  package static let hostTimeout = Duration.seconds(60)
+  static let hostTimeout = Duration.seconds(60)
 
   /// The providers for cloud queries.
   package let registry: ProviderRegistry
@@ -26,7 +26,7 @@ package struct DiscoverySession: Sendable {
   }
 
   /// The error for a template in a session without `expandTemplate`.
-  package static let templatesNotSupported = DiscoveryError(
+  static let templatesNotSupported = DiscoveryError(
     .configuration, in: "template", "this program does not support address templates",
     remedy: "give an IP address or a host name")
 

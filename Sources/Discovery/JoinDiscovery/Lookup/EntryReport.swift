@@ -20,9 +20,9 @@ package struct EntryReport: Sendable, Equatable {
   /// The number of seeds that were found, without duplicates.
   package let found: Int
   /// The number of rows, for example machines or pods, in the responses; nil if the entry is a host or a template.
-  package let rowCount: Int?
+  let rowCount: Int?
   /// What one row contains, in the singular, for example `machine`.
-  package let rowNoun: String
+  let rowNoun: String
   /// The reasons why rows were skipped, each with the number of rows, the most frequent first.
   package let skipped: [SkippedRows]
   /// The source of the results, for example `region eu-west-1, credentials from the environment`.
@@ -47,7 +47,7 @@ package struct EntryReport: Sendable, Equatable {
   /// The defaults that have decided the result. `error` and `emptiness` already name those that concern them.
   package var defaults: [UsedDefault] = []
   /// The environment variables that have limited where the lookup searched.
-  package var narrowingVariables: [String] = []
+  var narrowingVariables: [String] = []
 
   /// Creates a report. Only an empty result uses `explanation`, which replaces a warning with the same text.
   package init(

@@ -48,7 +48,7 @@ public struct SeedPage: Sendable, Equatable {
   /// Whether machines that match the entry may be missing in the results of this lookup.
   package var isPartial: Bool = false
   /// Whether nothing shows that they are missing, although it cannot be ruled out.
-  package var isOnlyInDoubt: Bool = false
+  var isOnlyInDoubt: Bool = false
   /// Why they may be missing, with the remedy; nil if only a warning or the skipped rows say so.
   package var partialCause: String?
   /// Why the lookup finds nothing, with the remedy. If no page has a seed, the summary says so, and no warning with the

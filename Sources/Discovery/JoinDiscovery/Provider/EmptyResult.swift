@@ -33,7 +33,7 @@ package struct EmptyResult: Sendable {
     EmptyResult(listsMachines: false, advice: advice, patternRemedy: nil)
   }
 
-  package static let commonTagRemedy: String = "give the members a common tag, and write it in full"
+  static let commonTagRemedy: String = "give the members a common tag, and write it in full"
 
   /// Returns this meaning with the remedy for rows that are skipped for a reason.
   package func ifSkipped(_ reason: String, _ remedy: String) -> EmptyResult {

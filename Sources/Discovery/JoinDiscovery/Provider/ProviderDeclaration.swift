@@ -71,14 +71,14 @@ public struct ProviderDeclaration: Sendable {
     key: "tag_key", summary: "With tag_value, another way to write tag.NAME=VALUE: the NAME.")
   static let tagValue: OptionSpec = ProviderOption.text("tag_value", "The exact VALUE for tag_key.").allowingEmpty.spec
   /// The option for the kind of the seeds' addresses.
-  package static let addressType: ProviderOption<AddressType> = {
+  static let addressType: ProviderOption<AddressType> = {
     let types = AddressType.allCases.filter { $0 != .hostname }.map(\.rawValue)
     return ProviderOption<AddressType>("addr_type", "The kind of addresses to use. Default: all.") {
       types.contains($0) ? AddressType(rawValue: $0) : nil
     }.choosing(from: types).alias("address_type")
   }()
   /// The option for the subnets of the seeds.
-  package static let subnets = ProviderOption.list(
+  static let subnets = ProviderOption.list(
     "subnet", "The subnets that the address must be in. Default: any.",
     expecting: "a list of subnets such as 10.0.0.0/8"
   ) { Subnet($0) }
@@ -88,7 +88,7 @@ public struct ProviderDeclaration: Sendable {
     placeholder: "PORT", expecting: "a port from 1 to 65535"
   ) { UInt16($0).flatMap { $0 > 0 ? $0 : nil } }
   /// The option for the maximum number of seeds.
-  package static let maximum = ProviderOption.positiveInteger(
+  static let maximum = ProviderOption.positiveInteger(
     "max", "The number of addresses after which the lookup ends. Default: all.")
   /// The option for the deadline of a lookup.
   package static let timeout = ProviderOption<Duration>.duration("timeout", "How long one lookup may take.")

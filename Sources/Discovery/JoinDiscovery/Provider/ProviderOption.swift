@@ -99,11 +99,11 @@ public struct OptionSpec: Sendable {
   /// that are required under a condition.
   package var isRequired = false
   /// Whether an empty value is valid. It then counts as given, and takes precedence over environment variables.
-  package var allowsEmpty = false
+  var allowsEmpty = false
   /// Whether the value is a list, separated by commas.
   package var isList = false
   /// Whether the value is the path of a file.
-  package var isPath = false
+  var isPath = false
   /// Whether the value is a program with its arguments. The arguments are never printed.
   package var isCommand: Bool = false
   /// Whether the value is a URL, perhaps without its scheme. Its user and query are never printed.
@@ -111,7 +111,7 @@ public struct OptionSpec: Sendable {
   /// Whether the value is a secret, which is never printed.
   package var isSecret = false
   /// Whether the value is the ID of a secret. An invalid ID is not printed, because it may be the secret itself.
-  package var isCredentialID = false
+  var isCredentialID = false
   /// Whether the value is the place to search.
   var narrowsSearch: Bool = false
   /// The key of another option, without which the variables of this one are ignored.

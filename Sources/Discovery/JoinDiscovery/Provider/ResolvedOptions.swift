@@ -21,7 +21,7 @@ public struct ResolvedOptions: Sendable {
   /// The defaults that decide the result of the lookup with these options.
   package let defaults: DefaultsRecord = .init()
   /// Called with the key of each option that is read, so that tests can find options that are never read.
-  package var onRead: (@Sendable (String) -> Void)?
+  var onRead: (@Sendable (String) -> Void)?
 
   /// Creates the options. `values` contains valid values by canonical key.
   init(_ values: [String: OptionValue], declaration: ProviderDeclaration) {

@@ -44,7 +44,7 @@ extension OptionSpec {
   }
 
   /// The sentences that explain the option in help and docs.
-  package var helpSentences: [String] {
+  var helpSentences: [String] {
     var sentences = [summary]
     if isList { sentences.append("Separate the values with commas; write \\, for a comma within a value.") }
     if let defaultValue, !defaultValue.isEmpty { sentences.append("Default: \(defaultValue).") }

@@ -5,23 +5,23 @@ package struct GossipTiming: Sendable, Hashable {
   /// The timeout of an exchange over a stream.
   package var streamTimeout = Duration.seconds(10)
   /// The number of members that are asked to ping a member that does not answer.
-  package var indirectProbes = 3
+  var indirectProbes = 3
   /// How many times a broadcast is sent, for each decimal digit of the cluster's size.
-  package var retransmitFactor = 4
+  var retransmitFactor = 4
   /// The shortest suspicion timeout for up to ten nodes, in probe intervals.
-  package var suspicionFactor = 4
+  var suspicionFactor = 4
   /// The ratio of the longest to the shortest suspicion timeout.
-  package var suspicionMaximumFactor = 6
+  var suspicionMaximumFactor = 6
   /// The time between two push/pulls in a small cluster.
   package var pushPullInterval = Duration.seconds(30)
   /// The timeout of a ping.
-  package var probeTimeout = Duration.milliseconds(500)
+  var probeTimeout = Duration.milliseconds(500)
   /// The time between two probes.
-  package var probeInterval = Duration.seconds(1)
+  var probeInterval = Duration.seconds(1)
   /// The number of members that receive each round of gossip.
-  package var gossipFanout = 3
+  var gossipFanout = 3
   /// The time between two rounds of gossip.
-  package var gossipInterval = Duration.milliseconds(200)
+  var gossipInterval = Duration.milliseconds(200)
   /// How long the failure detector remembers a dead member and sends gossip to it.
   package var gossipToTheDeadTime = Duration.seconds(30)
   /// The number of awareness levels. 1 turns awareness off.

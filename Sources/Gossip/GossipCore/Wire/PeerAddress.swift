@@ -14,7 +14,7 @@ package struct PeerAddress: Sendable, Hashable, CustomStringConvertible {
   package private(set) var port: UInt16
 
   /// Creates an address from received bytes; nil unless there are 4 or 16.
-  package init?(bytes: [UInt8], port: UInt16) {
+  init?(bytes: [UInt8], port: UInt16) {
     guard let address = IPAddress(bytes: bytes) else { return nil }
     self.bytes = bytes
     self.address = address

@@ -3,7 +3,7 @@ internal import JoinPrimitives
 /// The full state that two nodes exchange over a stream.
 package struct PushPull: Sendable, Hashable {
   /// Whether the sender is joining the cluster.
-  package var isJoin: Bool
+  var isJoin: Bool
   /// All nodes that the sender knows.
   package var nodes: [NodeState] = []
   /// The number of further nodes, whose entries are invalid.

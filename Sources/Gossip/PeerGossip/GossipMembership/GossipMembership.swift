@@ -31,7 +31,7 @@ package final class GossipMembership: MembershipDriver {
   private let state: Mutex<State>
 
   /// Creates a node. `run` binds its sockets.
-  package init(
+  init(
     _ configuration: GossipMembershipConfiguration, dialer: SeedDialer = SeedDialer(),
     clock: any Clock<Duration> = ContinuousClock(), logger: Logger
   ) {

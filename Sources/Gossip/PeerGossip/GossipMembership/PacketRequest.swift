@@ -7,12 +7,12 @@ internal import NIOPosix
 /// A ping over UDP to a gossip node, from a program that is no node itself.
 package struct PacketRequest: Sendable {
   /// The size of the largest packet that members send, in bytes.
-  package static let largestSize: Int = Packet.largestSize
+  static let largestSize: Int = Packet.largestSize
 
   /// How often a ping is sent before the lack of an answer counts. With 20 % loss, all ten fail once in 27,000 times.
   private static let tries: Int = 10
 
-  package let receiver: PeerAddress
+  let receiver: PeerAddress
   /// The member that the receiver pings from its own gossip port; nil if the receiver answers itself.
   package let target: NodeState?
   /// The minimum size of the packet in bytes, including its label and encryption overhead.
@@ -20,7 +20,7 @@ package struct PacketRequest: Sendable {
   private let label: ClusterLabel
   private let encryption: StreamRequest.Encryption
 
-  package init(
+  init(
     to receiver: PeerAddress, target: NodeState? = nil, size: Int = 0, label: ClusterLabel,
     encryption: StreamRequest.Encryption
   ) {

@@ -9,7 +9,7 @@ package struct ProgramInterfaces: Sendable {
   package var serf: (any ProgramAPI)?
   package var consul: (any ProgramAPI)?
 
-  package init() {}
+  init() {}
 
   /// Returns the names of the voters of a Dkron server, and of the servers of another side. The others are asked only
   /// if the first has voters.

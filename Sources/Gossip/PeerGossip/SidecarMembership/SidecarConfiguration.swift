@@ -7,16 +7,16 @@ package struct SidecarConfiguration: Sendable {
   let address: ProgramAddress
   let label: ClusterLabel
   /// Whether the sidecar only shows the members until it is asked to join.
-  package var isPassive: Bool = false
+  var isPassive: Bool = false
   /// Whether the program may run its handlers for events that are older than its join.
-  package var replaysEvents: Bool = false
+  var replaysEvents: Bool = false
   package var interfaces: ProgramInterfaces = .init()
   private let keys: KeyRing?
   private let keyOrigin: KeyOrigin
   private let keyRingFile: String?
 
   /// Creates a configuration. The keys in `keyRingFile` replace `keys` while that file exists.
-  package init(
+  init(
     address: ProgramAddress, keys: KeyRing?, keyOrigin: KeyOrigin, keyRingFile: String?, label: ClusterLabel
   ) {
     self.address = address

@@ -12,7 +12,7 @@ extension SidecarMembership {
   /// Gives the program the intent of Serf's own `force-leave`, which it passes on to all members.
   ///
   /// Throws `MembershipError` or `CancellationError`.
-  package func forceLeave(_ name: String, prune: Bool) async throws {
+  func forceLeave(_ name: String, prune: Bool) async throws {
     let program: ProgramState = try await readProgram()
     guard let intent = program.state.message.leaveIntents(of: [name], prune: prune).first else {
       throw MembershipError(

@@ -46,7 +46,7 @@ package actor SidecarMembership {
     AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
 
   /// Creates a sidecar.
-  package init(
+  init(
     _ configuration: SidecarConfiguration, updates: UpdateSource?, dialer: SeedDialer, jitterSeed: UInt64,
     clock: any Clock<Duration>, logger: Logger, transport: any RequestTransport
   ) {
@@ -65,9 +65,9 @@ package actor SidecarMembership {
   package var localMember: Member? { machine.localMember }
 
   /// Whether a member has listed the program at its present address.
-  package var isAccepted: Bool { machine.isAccepted }
+  var isAccepted: Bool { machine.isAccepted }
 
-  package var programStarts: Int { machine.programStarts }
+  var programStarts: Int { machine.programStarts }
 
   /// Whether the program encrypts its gossip; nil while it cannot be read.
   package var isEncrypted: Bool? { machine.failure == nil ? machine.program?.state.isEncrypted : nil }
@@ -97,7 +97,7 @@ package actor SidecarMembership {
   package func memberVersions() -> [String: MemberVersions] { machine.table.versions }
 
   /// How often a join has found two live members with one name.
-  package nonisolated var nameConflicts: Int { duplicates.load(ordering: .relaxed) }
+  nonisolated var nameConflicts: Int { duplicates.load(ordering: .relaxed) }
 
   /// The key that encrypts for the program, which may come from its keyring file.
   package var primaryKey: GossipKey? {
@@ -105,7 +105,7 @@ package actor SidecarMembership {
   }
 
   /// How to change the keys with the tools of the program.
-  package nonisolated var keysRemedy: String {
+  nonisolated var keysRemedy: String {
     product.withLock { $0 }?.keysRemedy ?? "use the program's own command for this, if it has one"
   }
 

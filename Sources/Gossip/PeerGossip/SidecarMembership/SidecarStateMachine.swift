@@ -93,7 +93,7 @@ package struct SidecarStateMachine: Sendable {
 
   /// The members of the last read, sorted by name.
   package var members: [Member] { table.all.sorted { $0.name < $1.name } }
-  package var localMember: Member? { program.flatMap { table[$0.record.name] } }
+  var localMember: Member? { program.flatMap { table[$0.record.name] } }
 
   /// The members of the last read, with those of which only the names are known; nil if it has failed.
   package var view: ClusterView? {

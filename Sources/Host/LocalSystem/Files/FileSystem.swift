@@ -65,7 +65,7 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// Creates the error for a file that cannot be read for lack of a descriptor.
-  package init(path: String, shortage: Shortage) {
+  init(path: String, shortage: Shortage) {
     self.init(path: path, reason: .other(shortage.cause))
   }
 

@@ -9,9 +9,9 @@ package import JoinPrimitives
 /// finds a name with many addresses if TCP to the name servers is blocked.
 package final class SystemResolver: NameResolver {
   /// The addresses of a name, or the reason why they are unknown.
-  package typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
+  typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
-  package typealias Lookup = @Sendable (String, IPAddress.Family?) -> Answer
+  typealias Lookup = @Sendable (String, IPAddress.Family?) -> Answer
   private typealias Threads = [IPAddress.Family?: ResolverThreads]
 
   /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
@@ -35,7 +35,7 @@ package final class SystemResolver: NameResolver {
 
   /// Creates a resolver with another lookup function. Each of the three kinds of lookup has up to `threads` threads.
   /// `dns` gets the long answers that the function misses.
-  package convenience init(
+  convenience init(
     clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup
   ) {
     self.init(clock: clock, dns: dns, threads: Self.makeThreads(count: threads, lookup: lookup))

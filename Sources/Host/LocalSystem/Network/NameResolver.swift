@@ -32,7 +32,7 @@ package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConv
   /// The name servers that were asked; nil if they are unknown, or have no part in the failure.
   package var configuration: ResolverConfiguration?
   /// Whether the name servers had an address when they were asked directly.
-  package var isKnownToServers: Bool = false
+  var isKnownToServers: Bool = false
 
   /// Creates an error.
   package init(name: String, reason: Reason) {

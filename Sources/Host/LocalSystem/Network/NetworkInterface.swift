@@ -10,7 +10,7 @@ package struct NetworkInterface: Sendable, Equatable {
     /// The number of leading bits that all addresses of the subnet share.
     package let prefixLength: Int
     /// Whether it is a temporary IPv6 address (RFC 8981), which the kernel replaces within days.
-    package let isTemporary: Bool
+    let isTemporary: Bool
 
     /// Creates an address. Without a prefix length, its subnet contains no other address.
     package init(_ ip: IPAddress, prefixLength: Int? = nil, isTemporary: Bool = false) {
@@ -30,15 +30,15 @@ package struct NetworkInterface: Sendable, Equatable {
     /// The interface is switched on.
     package static let up = Flags(rawValue: 1 << 0)
     /// The interface supports broadcast.
-    package static let broadcast = Flags(rawValue: 1 << 1)
+    static let broadcast = Flags(rawValue: 1 << 1)
     /// Packets stay on this machine.
     package static let loopback = Flags(rawValue: 1 << 3)
     /// The interface connects to one other machine, for example through a VPN.
-    package static let pointToPoint = Flags(rawValue: 1 << 4)
+    static let pointToPoint = Flags(rawValue: 1 << 4)
     /// The interface is connected, for example by a cable.
     package static let running = Flags(rawValue: 1 << 6)
     /// The interface supports multicast.
-    package static let multicast = Flags(rawValue: 1 << 12)
+    static let multicast = Flags(rawValue: 1 << 12)
   }
 
   /// The name, for example `eth0`.
@@ -50,15 +50,15 @@ package struct NetworkInterface: Sendable, Equatable {
   /// Whether the interface is a bridge, such as `docker0`.
   package var isBridge: Bool
   /// The maximum size of a packet in bytes.
-  package var mtu: Int
+  var mtu: Int
   /// The MAC address; empty if the interface has none.
-  package var hardwareAddress: [UInt8]
+  var hardwareAddress: [UInt8]
   /// The addresses that programs can bind to, in the kernel's order.
   package var assignedAddresses: [Address]
   /// The address families whose default route uses this interface.
   package var defaultRouteFamilies: Set<IPAddress.Family>
   /// Whether this interface has the IPv4 default route with a gateway. The default route of a tunnel may have none.
-  package var hasIPv4DefaultGateway: Bool
+  var hasIPv4DefaultGateway: Bool
 
   /// Creates an interface.
   package init(
@@ -126,7 +126,7 @@ extension NetworkInterface {
   }
 
   /// Returns whether an interface of this machine has the address now. This is faster than `all()`.
-  package static func hasAddress(_ address: IPAddress) throws(InterfaceListError) -> Bool {
+  static func hasAddress(_ address: IPAddress) throws(InterfaceListError) -> Bool {
     var isFound = false
     try forEachEntry { entry in
       if let socketAddress = entry.ifa_addr, IPAddress(socketAddress) == address { isFound = true }

@@ -18,13 +18,13 @@ package struct ResolverConfiguration: Sendable, Equatable {
 
   package var origin: Origin = .entry
   /// Whether this process runs in a pod of Kubernetes, which normally writes the file.
-  package var isInPod: Bool = false
+  var isInPod: Bool = false
   /// The name servers, in the order in which they are asked.
   package var servers: [HostPort]
   /// The domains that short names may belong to (`search`).
-  package var searchDomains: [DNSName] = []
+  var searchDomains: [DNSName] = []
   /// A name with at least this number of dots is looked up as it is before it is looked up in the search domains.
-  package var ndots = 1
+  var ndots = 1
   /// How long to wait for the response of a server.
   package var timeout = Duration.seconds(5)
   /// How often each server is asked.
@@ -38,7 +38,7 @@ package struct ResolverConfiguration: Sendable, Equatable {
   /// Reads the text of `/etc/resolv.conf`. Ignores unknown and invalid settings, as the C library does.
   ///
   /// Without a name server, the one on this machine is used. A name server may have a port, as in `[10.0.0.2]:5353`.
-  package init(parsing text: String) {
+  init(parsing text: String) {
     self.init(server: HostPort(.loopbackV4, port: nil))
     var found: [HostPort] = []
     for line in text.split(whereSeparator: \.isNewline) {
@@ -70,7 +70,7 @@ package struct ResolverConfiguration: Sendable, Equatable {
   }
 
   /// The servers for a message, for example `the name servers 10.0.0.2 and 10.0.0.3`.
-  package var namedServers: String {
+  var namedServers: String {
     "the name server\(servers.count == 1 ? "" : "s") \(servers.map(\.description).joined(separator: " and "))"
   }
 
@@ -86,7 +86,7 @@ package struct ResolverConfiguration: Sendable, Equatable {
   }
 
   /// Returns the complete names that a name may mean, in the order in which they are looked up.
-  package func candidates(for name: DNSName) -> [DNSName] {
+  func candidates(for name: DNSName) -> [DNSName] {
     if name.isAbsolute { return [name] }
     let inDomains = searchDomains.map { DNSName(labels: name.labels + $0.labels) }
     return name.labels.count > ndots ? [name] + inDomains : inDomains + [name]

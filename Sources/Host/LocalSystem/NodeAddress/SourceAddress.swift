@@ -6,7 +6,7 @@ import NIOCore
 package enum SourceAddress {
   /// Returns the address for a destination, or nil if there is no route. This sends nothing, because connecting a UDP
   /// socket only selects a route.
-  package static func find(for destination: IPAddress) -> IPAddress? {
+  static func find(for destination: IPAddress) -> IPAddress? {
     let isV6 = destination.family == .v6
     let descriptor = socket(isV6 ? AF_INET6 : AF_INET, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { return nil }

@@ -20,7 +20,7 @@ package struct Command: Sendable {
   /// How long the program may run.
   package var timeout: Duration
   /// The maximum size of its standard output, in bytes.
-  package var outputLimit: Int
+  var outputLimit: Int
 
   /// Creates a command. By default, it may run for 60 s and write 1 MiB.
   package init(
@@ -44,7 +44,7 @@ extension Command {
   }
 
   /// The parts of the arguments that may be secrets. Names of options, ordinary words and paths are left out.
-  package var argumentSecrets: [Secret] {
+  var argumentSecrets: [Secret] {
     var secrets: [Secret] = []
     var previousOption: String?
     for argument in arguments {

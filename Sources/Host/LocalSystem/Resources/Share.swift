@@ -15,11 +15,11 @@ package struct Share: Sendable {
   /// Searches for the address of an HTTP server that accepts a connection. Each needs up to 16 descriptors.
   package static let addressRaces = Share(1...512, descriptorsForEach: 128)
   /// DNS queries that do not go through the system's resolver.
-  package static let queries = Share(2...1024, descriptorsForEach: 32)
+  static let queries = Share(2...1024, descriptorsForEach: 32)
   /// DNS queries beside those of the system's resolver, for answers that are too long for it.
-  package static let fallbackQueries = Share(2...64, descriptorsForEach: 64)
+  static let fallbackQueries = Share(2...64, descriptorsForEach: 64)
   /// Calls of the system's resolver, for one choice of address families.
-  package static let resolverCalls = Share(2...64, descriptorsForEach: 64, threadsForEach: 8)
+  static let resolverCalls = Share(2...64, descriptorsForEach: 64, threadsForEach: 8)
   /// Programs. Each needs two descriptors, a thread and at least one process.
   static let programs = Share(2...256, descriptorsForEach: 32, threadsForEach: 8)
 
@@ -39,7 +39,7 @@ package struct Share: Sendable {
   private let threadsForEach: Int?
 
   /// Creates a share that allows one piece of work for each such number of descriptors and threads of the process.
-  package init(_ bounds: ClosedRange<Int>, descriptorsForEach: Int? = nil, threadsForEach: Int? = nil) {
+  init(_ bounds: ClosedRange<Int>, descriptorsForEach: Int? = nil, threadsForEach: Int? = nil) {
     self.bounds = bounds
     self.descriptorsForEach = descriptorsForEach
     self.threadsForEach = threadsForEach

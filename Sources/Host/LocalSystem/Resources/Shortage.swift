@@ -32,7 +32,7 @@ package struct Shortage: Error, Equatable {
 
   /// Creates the shortage whose `cause` is the given text; nil for any other text. Public errors carry only the text of
   /// a shortage.
-  package init?(cause: String) {
+  init?(cause: String) {
     guard let shortage = [Self.descriptors, .threads].first(where: { $0.cause == cause }) else { return nil }
     self = shortage
   }

@@ -85,7 +85,7 @@ package struct JoinSchedule: Sendable {
   }
 
   /// Records that a seed has been silent for longer than a connect may take.
-  package mutating func markLate(_ seed: Seed) {
+  mutating func markLate(_ seed: Seed) {
     // The timer of an exchange can fire just after its end.
     if openSeeds.contains(seed) { lateExchanges.insert(seed) }
   }

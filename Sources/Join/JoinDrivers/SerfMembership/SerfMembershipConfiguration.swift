@@ -4,23 +4,23 @@ internal import LocalSystem
 /// The address of the Serf agent, its key, and time limits.
 package struct SerfMembershipConfiguration: Sendable {
   /// The default RPC address of an agent.
-  package static let defaultAgent = HostPort(.loopbackV4, port: 7373)
+  static let defaultAgent = HostPort(.loopbackV4, port: 7373)
 
   /// The agent's RPC address. The default port is 7373.
   package var agent: HostPort
   /// Returns the agent's `rpc_auth` for each connection. An error counts as a refused key.
-  package var readKey: @Sendable () throws -> Secret?
+  var readKey: @Sendable () throws -> Secret?
   /// The time limit for the connection.
-  package var connectDeadline = Duration.seconds(5)
+  var connectDeadline = Duration.seconds(5)
   /// The time limit for commands that need no other node.
-  package var commandDeadline = Duration.seconds(10)
+  var commandDeadline = Duration.seconds(10)
   /// The time limit for one join. The agent waits ten seconds for a silent seed, and may be busy with another client's
   /// join.
-  package var joinDeadline = Duration.seconds(60)
+  var joinDeadline = Duration.seconds(60)
   /// The interval at which the members are read without an event. This finds lost events and dead connections.
-  package var refreshInterval = Duration.seconds(30)
+  var refreshInterval = Duration.seconds(30)
   /// The seed of the random waits between connections.
-  package var jitterSeed: UInt64
+  var jitterSeed: UInt64
   /// Looks up a host name in `agent`. Unlike that of SwiftNIO, its errors tell a missing name from failing servers.
   var resolver: any NameResolver = SystemResolver()
 

@@ -32,7 +32,7 @@ extension Product {
   static let usualPorts: String = "such as 8946 for Dkron, 8301 for Consul or 9094 for Alertmanager"
 
   /// The default gossip port; nil for `serf` and `memberlist`, which each cover several programs.
-  package var usualPort: UInt16? {
+  var usualPort: UInt16? {
     switch self {
     case .dkron: 8946
     case .consulLAN: 8301

@@ -40,7 +40,7 @@ package struct Leadership: Sendable, Equatable {
   package let leaders: [String]
   /// The server that probably leads, although no list of voters marks it as the leader because its address has changed.
   /// The mark is expected to appear within a minute.
-  package let presumedLeader: String?
+  let presumedLeader: String?
   /// The voters according to the leader, sorted by name. If there is no leader, this is the server's list that best
   /// explains why no leader is elected.
   package let voters: [Voter]

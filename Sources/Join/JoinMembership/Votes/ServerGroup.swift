@@ -72,7 +72,7 @@ package struct ServerGroup: Sendable, Equatable {
 
   /// The mistake in the servers' `bootstrap-expect` values that keeps them from electing a single leader; nil if the
   /// values are fine.
-  package var bootstrapFault: BootstrapFault? {
+  var bootstrapFault: BootstrapFault? {
     let voters: [Member] = live.filter(\.canVote)
     if voters.count(where: \.electsItself) > 1 { return .severalAlone(voters.filter(\.electsItself).map(\.name)) }
     let values: Set<Int> = Set(voters.compactMap { $0.electsItself ? 1 : [$0].expectedServers })
@@ -81,7 +81,7 @@ package struct ServerGroup: Sendable, Equatable {
 }
 
 /// A mistake in the `bootstrap-expect` settings that keeps new servers from electing a single leader.
-package enum BootstrapFault: Sendable, Equatable {
+enum BootstrapFault: Sendable, Equatable {
   /// Several servers have `bootstrap-expect` 1, so each elects itself. The array holds their names.
   case severalAlone([String])
   case different([Int])
@@ -94,7 +94,7 @@ package enum BootstrapFault: Sendable, Equatable {
     "only one leader and its followers can keep their data: for the others, save it, and start them with an "
     + "empty data-dir, and if they run Dkron 3, without bootstrap-expect"
 
-  package var cause: String {
+  var cause: String {
     switch self {
     case .severalAlone(let names):
       "the servers \(names.abridged) have bootstrap-expect 1, with which each elects itself"

@@ -30,7 +30,7 @@ package struct LoopEntry: Sendable, Hashable {
   package let label: String
 
   /// Creates the description of a configured entry. `environment` contains the variables that the entry refers to.
-  package init(_ entry: JoinEntry, registry: ProviderRegistry, environment: Environment) {
+  init(_ entry: JoinEntry, registry: ProviderRegistry, environment: Environment) {
     identity = Hex.encode(Digest.sha256(Array(entry.identifyingText(using: registry, environment: environment).utf8)))
     label = entry.redacted(using: registry)
     kind =

@@ -7,7 +7,7 @@ package import JoinPrimitives
 /// short waits would keep up a high rate of cloud lookups forever.
 ///
 /// If the ramp is turned off, each wait is the interval plus or minus 10%.
-package struct Backoff: Sendable, Equatable {
+struct Backoff: Sendable, Equatable {
   private static let floor = Duration.seconds(1)
   /// The ramp ends once the waits add up to this time. It is less than a minute because the attempts take time too.
   private static let rampTime: Duration = .seconds(45)
@@ -18,7 +18,7 @@ package struct Backoff: Sendable, Equatable {
   private var total: Duration = .zero
 
   /// Creates a backoff. If `isRamping` is true, the waits start short and grow toward `interval`.
-  package init(interval: Duration, isRamping: Bool) {
+  init(interval: Duration, isRamping: Bool) {
     self.interval = interval
     self.isRamping = isRamping
   }
@@ -29,7 +29,7 @@ package struct Backoff: Sendable, Equatable {
   }
 
   /// Returns the next wait.
-  package mutating func next(using random: inout SeededGenerator) -> Duration {
+  mutating func next(using random: inout SeededGenerator) -> Duration {
     guard isRamping else { return Self.spread(interval, using: &random) }
     guard total < Self.rampTime else { return random.duration(from: interval * 0.95, to: interval) }
     let wait = min(interval, random.duration(from: Self.floor, to: last * 3))
@@ -39,13 +39,13 @@ package struct Backoff: Sendable, Equatable {
   }
 
   /// Starts the ramp again, after a join.
-  package mutating func reset() {
+  mutating func reset() {
     last = Self.floor
     total = .zero
   }
 
   /// Returns a random duration within 10% of `wait`, so that nodes that started together drift apart.
-  package static func spread(_ wait: Duration, using random: inout SeededGenerator) -> Duration {
+  static func spread(_ wait: Duration, using random: inout SeededGenerator) -> Duration {
     random.duration(from: wait * 0.9, to: wait * 1.1)
   }
 

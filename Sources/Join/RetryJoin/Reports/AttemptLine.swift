@@ -7,7 +7,7 @@ import LocalSystem
 /// the next attempt.
 package enum AttemptLine {
   /// The maximum number of items that are shown from a list.
-  package static let longestList = 8
+  static let longestList = 8
   private static let shownPeers = 3
   private static let shownReasons = 3
 
@@ -66,7 +66,7 @@ package enum AttemptLine {
   ///
   /// The advice has the next step to take, and the remedies for results that do not include their own, such as
   /// `refused`.
-  package static func hint(_ report: AttemptReport) -> String? {
+  static func hint(_ report: AttemptReport) -> String? {
     switch report.conclusion {
     case .joined, .rejoinChecked: return nil
     case .alone where report.findsNothing:
@@ -109,7 +109,7 @@ package enum AttemptLine {
 
   /// Returns the entries to show. An entry that is an IP address is left out if its lookup succeeded, because the
   /// results of the seeds already cover it.
-  package static func shownEntries(in entries: [AttemptReport.Entry]) -> [AttemptReport.Entry] {
+  static func shownEntries(in entries: [AttemptReport.Entry]) -> [AttemptReport.Entry] {
     entries.filter { entry in
       guard case .answered(let report) = entry.result, report.error == nil else { return true }
       return entry.entry.kind.address == nil
@@ -152,7 +152,7 @@ package enum AttemptLine {
 
 extension AttemptLine {
   /// Describes the result of an entry.
-  package static func describe(_ result: AttemptReport.EntryResult) -> String {
+  static func describe(_ result: AttemptReport.EntryResult) -> String {
     switch result {
     case .answered(let report): report.summary
     case .held(let wait, let error?): "failed\(nextLookup(in: wait)): \(error.summary)"
@@ -163,7 +163,7 @@ extension AttemptLine {
   }
 
   /// Describes the results of seeds. Returns an empty string if there were no seeds.
-  package static func describe(_ counts: SeedCounts) -> String { describe(counts) { $0 } }
+  static func describe(_ counts: SeedCounts) -> String { describe(counts) { $0 } }
 
   private static func describe(_ counts: SeedCounts, wordsForCause: (String) -> String?) -> String {
     var texts = [

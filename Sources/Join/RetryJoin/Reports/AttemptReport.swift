@@ -4,7 +4,7 @@ package import JoinPrimitives
 /// The result of an attempt or a rejoin check. `AttemptLine` formats it for the log.
 package struct AttemptReport: Sendable, Equatable {
   /// How an attempt or a rejoin check ended.
-  package enum Conclusion: Sendable, Equatable {
+  enum Conclusion: Sendable, Equatable {
     /// Another live member has accepted this node. `after` is the time from the start of the attempt to the join.
     case joined(after: Duration)
     /// The entries lead to no other node.
@@ -36,7 +36,7 @@ package struct AttemptReport: Sendable, Equatable {
     package let result: EntryResult
 
     /// Creates an entry.
-    package init(_ entry: LoopEntry, _ result: EntryResult) {
+    init(_ entry: LoopEntry, _ result: EntryResult) {
       self.entry = entry
       self.result = result
     }
@@ -50,7 +50,7 @@ package struct AttemptReport: Sendable, Equatable {
     package let endpoint: HostPort
 
     /// Creates a peer.
-    package init(name: String?, endpoint: HostPort) {
+    init(name: String?, endpoint: HostPort) {
       self.name = name
       self.endpoint = endpoint
     }
@@ -59,13 +59,13 @@ package struct AttemptReport: Sendable, Equatable {
   /// The number of the attempt, starting at 1; 0 before the first attempt.
   package var number: Int
   /// How the attempt ended.
-  package var conclusion: Conclusion
+  var conclusion: Conclusion
   /// The entries, in the order of the list; empty for `finishedLate`.
   package var entries: [Entry]
   /// The members that were joined through seeds.
-  package var peers: [Peer]
+  var peers: [Peer]
   /// The number of other live members.
-  package var liveMembers: Int
+  var liveMembers: Int
   /// The results of the seeds.
   package var seeds: SeedCounts
   /// An entry that may be missing a port, because its seeds were dialed at this node's own port without success.
@@ -73,7 +73,7 @@ package struct AttemptReport: Sendable, Equatable {
   /// Whether a seed has answered, but uses a different gossip key or belongs to another cluster.
   var hasOtherCluster: Bool = false
   /// The time until the next attempt; nil if none follows.
-  package var nextAttempt: Duration?
+  var nextAttempt: Duration?
 
   /// Whether all lookups have succeeded without finding any address, not even the address of this node.
   var findsNothing: Bool {
@@ -98,7 +98,7 @@ package struct AttemptReport: Sendable, Equatable {
   }
 
   /// Creates a report.
-  package init(
+  init(
     number: Int, conclusion: Conclusion, entries: [Entry] = [], peers: [Peer] = [], liveMembers: Int = 0,
     seeds: SeedCounts = SeedCounts(), nextAttempt: Duration? = nil
   ) {

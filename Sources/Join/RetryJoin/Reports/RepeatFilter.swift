@@ -4,9 +4,9 @@ import JoinDiscovery
 ///
 /// The first report is logged in full. Identical reports after it are only counted. The count is logged at growing
 /// intervals, and also after the final attempt.
-package struct RepeatFilter: Sendable {
+struct RepeatFilter: Sendable {
   /// How much of a report to log.
-  package enum Verdict: Sendable, Equatable {
+  enum Verdict: Sendable, Equatable {
     /// The full report.
     case full
     /// Only the number of identical reports since the last report that was logged in full.
@@ -23,10 +23,10 @@ package struct RepeatFilter: Sendable {
   private var nextLoggedCount = 1
 
   /// Creates a filter that has seen no report.
-  package init() {}
+  init() {}
 
   /// Records a report, and returns how much of it to log.
-  package mutating func verdict(for report: AttemptReport) -> Verdict {
+  mutating func verdict(for report: AttemptReport) -> Verdict {
     // The attempt number restarts at 1 after a reload or a manual join. The report is then logged in full again.
     guard let last, report.number > last.number, report.hasSameResults(as: last) else {
       last = report

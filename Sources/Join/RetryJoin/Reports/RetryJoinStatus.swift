@@ -49,7 +49,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
     package let age: Duration?
     /// Whether the lookups of the entry have been failing for at least 45 s. A DNS name that is not published yet does
     /// not count as a failure.
-    package var hasOutage: Bool = false
+    var hasOutage: Bool = false
     /// The error of the last lookup.
     var failure: DiscoveryError?
     /// An explanation of why the last successful lookup found nothing, and what to check; nil if that lookup found
@@ -89,7 +89,7 @@ public struct RetryJoinStatus: Sendable, Equatable {
   /// The number of other live members. Right after a join, it is 0 until the driver lists the peer.
   public let liveMembers: Int
   /// The results of the seeds in the last report.
-  package let seedCounts: SeedCounts
+  let seedCounts: SeedCounts
   /// The suggested remedy for the last attempt; nil if no remedy is needed, or if the results already include a remedy.
   public let hint: String?
   /// The attempts and rejoin checks of the last hour, newest first, and at most 120. An attempt is listed a second time

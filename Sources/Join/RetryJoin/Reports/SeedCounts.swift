@@ -16,17 +16,17 @@ package struct SeedCounts: Sendable, Equatable {
   /// Seeds that failed for other reasons, keyed by the reason.
   package var failed: [String: SeedGroup] = [:]
   /// Seeds that cannot be dialed until the join port is known.
-  package var withoutPort = 0
+  var withoutPort = 0
   /// Seeds that are being dialed, or are about to be.
   package var open = 0
   /// The number of seeds in `thisNode`, `refused` and `timedOut` that had no port, and were given this node's own port
   /// instead of the default port.
-  package var atOwnPort = 0
+  var atOwnPort = 0
   /// Seeds that were not dialed, because the attempt had reached `SeedQueue.seedLimit`.
-  package var leftOut = 0
+  var leftOut = 0
 
   /// Creates a value in which all counts are zero.
-  package init() {}
+  init() {}
 
   /// Counts a result.
   package mutating func count(_ result: SeedOutcome.Result, of endpoint: HostPort) {
@@ -73,12 +73,12 @@ package struct SeedCounts: Sendable, Equatable {
   var hasNoAnswer: Bool { joined + notNeeded == 0 && !failures.isEmpty && failures.allSatisfy(\.fault.isDown) }
 
   /// The number of seeds that are, or may be, other members.
-  package var possibleMembers: Int {
+  var possibleMembers: Int {
     joined + notNeeded + timedOut.count + refused.count + failed.values.reduce(0) { $0 + $1.count } + unfinished
   }
 
   /// The number of seeds without a result.
-  package var unfinished: Int { withoutPort + open }
+  var unfinished: Int { withoutPort + open }
 }
 
 /// A group of seeds that had the same result.
@@ -94,7 +94,7 @@ package struct SeedGroup: Sendable, Equatable {
   package private(set) var named: [HostPort] = []
 
   /// Creates a group of these seeds.
-  package init(_ endpoints: [HostPort] = []) {
+  init(_ endpoints: [HostPort] = []) {
     for endpoint in endpoints { add(endpoint) }
   }
 

@@ -1,8 +1,8 @@
-import DkronAgent
 import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 
+@testable import DkronAgent
 @testable import dkron
 
 // The requests and the results of the other commands.

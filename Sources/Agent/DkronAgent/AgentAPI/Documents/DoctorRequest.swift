@@ -6,11 +6,11 @@ package struct DoctorRequest: Codable, Sendable {
   /// The entries to test instead of the agent's own.
   package var entries: [String]
   /// The command-line flags. Each flag overrides the agent's flag of the same name.
-  package var flags: [FlagValue]
+  var flags: [FlagValue]
   /// The value of `--config`.
-  package var configFile: String?
+  var configFile: String?
   /// The command's environment variables that define settings (`DKRON_…`), or that the request refers to with `@env:`.
-  package var variables: [String: String] = [:]
+  var variables: [String: String] = [:]
   /// The working directory of the command. Relative paths in the request are resolved against this directory.
   package var folder: String = ""
 

@@ -1,9 +1,9 @@
 /// The body of `POST /v1/join`, which starts a manual join.
 package struct JoinRequest: Codable, Sendable {
   /// The maximum number of entries.
-  package static let entryLimit = 256
+  static let entryLimit = 256
   /// The error for a request without entries, or with too many.
-  package static let countError = "invalid number of entries; send 1 to \(entryLimit)"
+  static let countError = "invalid number of entries; send 1 to \(entryLimit)"
   /// The maximum timeout in milliseconds.
   package static let maximumMilliseconds = 600_000
 
@@ -12,7 +12,7 @@ package struct JoinRequest: Codable, Sendable {
   /// The time after which the agent responds with the results so far; nil for one minute.
   package let milliseconds: Int?
   /// Whether the join may merge two clusters that both have live servers; nil for false.
-  package let merge: Bool?
+  let merge: Bool?
 
   private enum CodingKeys: String, CodingKey {
     case entries, merge

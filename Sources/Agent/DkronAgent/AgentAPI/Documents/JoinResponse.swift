@@ -14,7 +14,7 @@ package struct JoinResponse: Codable, Sendable {
     package let result: String
 
     /// Creates a result.
-    package init(entry: String, found: Int, failed: Bool, joined: [[String: String]], result: String) {
+    init(entry: String, found: Int, failed: Bool, joined: [[String: String]], result: String) {
       self.entry = entry
       self.found = found
       self.failed = failed
@@ -31,7 +31,7 @@ package struct JoinResponse: Codable, Sendable {
   package let warnings: [String]
 
   /// Creates a response.
-  package init(node: String, entries: [Entry], warnings: [String]) {
+  init(node: String, entries: [Entry], warnings: [String]) {
     self.node = node
     self.entries = entries
     self.warnings = warnings

@@ -19,11 +19,11 @@ package struct JoinStatus: Codable, Sendable {
   /// The last result of one entry.
   package struct Entry: Codable, Sendable {
     /// The entry without secrets.
-    package var entry: String
+    var entry: String
     /// The result in one line.
     package var result: String
     /// The result without the causes that a finding or an earlier entry states; nil if it has none of those.
-    package var shortResult: String?
+    var shortResult: String?
     /// The number of seeds that the last successful lookup found; nil before the first one.
     package var found: Int?
     /// The number of seeds for each outcome, such as `joined`, `refused`, `timed_out` or `this_node`.
@@ -31,14 +31,14 @@ package struct JoinStatus: Codable, Sendable {
     /// The error of the last lookup, with the remedy.
     package var error: String?
     /// True if the last successful lookup has not read its list to the end, because this node had joined; else nil.
-    package var hasSkippedPages: Bool?
+    var hasSkippedPages: Bool?
     /// The age of the result in whole seconds; nil before the first lookup has ended.
-    package var secondsAgo: Int?
+    var secondsAgo: Int?
     /// Whether the entry leads to no member: its lookup fails or finds nothing, or none of its seeds can be joined.
-    package var hasFailed: Bool?
+    var hasFailed: Bool?
 
     /// Creates a result.
-    package init(
+    init(
       entry: String, result: String, shortResult: String? = nil, found: Int? = nil, seeds: [String: Int]? = nil,
       error: String? = nil, hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil, hasFailed: Bool? = nil
     ) {
@@ -57,7 +57,7 @@ package struct JoinStatus: Codable, Sendable {
   /// The result of an attempt or rejoin check.
   package struct Attempt: Codable, Sendable, Equatable {
     /// The time since its end, in whole seconds.
-    package var secondsAgo: Int
+    var secondsAgo: Int
     /// The number of the attempt; nil for a rejoin check.
     package var number: Int?
     /// The event, such as `join failed`.
@@ -68,7 +68,7 @@ package struct JoinStatus: Codable, Sendable {
     package var summary: String
 
     /// Creates a result.
-    package init(secondsAgo: Int, number: Int?, event: String, details: String, summary: String) {
+    init(secondsAgo: Int, number: Int?, event: String, details: String, summary: String) {
       self.secondsAgo = secondsAgo
       self.number = number
       self.event = event
@@ -87,7 +87,7 @@ package struct JoinStatus: Codable, Sendable {
     package var seconds: Int
 
     /// Creates a problem.
-    package init(kind: String, message: String, seconds: Int) {
+    init(kind: String, message: String, seconds: Int) {
       self.kind = kind
       self.message = message
       self.seconds = seconds
@@ -116,11 +116,11 @@ package struct JoinStatus: Codable, Sendable {
   /// number.
   package var membershipError: String?
   /// The reason why other members cannot reach this node; nil if no problem is known.
-  package var addressError: String?
+  var addressError: String?
   /// The attempts and rejoin checks of the last hour, the newest first, at most 120.
   package var attempts: [Attempt]
   /// The current problems, the most severe first. They do not change `isReady`.
-  package var problems: [Problem]
+  var problems: [Problem]
   /// The votes of Dkron, Consul or Nomad; empty in other clusters.
   package var votes: [VoteStatus]
   /// The problems, the pending findings and the notes.
@@ -131,7 +131,7 @@ package struct JoinStatus: Codable, Sendable {
   package var formerPeers: Int?
 
   /// Creates a status.
-  package init(
+  init(
     node: String, membership: String, phase: Phase, attempt: Int, gaveUp: Bool = false, peers: Int, entries: [Entry],
     seeds: String = "", hint: String? = nil, membershipError: String? = nil, addressError: String? = nil,
     attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = [], diagnosis: Diagnosis

@@ -62,7 +62,7 @@ package struct KeyResponse: Codable, Sendable {
   package let warnings: [String]
 
   /// Creates a response.
-  package init(members: [Member], hint: String? = nil, warnings: [String] = []) {
+  init(members: [Member], hint: String? = nil, warnings: [String] = []) {
     self.members = members
     self.hint = hint
     self.warnings = warnings

@@ -5,12 +5,12 @@ package import JoinMembership
 package struct MemberStatus: Encodable, Sendable {
   /// A network coordinate in milliseconds. The distance between two positions, plus both heights, is the estimated
   /// round trip.
-  package struct Coordinate: Encodable, Sendable {
+  struct Coordinate: Encodable, Sendable {
     private let position: [Double]
     private let height: Double
 
     /// Creates a coordinate from numbers in seconds.
-    package init(position: [Double], height: Double) {
+    init(position: [Double], height: Double) {
       self.position = position.map(MemberStatus.milliseconds)
       self.height = MemberStatus.milliseconds(height)
     }
@@ -28,7 +28,7 @@ package struct MemberStatus: Encodable, Sendable {
   private let coordinate: Coordinate?
 
   /// Creates a status. `roundTrip` is the time in which the member answers this node.
-  package init(
+  init(
     _ member: Member, versions: MemberVersions = .unknown, roundTrip: Duration? = nil, coordinate: Coordinate? = nil
   ) {
     self.member = member

@@ -24,7 +24,7 @@ package struct ReloadResponse: Codable, Sendable {
   }
 
   /// Creates a response with empty lists.
-  package init(isAccepted: Bool, file: String?) {
+  init(isAccepted: Bool, file: String?) {
     self.isAccepted = isAccepted
     self.file = file
   }

@@ -1,14 +1,14 @@
 /// The leader and the votes of the servers of one region or datacenter. Text in it may come from the network.
 package struct VoteStatus: Codable, Sendable, Equatable {
   /// A server that has a vote.
-  package struct Voter: Codable, Sendable, Equatable {
-    package var name: String
+  struct Voter: Codable, Sendable, Equatable {
+    var name: String
     /// Its address in Raft.
-    package var address: String
+    var address: String
     /// Whether gossip lists it as a live server.
-    package var alive: Bool
+    var alive: Bool
 
-    package init(name: String, address: String, alive: Bool) {
+    init(name: String, address: String, alive: Bool) {
       self.name = name
       self.address = address
       self.alive = alive
@@ -25,11 +25,11 @@ package struct VoteStatus: Codable, Sendable, Equatable {
   package var leaders: [String]
   /// True if `leaders` is empty although a server may lead; otherwise nil.
   package var leaderUnknown: Bool?
-  package var voters: [Voter]
+  var voters: [Voter]
   /// All of this in one line.
   package var summary: String
 
-  package init(product: String, region: String, checked: Bool, leaders: [String], voters: [Voter], summary: String) {
+  init(product: String, region: String, checked: Bool, leaders: [String], voters: [Voter], summary: String) {
     self.product = product
     self.region = region
     self.checked = checked

@@ -1,29 +1,29 @@
 /// A metric for Prometheus. It is a counter if its name ends with `_total`, and otherwise a gauge.
 package struct MetricFamily: Sendable {
   /// A value with its labels.
-  package typealias Sample = (labels: KeyValuePairs<String, String>, value: Double)
+  typealias Sample = (labels: KeyValuePairs<String, String>, value: Double)
 
   /// The name, of letters, digits and underscores.
   package let name: String
   /// The description, in one sentence.
   package let help: String
   /// The values; empty if nothing was counted yet.
-  package let samples: [Sample]
+  let samples: [Sample]
 
   /// Creates a metric whose values may have several labels.
-  package init(_ name: String, _ help: String, _ samples: [Sample]) {
+  init(_ name: String, _ help: String, _ samples: [Sample]) {
     self.name = name
     self.help = help
     self.samples = samples
   }
 
   /// Creates a metric with one value.
-  package init(_ name: String, _ help: String, _ value: Int) {
+  init(_ name: String, _ help: String, _ value: Int) {
     self.init(name, help, [(KeyValuePairs(), Double(value))])
   }
 
   /// Creates a metric whose values have one label.
-  package init(_ name: String, _ help: String, by label: String, _ values: [(String, Int)]) {
+  init(_ name: String, _ help: String, by label: String, _ values: [(String, Int)]) {
     self.init(name, help, values.map { value -> Sample in ([label: value.0], Double(value.1)) })
   }
 }

@@ -2,20 +2,20 @@
 ///
 /// Each packet and the first message of each stream start with the label, which is not encrypted. An empty label is not
 /// sent.
-package struct ClusterLabel: Sendable, Hashable {
+struct ClusterLabel: Sendable, Hashable {
   /// The first byte of a label header, as in memberlist.
   static let messageType: UInt8 = 244
   /// The maximum length in bytes.
-  package static let limit = 255
+  static let limit = 255
 
   /// The label in UTF-8.
   let bytes: [UInt8]
 
   /// The empty label.
-  package static let none = ClusterLabel(bytes: [])
+  static let none = ClusterLabel(bytes: [])
 
   /// Creates a label; nil if it is too long.
-  package init?(_ text: String) {
+  init?(_ text: String) {
     guard text.utf8.count <= Self.limit else { return nil }
     bytes = Array(text.utf8)
   }

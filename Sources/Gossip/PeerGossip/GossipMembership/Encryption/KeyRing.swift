@@ -12,12 +12,12 @@ package struct KeyRing: Sendable, Hashable {
   package private(set) var keys: [GossipKey]
 
   /// Creates a ring with one key.
-  package init(primary: GossipKey) {
+  init(primary: GossipKey) {
     keys = [primary]
   }
 
   /// Creates a ring from its keys, the primary one first; nil if there are none or too many.
-  package init?(_ keys: [GossipKey]) {
+  init?(_ keys: [GossipKey]) {
     var ring: [GossipKey] = []
     for key in keys where !ring.contains(key) { ring.append(key) }
     guard (1...Self.limit).contains(ring.count) else { return nil }
@@ -34,7 +34,7 @@ package struct KeyRing: Sendable, Hashable {
   package var primary: GossipKey { keys[0] }
 
   /// Returns whether this ring has all keys of another one.
-  package func includes(_ other: KeyRing) -> Bool { other.keys.allSatisfy(keys.contains) }
+  func includes(_ other: KeyRing) -> Bool { other.keys.allSatisfy(keys.contains) }
 
   /// Adds a key that only decrypts.
   package mutating func install(_ key: GossipKey) throws(KeyRingError) {
@@ -92,7 +92,7 @@ package struct GossipKey: Sendable {
   }
 
   /// Creates a key from its bytes.
-  package init(bytes: [UInt8]) throws(GossipKeyError) {
+  init(bytes: [UInt8]) throws(GossipKeyError) {
     guard let cipher = AESGCM(key: bytes) else { throw .invalidLength(bytes.count) }
     self.cipher = cipher
     base64 = Secret(Base64.encode(bytes))

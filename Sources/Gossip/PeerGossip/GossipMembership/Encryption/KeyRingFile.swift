@@ -12,7 +12,7 @@ package struct KeyRingFile: Sendable {
   package let path: String
 
   /// The maximum size of the file in bytes.
-  package static let sizeLimit = 16 << 10
+  static let sizeLimit = 16 << 10
 
   /// The file `keyring.json` in a folder.
   package init(folder: String) {
@@ -20,7 +20,7 @@ package struct KeyRingFile: Sendable {
   }
 
   /// The file at a path. It does not have to exist.
-  package init(path: String) {
+  init(path: String) {
     self.path = path
   }
 
@@ -60,7 +60,7 @@ package struct KeyRingFile: Sendable {
   ///
   /// While `encrypt` is unchanged, the stored keys are newer. A changed `encrypt` wins, so that a leaked key can be
   /// replaced, unless its keys are stored. Then its first key encrypts.
-  package func ring(_ stored: KeyRing, for configured: KeyRing?) -> KeyRing? {
+  func ring(_ stored: KeyRing, for configured: KeyRing?) -> KeyRing? {
     // The first format has no digest, and a retired key must not replace the stored ones.
     guard let configured, let former = storedDigest, former != Self.digest(of: configured) else { return stored }
     // During a key change, the former key stays behind the new one, and the cluster may have removed it since.
@@ -133,7 +133,7 @@ package struct KeyRingFileError: Error, Sendable, Hashable, CustomStringConverti
   /// What the cause points to; empty if it points to nothing.
   package let remedy: String
   /// Whether this user lacks a permission.
-  package private(set) var isDenied: Bool = false
+  private(set) var isDenied: Bool = false
   /// False if the file may not exist at all.
   private var isVisible: Bool = true
 

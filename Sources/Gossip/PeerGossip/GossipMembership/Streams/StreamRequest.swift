@@ -7,7 +7,7 @@ internal import NIOCore
 /// One message to a gossip node, from a program that is no node itself.
 package struct StreamRequest: Sendable {
   /// The reason why a request has no answer.
-  package enum Failure: Error, Sendable, Equatable {
+  enum Failure: Error, Sendable, Equatable {
     /// The port is closed.
     case refused
     /// Nothing has accepted the connection in time.
@@ -33,15 +33,15 @@ package struct StreamRequest: Sendable {
   }
 
   /// The encryption of a request and its answer. A cluster that is turning encryption on needs the exceptions.
-  package struct Encryption: Sendable {
+  struct Encryption: Sendable {
     /// Without keys, nothing is encrypted.
-    package let ring: KeyRing?
+    let ring: KeyRing?
     /// Whether the request is not encrypted, although there are keys.
-    package var sendsPlain: Bool
+    var sendsPlain: Bool
     /// Whether the answer may be unencrypted, although there are keys.
-    package var acceptsPlain: Bool
+    var acceptsPlain: Bool
 
-    package init(ring: KeyRing?, sendsPlain: Bool = false, acceptsPlain: Bool = false) {
+    init(ring: KeyRing?, sendsPlain: Bool = false, acceptsPlain: Bool = false) {
       self.ring = ring
       self.sendsPlain = sendsPlain
       self.acceptsPlain = acceptsPlain
@@ -52,16 +52,16 @@ package struct StreamRequest: Sendable {
   package typealias Answer = (message: StreamMessage, isEncrypted: Bool)
 
   /// The maximum size of an answer in bytes, before and after decompression.
-  package static let answerLimit: Int = StreamDecoder.frameLimit
+  static let answerLimit: Int = StreamDecoder.frameLimit
 
   /// Nil for the request of a web page.
   package let message: StreamMessage?
-  package let receiver: PeerAddress
-  package let encryption: Encryption
+  let receiver: PeerAddress
+  let encryption: Encryption
   private let label: ClusterLabel
 
   /// Creates a request.
-  package init(_ message: StreamMessage, to receiver: PeerAddress, label: ClusterLabel, encryption: Encryption) {
+  init(_ message: StreamMessage, to receiver: PeerAddress, label: ClusterLabel, encryption: Encryption) {
     self.message = message
     self.receiver = receiver
     self.label = label
@@ -69,7 +69,7 @@ package struct StreamRequest: Sendable {
   }
 
   /// Creates the request `HEAD /`. A web server makes it fail with `notGossip`.
-  package init(webPageOf receiver: PeerAddress) {
+  init(webPageOf receiver: PeerAddress) {
     message = nil
     self.receiver = receiver
     label = .none

@@ -13,7 +13,7 @@ package struct MemberResult: Sendable {
 // A seed is only the way in. After the join, gossip and calls go to the members.
 extension SeedExaminer {
   /// The maximum number of members to test, not counting servers and seeds.
-  package static let sampleSize: Int = 16
+  static let sampleSize: Int = 16
   private static let serverLimit: Int = 64
   /// The time in which a cluster suspects a member that has stopped, and in which a Dkron ends its start.
   private static let suspicionTime: Duration = .seconds(4)

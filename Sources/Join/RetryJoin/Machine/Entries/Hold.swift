@@ -6,7 +6,7 @@ package import JoinPrimitives
 /// Three kinds of errors cause a hold: a refused password, throttling, and any error with a Retry-After header. For a
 /// refused password and for throttling, the maximum hold doubles with each error, up to a limit. A successful lookup
 /// resets it. A refused token or role causes no hold, because new credentials can take minutes to start working.
-package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant.Duration == Duration {
+struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant.Duration == Duration {
   /// The maximum length of a hold, even if Retry-After asks for more.
   private static var longest: Duration { .seconds(3600) }
 
@@ -20,17 +20,17 @@ package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant
   private var until: Instant?
 
   /// Creates a state without a hold.
-  package init() {}
+  init() {}
 
   /// Returns the time until the end of the hold; nil if there is none.
-  package func remaining(at now: Instant) -> Duration? {
+  func remaining(at now: Instant) -> Duration? {
     guard let until, until > now else { return nil }
     return now.duration(to: until)
   }
 
   /// Records the end of a lookup, and starts a hold if `error` calls for it. Returns true if a password was refused for
   /// the first time since the last successful lookup or reload.
-  package mutating func record(_ error: DiscoveryError?, at now: Instant, using random: inout SeededGenerator) -> Bool {
+  mutating func record(_ error: DiscoveryError?, at now: Instant, using random: inout SeededGenerator) -> Bool {
     guard let error else {
       self = Hold()
       return false
@@ -60,14 +60,14 @@ package struct Hold<Instant: InstantProtocol>: Sendable, Equatable where Instant
   }
 
   /// Returns the hold that ends later.
-  package func later(of other: Hold) -> Hold {
+  func later(of other: Hold) -> Hold {
     guard let until else { return other }
     return other.until.map { $0 > until } == true ? other : self
   }
 
   /// Returns the hold that remains after a reload. A hold for a refused password ends, because the reload may bring a
   /// new password. Any other hold stays, because a reload does not restore the API quota.
-  package func afterReload() -> Hold {
+  func afterReload() -> Hold {
     var hold = isForPassword ? Hold() : self
     hold.passwordStep = nil
     return hold
