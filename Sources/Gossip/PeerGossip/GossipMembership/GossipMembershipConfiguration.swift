@@ -12,7 +12,7 @@ struct GossipMembershipConfiguration: Sendable {
   /// The IP address that other members use; nil for the bound one. Without a port, they use the bound port.
   var advertised: HostPort?
   /// The tags of this node.
-  var tags: [String: String]
+  var tags: [String: String] = [:]
   /// The intervals and timeouts.
   var timing = GossipTiming.lan
   /// The time until a failed member is removed.
@@ -25,13 +25,4 @@ struct GossipMembershipConfiguration: Sendable {
   var label = ClusterLabel.none
   /// The start value of all random numbers, except those for encryption.
   var randomSeed: UInt64
-
-  /// Creates a configuration with the defaults for a local network.
-  init(name: String, bindAddress: IPAddress, port: UInt16, tags: [String: String] = [:], randomSeed: UInt64) {
-    self.name = name
-    self.bindAddress = bindAddress
-    self.port = port
-    self.tags = tags
-    self.randomSeed = randomSeed
-  }
 }

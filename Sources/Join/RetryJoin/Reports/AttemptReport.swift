@@ -48,12 +48,6 @@ package struct AttemptReport: Sendable, Equatable {
     package let name: String?
     /// The address that was dialed.
     package let endpoint: HostPort
-
-    /// Creates a peer.
-    init(name: String?, endpoint: HostPort) {
-      self.name = name
-      self.endpoint = endpoint
-    }
   }
 
   /// The number of the attempt, starting at 1; 0 before the first attempt.
@@ -61,13 +55,13 @@ package struct AttemptReport: Sendable, Equatable {
   /// How the attempt ended.
   var conclusion: Conclusion
   /// The entries, in the order of the list; empty for `finishedLate`.
-  package var entries: [Entry]
+  package var entries: [Entry] = []
   /// The members that were joined through seeds.
-  var peers: [Peer]
+  var peers: [Peer] = []
   /// The number of other live members.
-  var liveMembers: Int
+  var liveMembers: Int = 0
   /// The results of the seeds.
-  package var seeds: SeedCounts
+  package var seeds: SeedCounts = .init()
   /// An entry that may be missing a port, because its seeds were dialed at this node's own port without success.
   var assumedPort: AssumedPort?
   /// Whether a seed has answered, but uses a different gossip key or belongs to another cluster.
@@ -95,19 +89,5 @@ package struct AttemptReport: Sendable, Equatable {
     entries.allSatisfy { entry in
       if case .answered(let lookup) = entry.result { lookup.explanation != nil } else { false }
     }
-  }
-
-  /// Creates a report.
-  init(
-    number: Int, conclusion: Conclusion, entries: [Entry] = [], peers: [Peer] = [], liveMembers: Int = 0,
-    seeds: SeedCounts = SeedCounts(), nextAttempt: Duration? = nil
-  ) {
-    self.number = number
-    self.conclusion = conclusion
-    self.entries = entries
-    self.peers = peers
-    self.liveMembers = liveMembers
-    self.seeds = seeds
-    self.nextAttempt = nextAttempt
   }
 }

@@ -12,15 +12,6 @@ package struct JoinResponse: Codable, Sendable {
     package let joined: [[String: String]]
     /// The result in one line.
     package let result: String
-
-    /// Creates a result.
-    init(entry: String, found: Int, failed: Bool, joined: [[String: String]], result: String) {
-      self.entry = entry
-      self.found = found
-      self.failed = failed
-      self.joined = joined
-      self.result = result
-    }
   }
 
   /// The name of this node.
@@ -29,13 +20,6 @@ package struct JoinResponse: Codable, Sendable {
   package let entries: [Entry]
   /// Warnings for the operator.
   package let warnings: [String]
-
-  /// Creates a response.
-  init(node: String, entries: [Entry], warnings: [String]) {
-    self.node = node
-    self.entries = entries
-    self.warnings = warnings
-  }
 
   /// Whether this node has joined at least one member.
   package var hasJoined: Bool { entries.contains { !$0.joined.isEmpty } }

@@ -36,22 +36,6 @@ package struct JoinStatus: Codable, Sendable {
     var secondsAgo: Int?
     /// Whether the entry leads to no member: its lookup fails or finds nothing, or none of its seeds can be joined.
     var hasFailed: Bool?
-
-    /// Creates a result.
-    init(
-      entry: String, result: String, shortResult: String? = nil, found: Int? = nil, seeds: [String: Int]? = nil,
-      error: String? = nil, hasSkippedPages: Bool? = nil, secondsAgo: Int? = nil, hasFailed: Bool? = nil
-    ) {
-      self.entry = entry
-      self.result = result
-      self.shortResult = shortResult
-      self.found = found
-      self.seeds = seeds
-      self.error = error
-      self.hasSkippedPages = hasSkippedPages
-      self.secondsAgo = secondsAgo
-      self.hasFailed = hasFailed
-    }
   }
 
   /// The result of an attempt or rejoin check.
@@ -66,15 +50,6 @@ package struct JoinStatus: Codable, Sendable {
     package var details: String
     /// The result in a sentence, without causes and remedies.
     package var summary: String
-
-    /// Creates a result.
-    init(secondsAgo: Int, number: Int?, event: String, details: String, summary: String) {
-      self.secondsAgo = secondsAgo
-      self.number = number
-      self.event = event
-      self.details = details
-      self.summary = summary
-    }
   }
 
   /// The problems of one kind, as one text.
@@ -85,13 +60,6 @@ package struct JoinStatus: Codable, Sendable {
     package var message: String
     /// How long it has lasted.
     package var seconds: Int
-
-    /// Creates a problem.
-    init(kind: String, message: String, seconds: Int) {
-      self.kind = kind
-      self.message = message
-      self.seconds = seconds
-    }
   }
 
   /// The name of this node.
@@ -103,13 +71,13 @@ package struct JoinStatus: Codable, Sendable {
   /// The number of the current or last attempt, from 1; 0 before the first.
   package var attempt: Int
   /// Whether the agent has given up joining.
-  package var gaveUp: Bool
+  package var gaveUp: Bool = false
   /// The number of live members other than this node.
   package var peers: Int
   /// The last result of every entry.
   package var entries: [Entry]
   /// The outcomes of the seeds of the last attempt, grouped by cause; empty if there were none.
-  package var seeds: String
+  package var seeds: String = ""
   /// The suggested remedy for the last attempt; nil if none is needed, or if the results contain it.
   package var hint: String?
   /// The reason why the members cannot be listed, with the remedy; nil if they can. With it, `peers` is the last known
@@ -118,40 +86,17 @@ package struct JoinStatus: Codable, Sendable {
   /// The reason why other members cannot reach this node; nil if no problem is known.
   var addressError: String?
   /// The attempts and rejoin checks of the last hour, the newest first, at most 120.
-  package var attempts: [Attempt]
+  package var attempts: [Attempt] = []
   /// The current problems, the most severe first. They do not change `isReady`.
-  var problems: [Problem]
+  var problems: [Problem] = []
   /// The votes of Dkron, Consul or Nomad; empty in other clusters.
-  package var votes: [VoteStatus]
+  package var votes: [VoteStatus] = []
   /// The problems, the pending findings and the notes.
   package var diagnosis: Diagnosis
   /// Whether gossip is encrypted; nil if that is unknown.
   package var encrypted: Bool?
   /// The number of members that this node remembers from its last run; 0 once it has met a member in this one.
   package var formerPeers: Int?
-
-  /// Creates a status.
-  init(
-    node: String, membership: String, phase: Phase, attempt: Int, gaveUp: Bool = false, peers: Int, entries: [Entry],
-    seeds: String = "", hint: String? = nil, membershipError: String? = nil, addressError: String? = nil,
-    attempts: [Attempt] = [], problems: [Problem] = [], votes: [VoteStatus] = [], diagnosis: Diagnosis
-  ) {
-    self.node = node
-    self.membership = membership
-    self.phase = phase
-    self.attempt = attempt
-    self.gaveUp = gaveUp
-    self.peers = peers
-    self.entries = entries
-    self.seeds = seeds
-    self.hint = hint
-    self.membershipError = membershipError
-    self.addressError = addressError
-    self.attempts = attempts
-    self.problems = problems
-    self.votes = votes
-    self.diagnosis = diagnosis
-  }
 
   /// Whether this node can be reached, and has joined or does not have to join.
   package var isReady: Bool {

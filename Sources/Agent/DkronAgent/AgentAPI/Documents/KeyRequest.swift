@@ -57,14 +57,7 @@ package struct KeyResponse: Codable, Sendable {
   /// The answers of the live members, sorted by name.
   package let members: [Member]
   /// The next step; nil if there is none, or if a member has not carried out the request.
-  package let hint: String?
+  package var hint: String?
   /// Warnings for the operator.
-  package let warnings: [String]
-
-  /// Creates a response.
-  init(members: [Member], hint: String? = nil, warnings: [String] = []) {
-    self.members = members
-    self.hint = hint
-    self.warnings = warnings
-  }
+  package var warnings: [String] = []
 }

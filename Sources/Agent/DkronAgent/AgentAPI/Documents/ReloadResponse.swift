@@ -22,10 +22,4 @@ package struct ReloadResponse: Codable, Sendable {
     case restartRequired = "restart_required"
     case file, errors, warnings, changed, overridden
   }
-
-  /// Creates a response with empty lists.
-  init(isAccepted: Bool, file: String?) {
-    self.isAccepted = isAccepted
-    self.file = file
-  }
 }

@@ -7,12 +7,6 @@ package struct VoteStatus: Codable, Sendable, Equatable {
     var address: String
     /// Whether gossip lists it as a live server.
     var alive: Bool
-
-    init(name: String, address: String, alive: Bool) {
-      self.name = name
-      self.address = address
-      self.alive = alive
-    }
   }
 
   /// `Dkron`, `Consul` or `Nomad`.
@@ -28,13 +22,4 @@ package struct VoteStatus: Codable, Sendable, Equatable {
   var voters: [Voter]
   /// All of this in one line.
   package var summary: String
-
-  init(product: String, region: String, checked: Bool, leaders: [String], voters: [Voter], summary: String) {
-    self.product = product
-    self.region = region
-    self.checked = checked
-    self.leaders = leaders
-    self.voters = voters
-    self.summary = summary
-  }
 }

@@ -37,15 +37,9 @@ package struct StreamRequest: Sendable {
     /// Without keys, nothing is encrypted.
     let ring: KeyRing?
     /// Whether the request is not encrypted, although there are keys.
-    var sendsPlain: Bool
+    var sendsPlain: Bool = false
     /// Whether the answer may be unencrypted, although there are keys.
-    var acceptsPlain: Bool
-
-    init(ring: KeyRing?, sendsPlain: Bool = false, acceptsPlain: Bool = false) {
-      self.ring = ring
-      self.sendsPlain = sendsPlain
-      self.acceptsPlain = acceptsPlain
-    }
+    var acceptsPlain: Bool = false
   }
 
   /// The message with which a node answers, and whether it was encrypted.
