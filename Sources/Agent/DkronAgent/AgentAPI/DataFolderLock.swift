@@ -1,5 +1,5 @@
 internal import Glibc
-package import Logging
+internal import Logging
 
 /// Reserves a data folder for one agent. Two agents would overwrite each other's socket, keys and peers.
 ///

@@ -1,5 +1,5 @@
 internal import JoinDrivers
-package import JoinMembership
+internal import JoinMembership
 internal import JoinPrimitives
 internal import NIOCore
 internal import NIOHTTP1

@@ -1,5 +1,5 @@
 package import AgentConfiguration
-package import Logging
+internal import Logging
 internal import Synchronization
 
 /// The minimum level of log lines. All loggers share it, so that a reload can change it.

@@ -4,9 +4,9 @@ internal import Hummingbird
 internal import HummingbirdCore
 internal import JoinDiscovery
 internal import JoinMembership
-package import JoinPrimitives
+internal import JoinPrimitives
 internal import LocalSystem
-package import Logging
+internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix

@@ -1,6 +1,6 @@
-package import JoinDiscovery
+import JoinDiscovery
 import JoinPrimitives
-package import LocalSystem
+import LocalSystem
 
 /// Chooses the proxy for a URL by the same rules as Go's net/http, except that connections to metadata services and
 /// link-local addresses are direct.

@@ -1,6 +1,6 @@
 import FoundationEssentials
-package import JoinDiscovery
-package import JoinPrimitives
+import JoinDiscovery
+import JoinPrimitives
 
 /// A proxy server.
 struct ProxyServer: Sendable, Hashable {

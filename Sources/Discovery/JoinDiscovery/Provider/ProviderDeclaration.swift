@@ -1,4 +1,4 @@
-package import JoinPrimitives
+import JoinPrimitives
 
 /// The name, options and rules of a provider. Entries are validated against it before the provider runs.
 public struct ProviderDeclaration: Sendable {

@@ -1,8 +1,8 @@
 package import GossipCore
-package import JoinDrivers
+internal import JoinDrivers
 package import JoinMembership
 package import JoinPrimitives
-package import Logging
+internal import Logging
 internal import Synchronization
 
 /// A node of the cluster that implements the protocols of memberlist and Serf.

@@ -1,5 +1,5 @@
-package import GossipCore
-package import JoinPrimitives
+import GossipCore
+import JoinPrimitives
 
 /// The configuration of a gossip node and its sockets.
 struct GossipMembershipConfiguration: Sendable {

@@ -1,6 +1,6 @@
 internal import GossipCore
 internal import JoinMembership
-package import LocalSystem
+internal import LocalSystem
 
 /// The address and the secrets of the program that a sidecar joins.
 package struct SidecarConfiguration: Sendable {

@@ -3,7 +3,7 @@ package import JoinDrivers
 package import JoinMembership
 package import JoinPrimitives
 internal import LocalSystem
-package import Logging
+internal import Logging
 internal import Synchronization
 
 /// Joins another program that is built on memberlist to its cluster, without being a member itself.

@@ -2,7 +2,7 @@ import JoinCryptography
 package import JoinDiscovery
 package import JoinMembership
 package import JoinPrimitives
-package import LocalSystem
+import LocalSystem
 
 /// The retry loop's description of an entry: its identity, its kind, and a label to display.
 package struct LoopEntry: Sendable, Hashable {

@@ -1,4 +1,4 @@
-package import JoinPrimitives
+import JoinPrimitives
 
 /// Computes the waits between attempts.
 ///

@@ -1,5 +1,5 @@
-package import JoinDiscovery
-package import JoinPrimitives
+import JoinDiscovery
+import JoinPrimitives
 
 /// A pause in the lookups of an entry, after an error that more requests would make worse.
 ///
