@@ -1,10 +1,10 @@
-import JoinDiscovery
 import JoinPrimitives
 import JoinTestKit
 import LocalSystem
 import YAMLTree
 
 @testable import AgentConfiguration
+@testable import JoinDiscovery
 @testable import JoinProviders
 
 /// Tests the parsers for entries, templates and files that operators write.

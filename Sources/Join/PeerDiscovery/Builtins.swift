@@ -21,7 +21,6 @@ import Logging
     func closeConnections() async { await client.shutdown() }
   }
 #else
-  import DNSProviders
   import LocalSystem
 
   /// The providers that `Discovery` brings with it without the trait `Clouds`. There is no HTTP client then.

@@ -8,7 +8,7 @@ package struct ProviderRegistry: Sendable {
   package let needingTrait: Set<String>
 
   /// How a developer gets those providers.
-  static let traitRemedy: String = "add \"Clouds\" to the traits of the dependency on dkron in Package.swift"
+  package static let traitRemedy: String = "add \"Clouds\" to the traits of the dependency on dkron in Package.swift"
 
   /// Creates a registry. Two providers with the same name are a programming error.
   package init(_ providers: [any DiscoveryProvider.Type], needingTrait: Set<String> = []) {
