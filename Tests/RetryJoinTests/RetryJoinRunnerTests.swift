@@ -176,6 +176,18 @@ struct RetryJoinRunnerTests {
     }
   }
 
+  @Test("After a reload, a join belongs to the new first attempt, and not to the one that has failed")
+  func reloadsAfterFailure() async throws {
+    let driver = fixture.membership()
+    driver.set(seed.endpoint, to: .result(.joined(name: "n2")))
+    let service = fixture.service([ScriptedSource("old", .fails(.unreachable))], driver)
+    try await fixture.run(service) { [log] in
+      try await log.waitForEntry(containing: "join failed details=attempt=1 ")
+      service.reload([ScriptedSource("new", .seeds([.host(2)]))])
+      try await log.waitForEntry(containing: "joined details=attempt=1 elapsed=10ms ")
+    }
+  }
+
   @Test("A reload before the start replaces the entries")
   func reloadsBeforeStart() async throws {
     let driver = fixture.membership()

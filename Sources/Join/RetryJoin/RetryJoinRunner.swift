@@ -179,6 +179,7 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
       runningJoin = nil
     }
     for action in actions { perform(action) }
+    if case .attempting = machine.withLock({ $0.loop.phase }) { log.noteRunningAttempt() }
     setTimer(to: nextTimer)
     if !pageWaiters.isEmpty, machine.withLock({ $0.pageDemand }) != .undecided {
       for waiter in exchange(&pageWaiters, with: []) { waiter.finish() }

@@ -16,6 +16,9 @@ struct AttemptLog {
     self.logger = logger
   }
 
+  /// Records that an attempt is running. After a reload, it may have the number of one that has ended.
+  mutating func noteRunningAttempt() { endedAttempt = nil }
+
   /// Logs a report. `earlierTime` is how long the node had tried to join before the reported attempt began.
   mutating func write(_ report: AttemptReport, afterTrying earlierTime: Duration = .zero) {
     var report = report

@@ -126,6 +126,7 @@ struct APIPage {
       - The results of the entries and seeds, and the hint, follow the fields in words.
       - `elapsed` and `next_attempt` are durations with a unit, such as `2.1s`.
       - `attempt` is omitted if it is 0, and `late=true` stands for the result `finished_late`.
+      - `after_attempt` replaces `attempt` if the node joins between two attempts, for example because a seed has come up.
       - `peers` lists members as `name@address`. In a rejoin check, this field is called `joined`.
       - `live_members` appears only in place of `peers`, if the node has members without having joined a seed itself.
       """

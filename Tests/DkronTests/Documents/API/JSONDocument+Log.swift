@@ -35,7 +35,11 @@ extension JSONDocument {
           + "less often."
       ),
       ("next_attempt_ms", "number", "The time until the next attempt."),
-      ("elapsed_ms", "number", "The time from the start of the attempt to the join."),
+      (
+        "elapsed_ms", "number",
+        "The time that the node has needed to join, over all attempts. It counts from the start, a reload, or the loss "
+          + "of all members."
+      ),
       ("live_members", "number", "The number of other live members after the join."),
       ("peers", "array of objects", "The members that this node joined."),
       ("peers[].name", "string", "It is empty if the name is unknown."),

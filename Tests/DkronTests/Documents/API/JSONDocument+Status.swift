@@ -103,7 +103,7 @@ extension JSONDocument {
         "attempts[].number": "The number of the attempt. A rejoin check has none.",
         "attempts[].secondsAgo": "The time since it ended.",
         "attempts[].event": "The event in the log, such as `join failed`.",
-        "attempts[].details": "The rest of that log line.",
+        "attempts[].details": "The rest of that log line. Here, `elapsed` counts only from the start of this attempt.",
         "attempts[].summary": "The result in one sentence.",
         "problems": "The problems of the diagnosis, one for each kind, the most severe first.",
         "problems[].kind": "The `kind` of [a finding](#a-finding).",
