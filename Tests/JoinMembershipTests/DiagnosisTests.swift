@@ -40,6 +40,17 @@ struct DiagnosisTests {
     }
   }
 
+  @Test("Two seeds with the same name stay in one finding, whose summary fits both")
+  func namesakes() {
+    let findings = ["a", "b"].map { seed in
+      let detail = Finding.Detail(seed, cause: "", about: [.member("n1")])
+      return Finding(.otherCluster, "the obstacle of \(seed)", details: [detail], subject: .nodes)
+    }
+    let problems = Diagnosis(findings, calmHeadline: "").problems
+    #expect(problems.map { $0.details.map(\.subject) } == [["a", "b"]])
+    #expect(problems.map(\.summary) == ["an entry finds another cluster"])
+  }
+
   @Test("A merged finding has the worse severity, and one detail for each node")
   func merge() {
     let details = [("a", "first"), ("a", "second"), ("b", "third")].map { Finding.Detail($0, cause: $1) }

@@ -50,7 +50,7 @@ struct Mistakes {
     }
     let target = list ?? append(finding)
     var rest = finding
-    rest.details = zip(finding.details, ofDetails).filter { $1 == nil }.map(\.0)
+    rest.details = zip(finding.details, ofDetails).filter { $1 == nil || $1?.index == target.index }.map(\.0)
     findings[target.index].unite(with: finding)
     findings[target.index].details += rest.details.filter { listed[target.index]?.contains($0.subject) != true }
     listed[target.index, default: []].formUnion(rest.details.map(\.subject))
@@ -90,11 +90,13 @@ extension Finding {
   /// Merges a finding of the same kind into this one, except for its details.
   fileprivate mutating func unite(with other: Finding) {
     worsen(to: other.severity)
+    let hasSeveralObstacles = kind == .otherCluster && summary != other.summary
     // Prefer the running agent's words. Unlike a test, the agent knows the past, such as that an address has worked.
     if seconds == nil, other.seconds != nil {
       summary = other.summary
       if details.isEmpty || subject == other.subject { remedy = other.remedy }
     }
+    if hasSeveralObstacles { summary = "an entry finds another cluster" }
     seconds = [seconds, other.seconds].compactMap(\.self).max()
   }
 
