@@ -25,7 +25,11 @@ extension AccessKeyCredentials {
   /// Errors quote only the error code and message of the response, because the rest may contain a secret. Their
   /// remedies fit only a metadata service, so a caller that runs a program throws its own error instead.
   package init(json: [UInt8], returnedBy service: String, origin: String, provider: String) throws(DiscoveryError) {
-    guard let response = try? JSONValue(json), case .object = response else {
+    // Without these optional fields, the key would be sent without its token, or be kept forever.
+    let optionalKeys = ["Token", "SessionToken", "SecurityToken", "Expiration"]
+    guard let response = try? JSONValue(json), case .object = response,
+      optionalKeys.allSatisfy({ response.string($0) != nil || (response[$0] ?? .null).compactText == "null" })
+    else {
       throw DiscoveryError(
         unexpectedResponse: "cannot read the access key from \(service): the response is not valid JSON", in: provider)
     }

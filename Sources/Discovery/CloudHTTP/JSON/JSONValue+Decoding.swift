@@ -87,10 +87,10 @@ extension JSONValue {
   /// The elements of an array; empty for any other value.
   package var elements: [JSONValue] { if case .array(let elements) = self { elements } else { [] } }
 
-  /// Returns the string to which some keys lead; nil if there is none, or another type of value.
+  /// Returns the string to which some keys lead; nil if there is none, if it is invalid, or for another type.
   package func string(_ keys: String...) -> String? {
     let value: JSONValue? = keys.reduce(Optional(self)) { $0?[$1] }
-    return if case .string(let text)? = value { text } else { nil }
+    return if case .string(let text)? = value, text != "\u{FFFD}" { text } else { nil }
   }
 
   /// The value as the body of a request.

@@ -39,7 +39,8 @@ struct GoogleCredentialsFile {
         throw error("has no valid source_credentials", remedy: "create it again with gcloud")
       }
       let field = "service_account_impersonation_url"
-      let delegates = (fields["delegates"]?.elements ?? []).compactMap(\.text)
+      let list = try value("delegates") { json -> [JSONValue]? in if case .array(let all) = json { all } else { nil } }
+      let delegates = (list ?? []).compactMap(\.text)
       return .impersonation(
         Impersonation(url: try required(try url(field), field), delegates: delegates), source: try source.identity())
     case let type?:
@@ -120,7 +121,8 @@ struct GoogleCredentialsFile {
     }
     if let program = try part("executable") { return .program(try program.subjectTokenProgram()) }
     if let file = try text("file") { return .file(file) }
-    let headers = Dictionary((fields["headers"]?.fields ?? []).map { ($0.key, $0.value.text) }) { first, _ in first }
+    let pairs = try part("headers")?.fields.fields ?? []
+    let headers = Dictionary(pairs.map { ($0.key, $0.value.text) }) { first, _ in first }
     if let url = try url("url") { return .url(url, headers: headers.compactMapValues(\.self)) }
     throw error(
       "has a credential_source without file, url, executable or environment_id",

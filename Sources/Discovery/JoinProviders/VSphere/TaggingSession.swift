@@ -83,11 +83,16 @@ struct TaggingSession: Sendable {
   private func id(named name: String, in ids: [String], path: String) async throws(DiscoveryError) -> String? {
     for start in stride(from: 0, to: ids.count, by: Self.concurrentRequests) {
       let batch = ids[start..<min(start + Self.concurrentRequests, ids.count)]
-      let (matches, failures) = try await batch.concurrentMap { id throws(DiscoveryError) -> String? in
-        try await self.name(at: "\(path)/\(pathComponent(id))") == name ? id : nil
+      // A match counts even if the request for another item has failed, so errors stay values here.
+      let (results, _) = try await batch.concurrentMap { id throws(DiscoveryError) -> Result<String?, DiscoveryError> in
+        do throws(DiscoveryError) {
+          return .success(try await self.name(at: "\(path)/\(pathComponent(id))") == name ? id : nil)
+        } catch {
+          return .failure(error)
+        }
       }
-      if let id = matches.compactMap(\.self).first { return id }
-      if let failure = failures.first { throw failure }
+      if let id = results.lazy.compactMap({ try? $0.get() }).first { return id }
+      for case .failure(let error) in results { throw error }
     }
     return nil
   }
