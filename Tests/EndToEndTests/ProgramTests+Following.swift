@@ -64,9 +64,8 @@ extension ProgramTests {
       }
     }
 
-    /// Cuts the old server off, lets the entry find the new one, and waits until the worker has refused that.
+    /// Lets the entry find the new server once the old one has failed, and waits until the worker has refused that.
     private func failOver(_ site: Site) async throws {
-      try await site.cutOffOldServer()
       try await eventually("the failure", within: Program.convergence) {
         try await site.program.ask("members").output.contains(/\nold .* failed/)
       }
@@ -81,6 +80,7 @@ extension ProgramTests {
     @Test("A failover and its end leave the clusters apart", arguments: ["sidecar", "gossip"])
     func failover(membership: String) async throws {
       try await withSite(membership) { site in
+        try await site.cutOffOldServer()
         try await failOver(site)
         try site.publish(site.old)
         try await site.network.heal()
@@ -90,21 +90,22 @@ extension ProgramTests {
       }
     }
 
-    @Test("The command of the finding moves the worker", arguments: ["sidecar", "gossip"])
+    @Test(
+      "A refused connection does not move the worker, but the command of the finding does",
+      arguments: ["sidecar", "gossip"])
     func command(membership: String) async throws {
       try await withSite(membership) { site in
+        site.oldProcess.send(SIGKILL)
         try await failOver(site)
         #expect(try await site.program.ask("join", "\(site.new.seed.endpoint)").status == .code(0))
         try await site.expectMove()
       }
     }
 
-    @Test(
-      "It follows if the old server refuses connections, or with the option", arguments: ["sidecar", "gossip"],
-      [false, true])
-    func follows(membership: String, hasOption: Bool) async throws {
-      try await withSite(membership, hasOption ? ["--follow-without-evidence"] : []) { site in
-        if hasOption { try await site.cutOffOldServer() } else { site.oldProcess.send(SIGKILL) }
+    @Test("With the option, it needs no evidence", arguments: ["sidecar", "gossip"])
+    func follows(membership: String) async throws {
+      try await withSite(membership, ["--follow-without-evidence"]) { site in
+        try await site.cutOffOldServer()
         try await eventually("the failure", within: Program.convergence) {
           try await site.program.ask("members").output.contains(/\nold .* failed/)
         }

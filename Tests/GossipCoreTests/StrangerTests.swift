@@ -12,7 +12,7 @@ struct StrangerTests {
   /// The names to which no node answers.
   private var silent: Set<String> = []
   /// What happens to a ping for such a name, and then to a ping for any name.
-  private var failures: [StreamEvent] = [.failed(.refused)]
+  private var failures: [StreamEvent] = [.closed, .message(.ack(Ack(sequence: 0)))]
 
   private func cluster(_ hosts: ClosedRange<UInt8>, tags: [String: String] = tags) throws -> PushPull {
     let nodes = try hosts.map { host in
@@ -89,9 +89,9 @@ struct StrangerTests {
   }
 
   @Test(
-    "New servers are followed, and the old ones marked as left, only if a port refuses or another node answers",
+    "New servers are followed, and the old ones marked as left, only if another node answers",
     arguments: [
-      ([.failed(.refused)], true), ([.closed, .message(.ack(Ack(sequence: 0)))], true), ([.failed(.timedOut)], false),
+      ([.failed(.refused)], false), ([.closed, .message(.ack(Ack(sequence: 0)))], true), ([.failed(.timedOut)], false),
       ([.failed(.failed(reason: "no route to the host"))], false), ([.closed, .closed], false),
     ] as [([StreamEvent], Bool)])
   mutating func evidence(failures: [StreamEvent], follows: Bool) throws {

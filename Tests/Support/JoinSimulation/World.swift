@@ -97,9 +97,9 @@ final class World {
   }
 
   func ping(_ node: KnownNode, from host: Host) -> (result: PingResult, time: Duration) {
-    let (other, failure, time) = connect(from: host, to: node.endpoint)
-    if other?.name == node.name { return (.answered, time) }
-    return (failure == .refused ? .stopped : .silent, time)
+    let (other, _, time) = connect(from: host, to: node.endpoint)
+    guard let other else { return (.silent, time) }
+    return (other.name == node.name ? .answered : .stopped, time)
   }
 
   /// Returns the names of all servers that have had the data of the same election as one of these.

@@ -94,8 +94,7 @@ extension GossipNode {
     switch stream.purpose {
     case .joinRead(let id), .joinAnnounce(let id): finishJoin(id, result)
     case .joinNameCheck(let id): endNameCheck(of: id, isAnswered: false)
-    case .joinPing(let id, let node), .joinGreeting(let id, let node):
-      endPing(of: node, for: id, with: result == .refused ? .stopped : .silent)
+    case .joinPing(let id, let node), .joinGreeting(let id, let node): endPing(of: node, for: id, with: .silent)
     case .joinRecheck(let id):
       if joins[id] != nil { timers.schedule(.joinRecheck(id), at: now + configuration.timing.gossipInterval) }
     case .probe, .reconnect, .pushPull, .nameRelease: break

@@ -79,7 +79,7 @@ struct MemberlistClient: Sendable {
       _ = try await greet(PeerAddress(node))
       return .stopped
     } catch {
-      return error as? StreamRequest.Failure == .refused ? .stopped : .silent
+      return .silent
     }
   }
 

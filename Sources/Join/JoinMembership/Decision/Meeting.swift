@@ -16,9 +16,9 @@ package struct RollCall: Error, Sendable {
 /// The result of pinging a node by name.
 package enum PingResult: Sendable {
   case answered
-  /// The node's gossip port refuses connections, or a node with another name answers there.
+  /// A node with another name answers at the node's address.
   case stopped
-  /// Any other failure. The node may still run, for example behind a broken network.
+  /// Any failure, including a refused connection. The node may be restarting, or run behind a firewall.
   case silent
 }
 
