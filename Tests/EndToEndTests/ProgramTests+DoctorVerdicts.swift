@@ -68,7 +68,7 @@ extension ProgramTests {
     @Test("Versions that cannot exchange jobs", arguments: ["3.2.1", "4.1.2"])
     func versions(worker: String) async throws {
       try await NetworkNamespaces.with("server", "me") { network in
-        let server = try Self.dkron(on: network["server"], "-tag=version=4.1.2", "-tag=server=true")
+        let server = try Self.dkron(on: network["server"], "-tag=version=4.2.1", "-tag=server=true")
         let me = try Self.dkron(on: network["me"], "-tag=version=\(worker)", "-join=\(server.seed.endpoint)")
         try await server.run { _ in
           try await me.run { _ in

@@ -51,10 +51,13 @@ struct ChangeTests {
     }
   }
 
-  @Test("An unknown leader is not a missing one in the metrics")
-  mutating func unknownLeader() {
+  @Test("An unknown leader is not a missing one, even if a server is down", arguments: [false, true])
+  mutating func unknownLeader(isServerDown: Bool) {
     scene.useDkron3(listensEverywhere: true)
-    scene.pass(seconds: 60)
+    if isServerDown { scene.cluster.set("s3") { $0.status = .failed } }
+    scene.pass(seconds: 120)
+    let kinds = Set(scene.status.diagnosis.findings.map(\.kind))
+    #expect(kinds == (isServerDown ? [.deadVoter, .leaderUnknown] : [.leaderUnknown]))
     let names = VoteMetrics.families(of: scene.status.votes, node: "s1").map(\.name)
     #expect(names == ["dkron_votes_checked", "dkron_votes"])
     #expect(!ForceLeave.keepsVote(nil, in: scene.status))

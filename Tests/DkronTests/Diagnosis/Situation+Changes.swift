@@ -18,6 +18,13 @@ extension Situation {
       $0.cluster.set("w1") { $0.version = "4.0.9" }
     },
     Situation(
+      "a worker is forgotten in an upgrade to a recent version", is: (.pending, .mixedVersions), says: ["5.0.0"]
+    ) {
+      $0.cluster.set("s1", "s2") { $0.version = "4.2.1" }
+      $0.cluster.set("s3", "w2") { $0.version = "5.0.0" }
+      $0.cluster.set("w1") { $0.version = "3.2.1" }
+    },
+    Situation(
       "all servers of Dkron 3 return at new addresses", is: (.problem, .noLeader),
       says: ["s2: it is at 10.0.0.2:6868, but Dkron 3 dials its old address 10.0.0.22:6868", "peers.json"],
       never: ["RPC port", "0.0.0.0 "]
@@ -34,8 +41,8 @@ extension Situation {
     },
     Situation(
       "a server of Dkron 3 crashes, and the leader listens at 0.0.0.0", entries: ["10.0.0.2"],
-      is: (.problem, .noLeader), says: ["s3", "unless one leads without a mark", "/v1/isleader"],
-      never: ["has no leader", "no leader is elected"]
+      is: (.problem, .deadVoter), says: ["s3", "do not show whether", "/v1/isleader"],
+      never: ["no leader", "no job runs"]
     ) { scene in
       scene.useDkron3(listensEverywhere: true)
       scene.later(.failed, "s3")
@@ -117,12 +124,12 @@ extension Situation {
     },
     Situation("versions of which nothing is known", never: ["versions"]) { scene in
       scene.useDkron3()
-      for (name, version) in ["s2": "4.1.3", "s3": "4.0.9-rc1", "w1": "", "w2": "4.1"] {
+      for (name, version) in ["s2": "devel", "s3": "4.0.9-rc1", "w1": "", "w2": "4.1"] {
         scene.cluster.set(name) { $0.version = version }
       }
     },
-    Situation("only workers differ, and the servers may accept both", never: ["versions"]) { scene in
-      scene.cluster.set("s1", "s2", "s3") { $0.version = "4.2.1" }
+    Situation("only workers differ, and the servers' version is unknown", never: ["versions"]) { scene in
+      scene.cluster.set("s1", "s2", "s3") { $0.version = "devel" }
       scene.cluster.set("w1") { $0.version = "3.2.1" }
     },
     Situation("another region has another version", never: ["versions"]) { scene in

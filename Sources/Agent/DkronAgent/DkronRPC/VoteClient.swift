@@ -9,7 +9,7 @@ internal import NIOHTTP2
 struct VoteClient: Sendable {
   /// The maximum number of servers to ask in each group.
   private static let serverLimit: Int = 16
-  /// The names of the service in Dkron 4.1, and in earlier versions.
+  /// The names of the service in Dkron 4.0.9 and later, and in earlier versions.
   private static let services: [String] = ["types.v1.Dkron", "types.Dkron"]
   /// The maximum number of bytes to read from a connection. Each server listed in an answer takes about 60 bytes.
   private static let sizeLimit: Int = 64 << 10

@@ -42,7 +42,7 @@ extension SidecarMembership {
 
 extension ProgramState {
   /// Returns a finding if the program listens on one port of this machine, but advertises a different port at which it
-  /// does not answer. Dkron 4.0.9 to 4.1.2 advertise the wrong port if a port is set only in `bind-addr`.
+  /// does not answer. Dkron 4.0.9 and later advertise the wrong port if a port is set only in `bind-addr`.
   func wrongPort() async -> Finding? {
     guard record.address.port != address.port else { return nil }
     let own = await BlockingExecutor.run { NetworkInterface.all() }.flatMap(\.assignedAddresses).map(\.ip)

@@ -1,20 +1,17 @@
-/// A version of Dkron whose behavior is known.
+/// The version of a release of Dkron.
 struct DkronVersion: Comparable, CustomStringConvertible {
-  private static let known: ClosedRange<DkronVersion> = DkronVersion([3, 0, 0])...DkronVersion([4, 1, 2])
-
   private let numbers: [UInt16]
 
   private init(_ numbers: [UInt16]) {
     self.numbers = numbers
   }
 
-  /// Reads the member's `version` tag. Returns nil if the tag is missing, or if the version is not a known one, such as
-  /// a later release or a beta.
+  /// Reads the member's `version` tag. Returns nil unless it has three numbers, as that of a release does.
   init?(of member: Member) {
     guard member.isDkron, let text = member.tags["version"]?.trimmingPrefix("v") else { return nil }
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     numbers = parts.compactMap { UInt16($0) }
-    guard parts.count == 3, numbers.count == 3, Self.known.contains(self) else { return nil }
+    guard parts.count == 3, numbers.count == 3 else { return nil }
   }
 
   /// Whether this is Dkron 3, whose Raft does not learn the addresses of the servers from gossip.

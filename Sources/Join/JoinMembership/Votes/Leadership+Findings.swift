@@ -19,7 +19,7 @@ extension Leadership {
   /// Returns the faults of the group, the worst first. If there are no faults, returns remarks that may be harmless.
   package func findings(_ local: LocalFacts) -> [Finding] {
     let faults = faults(local)
-    return (faults.isEmpty ? remarks : faults).map { finding in
+    return ((faults.isEmpty ? remarks : faults) + (isLeaderUnknown ? [unknownLeader] : [])).map { finding in
       var finding = finding
       finding.subject = finding.subject ?? .servers(servers.id)
       return finding
@@ -56,13 +56,6 @@ extension Leadership {
           remedy: "a leader corrects that within a minute; if this stays, open the RPC port between the servers",
           severity: .pending))
     }
-    if isLeaderUnknown {
-      remarks.append(
-        Finding(
-          .leaderUnknown,
-          "the answers do not show whether \(servers.id) has a leader, since Dkron 3 marks none that listens at 0.0.0.0",
-          remedy: "ask each server for /v1/isleader", severity: .note))
-    }
     if let fault = servers.bootstrapFault {
       remarks.append(
         Finding(
@@ -87,6 +80,13 @@ extension Leadership {
           severity: .note))
     }
     return remarks
+  }
+
+  private var unknownLeader: Finding {
+    Finding(
+      .leaderUnknown,
+      "the answers do not show whether \(servers.id) has a leader, since Dkron 3 marks none that listens at 0.0.0.0",
+      remedy: "ask each server for /v1/isleader", severity: .note)
   }
 
   private func changingLeader(_ names: [String]) -> Finding {

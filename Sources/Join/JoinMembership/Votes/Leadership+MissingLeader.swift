@@ -38,22 +38,8 @@ extension Leadership {
   /// The summary for a missing leader. It is definite only if all voters have answered. A silent voter may be leading
   /// on the other side of a partition, or at a new address where no server marks it as the leader.
   private var leaderlessState: String {
-    let doubt = "this node finds no leader of \(servers.id); no job runs, unless"
-    if mayHideLeader { return "\(doubt) one leads without a mark, as Dkron 3 does if it listens at 0.0.0.0" }
     if silentServers.isEmpty, deadVoters.isEmpty { return "\(servers.id) has no leader, so no job runs" }
-    return "\(doubt) a server leads that it cannot reach"
-  }
-
-  /// Whether there may be a leader that no list of voters marks. This is possible if most voters are alive and at least
-  /// one of them runs Dkron 3.
-  private var mayHideLeader: Bool { !dkron3Voters.isEmpty && voters.count > 1 && !lacksVoters && !dialsOldAddresses }
-
-  /// Whether so many Dkron 3 servers have changed their address that no election can succeed. Dkron 3 cannot reach a
-  /// server at a new address. So a candidate gets only its own vote and the votes of servers that kept their address.
-  private var dialsOldAddresses: Bool {
-    let liveCount = voters.count - deadVoters.count
-    let bestResult = liveCount - movedVoters.count + 1
-    return dkron3Voters.count == liveCount && !movedVoters.isEmpty && bestResult * 2 <= voters.count
+    return "this node finds no leader of \(servers.id); no job runs, unless a server leads that it cannot reach"
   }
 
   /// The explanation for a missing leader if servers seem to have restarted under new names; otherwise nil.
@@ -95,12 +81,6 @@ extension Leadership {
       return (
         details(of: voters.map(\.name), "it is the only voter, but has stopped leading"),
         "see its log, and check the free space of its data-dir"
-      )
-    }
-    if mayHideLeader {
-      return (
-        details(of: deadVoters.map(\.name), "it has a vote, but is not a live server", about: subjects(ofLost:)),
-        "ask each server for /v1/isleader; if none leads, open the RPC port between them, and see their logs"
       )
     }
     if !voters.isEmpty {

@@ -112,18 +112,26 @@ package struct Leadership: Sendable, Equatable {
 
   /// Whether the answers cannot show if there is a leader.
   ///
-  /// Dkron 3 does not mark a leader that listens at 0.0.0.0. So a healthy cluster may return lists without a leader, in
-  /// which all voters agree, are alive and have their current addresses.
+  /// Dkron 3 does not mark a leader that listens at 0.0.0.0. So a missing mark proves nothing, as long as enough voters
+  /// answer to elect a leader.
   package var isLeaderUnknown: Bool {
-    leaders.isEmpty && !requiresMark && !dkron3Voters.isEmpty && deadVoters.isEmpty && movedVoters.isEmpty
-      && voters.allSatisfy { (try? answers[$0.name]?.get()).map(Set.init) == Set(voters) }
+    leaders.isEmpty && !requiresMark && !dkron3Voters.isEmpty && !dialsOldAddresses
+      && voters.count { voterNames(listedBy: $0.name) != nil } * 2 > voters.count
+  }
+
+  /// Whether so many Dkron 3 servers have changed their address that no election can succeed. Dkron 3 cannot reach a
+  /// server at a new address. So a candidate gets only its own vote and the votes of servers that kept their address.
+  var dialsOldAddresses: Bool {
+    let liveCount = voters.count - deadVoters.count
+    let bestResult = liveCount - movedVoters.count + 1
+    return dkron3Voters.count == liveCount && !movedVoters.isEmpty && bestResult * 2 <= voters.count
   }
 
   /// Whether the servers report no leader, or several leaders. This also happens briefly during a normal election.
   package var lacksSingleLeader: Bool { isChecked && leaders.count != 1 && !isLeaderUnknown }
 
   /// The live voters that run Dkron 3.
-  var dkron3Voters: [Member] {
+  private var dkron3Voters: [Member] {
     servers.live.filter { server in
       voters.contains { $0.name == server.name } && DkronVersion(of: server)?.isVersion3 == true
     }
