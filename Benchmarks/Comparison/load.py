@@ -54,7 +54,7 @@ def asking_workers(settings: Settings) -> int:
     variables = {**WITHOUT_REJOIN_CHECKS, "DKRON_SIDECAR_REMOVE_DEAD_SERVERS": "5s"}
     with Agents(settings, Sidecar(settings), variables) as agents:
         dead, _ = start_seed(agents, servers[0], dkron_node(servers[0], is_server=True))
-        others = servers[1:] + workers
+        others = servers[1:-1] + workers
         nodes = [agents.start(host, [dead.address], program=dkron_node(host, host in servers)) for host in others]
         agents.expect_all(nodes, "seen all", 90, lambda node: len(node.members) == len(nodes))
         sidecars = [agents.start(host, [lookups.entry(host)]) for host in others]
@@ -63,11 +63,12 @@ def asking_workers(settings: Settings) -> int:
 
         before = len(lookups.callers())
         agents.kill(dead)
+        agents.start(servers[-1], [servers[1]], program=dkron_node(servers[-1], is_server=True))
 
         def askers() -> set[str]:
             return set(lookups.callers()[before:]) & set(workers)
 
-        agents.expect(sidecars[SERVERS], "looked for the dead server", 90, askers)
+        agents.expect(sidecars[SERVERS - 1], "looked for the dead server", 90, askers)
         agents.watch(time.monotonic() + REMOVAL_SECONDS)
         return len(askers())
 

@@ -129,7 +129,7 @@ extension ProgramTests {
     }
 
     @Test(
-      "A dead server is left for all servers, also for a later one, on request or by default once no entry finds it",
+      "A dead server is left for all servers, also for a later one, on request or by default once it is replaced",
       arguments: [true, false])
     func deadServer(onRequest: Bool) async throws {
       try await NetworkNamespaces.with("s1", "s2", "s3", "later") { network in
@@ -143,10 +143,11 @@ extension ProgramTests {
             try await program.withAgent(Self.sidecar + flags, on: network["s1"]) { sidecar in
               try await sidecar.waitForLine(containing: "INFO  joined ")
               processes[2].send(SIGKILL)
-              try await sidecar.waitForLine(containing: "the entries still find it", within: Program.convergence)
+              try await sidecar.waitForLine(containing: "a new name replace it", within: Program.convergence)
               try await agents[1].waitFor("s3", "failed")
               let live = [agents[0], agents[1], agents[3]]
               try await join(live)
+              try await sidecar.waitForLine(containing: "the entries do not find the live server 'later'")
               if onRequest {
                 #expect(try await program.ask("force-leave", "s3", "--prune").errors.contains("could keep its vote"))
                 #expect(try await program.ask("force-leave", "s3").output == "s3 is marked as left.\n")

@@ -15,7 +15,7 @@ struct LookupCountTests {
       #expect(seconds.values.allSatisfy { $0.count <= 8 })
 
       let askers = Set(count.lookups.filter(\.isForRemoval).map(\.node))
-      #expect(askers.count { $0.hasPrefix("worker") } <= 4)
+      #expect(askers.count { $0.hasPrefix("worker") } <= 1)
       let first = count.lookups.filter { $0.isForRemoval && $0.time < .seconds(35) }.map(\.time)
       #expect(Set(first).count == first.count)
       #expect(count.removalTime == (situation == .replacement ? .seconds(30) : nil))

@@ -9,32 +9,12 @@ import Testing
 
 @Suite("What the loop's lookups have found, for other readers")
 struct EntryLookupsTests {
-  private let clock = ManualClock()
-
-  @Test(
-    "A whole result counts once, and only if all entries are complete and current",
-    arguments: [
-      (ScriptedSource.Answer.seeds([.host(3)]), 29, true), (.seeds([.host(3)]), 30, false),
-      (.partial([.host(3)]), 0, false), (.fails(.unreachable), 0, false),
-    ])
-  func wholeResults(answer: ScriptedSource.Answer, seconds: Int, counts: Bool) async {
-    let entries = [ScriptedSource("a", .seeds([.host(2)])), ScriptedSource("b", answer)]
-    let found = EntryLookups(entries, capabilities: DriverCapabilities(), clock: clock)
-    for index in entries.indices {
-      clock.advance(by: .seconds(seconds))
-      #expect(found.takeWholeResults() == nil)
-      _ = await found.lookUp(index, demand: nil) { _ in }
-    }
-    #expect(found.takeWholeResults().map(Set.init) == (counts ? [.host(2), .host(3)] : nil))
-    #expect(found.takeWholeResults() == nil)
-  }
-
   @Test("The sample has the first seeds, and those of this machine")
   func sample() async {
     let seeds = (0..<KnownSeeds.limit + 9).map { Seed.host(2, port: UInt16(1000 + $0)) }
     let capabilities = DriverCapabilities(localAddresses: { LocalAddresses(interfaces: [Seed.host(9).address]) })
     let found = EntryLookups(
-      [ScriptedSource("a", .seeds(seeds + [.host(9)]))], capabilities: capabilities, clock: clock)
+      [ScriptedSource("a", .seeds(seeds + [.host(9)]))], capabilities: capabilities)
     _ = await found.lookUp(0, demand: nil) { _ in }
     #expect(Set(found.sample) == Set(seeds.prefix(KnownSeeds.limit) + [.host(9)]))
     #expect(found.takeNews())
@@ -50,7 +30,7 @@ struct EntryLookupsTests {
       ScriptedSource("a", .seeds([.host(2), .host(3)]), .fails(.unreachable), .seeds([])),
       ScriptedSource("b", .seeds([.host(3)])),
     ]
-    let found = EntryLookups(entries, capabilities: capabilities, clock: clock)
+    let found = EntryLookups(entries, capabilities: capabilities)
     for index in [0, 1, 0] { _ = await found.lookUp(index, demand: nil) { _ in } }
     #expect(forgotten.current == [])
     _ = await found.lookUp(0, demand: nil) { _ in }

@@ -33,7 +33,7 @@ extension NodeService {
     let delay: Duration = configuration[Settings.sidecarRemoveDeadServers]
     guard delay > .zero, let driver = node.driver as? SidecarDriver else { return }
     let client = VoteClient(connectTimeout: connectTimeout)
-    let sources = SidecarMembership.RemovalSources(ask: client.ask(_:), takeFound: node.takeLookupResult) {
+    let sources = SidecarMembership.RemovalSources(ask: client.ask(_:)) {
       try await node.findAll(self.configuration.entries.map(\.entry), with: self.deadServerLookup)
     }
     let isDefault = configuration.origin(of: Settings.sidecarRemoveDeadServers.key) == .default

@@ -4,14 +4,14 @@ package import JoinPrimitives
 ///
 /// Each node decides on its own. About eight nodes take part in each rejoin check, the periodic search for missing
 /// members. About eight nodes are sentinels: only they keep retrying a failed lookup. Sentinels are chosen at random
-/// among the servers and among the other nodes. When a server is dead, all servers and four workers look up whether the
+/// among the servers and among the other nodes. When a server is dead, all servers and one worker look up whether the
 /// entries still find it.
 package struct LookupBudget: Sendable {
   /// A node's turn to look up whether the entries still find a dead server, before that server is removed.
   package struct RemovalSlot: Sendable {
     /// How long the node delays its lookups, so that the nodes with earlier turns go first.
     package let delay: Duration
-    /// Whether the node has the first turn among the servers, or among the workers. The later nodes are only backups.
+    /// Whether the node is the first server or the worker. The other servers are only backups.
     package let isFirst: Bool
   }
 
@@ -19,9 +19,6 @@ package struct LookupBudget: Sendable {
   /// The fraction of the participants in each rejoin check that is reserved for sentinels, the nodes that retry failed
   /// lookups. This lets the sentinels notice failing lookups soon.
   private static let sentinelShare: Double = 0.25
-  /// The number of workers that take part in removing a dead server. With several workers, the removal still happens if
-  /// the sidecar of one worker is down.
-  private static let removingWorkers: Int = 4
 
   /// A random number from 0 to 1, drawn once for this node. A node with a low number becomes a sentinel.
   private let lot: Double
@@ -51,9 +48,8 @@ package struct LookupBudget: Sendable {
   }
 
   /// Returns the turn of `view.node` to make lookups for a dead server. Turns follow the order of the node names.
-  /// Returns nil if the node has no turn, and only uses the results of its regular rejoin checks.
-  ///
-  /// Servers and workers take turns alternately, because the removal may be enabled on only one of the two kinds.
+  /// Only the nodes that ask for the voters have a turn, since no others can tell a replacement: the servers, and the
+  /// first worker.
   package static func removalSlot(in view: ClusterView) -> RemovalSlot? {
     guard let node = view.node else { return nil }
     let group: RaftGroup? = RaftGroup(serving: node)
@@ -61,7 +57,7 @@ package struct LookupBudget: Sendable {
     var rank: Int = 0
     for other in view.live.values where other.name < node.name {
       if other.isServer == isServer, RaftGroup(serving: other) == group { rank += 1 }
-      if !isServer, rank == removingWorkers { return nil }
+      if !isServer, rank > 0 { return nil }
     }
     return RemovalSlot(delay: .seconds(2 * rank + (isServer ? 0 : 1)), isFirst: rank == 0)
   }

@@ -191,13 +191,6 @@ extension ClusterNode {
     return loop.lookups.sample.map { $0.withPort(ifMissing: port) }
   }
 
-  /// Returns all addresses that the entries find, if the loop has just looked them up completely.
-  package func takeLookupResult() async -> Set<HostPort>? {
-    guard let seeds = loop.lookups.takeWholeResults() else { return nil }
-    let port: UInt16? = await localNode().joinPort
-    return Set(seeds.map { HostPort($0.address, port: $0.port ?? port) })
-  }
-
   /// Returns all addresses that entries find. Throws `CompleteLookup.Failure` if some may be missing.
   package func findAll(_ entries: [JoinEntry], with lookup: CompleteLookup) async throws -> Set<HostPort> {
     // These seeds are not dialed, so the driver does not prepare for them.

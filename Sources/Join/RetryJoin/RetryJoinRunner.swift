@@ -58,7 +58,7 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
     localNode: @escaping @Sendable () async -> LocalNode
   ) {
     let capabilities = driver.capabilities
-    let entries = EntryLookups(sources, capabilities: capabilities, clock: clock)
+    let entries = EntryLookups(sources, capabilities: capabilities)
     self.driver = driver
     self.capabilities = capabilities
     self.localNode = localNode
@@ -91,7 +91,7 @@ package actor RetryJoinRunner<C: Clock>: Service where C.Duration == Duration {
   /// Replaces the entries, and the configuration if one is given. The node stays in its cluster, and throttled entries
   /// stay paused.
   package nonisolated func reload(_ sources: [any LoopSource], configuration: RetryJoinConfiguration? = nil) {
-    let entries = EntryLookups(sources, capabilities: capabilities, clock: clock)
+    let entries = EntryLookups(sources, capabilities: capabilities)
     latestEntries.withLock { latest in
       latest = entries
       requests.continuation.yield(.reload(entries, configuration))

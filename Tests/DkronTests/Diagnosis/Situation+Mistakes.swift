@@ -248,7 +248,8 @@ extension Situation {
     },
     Situation(
       "the sidecars will remove a crashed server", entries: ["10.0.0.2"], is: (.problem, .deadVoter),
-      says: ["start a replacement: the sidecars remove it once it has been dead for 10m"], never: ["force-leave"]
+      says: ["the sidecars remove it once it has been dead for 10m, if a server with a new name"],
+      never: ["force-leave"]
     ) { scene in
       scene.seen.removalDelay = .seconds(600)
       scene.later(.failed, "s3")
@@ -263,6 +264,15 @@ extension Situation {
       scene.later(.failed, "s3")
       scene.cluster.machines["s4"] = .init(host: 4, isServer: true)
       scene.cluster.voters.append("s4")
+    },
+    Situation(
+      "one of five servers is stopped", entries: ["10.0.0.2"], is: (.problem, .deadVoter),
+      says: ["keeps it, since this node has seen no replacement", "gone for good, run 'dkron force-leave s3'"]
+    ) { scene in
+      scene.seen.removalObjection = Explanation("this node has seen no replacement", remedy: "")
+      for host: UInt8 in [4, 5] { scene.cluster.machines["s\(host)"] = .init(host: host, isServer: true) }
+      scene.cluster.voters += ["s4", "s5"]
+      scene.later(.failed, "s3")
     },
     Situation(
       "a crashed server is replaced", entries: ["10.0.0.2"], is: (.problem, .deadVoter),

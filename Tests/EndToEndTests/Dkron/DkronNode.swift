@@ -13,6 +13,7 @@ struct DkronNode: Sendable {
   let files: Program
   /// The list of hosts that is the only entry of all sidecars.
   var serverList: String
+  private var moreFlags: [String] = []
 
   /// Writes Dkron's file, which has no join setting unless `settings` add one.
   init(on host: NetworkNamespaces.Host, in folder: String, expect: Int = 3, name: String? = nil, settings: String = "")
@@ -37,6 +38,13 @@ struct DkronNode: Sendable {
   /// Writes Dkron's file again, with another `bootstrap-expect` or `node-name`.
   func with(expect: Int, name: String? = nil) throws -> DkronNode {
     try DkronNode(on: host, in: "\(files.folder)/..", expect: expect, name: name)
+  }
+
+  /// Returns the node with further flags for its sidecar.
+  func with(flags: String...) -> DkronNode {
+    var node = self
+    node.moreFlags += flags
+    return node
   }
 
   static var isVersion3: Bool {
@@ -72,14 +80,19 @@ struct DkronNode: Sendable {
     [
       "--membership", "sidecar", "--sidecar-dkron-config", "dkron.yml", "--data-dir", "data", "--retry-join",
       "provider=file file=\(serverList)", "--rejoin-interval", "1m",
-    ]
+    ] + moreFlags
+  }
+
+  /// Waits until `join-status` has a text.
+  func waitForStatus(_ text: String) async throws {
+    try await eventually("'\(text)' on \(host.name)", within: .seconds(400)) {
+      try await files.ask("join-status").output.contains(text)
+    }
   }
 
   /// Waits until `join-status` has a text, and then returns the problems that `doctor` finds.
   func problems(onceStatusSays text: String) async throws -> [DoctorResult.Problem] {
-    try await eventually("'\(text)' on \(host.name)", within: .seconds(400)) {
-      try await files.ask("join-status").output.contains(text)
-    }
+    try await waitForStatus(text)
     return try await DoctorResult.of(sidecarFlags, in: files, on: host).problems
   }
 

@@ -1,4 +1,5 @@
 import Foundation
+import Glibc
 import JoinTestKit
 import Testing
 
@@ -20,6 +21,26 @@ extension RealDkronTests {
       try await DkronNode.run([all[0].with(expect: 3)] + all[1...2].map { try $0.with(expect: others) }) {
         let problems = try await all[0].problems(onceStatusSays: ", 3 votes (s1, s2, s3)")
         #expect(problems.isEmpty)
+      }
+    }
+  }
+
+  @Test("A stopped server keeps its vote, although enough others are alive and the entry no longer finds it")
+  func maintenance() async throws {
+    try await withNodes { all, _ in
+      let servers = all[..<4].map { $0.with(flags: "--sidecar-remove-dead-servers", "1s") }
+      try DkronNode.publish(servers)
+      try await DkronNode.runDkron(on: servers) { programs in
+        try await DkronNode.runSidecars(on: servers) { try await servers[0].waitForStatus("4 votes (s1, s2, s3, s4)") }
+        // To these sidecars, no server is new.
+        try await DkronNode.runSidecars(on: Array(servers[..<3])) {
+          programs[3].send(SIGKILL)
+          try DkronNode.publish(Array(servers[..<3]))
+          for server in servers[..<3] { try await server.waitForStatus("has not seen a server with a new name") }
+          #expect(try await servers[0].members().contains("s4 failed"))
+          #expect(try await servers[0].files.ask("force-leave", "s4").status == .code(0))
+          try await servers[0].waitForStatus("3 votes (s1, s2, s3)")
+        }
       }
     }
   }

@@ -103,6 +103,7 @@ struct RealDkronTests {
       try await DkronNode.runDkron(on: first) { old in
         try await DkronNode.runSidecars(on: first) {
           try await DkronNode.addJob(to: Array(all[..<3]))
+          for server in all[..<3] { try await server.waitForStatus(", 3 votes (s1, s2, s3)") }
           try await replace(0, of: old)
         }
       }
@@ -192,8 +193,7 @@ struct RealDkronTests {
       let (old, new, member) = (Array(all[..<3]), Array(all[3...]), workers[0])
       let arguments = [
         "agent", "--node-name", "w1", "--data-dir", "data", "--encrypt", MemberlistProgram.key, "--rejoin-interval",
-        "1s",
-        "--retry-join", "provider=file file=\(member.serverList)",
+        "1s", "--follow-without-evidence", "--retry-join", "provider=file file=\(member.serverList)",
       ]
       try await member.files.start(arguments, on: member.host) { _ in
         try await DkronNode.runSidecars(on: all) {
@@ -223,7 +223,7 @@ struct RealDkronTests {
   func replaceAll() async throws {
     try await withNodes { all, workers in
       let (old, new) = (Array(all[..<3]), Array(all[3...]))
-      try await DkronNode.run(workers) {
+      try await DkronNode.run(workers.map { $0.with(flags: "--follow-without-evidence") }) {
         for servers in [old, new] {
           try DkronNode.publish(servers)
           try await DkronNode.run(servers) {

@@ -17,9 +17,9 @@ struct FollowingTests {
   }
 
   @Test(
-    "A worker follows only if the port of its server refuses, or another node answers there",
+    "A worker follows only if another node answers at the address of its server",
     arguments: [
-      (nil, true), (FakeNode(.init("other", at: 2)), true), (node(failing: .timedOut), false),
+      (nil, false), (FakeNode(.init("other", at: 2)), true), (node(failing: .timedOut), false),
       (node(failing: .unreachable("no route to the host")), false), (node(failing: .silent), false),
       (node(failing: .closed), false), (node(failing: .otherKey), false),
     ] as [(FakeNode?, Bool)])
@@ -56,7 +56,7 @@ struct FollowingTests {
     #expect(try await network.faults(of: 11) == (isJoined ? [] : [.otherCluster]))
     _ = await network.join(11)
     #expect(network.isJoined(to: 11) == isJoined)
-    #expect(asked.current == (own?.isEmpty == false ? ["n1", "n11", "n12", "n13"] : ["n1"]))
+    #expect(asked.current == ["n1", "n11", "n12", "n13"])
   }
 }
 

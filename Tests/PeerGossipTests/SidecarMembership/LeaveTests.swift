@@ -61,17 +61,16 @@ struct LeaveTests {
   // MARK: - Dead servers
 
   private let lookups = AwaitableValue(0)
-  /// The hosts that a rejoin check has just found.
-  private let checked = AwaitableValue<[UInt8]?>(nil)
   /// What the servers answer just before a removal.
   private let latest = AwaitableValue(VoteAnswers())
 
   /// Removes dead servers after 10 s, while `body` lets time pass. `found` are the hosts of the entries; nil fails.
   private func removing(
-    _ network: FakeNetwork, found: [UInt8]? = [1, 2, 3],
+    _ network: FakeNetwork, found: [UInt8]? = [1, 2, 3], replacements: [String] = ["n3"],
     _ body: (_ pass: (Int) async throws -> Void) async throws -> Void
   ) async throws {
     var state = SidecarMembership.RemovalState(removal: DeadServerRemoval(delay: .seconds(10)))
+    for name in replacements { _ = state.removal.step(.joinedAsNewServer(name: name), now: .zero) }
     try await body { seconds in
       for _ in 0..<seconds {
         _ = try? await network.sidecar.readProgram()
@@ -84,8 +83,6 @@ struct LeaveTests {
   private func sources(found: [UInt8]?) -> SidecarMembership.RemovalSources {
     SidecarMembership.RemovalSources { [latest] _ in
       latest.current
-    } takeFound: { [checked] in
-      checked.change { $0.take() }.map { Set($0.map { PeerAddress.host($0).endpoint }) }
     } findAll: { [lookups] in
       lookups.change { $0 += 1 }
       guard let found else { throw MembershipError(.unavailable, "no answer", remedy: "wait") }
@@ -97,8 +94,9 @@ struct LeaveTests {
   func wakeUp() async throws {
     let network = network(Self.live + Self.dead)
     let sources = sources(found: [1, 2, 3])
-    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(3), isDefault: true, using: sources)
     try await tell(network, [:])
+    await network.sidecar.pretendToBeNew()
+    async let _: Void = network.sidecar.removeDeadServers(after: .seconds(3), isDefault: true, using: sources)
     try await network.clock.waitForSleepers(count: 1)
     try await network.readAgain()
     try await tell(network, [:])
@@ -142,7 +140,7 @@ struct LeaveTests {
   @Test("Dead servers are removed one at a time, each after its own lookup, and with a log line")
   func oneAtATime() async throws {
     let network = network(Self.live + members(4...5, Tags.dkron(), .dead))
-    try await removing(network) { pass in
+    try await removing(network, replacements: ["n2", "n3"]) { pass in
       for (seconds, names) in [(10, []), (1, ["n4"]), (4, ["n4"]), (1, ["n4", "n5"]), (100, ["n4", "n5"])] {
         try await pass(seconds)
         #expect(network[1]?.leaves.map(\.node) == names && lookups.current == names.count)
@@ -240,11 +238,11 @@ struct LeaveTests {
   }
 
   @Test(
-    "The servers and four workers ask, each in another second",
-    arguments: [(true, 0, 0), (false, 0, 1), (true, 1, 2), (true, 3, 6), (false, 3, 7)] as [(Bool, UInt8, Int)])
+    "The servers and the first worker ask, each in another second",
+    arguments: [(true, 0, 0), (false, 0, 1), (true, 1, 2), (true, 3, 6)] as [(Bool, UInt8, Int)])
   func slots(isServer: Bool, rank: UInt8, delay: Int) async throws {
     let network = network(isServer: isServer, rank: rank)
-    try await removing(network, found: [1, 11, 12, 13]) { pass in
+    try await removing(network, found: [1, 11, 12, 13], replacements: ["n13"]) { pass in
       try await pass(10 + delay)
       #expect(lookups.current == 0)
       try await pass(1)
@@ -252,23 +250,17 @@ struct LeaveTests {
     }
   }
 
-  @Test("Any other worker makes no lookup, but removes a server that its rejoin check no longer finds")
+  @Test("Any other worker makes no lookup, and logs nothing")
   func withoutSlot() async throws {
-    let network = network(isServer: false, rank: 4)
-    try await removing(network) { pass in
-      for (hosts, names) in [([11, 12, 13], []), ([4, 11, 12, 13], []), ([11, 12, 13], ["n4"])] as [([UInt8], [String])]
-      {
-        checked.change { $0 = hosts }
-        try await pass(30)
-        #expect(network[1]?.leaves.map(\.node) == names && lookups.current == 0)
-      }
-    }
+    let network = network(isServer: false, rank: 1)
+    try await removing(network, found: [11, 12, 13], replacements: ["n13"]) { pass in try await pass(30) }
+    #expect(network[1]?.leaves == [] && lookups.current == 0 && network.log.texts(.warning).isEmpty)
   }
 
   @Test("A server that stays listed does not delay the removal of the next")
   func secondServer() async throws {
     let network = network(Self.live + Self.dead + members(5...5, Tags.dkron()))
-    try await removing(network, found: [1, 2, 3, 4]) { pass in
+    try await removing(network, found: [1, 2, 3, 4], replacements: ["n2", "n3"]) { pass in
       try await pass(90)
       network.hosts.change { $0[1]?.nodes["n5"]?.state = .dead }
       try await pass(11)
@@ -281,6 +273,7 @@ struct LeaveTests {
     var nodes = LeaveTests.live + LeaveTests.dead
     var unknown: [String] = []
     var found: [UInt8]? = [1, 2, 3]
+    var replacements = ["n3"]
     /// The lookups in five minutes: after 0, 5, 15, 35 and 75 s, and then once a minute.
     var lookups = 0
   }
@@ -293,6 +286,9 @@ struct LeaveTests {
     Objection(testDescription: "only 3 of 6 servers are alive, if", unknown: ["a", "b"]),
     Objection(
       testDescription: "no live server has the tag expect", nodes: members(1...3, Tags.dkron(expect: nil)) + dead),
+    Objection(
+      testDescription: "this node has not seen a server with a new name replace it; if it is gone for good, use force-",
+      replacements: []),
     Objection(testDescription: "the entries still find it", found: [1, 2, 3, 4], lookups: 8),
     Objection(testDescription: "the entries do not find the live server 'n2'", found: [1, 3], lookups: 8),
     Objection(testDescription: "no answer", found: nil, lookups: 8),
@@ -301,7 +297,7 @@ struct LeaveTests {
   @Test("A dead server is kept, with one warning and few lookups", arguments: objections)
   func kept(objection: Objection) async throws {
     let network = network(objection.nodes, unknown: objection.unknown)
-    try await removing(network, found: objection.found) { pass in try await pass(300) }
+    try await removing(network, found: objection.found, replacements: objection.replacements) { try await $0(300) }
     #expect(network[1]?.leaves == [] && lookups.current == objection.lookups)
     #expect(
       network.log.texts(.warning).map { $0.hasPrefix("dead server kept | \(objection.testDescription)") } == [true])
@@ -325,4 +321,8 @@ struct LeaveTests {
     try await removing(network) { pass in try await pass(30) }
     #expect(await network.sidecar.removalObjection?.cause == "this node sees no live server")
   }
+}
+
+extension SidecarMembership {
+  fileprivate func pretendToBeNew() { newServer = localMember?.name }
 }

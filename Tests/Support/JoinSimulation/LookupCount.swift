@@ -45,6 +45,8 @@ package struct LookupCount {
   private let before: LiveMembers
   private let after: LiveMembers
   private let view: ClusterView
+  /// What all nodes know before the server is replaced.
+  private let evidenceBefore: DeadServers.Evidence?
 
   package init(_ situation: Situation, nodes count: Int, seed: UInt64) {
     let members: [Member] = (0..<count).map { Self.member($0, isServer: $0 < 3) }
@@ -53,12 +55,14 @@ package struct LookupCount {
     dead = Self.member(count, isServer: true, status: .failed)
     servers = Array(members.prefix(3))
     after = LiveMembers(among: members)
-    before = losesServer ? LiveMembers(among: members.dropFirst() + [Self.member(count, isServer: true)]) : after
+    let formerMembers = Array(members.dropFirst()) + [Self.member(count, isServer: true)]
+    before = losesServer ? LiveMembers(among: formerMembers) : after
+    evidenceBefore = Self.evidence(in: ClusterView(formerMembers))
     view = ClusterView(members + [dead])
     var random = SeededGenerator(seed: seed)
     for member in members {
-      let results: [Duration] = runLoop(of: member, seed: random.next())
-      if losesServer { runRemoval(of: member, resultTimes: results[...]) }
+      runLoop(of: member, seed: random.next())
+      if losesServer { runRemoval(of: member) }
     }
     lookups.removeAll { !(.zero..<Self.hour).contains($0.time) }
   }
@@ -74,9 +78,7 @@ package struct LookupCount {
 
   // MARK: - The retry loop
 
-  /// Returns the times of the lookups.
-  private mutating func runLoop(of member: Member, seed: UInt64) -> [Duration] {
-    let first: Int = lookups.count
+  private mutating func runLoop(of member: Member, seed: UInt64) {
     var loop = RetryJoinStateMachine(
       entries: [LoopEntry(identity: "cloud", kind: .other, label: "cloud")],
       configuration: RetryJoinConfiguration(rejoinInterval: .seconds(60)), seed: seed, now: GossipInstant())
@@ -91,7 +93,6 @@ package struct LookupCount {
         $0.kind == .lookupFailed && $0.severity == .problem
       }
     }
-    return lookups[first...].map(\.time)
   }
 
   private static func events(for members: LiveMembers, of member: Member) -> [RetryJoinEvent] {
@@ -130,21 +131,21 @@ package struct LookupCount {
 
   // MARK: - The removal
 
-  private mutating func runRemoval(of member: Member, resultTimes: ArraySlice<Duration>) {
+  private static func evidence(in view: ClusterView) -> DeadServers.Evidence? {
+    ServerGroup.all(in: view).first.map { .init(Leadership($0), view: view, memory: ClusterMemory()) }
+  }
+
+  private mutating func runRemoval(of member: Member) {
     var view: ClusterView = view
     view.node = member
-    let evidence: DeadServers.Evidence? = ServerGroup.all(in: view).first.map {
-      .init(Leadership($0), view: view, memory: ClusterMemory())
-    }
+    let evidence = Self.evidence(in: view)
     let found = Set(listed.map(\.endpoint))
     var removal = DeadServerRemoval(delay: .seconds(30))
-    var resultTimes: ArraySlice<Duration> = resultTimes
+    _ = removal.step(.tick(evidenceBefore), now: .seconds(-1))
     // A tick in each second would take most of the time, and matters only when the server has become overdue.
     let ticks: [Int] = [0] + Array(29..<60) + Array(stride(from: 60, to: 3600, by: 10))
     for now in ticks.map(Duration.seconds) where now < (removalTime ?? Self.hour) + Self.newsTime {
-      let hasResult: Bool = resultTimes.first.map { $0 <= now } ?? false
-      resultTimes = resultTimes.drop { $0 <= now }
-      var event: DeadServerRemoval.Event? = .tick(evidence, found: hasResult ? found : nil)
+      var event: DeadServerRemoval.Event? = .tick(evidence)
       while let action = event.take().flatMap({ removal.step($0, now: now) }) {
         switch action {
         case .lookUp:

@@ -36,8 +36,6 @@ final class SimulatedAgent {
   private(set) var loop: RetryJoinStateMachine<GossipInstant>
   private(set) lazy var driver: any SimulatedDriver =
     host.role == .member ? SimulatedMember(of: self) : SimulatedSidecar(of: self)
-  /// What a lookup has just found, until the removal of dead servers takes it.
-  var lookupResult: Set<HostPort>?
   private var entry: String
   private var schedule: JoinSchedule?
   private var dials: [Dial] = []
@@ -75,7 +73,6 @@ final class SimulatedAgent {
 
   private func tick() {
     driver.tick()
-    lookupResult = nil
     after(.seconds(1)) { $0.tick() }
   }
 
@@ -156,7 +153,6 @@ final class SimulatedAgent {
     let seeds: [Seed] = world.seeds(for: host)
     host.past.found = Set(seeds.map(\.endpoint))
     host.past.entry = world.entries[host.home]
-    lookupResult = host.past.found
     host.past.lastLookup = world.now
     if host.past.firstFind == nil, seeds.contains(where: { world.connect(from: host, to: $0.endpoint).host != nil }) {
       host.past.firstFind = world.now

@@ -102,7 +102,7 @@ final class SimulatedSidecar: SimulatedDriver {
     let evidence: DeadServers.Evidence? = machine.view.flatMap { view in
       ServerGroup.all(in: view, memory: saved).first.map { .init(Leadership($0), view: view, memory: saved) }
     }
-    var event: DeadServerRemoval.Event = .tick(evidence, found: agent.lookupResult.take())
+    var event: DeadServerRemoval.Event = .tick(evidence)
     while let action = removal.step(event, now: world.now.offset) {
       switch action {
       case .lookUp where world.entries[agent.host.home].fails: event = .failed(reason: "no answer")

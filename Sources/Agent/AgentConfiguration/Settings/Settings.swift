@@ -190,7 +190,7 @@ package enum Settings {
   package static let sidecarRemoveDeadServers: Setting<Duration> = Setting.duration(
     "sidecar-remove-dead-servers",
     "How long a Dkron server must be dead before the sidecar removes its vote; 0s means never. The vote is removed "
-      + "only if enough other servers are alive, and the entries no longer find the dead one.",
+      + "only if a server with a new name has replaced it, and the entries no longer find the dead one.",
     default: .seconds(30), atLeast: .seconds(1), allowsZero: true
   ).usedOnly(by: .sidecar)
 

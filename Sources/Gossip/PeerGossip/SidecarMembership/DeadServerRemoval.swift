@@ -3,13 +3,14 @@ package import JoinPrimitives
 
 /// The removal of dead servers, as a value: `step` takes an event and the time, and returns the next action.
 ///
-/// A tick begins a round, which ends when there is no action, or one that only logs. A round needs a lookup: that of a
-/// rejoin check, or on the few nodes with a slot in the `LookupBudget`, one of its own.
+/// A tick begins a round, which ends when there is no action, or one that only logs. Only the few nodes with a slot in
+/// the `LookupBudget` have rounds.
 package struct DeadServerRemoval: Sendable {
   package enum Event: Sendable {
-    /// A second has passed. There is no evidence while the program cannot be read. `found` has all addresses of the
-    /// entries if the retry loop has just looked them up.
-    case tick(DeadServers.Evidence?, found: Set<HostPort>?)
+    /// A second has passed. There is no evidence while the program cannot be read.
+    case tick(DeadServers.Evidence?)
+    /// The server beside this sidecar has joined a running cluster that did not know its name.
+    case joinedAsNewServer(name: String)
     /// All addresses that the entries find.
     case found(Set<HostPort>)
     /// The present members, with the answers of the servers.
@@ -71,9 +72,12 @@ package struct DeadServerRemoval: Sendable {
 
   private mutating func action(after event: Event, _ now: Duration) throws(DeadServers.Objection) -> Action? {
     switch event {
-    case .tick(let evidence, let addresses):
+    case .tick(let evidence):
       servers.update(evidence, at: now)
-      return try beginRound(with: addresses, now)
+      return try beginRound(now)
+    case .joinedAsNewServer(let name):
+      servers.replacements.noteOwnArrival(as: name, at: now)
+      return nil
     case .found(let addresses):
       found = addresses
       if try servers.choose(at: now, found: found) != nil, let group = servers.leadership?.servers {
@@ -94,9 +98,7 @@ package struct DeadServerRemoval: Sendable {
     return nil
   }
 
-  private mutating func beginRound(with addresses: Set<HostPort>?, _ now: Duration) throws(DeadServers.Objection)
-    -> Action?
-  {
+  private mutating func beginRound(_ now: Duration) throws(DeadServers.Objection) -> Action? {
     var since: Duration = readySince.take() ?? now
     let overdue = Set(servers.overdue(at: now))
     // A server that stays listed must not delay the removal of the next.
@@ -106,12 +108,10 @@ package struct DeadServerRemoval: Sendable {
       since = now
     }
     if overdue.isEmpty { lastReport = nil }
-    guard !overdue.isEmpty, now >= pauseEnd else { return nil }
-    try servers.checkLeader()
+    guard !overdue.isEmpty, now >= pauseEnd, let slot = servers.slot else { return nil }
+    _ = try servers.candidates(at: now)
     readySince = since
-    if let addresses { return step(.found(addresses), now: now) }
-    guard let slot = servers.slot, now >= max(nextLookup, since + slot.delay) else { return nil }
-    return .lookUp
+    return now >= max(nextLookup, since + slot.delay) ? .lookUp : nil
   }
 
   private mutating func endRound(_ now: Duration) {

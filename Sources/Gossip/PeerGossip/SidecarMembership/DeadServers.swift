@@ -29,6 +29,9 @@ package struct DeadServers: Sendable {
     let dead: [Server]
     /// The number of failed members whose role is unknown.
     let unknownCount: Int
+    let leavers: Set<String>
+    /// The names of the saved servers, and of the lost members whose role gossip no longer tells.
+    let formerNames: Set<String>
     let slot: LookupBudget.RemovalSlot?
 
     package init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
@@ -49,17 +52,16 @@ package struct DeadServers: Sendable {
         else { return nil }
         return Server(name: name, address: address, port: nil, hasLeft: hasLeft)
       }
-      unknownCount = view.names.count { name in
-        view.hasOnlyName(name) && !view.leavers.contains(name) && !memory.names.contains(name)
-          && !known.contains { $0.name == name }
+      let bareNames = view.names.filter(view.hasOnlyName)
+      unknownCount = bareNames.count { name in
+        !view.leavers.contains(name) && !memory.names.contains(name) && !known.contains { $0.name == name }
       }
+      leavers = view.leavers
+      formerNames = bareNames.union(memory.servers.all.map(\.name))
       slot = LookupBudget.removalSlot(in: view)
       self.leadership = leadership
     }
   }
-
-  /// The live servers that must remain if none has `bootstrap-expect`.
-  private static let usualSize: Int = 3
 
   /// How long a server must have been dead.
   private let delay: Duration
@@ -67,6 +69,7 @@ package struct DeadServers: Sendable {
   private var deadSince: [Server: Duration] = [:]
   /// Whether the last answers of the servers have named no leader.
   private var lacksLeader: Bool = false
+  var replacements: Replacements = .init()
 
   init(delay: Duration) {
     self.delay = delay
@@ -78,7 +81,10 @@ package struct DeadServers: Sendable {
   /// Stores what is known at a time; nil while the program cannot be read.
   mutating func update(_ evidence: Evidence?, at now: Duration) {
     self.evidence = evidence
-    if let leadership = evidence?.leadership, leadership.isChecked { lacksLeader = leadership.leaders.isEmpty }
+    replacements.update(evidence, at: now)
+    if let leadership = evidence?.leadership, leadership.isChecked {
+      lacksLeader = leadership.leaders.isEmpty && !leadership.isLeaderUnknown
+    }
     deadSince = (evidence?.dead ?? []).reduce(into: [:]) { $0[$1] = deadSince[$1] ?? now }
   }
 
@@ -92,8 +98,18 @@ package struct DeadServers: Sendable {
     }
   }
 
+  /// Returns the overdue servers that have a replacement or have left. Throws if there are none, or if the cluster
+  /// cannot spare a vote.
+  func candidates(at now: Duration) throws(Objection) -> [Server] {
+    try checkLeader()
+    let replaced = replacements.replaced
+    let candidates = overdue(at: now).filter { $0.hasLeft || replaced.contains($0.name) }
+    if candidates.isEmpty { throw Objection("this node has not seen a server with a new name replace it") }
+    return candidates
+  }
+
   /// Throws unless enough servers are alive, and have the leader. The others may only be cut off from these.
-  func checkLeader() throws(Objection) {
+  private func checkLeader() throws(Objection) {
     guard let evidence else { return }
     let (leadership, live): (Leadership, [Member]) = (evidence.leadership, evidence.leadership.servers.live)
     if live.isEmpty { throw Objection("this node sees no live server", remedy: "see join-status") }
@@ -104,10 +120,7 @@ package struct DeadServers: Sendable {
     if leadership.isChecked, !leadership.hasLeadersList {
       throw Objection("no single leader tells its voters", remedy: "run doctor")
     }
-    guard let expected = live.expectedServers ?? (leadership.isChecked ? Self.usualSize : nil) else {
-      throw Objection("no live server has the tag expect", remedy: "give Dkron's servers bootstrap-expect")
-    }
-    guard live.count >= expected else {
+    if let expected = live.expectedServers, live.count < expected {
       throw Objection("only \(live.count) of \(expected) expected servers are alive", remedy: "start a replacement")
     }
     if leadership.lacksVoters {
@@ -115,22 +128,23 @@ package struct DeadServers: Sendable {
         "the leader still reaches servers that gossip does not", remedy: "check the gossip port and the key")
     }
     if leadership.isChecked { return }
+    guard live.expectedServers != nil else {
+      throw Objection("no live server has the tag expect", remedy: "give Dkron's servers bootstrap-expect")
+    }
     guard leadership.replacedTooLate.isEmpty else {
       throw Objection("the servers probably have no leader", remedy: "see join-status")
     }
     let total: Int = live.count + leadership.servers.failed.count + evidence.unknownCount
     guard live.count * 2 > total else {
       let note: String = evidence.unknownCount == 0 ? "" : ", if members count that this sidecar has never seen"
-      throw Objection(
-        "only \(live.count) of \(total) servers are alive\(note)", remedy: "if the others are gone, use force-leave")
+      throw Objection("only \(live.count) of \(total) servers are alive\(note)")
     }
   }
 
   /// Returns the server to remove, given all addresses that the entries find; nil if none is overdue.
   func choose(at now: Duration, found: Set<HostPort>) throws(Objection) -> Server? {
-    let overdue: [Server] = overdue(at: now)
-    guard !overdue.isEmpty, let live = evidence?.leadership.servers.live else { return nil }
-    try checkLeader()
+    guard !overdue(at: now).isEmpty, let live = evidence?.leadership.servers.live else { return nil }
+    let candidates = try candidates(at: now)
     if let missed = live.first(where: { !found.contains($0.endpoint) }) {
       throw Objection(
         "the entries do not find the live server '\(missed.name)' at \(missed.endpoint)",
@@ -138,7 +152,7 @@ package struct DeadServers: Sendable {
     }
     // A replacement may have the address of a dead server.
     let others: Set<HostPort> = found.subtracting(live.map(\.endpoint))
-    let gone: Server? = overdue.first { server in
+    let gone: Server? = candidates.first { server in
       !others.contains { $0.host == server.endpoint.host && $0.port == server.port ?? $0.port }
     }
     guard let gone else {

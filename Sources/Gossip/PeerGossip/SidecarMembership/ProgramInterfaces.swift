@@ -11,11 +11,9 @@ package struct ProgramInterfaces: Sendable {
 
   init() {}
 
-  /// Returns the names of the voters of a Dkron server, and of the servers of another side. The others are asked only
-  /// if the first has voters.
+  /// Returns the names of the voters of a Dkron server, and of the servers of another side.
   func voters(of server: Member, and others: [Member]) async -> (own: Set<String>, others: Set<String>) {
-    let own = await voters(of: [server])
-    return (own, own.isEmpty ? [] : await voters(of: others))
+    await (voters(of: [server]), voters(of: others))
   }
 
   private func voters(of servers: [Member]) async -> Set<String> {

@@ -8,18 +8,14 @@ extension SidecarMembership {
   package struct RemovalSources: Sendable {
     /// Asks the servers for their voters.
     let ask: @Sendable (ServerGroup) async -> VoteAnswers
-    /// Returns all addresses that the entries find, if the retry loop has just looked them up.
-    let takeFound: @Sendable () async -> Set<HostPort>?
-    /// Looks them up, or throws if some may be missing.
+    /// Returns all addresses that the entries find, or throws if some may be missing.
     let findAll: @Sendable () async throws -> Set<HostPort>
 
     package init(
       ask: @escaping @Sendable (ServerGroup) async -> VoteAnswers,
-      takeFound: @escaping @Sendable () async -> Set<HostPort>?,
       findAll: @escaping @Sendable () async throws -> Set<HostPort>
     ) {
       self.ask = ask
-      self.takeFound = takeFound
       self.findAll = findAll
     }
   }
@@ -32,7 +28,7 @@ extension SidecarMembership {
     var warnsOfProduct: Bool = false
   }
 
-  /// Marks Dkron servers as left once they have been dead for `delay`, one at a time, until the task is cancelled.
+  /// Marks replaced Dkron servers as left once they have been dead for `delay`, until the task is cancelled.
   ///
   /// While none is dead, it only waits for a change.
   ///
@@ -50,15 +46,14 @@ extension SidecarMembership {
 
   /// Does the work of one second.
   func advance(_ state: inout RemovalState, using sources: RemovalSources) async {
-    // The first request makes the retry loop keep all that it finds, which is of no use beside other programs.
-    let found: Set<HostPort>? = machine.program?.product == .dkron ? await sources.takeFound() : nil
     if exchange(&hasNewEvidence, with: false), let product = machine.program?.product {
       state.evidence = product == .dkron ? evidence() : nil
       if product != .dkron, exchange(&state.warnsOfProduct, with: false) {
         logger.warning("sidecar-remove-dead-servers has no effect | it is only for Dkron; remove the setting")
       }
     }
-    var event: DeadServerRemoval.Event? = .tick(state.evidence, found: found)
+    if let name = newServer.take() { _ = state.removal.step(.joinedAsNewServer(name: name), now: stopwatch.elapsed) }
+    var event: DeadServerRemoval.Event? = .tick(state.evidence)
     while !Task.isCancelled, let action = event.flatMap({ state.removal.step($0, now: stopwatch.elapsed) }) {
       do {
         event = try await perform(action, using: sources)
@@ -87,8 +82,9 @@ extension SidecarMembership {
         "dead server removed | Dkron's leader removes its vote within a minute\(note)",
         metadata: ["name": "\(server.name)", "address": "\(server.endpoint)"])
     case .reportKept(let names, let objection):
+      let advice = objection.explanation.remedy.isEmpty ? "; if it is gone for good, use force-leave" : ""
       logger.warning(
-        "dead server kept | \(objection.explanation)", metadata: ["name": "\(names.joined(separator: ","))"])
+        "dead server kept | \(objection.explanation)\(advice)", metadata: ["name": "\(names.joined(separator: ","))"])
     }
     return nil
   }

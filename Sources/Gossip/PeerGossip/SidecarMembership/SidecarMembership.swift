@@ -39,6 +39,10 @@ package actor SidecarMembership {
   var hasNewEvidence: Bool = false {
     didSet { if hasNewEvidence { evidenceNews.continuation.yield() } }
   }
+  /// The name under which the program has joined as a new server, until the removal of dead servers has taken note.
+  var newServer: String? {
+    didSet { if newServer != nil { hasNewEvidence = true } }
+  }
   /// Why dead servers that are overdue keep their votes; nil if none is overdue, or nothing keeps it.
   package internal(set) var removalObjection: Explanation?
   /// Wakes the removal of dead servers.
@@ -185,7 +189,9 @@ package actor SidecarMembership {
       case .joinSeed(let state): reply = .seed(try await client.join(seed, with: state))
       case .joinProgram(let state): try await introduction.program.tell(.pushPull(state.message.asJoin))
       case .tellProgram(let messages): for message in messages { try await introduction.program.tell(message) }
-      case .finish(let result): return result
+      case .finish(let end):
+        if introduction.isNewServer, case .joined = end.result { newServer = program.record.name }
+        return end
       }
       try Task.checkCancellation()
     }

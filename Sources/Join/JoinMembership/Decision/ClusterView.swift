@@ -80,6 +80,13 @@ package struct ClusterView: Sendable {
     return servers.contains(where: lists) ? [] : servers.sorted { $0.name < $1.name }
   }
 
+  /// Returns whether `node` is a server whose name neither side knows as a server, while `other` is a running cluster.
+  package func isNewServer(in other: ClusterView, remembering memory: ClusterMemory) -> Bool {
+    guard let node, let group = RaftGroup(of: node), other.showsCluster(group) else { return false }
+    return !other.names.contains(node.name) && !raftVoters.union(other.raftVoters).contains(node.name)
+      && !memory.hasServer(named: node.name, in: group)
+  }
+
   /// The group of servers that `node` depends on; nil if it needs no servers.
   var group: RaftGroup? { node.flatMap(RaftGroup.init(serving:)) }
 

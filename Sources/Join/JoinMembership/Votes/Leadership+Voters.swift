@@ -95,8 +95,8 @@ extension Leadership {
     guard local.removalDelay > .zero else { return Explanation("it has failed", remedy: restart + byHand) }
     return Explanation(
       "it has failed",
-      remedy: restart + (hasReplacement ? "wait" : "start a replacement")
-        + ": the sidecars remove it once it has been dead for \(GoDuration.format(local.removalDelay)), if the entries "
-        + "no longer find it")
+      remedy: restart + "replace it: the sidecars remove it once it has been dead for "
+        + "\(GoDuration.format(local.removalDelay)), if a server with a new name has joined, and the entries no longer "
+        + "find it")
   }
 }
