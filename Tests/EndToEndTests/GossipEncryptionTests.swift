@@ -101,7 +101,7 @@ struct GossipEncryptionTests {
       let second = try GossipTestNode("node", port: node.seed.port, tags: ["run": "2"], key: old, keyRingFile: file)
       try await second.run {
         try await second.join(serf)
-        #expect(second.logs.texts(.info).contains { $0.contains(file.path) && $0.contains("encrypt has not changed") })
+        #expect(second.logs.texts(.warning).contains { $0.contains("removed gossip key ignored") })
       }
     }
   }
@@ -121,9 +121,10 @@ struct GossipEncryptionTests {
         try await node.run {
           let outcome = await node.join(serf.seed)[serf.gossipPort]
           #expect((outcome == .joined(name: "serf")) == isAccepted, "\(name): \(node.logs.text)")
+          if isAccepted { try await eventually("the old key is dropped") { (try? file.load()) == nil } }
         }
+        #expect(try file.load()?.keys == (isAccepted ? nil : [GossipKey(bytes: keys[0])]))
       }
-      #expect(try file.load()?.keys == [GossipKey(bytes: keys[0])])
     }
   }
 }

@@ -28,7 +28,7 @@ private let commands = #"""
   add_jobs() { put /var/lib/dkron/raft/raft.db; }
   add_data() {
     local file
-    for file in dkron.{lock,sock} {keyring.json,keyring.json.encrypt-sha256,join/node.json}{,.new}; do
+    for file in dkron.{lock,sock} {keyring.json,keyring.json.{encrypt-sha256,history},join/node.json}{,.new}; do
       put /var/lib/$1/$file
     done
   }

@@ -30,7 +30,7 @@ extension ProgramTests {
     }
 
     @Test(
-      "If a key was meant, the agent exits with 78, unless it has stored keys",
+      "If a key was meant, the agent exits with 78, even if it has stored keys",
       arguments: [
         (["--config", "nested.yml"], [:]), (["--config", "nested.yml", "--config", "plain.yml"], [:]),
         (["--config", ""], [:]), (["--config", "missing.yml", "--retry-join", "127.0.0.1"], [:]),
@@ -42,14 +42,12 @@ extension ProgramTests {
         try program.write("profile: local", to: "plain.yml")
         try program.write(Self.keys[0], to: "key")
         let flags = ["--membership", "gossip"] + flags
-        try await program.withAgent(flags, under: Self.withoutNetwork, variables: variables) { agent in
-          try await agent.expectExit(.code(78))
-          #expect(agent.errors.contains("gossip would not be encrypted") && !agent.errors.contains(Self.keys[0]))
-        }
-        try program.write("\([Self.keys[0]])", to: "data/keyring.json")
-        try await program.withAgent(flags, under: Self.withoutNetwork, variables: variables) { agent in
-          let line = try await agent.waitForLine(containing: "gossip started")
-          #expect(line.contains("encryption=AES"))
+        for hasStoredKeys in [false, true] {
+          if hasStoredKeys { try program.write("\([Self.keys[0]])", to: "data/keyring.json") }
+          try await program.withAgent(flags, under: Self.withoutNetwork, variables: variables) { agent in
+            try await agent.expectExit(.code(78))
+            #expect(agent.errors.contains("gossip might not be encrypted") && !agent.errors.contains(Self.keys[0]))
+          }
         }
       }
     }
@@ -66,7 +64,7 @@ extension ProgramTests {
       }
     }
 
-    @Test("A new encrypt shuts out a leaked key that dkron keys has stored, and the old one brings it back")
+    @Test("A new encrypt shuts out a stored key, and does so for good once it has reached another member")
     func leakedKey() async throws {
       let (first, leaked, new) = (Self.keys[0], Self.keys[1], Self.keys[2])
       try await NetworkNamespaces.with("me", "outsider") { network in
@@ -84,6 +82,45 @@ extension ProgramTests {
                 #expect(isAccepted == (key == accepted))
               }
             }
+          }
+          try await GossipAgent.run(of: program, on: network["me"], ["--encrypt", new]) { agent in
+            let flags = ["--encrypt", new, "--retry-join", "\(agent.host.address)"]
+            try await GossipAgent.run(on: network["outsider"], flags) { _ in
+              _ = try await agent.process.waitForLine(containing: "stored gossip keys deleted")
+            }
+          }
+          #expect(!FileManager.default.fileExists(atPath: "\(program.folder)/data/keyring.json"))
+          try await program.withAgent(["--membership", "gossip", "--encrypt", leaked], on: network["me"]) { agent in
+            try await agent.expectExit(.code(78))
+            #expect(agent.errors.contains("in encrypt was removed or replaced") && !agent.errors.contains(leaked))
+          }
+        }
+      }
+    }
+
+    @Test("A node that restarts during a second key change comes back, and doctor reports an outdated encrypt")
+    func secondKeyChange() async throws {
+      try await NetworkNamespaces.with("seed", "me") { network in
+        try await GossipAgent.run(on: network["seed"], ["--encrypt", Self.keys[0]]) { seed in
+          try await Program.with { program in
+            let flags = ["--encrypt", "@file:key", "--retry-join", "\(seed.host.address)"]
+            let finding = "in encrypt was removed or replaced"
+            try program.write(Self.keys[0], to: "key")
+            try await GossipAgent.run(of: program, on: network["me"], flags) { me in
+              try await seed.waitFor("me", "alive")
+              for (old, new) in zip(Self.keys, Self.keys.dropFirst()) {
+                try program.write(old, to: "key")
+                #expect(try await !me.ask("doctor").output.contains(finding))
+                for (step, key) in [("install", new), ("use", new), ("remove", old)] {
+                  try #require(try await seed.ask("keys", step, key).status == .code(0))
+                }
+                #expect(try await me.ask("doctor").output.contains(finding))
+              }
+              try await me.process.stop()
+            }
+            let report = try await DoctorResult.of(flags + ["--data-dir", "data"], in: program, on: network["me"])
+            #expect(report.problems.filter { $0.message.contains(finding) }.map(\.kind) == ["configuration"])
+            try await GossipAgent.run(of: program, on: network["me"], flags) { try await $0.waitFor("seed", "alive") }
           }
         }
       }

@@ -21,7 +21,7 @@ package enum Agent {
     feed: LogFeed, reloadSignals: ReloadSignals,
     load: @escaping @Sendable () async throws(CommandFailure) -> AgentConfiguration
   ) async throws(CommandFailure) {
-    try await configuration.requireMeantKey()
+    try configuration.requireMeantKey()
     try NodeAddresses.checkLoopback(configuration)
     logStart(configuration, logger)
     let lock = try await BlockingExecutor.run { () throws(CommandFailure) in
@@ -91,7 +91,6 @@ package enum Agent {
     let file = configuration.file ?? "none"
     logger.info("agent started", metadata: ["version": "\(Version.current)", "config": "\(file)"])
     for warning in configuration.warnings { logger.warning("\(warning)") }
-    for sign in configuration.signsOfKey { logger.warning("only the stored gossip keys protect this node | \(sign)") }
     if configuration.entries.isEmpty, configuration.isSidecar {
       logger.warning("retry-join is empty | the sidecar only shows the members; to join its program, use --retry-join")
     } else if configuration.entries.isEmpty {

@@ -19,7 +19,7 @@ protocol AgentDriver: MembershipDriver {
   /// The driver's own metrics.
   var metrics: [MetricFamily] { get }
   /// Returns whether the driver already uses the keys of this new value of `encrypt`.
-  func adopt(configured keys: KeyRing) async -> Bool
+  func uses(configured keys: KeyRing) async -> Bool
   /// Returns the known latencies by name. The watchdog of systemd takes its return as a sign of life.
   func latencies() async -> [String: MemberLatency]
   /// Returns the protocol versions by name.
@@ -38,7 +38,7 @@ extension AgentDriver {
   var voteReceiver: SidecarMembership? { nil }
   var keysRemedy: String { "use 'serf keys'" }
   var metrics: [MetricFamily] { [] }
-  func adopt(configured keys: KeyRing) async -> Bool { false }
+  func uses(configured keys: KeyRing) async -> Bool { false }
   func latencies() async -> [String: MemberLatency] { [:] }
   func memberVersions() async -> [String: MemberVersions] { [:] }
   func findings() async -> [Finding] { [] }
@@ -61,7 +61,7 @@ extension GossipDriver: AgentDriver {
   var addressMonitor: AddressMonitor? { monitor }
   var keyRingOwner: GossipMembership? { node }
   var metrics: [MetricFamily] { node.statistics.map(GossipMetrics.families) ?? [] }
-  func adopt(configured keys: KeyRing) async -> Bool { node.adopt(configured: keys) }
+  func uses(configured keys: KeyRing) async -> Bool { node.uses(configured: keys) }
   func latencies() async -> [String: MemberLatency] { await node.latencies() }
   func memberVersions() async -> [String: MemberVersions] { await node.memberVersions() }
   func isEncrypted() async -> Bool? { node.hasKey }
@@ -97,7 +97,7 @@ extension GossipDriver: AgentDriver {
 extension SidecarDriver: AgentDriver {
   var voteReceiver: SidecarMembership? { sidecar }
   var metrics: [MetricFamily] { [GossipMetrics.nameConflicts(nameConflicts)] }
-  func adopt(configured keys: KeyRing) async -> Bool { await sidecar.primaryKey == keys.primary }
+  func uses(configured keys: KeyRing) async -> Bool { await sidecar.primaryKey == keys.primary }
   func memberVersions() async -> [String: MemberVersions] { await sidecar.memberVersions() }
   func isEncrypted() async -> Bool? { await sidecar.isEncrypted }
   func view() async -> ClusterView? { await sidecar.view }

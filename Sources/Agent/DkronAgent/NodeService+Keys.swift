@@ -23,10 +23,10 @@ extension NodeService {
     return try await carryOut(request, on: node)
   }
 
-  /// Returns whether the node already encrypts with the key of a new configuration, and if so, tells it the setting.
-  func adoptKey(of new: AgentConfiguration) async -> Bool {
+  /// Returns whether the node already encrypts with the key of a new configuration, as after a key change.
+  func usesKey(of new: AgentConfiguration) async -> Bool {
     guard let keys = new.keyRing else { return false }
-    return await runningNode?.agentDriver?.adopt(configured: keys) ?? false
+    return await runningNode?.agentDriver?.uses(configured: keys) ?? false
   }
 
   private func carryOut(_ request: KeyRequest, on node: GossipMembership) async throws -> KeyResponse {

@@ -120,7 +120,7 @@ final class NodeService: Service {
   /// logged.
   func reload(_ new: AgentConfiguration) async -> (changes: [SettingChange], warnings: [String]) {
     // After a key change, the node already uses the new value of `encrypt`.
-    let inEffect: Set<String> = await adoptKey(of: new) ? [Settings.encrypt.key] : []
+    let inEffect: Set<String> = await usesKey(of: new) ? [Settings.encrypt.key] : []
     let (changes, node) = state.withLock { state in
       let new = new.withDkronValues(of: state.configuration)
       defer { state.configuration = state.configuration.reloading(new, inEffect: inEffect) }

@@ -57,7 +57,7 @@ struct ReloadService: Service {
       if new.file == nil, let file = node.configuration.file {
         throw CommandFailure(.configuration, "\(file) does not exist")
       }
-      try await new.requireMeantKey()
+      try new.requireMeantKey()
       try NodeAddresses.checkLoopback(new)
       return await apply(new)
     } catch {

@@ -25,7 +25,7 @@ struct KeySigns {
   }
 
   static func sign(at origin: SettingOrigin?, _ cause: String, remedy: String) -> ConfigurationProblem {
-    ConfigurationProblem(at: origin, "\(cause), so gossip would not be encrypted", remedy: remedy)
+    ConfigurationProblem(at: origin, "\(cause), so gossip might not be encrypted", remedy: remedy)
   }
 
   // MARK: - Settings

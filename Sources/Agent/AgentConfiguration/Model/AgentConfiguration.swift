@@ -15,7 +15,7 @@ package struct AgentConfiguration: Sendable {
   package internal(set) var causeOfMissingEntries: Explanation?
   /// Those of the warnings that `validate --strict` does not treat as errors, because the file may be meant that way.
   package internal(set) var toleratedWarnings: [String] = []
-  /// What shows that a gossip key was meant, if a member's settings have none. Only stored keys let it start then.
+  /// What shows that a gossip key was meant, if a member's settings have none. It does not start then.
   package internal(set) var signsOfKey: [ConfigurationProblem] = []
   /// Whether the setting `server` of Dkron's scheduler is true.
   package internal(set) var isForDkronServer = false

@@ -58,10 +58,12 @@ struct Doctor {
     report.config = configuration.file
     report.findings += configuration.notes
     do {
-      try await configuration.requireMeantKey()
+      try configuration.requireMeantKey()
     } catch {
       report.findings += error.reasons.map { Finding(.configuration, $0) }
     }
+    // An agent checks its files instead, which may have a newer key than its running configuration.
+    if !report.examinesAgent { await checkEncrypt(of: configuration) }
     report.membership = configuration[Settings.membership].rawValue
     let entries: [JoinEntry] = arguments.isEmpty ? configuration.entries.map(\.entry) : try await parse(arguments)
     if configuration.isSidecar { progress("reading the members") }
@@ -137,6 +139,14 @@ struct Doctor {
       report.note(
         .configuration, "the agent may have a key that this command lacks", remedy: "add its --config or --encrypt")
     }
+  }
+
+  /// Reports an `encrypt` that the cluster has left behind. `SeedExaminer` reports files that cannot be read.
+  mutating func checkEncrypt(of configuration: AgentConfiguration) async {
+    guard configuration[Settings.membership] == .gossip, configuration.signsOfKey.isEmpty else { return }
+    let file = KeyRingFile(folder: dataDirectory)
+    let stored = await BlockingExecutor.run { try? StoredKeys(reading: file, configured: configuration.keyRing) }
+    if let error = stored?.objection { report.fail(.configuration, error.message, remedy: error.remedy) }
   }
 
   /// Returns the entries of the command line, and adds their warnings as notes. An entry that looks like the name of a

@@ -22,14 +22,6 @@ extension NodeService: ExaminedAgent {
   func status() async -> JoinStatus? { await joinStatus() }
   func memberList() async -> [Member]? { try? await runningNode?.driver.members() }
 
-  /// Returns whether the running node already encrypts with the gossip key in `configuration`. This happens, for
-  /// example, after the key was changed with `dkron keys`.
-  private func usesKey(of configuration: AgentConfiguration) async -> Bool {
-    guard let keys = configuration.keyRing, let driver = runningNode?.agentDriver else { return false }
-    if let node = driver.keyRingOwner { return node.uses(configured: keys) }
-    return await driver.voteReceiver?.primaryKey == keys.primary
-  }
-
   func diagnose(_ request: DoctorRequest) async throws -> any Encodable & Sendable {
     let turn: Turns.Turn? = await Self.doctorTurns.take()
     defer { withExtendedLifetime(turn) {} }
@@ -96,13 +88,18 @@ extension Doctor {
     var mistakes: [CommandFailure.Reason] = []
     do {
       let stored = try await own.load(flags: flags, configFile: configFile)
-      try await stored.requireMeantKey()
+      try stored.requireMeantKey()
+      if given.isEmpty { await checkEncrypt(of: stored) }
       warnOfChanges(from: running, to: stored, inEffect: await usesKey(stored) ? Settings.encrypt.key : nil)
     } catch {
       mistakes = error.reasons
     }
     do {
-      if !given.isEmpty { return try await given.applied(to: running).withDkronValues(of: running) }
+      if !given.isEmpty {
+        let tested = try await given.applied(to: running).withDkronValues(of: running)
+        await checkEncrypt(of: tested)
+        return tested
+      }
     } catch {
       if mistakes.isEmpty { throw error }
       report.note(.agent, "your settings were not tested, since the agent's own have a mistake")

@@ -25,7 +25,7 @@ struct Validate: AsyncParsableCommand {
         let loaded = try await environment.load(
           flags: [], configFile: config.path, skipsReferences: skipReferences)
         failures += report(loaded.warnings, tolerating: loaded.toleratedWarnings)
-        try await loaded.requireMeantKey()
+        try loaded.requireMeantKey()
         try NodeAddresses.checkLoopback(loaded)
         let isJoin = loaded[Settings.retryJoin].isEmpty && !loaded[Settings.joinOnce].isEmpty
         let count = loaded.entries.count

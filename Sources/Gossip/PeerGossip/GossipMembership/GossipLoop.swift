@@ -163,7 +163,9 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
 
   private mutating func step(_ input: GossipInput, at time: GossipInstant? = nil, _ group: inout DiscardingTaskGroup) {
     let wasAccepted = node.isAccepted
+    let wasAlone = node.memberCount == 1
     let effects = node.step(input, now: time ?? now)
+    if wasAlone, node.memberCount > 1 { context.keys.confirm() }
     // Update the snapshot first, because receivers of an event or a join result read it.
     let isNewlyAccepted = node.isAccepted && !wasAccepted
     let changes: [MemberChange] = if case .membersChanged(let changes)? = effects.first { changes } else { [] }

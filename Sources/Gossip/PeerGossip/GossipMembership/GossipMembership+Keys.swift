@@ -8,9 +8,6 @@ extension GossipMembership {
   /// Returns whether a start with this value of `encrypt` would lead to the keys in use.
   package func uses(configured ring: KeyRing) -> Bool { keys?.isInEffect(ring) ?? false }
 
-  /// Takes keys as the value of `encrypt` if this node already uses them. Returns whether it does.
-  package func adopt(configured ring: KeyRing) -> Bool { keys?.adopt(ring) ?? false }
-
   /// Sends a request about encryption keys to all members, this node included. Returns the responses by name. Members
   /// that do not respond are missing, and are asked three times, which takes about ten seconds in a small cluster.
   ///

@@ -7,47 +7,49 @@ internal import Synchronization
 final class ClusterKeys: Sendable {
   private struct State {
     var ring: KeyRing?
-    /// Whether the file has the keys of `ring`. Otherwise, they are those of `encrypt`.
-    var isStored: Bool = false
-    /// The value of `encrypt`.
-    var configured: KeyRing?
+    /// Nil if the node has no data folder.
+    var stored: StoredKeys?
   }
 
   /// Work that may write to the disk.
   private enum Change {
     case request(KeyRingRequest, report: @Sendable (KeyRingResponse) -> Void)
-    case configured(KeyRing)
+    case confirmation
   }
 
   /// The number of changes that can wait for a disk that hangs. Further requests get no answer.
   private static let changeLimit = 256
 
   private let label: ClusterLabel
-  private let file: KeyRingFile?
+  private let logger: Logger
   private let state: Mutex<State>
   /// The changes run one by one in `applyChanges`, so that the node never waits for them.
   private let changes = AsyncStream.makeStream(of: Change.self, bufferingPolicy: .bufferingOldest(changeLimit))
 
-  /// Takes the keys from `file` or from `configured`, whichever is newer. Without either, encryption is off.
-  init(label: ClusterLabel, configured: KeyRing?, file: KeyRingFile?, logger: Logger) throws(KeyRingFileError) {
+  /// Chooses between the keys in `file` and `configured`. Without either, encryption is off.
+  ///
+  /// Throws `KeyRingFileError`, or `MembershipError` if the node has no other keys than removed ones.
+  init(label: ClusterLabel, configured: KeyRing?, file: KeyRingFile?, logger: Logger) throws {
     self.label = label
-    self.file = file
-    var state = State(ring: configured, configured: configured)
-    if let file, let stored = try file.load() {
-      if let ring = file.ring(stored, for: configured) {
-        state.ring = ring
-        state.isStored = ring == stored || (try? file.store(ring)) != nil
-        if configured != nil, state.isStored { file.remember(configured) }
-        let isOutdated = configured.map { $0.primary != ring.primary } ?? false
-        let explanation = isOutdated ? " | encrypt has not changed since they were stored, so it is ignored" : ""
-        logger.info("gossip keys loaded\(explanation)", metadata: ["file": "\(file.path)"])
-      } else {
-        // The file stays as it is, so that a typing mistake in `encrypt` can be undone.
-        logger.info(
-          "stored gossip keys ignored | encrypt has changed since they were stored", metadata: ["file": "\(file.path)"])
-      }
+    self.logger = logger
+    state = Mutex(try file.map { try Self.load($0, configured, logger) } ?? State(ring: configured))
+  }
+
+  private static func load(_ file: KeyRingFile, _ configured: KeyRing?, _ logger: Logger) throws -> State {
+    var stored = try StoredKeys(reading: file, configured: configured)
+    let ring = stored.keys(for: configured)
+    if ring == nil, let objection = stored.objection { throw objection }
+    for key in configured?.keys ?? [] where stored.hasRemoved(key) {
+      logger.warning("removed gossip key ignored | take it out of encrypt", metadata: ["id": "\(key.id)"])
     }
-    self.state = Mutex(state)
+    if let ring, let former = stored.ring {
+      // The history of an earlier format depends on today's `encrypt`.
+      try? stored.saveHistory()
+      logger.info(
+        former.includes(ring) ? "gossip keys loaded" : "stored gossip keys ignored | encrypt has a new key",
+        metadata: ["file": "\(file.path)"])
+    }
+    return State(ring: ring, stored: stored)
   }
 
   /// The envelope of packets.
@@ -61,19 +63,12 @@ final class ClusterKeys: Sendable {
 
   /// Returns whether a start with this value of `encrypt` would lead to the keys in use.
   func isInEffect(_ configured: KeyRing) -> Bool {
-    state.withLock { state in
-      guard state.isStored, let ring = state.ring else { return configured == state.ring }
-      return configured.primary == ring.primary && ring.includes(configured)
-    }
+    let state = state.withLock { $0 }
+    return state.ring == (state.stored.map { $0.keys(for: configured) } ?? configured)
   }
 
-  /// Records a value of `encrypt` that is in effect, so that a start after the next key change does not take it for a
-  /// new one. Returns false for any other value.
-  func adopt(_ configured: KeyRing) -> Bool {
-    guard isInEffect(configured) else { return false }
-    changes.continuation.yield(.configured(configured))
-    return true
-  }
+  /// Makes the keys final, because they have reached another member. Until then, a mistyped `encrypt` can be undone.
+  func confirm() { changes.continuation.yield(.confirmation) }
 
   // MARK: - Requests
 
@@ -82,7 +77,7 @@ final class ClusterKeys: Sendable {
     for await change in changes.stream {
       switch change {
       case .request(let request, let report): report(answer(request))
-      case .configured(let configured): update { $0.configured = configured }
+      case .confirmation: storeConfirmation()
       }
     }
   }
@@ -102,25 +97,30 @@ final class ClusterKeys: Sendable {
     do {
       let next = try Self.apply(request, to: current)
       if next == current { return KeyRingResponse(succeeded: true) }
-      // Every packet needs the lock, so write the file before taking it.
-      try file?.store(next)
-      update { state in
-        state.ring = next
-        state.isStored = true
-      }
+      // Every packet needs the lock, so write the files without it.
+      var stored = state.withLock { $0.stored }
+      try stored?.replace(current, with: next, isStored: true)
+      state.withLock { $0 = State(ring: next, stored: stored) }
       return KeyRingResponse(succeeded: true)
     } catch {
       return KeyRingResponse(succeeded: false, message: "\(error)")
     }
   }
 
-  /// Changes the state, and records in the file which value of `encrypt` its keys belong to.
-  private func update(_ change: (inout State) -> Void) {
-    let new = state.withLock { state in
-      change(&state)
-      return state
+  private func storeConfirmation() {
+    let old = state.withLock { $0 }
+    guard let ring = old.ring, var stored = old.stored else { return }
+    let hadRing = stored.ring != nil
+    do {
+      try stored.confirm(ring)
+      state.withLock { $0.stored = stored }
+      if hadRing, stored.ring == nil {
+        logger.info("stored gossip keys deleted", metadata: ["file": "\(stored.file.path)"])
+      }
+    } catch {
+      // A node without stored keys may well have a read-only folder.
+      if hadRing { logger.warning("stored gossip keys not updated | \(error)") }
     }
-    if new.isStored { file?.remember(new.configured) }
   }
 
   private static func apply(_ request: KeyRingRequest, to ring: KeyRing) throws -> KeyRing {

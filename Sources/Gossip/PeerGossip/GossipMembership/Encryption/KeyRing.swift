@@ -33,6 +33,11 @@ package struct KeyRing: Sendable, Hashable {
   /// The key that encrypts.
   package var primary: GossipKey { keys[0] }
 
+  var digests: [String] { keys.map(\.digest) }
+
+  /// The SHA-256 digest of all keys with commas between them. For a single key, it is that key's digest.
+  var digest: String { Hex.encode(Digest.sha256(Array(keys.map { $0.base64.reveal() }.joined(separator: ",").utf8))) }
+
   /// Returns whether this ring has all keys of another one.
   func includes(_ other: KeyRing) -> Bool { other.keys.allSatisfy(keys.contains) }
 
@@ -83,7 +88,8 @@ package struct GossipKey: Sendable {
   let cipher: AESGCM
 
   /// A short name for the key, which does not reveal it: the first eight hexadecimal digits of its SHA-256 digest.
-  package var id: String { String(Hex.encode(Digest.sha256(Array(base64.reveal().utf8))).prefix(8)) }
+  package var id: String { String(digest.prefix(8)) }
+  var digest: String { KeyRing(primary: self).digest }
 
   /// Reads a key of 16, 24 or 32 bytes in base64. White space around it does not matter.
   package init(_ base64: Secret) throws(GossipKeyError) {

@@ -1,6 +1,5 @@
 internal import FoundationEssentials
 internal import Glibc
-internal import JoinCryptography
 internal import JoinPrimitives
 internal import LocalSystem
 
@@ -52,36 +51,22 @@ package struct KeyRingFile: Sendable {
   }
 
   /// Whether the file exists. True if this user cannot tell, because `load` then reports the cause.
-  package var mayExist: Bool {
+  var mayExist: Bool {
     get async { await BlockingExecutor.run { hasDirectoryEntry || ![ENOENT, ENOTDIR].contains(errno) } }
   }
 
-  /// Returns the stored keys as a node with this value of `encrypt` uses them; nil if it uses `configured` instead.
-  ///
-  /// While `encrypt` is unchanged, the stored keys are newer. A changed `encrypt` wins, so that a leaked key can be
-  /// replaced, unless its keys are stored. Then its first key encrypts.
-  func ring(_ stored: KeyRing, for configured: KeyRing?) -> KeyRing? {
-    // The first format has no digest, and a retired key must not replace the stored ones.
-    guard let configured, let former = storedDigest, former != Self.digest(of: configured) else { return stored }
-    // During a key change, the former key stays behind the new one, and the cluster may have removed it since.
-    let further = configured.keys.dropFirst().filter { Self.digest(of: KeyRing(primary: $0)) != former }
-    let isStored = ([configured.primary] + further).allSatisfy(stored.keys.contains)
-    return isStored ? KeyRing([configured.primary] + stored.keys) : nil
-  }
-
-  /// Stores a digest of the value of `encrypt` that the stored keys belong to. Ignores errors.
-  ///
-  /// Without a value, an existing digest stays, so that the former value is still recognized.
-  func remember(_ configured: KeyRing?) {
-    let former = storedDigest
-    let digest = configured == nil ? former ?? Self.digest(of: nil) : Self.digest(of: configured)
-    if former != digest { try? PrivateFile.write(digest, to: digestPath) }
-  }
-
   /// Stores the key ring. If that fails, the old file remains.
-  package func store(_ ring: KeyRing) throws(KeyRingFileError) {
+  package func store(_ ring: KeyRing) throws(KeyRingFileError) { try write(ring.keys.map { $0.base64.reveal() }) }
+
+  func delete() throws(KeyRingFileError) {
+    if unlink(path) == 0 || errno == ENOENT { return }
+    throw KeyRingFileError(path: path, PrivateFile.Failure(call: "unlink", code: errno))
+  }
+
+  /// Replaces the file with a JSON document.
+  func write(_ value: some Encodable) throws(KeyRingFileError) {
     do {
-      let document = try JSONEncoder().encode(ring.keys.map { $0.base64.reveal() })
+      let document = try JSONEncoder().encode(value)
       if let end = path.lastIndex(of: "/"), end > path.startIndex { try PrivateFile.makeFolder(String(path[..<end])) }
       try PrivateFile.write(Array(document), to: path)
     } catch let failure as PrivateFile.Failure {
@@ -91,24 +76,13 @@ package struct KeyRingFile: Sendable {
     }
   }
 
-  private var digestPath: String { "\(path).encrypt-sha256" }
-
-  private var storedDigest: [UInt8]? {
-    (try? PrivateFile.read(digestPath, limit: 256)).flatMap { $0.isEmpty ? nil : $0 }
-  }
-
-  private static func digest(of ring: KeyRing?) -> [UInt8] {
-    let text = (ring?.keys ?? []).map { $0.base64.reveal() }.joined(separator: ",")
-    return Array(Hex.encode(Digest.sha256(Array(text.utf8))).utf8)
-  }
-
   /// Whether the path exists, if only as a broken link.
   private var hasDirectoryEntry: Bool {
     var status = stat()
     return lstat(path, &status) == 0
   }
 
-  private func readBytes() throws(KeyRingFileError) -> [UInt8]? {
+  func readBytes() throws(KeyRingFileError) -> [UInt8]? {
     do {
       return try PrivateFile.read(path, limit: Self.sizeLimit)
     } catch {
@@ -118,7 +92,7 @@ package struct KeyRingFile: Sendable {
   }
 
   /// Returns the error for a file that can be read, but is no key ring.
-  private func damage(_ cause: String) -> KeyRingFileError {
+  func damage(_ cause: String) -> KeyRingFileError {
     KeyRingFileError(
       path: path, cause: cause, remedy: "correct the file, or remove it and set encrypt to the cluster's current key")
   }

@@ -44,10 +44,11 @@ package struct SeedExaminer: Sendable {
     let configured: ProgramKeys = configuration.configuredKeys
     var (keys, error) = await BlockingExecutor.run { () -> (ProgramKeys, MembershipError?) in
       do throws(KeyRingFileError) {
-        guard let file, let stored = try file.load(), let ring = file.ring(stored, for: configured.ring) else {
-          return (configured, nil)
-        }
-        return (ProgramKeys(ring: ring, origin: .keyRingFile(file.path)), nil)
+        guard let file else { return (configured, nil) }
+        let stored = try StoredKeys(reading: file, configured: configured.ring)
+        guard let ring = stored.keys(for: configured.ring) else { return (configured, nil) }
+        let isStored = stored.ring?.includes(ring) ?? false
+        return (ProgramKeys(ring: ring, origin: isStored ? .keyRingFile(file.path) : configured.origin), nil)
       } catch {
         let remedy = error.isDenied ? ProcessUser.remedy(granting: error.remedy) : error.remedy
         return (configured, MembershipError(.denied, error.problem, remedy: remedy))
