@@ -20,21 +20,23 @@ struct AgentChoiceTests {
   static let here = FoundAgent(folder: "dkron.data", place: .currentFolder, processID: 1)
   static let service = FoundAgent(folder: "/var/lib/dkron", place: .service, processID: 2)
   static let other = FoundAgent(folder: "/trial", processID: 3)
-  static let hidden = FoundAgent(folder: nil, state: .denied, processID: 4)
+  static let foreign = FoundAgent(folder: "/colleague", processID: 4, isForeign: true)
+  static let foreignHere = FoundAgent(folder: ".", place: .currentFolder, processID: 5, isForeign: true)
+  static let closed = FoundAgent(folder: "/var/lib/dkron", place: .service, state: .denied)
 
   static let unnamed = [
     Row("no agent", is: "/expected"),
     Row("only the service", service, is: "/var/lib/dkron"),
     Row("only one elsewhere", other, is: "/trial"),
     Row("only one that has ended", service.ended, is: "/var/lib/dkron"),
-    Row("only one of another user", hidden, is: "process 4 belongs to another user"),
-    Row("only one without a socket", FoundAgent(folder: nil, processID: 5), is: "stop it with 'kill 5'"),
-    Row("the agent here, among others", here, service, other, hidden, is: "dkron.data"),
+    Row("only one of another user", foreign, is: "belongs to another user"),
+    Row("the agent here is another user's", foreignHere, service, is: "belongs to another user"),
+    Row("the agent here, among others", here, service, other, foreign, is: "dkron.data"),
     Row("the agent here has ended", here.ended, service, is: "the agent of the current folder has ended"),
     Row("the service and another", service, other, is: "this machine has 2"),
     Row("the service is down", service.ended, other, is: "this machine has 2"),
     Row("another has ended", service, other.ended, is: "this machine has 2"),
-    Row("another user has one", other, hidden, is: "this machine has 2"),
+    Row("another user has one", other, foreign, is: "this machine has 2"),
   ]
 
   static let named = [
@@ -46,7 +48,9 @@ struct AgentChoiceTests {
       is: "2 agents have the"),
     Row("its agent is down", service.withFile.ended, other, file: "a.yml", is: "the agent of a.yml has ended"),
     Row("the only agent has another", here, file: "a.yml", is: "no agent runs with a.yml"),
-    Row("a hidden agent may have it", hidden, file: "a.yml", is: "no agent is known to run with a.yml"),
+    Row("a hidden agent may have it", closed, file: "a.yml", is: "no agent is known to run with a.yml"),
+    Row("another user's agent has it", foreign.withFile, file: "a.yml", is: "belongs to another user"),
+    Row("the folder of another user's agent", foreign, isNamed: true, is: "/colleague"),
     Row("a folder and a file that agree", other.withFile, file: "a.yml", isNamed: true, is: "/trial"),
     Row("a folder and a file that do not", other, file: "a.yml", isNamed: true, is: "leave out --config"),
     Row("a folder with an unknown file", FoundAgent(folder: "/trial"), file: "a.yml", isNamed: true, is: "/trial"),
@@ -66,8 +70,7 @@ struct AgentChoiceTests {
 
   @Test("A refusal says how to reach each agent, and what to delete")
   func list() throws {
-    let closed = FoundAgent(folder: "/var/lib/dkron", place: .service, state: .denied)
-    let agents = [Self.here.ended, closed, FoundAgent(folder: "/it's", processID: 3), Self.hidden]
+    let agents = [Self.here.ended, Self.closed, FoundAgent(folder: "/it's", processID: 3), Self.foreign]
     let failure = try #require(throws: CommandFailure.self) {
       try AgentChoice(agents: agents, expectedFolder: "").folder()
     }
@@ -77,14 +80,13 @@ struct AgentChoiceTests {
         "  --data-dir dkron.data    # the current folder, ended; if it is gone for good, delete dkron.data",
         "  --data-dir /var/lib/dkron    # the service, closed to this user; run the command as the agent's user",
         #"  --data-dir /it\'s    # process 3"#,
-        "  # process 4 belongs to another user; run the command as the agent's user",
+        "  --data-dir /colleague    # process 4, of another user",
       ])
   }
 
   @Test("A command may wait for an agent that is starting, but not for one of several")
   func waiting() {
-    let starting = FoundAgent(folder: nil, processID: 5)
-    let machines = [[], [Self.service.ended, starting], [Self.service.ended, Self.other], [Self.hidden]]
+    let machines = [[], [Self.service.ended], [Self.service.ended, Self.other], [Self.closed]]
     #expect(machines.map { AgentChoice(agents: $0, expectedFolder: "").mayAwaitAgent } == [true, true, false, false])
   }
 
@@ -98,10 +100,10 @@ struct AgentChoiceTests {
 
 extension FoundAgent {
   fileprivate var ended: FoundAgent {
-    FoundAgent(folder: folder, place: place, state: .ended(remains: folder ?? ""), runsWithFile: runsWithFile)
+    FoundAgent(folder: folder, place: place, state: .ended(remains: folder), runsWithFile: runsWithFile)
   }
 
   fileprivate var withFile: FoundAgent {
-    FoundAgent(folder: folder, place: place, processID: processID, runsWithFile: true)
+    FoundAgent(folder: folder, place: place, processID: processID, isForeign: isForeign, runsWithFile: true)
   }
 }

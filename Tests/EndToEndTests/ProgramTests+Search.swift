@@ -183,11 +183,11 @@ extension ProgramTests {
     }
 
     static let others: [[String]] = [
-      IsolatedMachine.otherUser, Program.isolated("--net", script: "ip link set lo up"),
+      Program.isolated("--net", script: "ip link set lo up"),
       Program.isolated("--mount", script: "mkdir dkron.data; mount -t tmpfs none dkron.data"),
     ]
 
-    @Test("An agent of another user or namespace counts, and they reach it", .needs("setpriv"), arguments: others)
+    @Test("An agent in another namespace counts, and they reach it", arguments: others)
     func otherAgent(wrapper: [String]) async throws {
       try await IsolatedMachine.with { machine in
         try await machine.withAgent("other", under: wrapper) { other in
@@ -206,7 +206,7 @@ extension ProgramTests {
     @Test("doctor tests its own entries from its own network")
     func doctorBesideContainer() async throws {
       try await IsolatedMachine.with { machine in
-        try await machine.withAgent("other", under: Self.others[1]) { _ in
+        try await machine.withAgent("other", under: Self.others[0]) { _ in
           let result = try await machine.run("doctor")
           #expect(result.output.hasPrefix("settings: those of the running agent 'other'"))
           #expect(try await machine.run("doctor", "127.0.0.1:1").output.hasPrefix("settings: this command's own"))
@@ -237,12 +237,13 @@ extension ProgramTests {
         func lastLineOfDoctor() async throws -> Substring? {
           try await machine.runAsStranger("doctor", "127.0.0.1:1").output.split(separator: "\n").last
         }
-        try await machine.withAgent("root") { agent in
+        try await machine.withAgent("root", in: ".") { _ in
           let result = try await machine.runAsStranger("members")
-          #expect(result.status == .code(69) && result.errors.contains("process \(agent.id) belongs to another user"))
+          #expect(result.status == .code(69) && result.errors.contains("closed to this user; run the command"))
           let line = try await lastLineOfDoctor()
           #expect(line?.hasPrefix("This user may not ask the running agent") == true)
         }
+        try await machine.shell("rm -r dkron.data")
         let line = try await lastLineOfDoctor()
         #expect(line?.contains("may not ask") == false)
       }

@@ -158,6 +158,60 @@ extension ProgramTests {
       }
     }
 
+    @Test("Root's commands do not pick another user's agent, wherever they find it", arguments: [".", "other"])
+    func foreignAgent(folder: String) async throws {
+      try await IsolatedMachine.with { machine in
+        let file = try machine.program.write("log-level: info\n", to: "other.yml")
+        try await machine.withAgent("other", flags: ["--config", file], under: IsolatedMachine.otherUser) { _ in
+          for command in Self.changes + Self.readings + [["health", "--config", file]] {
+            let result = try await machine.program.run(command, under: machine.entrance + ["env", "-C", folder])
+            #expect(result.status == .code(69) && result.errors.contains("belongs to another user"), "\(result)")
+          }
+          #expect(try await machine.run("doctor", in: folder).output.hasPrefix("problem: cannot choose an agent"))
+          let refusal = try await machine.run("health", in: folder).errors
+          let path = String(try #require(refusal.firstMatch(of: /--data-dir (\S+) .*, of another user\n/)).1)
+          #expect(try await machine.run("health", "--data-dir", path, in: folder).status == .code(0))
+          #expect(try await machine.run("health", in: folder, variables: ["DKRON_DATA_DIR": path]).status == .code(0))
+        }
+      }
+    }
+
+    @Test("Root's commands do not pick another user's agent at its abstract socket")
+    func foreignAgentWithoutFolder() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.shell("mkdir other; mount --bind other other; mount -o remount,bind,ro other")
+        try await machine.withAgent("other", under: IsolatedMachine.otherUser) { _ in
+          let result = try await machine.run("health", in: "other")
+          #expect(result.status == .code(69) && result.errors.contains("belongs to another user"), "\(result)")
+        }
+      }
+    }
+
+    @Test("Another user's agent is a reason to refuse, since sudo may mean it")
+    func foreignAgentBesideService() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withService { _ in
+          try await machine.withAgent("trial", flags: ["--data-dir", "state"], under: IsolatedMachine.otherUser) { _ in
+            expectRefusal(try await machine.run("leave", in: "trial"))
+          }
+        }
+      }
+    }
+
+    @Test("Root reaches the service from its own folder, and in the data-dir of its file")
+    func serviceOfAnotherUser() async throws {
+      try await IsolatedMachine.with { machine in
+        try await machine.withService(flags: ["--data-dir", "/var/lib/dkron/own"]) { _ in
+          try await machine.shell("echo 'data-dir: /var/lib/dkron/own' >\(Self.packagedFile)")
+          #expect(try await machine.run("health").status == .code(0))
+        }
+        try await machine.withService { _ in
+          let result = try await machine.run("health", in: "/var/lib/dkron")
+          #expect(result.status == .code(0), "\(result)")
+        }
+      }
+    }
+
     @Test("An agent that cannot write to its data-dir is a reason to refuse, too")
     func agentWithoutFolder() async throws {
       try await IsolatedMachine.with { machine in

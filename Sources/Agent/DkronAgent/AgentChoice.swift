@@ -5,7 +5,7 @@ internal import LocalSystem
 /// The agents that a command may mean, and the rule that chooses one.
 ///
 /// A command reaches the agent that the user names. Otherwise, it reaches the agent of the current folder, or else the
-/// only agent on the machine.
+/// only agent on the machine, unless that belongs to another user and is not the service.
 package struct AgentChoice: Sendable {
   /// The maximum number of agents that an error lists.
   private static let listLimit: Int = 20
@@ -39,21 +39,16 @@ package struct AgentChoice: Sendable {
   private var hidingFile: String? { wasSearched ? brokenFile : nil }
 
   /// Whether a command that fails now may succeed once its agent has started.
-  package var mayAwaitAgent: Bool {
-    // A process that has not locked its folder yet may be the successor of the agent there.
-    candidates.count { $0.folder != nil } <= 1 && !candidates.contains { $0.state == .denied }
-  }
+  package var mayAwaitAgent: Bool { candidates.count <= 1 && candidates.first?.state != .denied }
 
   /// Returns the data folder of the agent, or throws a list of all agents. Without any agent, returns
   /// `expectedFolder`, so that the command reports that none answers there.
   package func folder() throws(CommandFailure) -> String {
     if agents.isEmpty { return expectedFolder }
-    guard candidates.count == 1, let agent = candidates.first, !agent.hasEnded || agents.count == 1, hidingFile == nil
-    else {
-      throw refusal
-    }
-    if let folder = agent.folder { return folder }
-    throw CommandFailure(.unavailable, "cannot reach the agent: \(Self.obstacle(of: agent))")
+    guard candidates.count == 1, let agent = candidates.first, !agent.hasEnded || agents.count == 1,
+      !agent.isForeign || isFolderNamed, hidingFile == nil
+    else { throw refusal }
+    return agent.folder
   }
 }
 
@@ -76,6 +71,7 @@ extension AgentChoice {
     if let hidingFile {
       return "a mistake in \(UntrustedText.excerpt(hidingFile, limit: 500)) hides its data-dir, whose agent may be down"
     }
+    if candidates.map(\.isForeign) == [true], !isFolderNamed { return "the one that was found belongs to another user" }
     let count: Int = candidates.count
     guard let file = configFile.map({ UntrustedText.excerpt($0, limit: 500) }) else {
       return count == 1 ? "the agent of the current folder has ended" : "this machine has \(count) agents"
@@ -88,7 +84,6 @@ extension AgentChoice {
 
   /// Returns the flag that reaches an agent, with a comment that describes it.
   private static func line(for agent: FoundAgent) -> String {
-    guard let folder = agent.folder else { return "# \(obstacle(of: agent))" }
     let place: String =
       switch agent.place {
       case .currentFolder: "the current folder"
@@ -101,14 +96,6 @@ extension AgentChoice {
       case .ended(let remains): ", ended; if it is gone for good, delete \(remains.prefix(500).shellWord)"
       case .denied: ", closed to this user; \(ProcessUser.commandRemedy)"
       }
-    return "\(LocalAgent.flag(for: folder))    # \(place)\(state)"
-  }
-
-  /// Returns why the folder of an agent is unknown, with the remedy.
-  private static func obstacle(of agent: FoundAgent) -> String {
-    let id = agent.processID ?? 0
-    return agent.state == .denied
-      ? "process \(id) belongs to another user; \(ProcessUser.commandRemedy)"
-      : "process \(id) has no socket in its data-dir at the moment; see its log, or stop it with 'kill \(id)'"
+    return "\(LocalAgent.flag(for: agent.folder))    # \(place)\(agent.isForeign ? ", of another user" : "")\(state)"
   }
 }

@@ -22,25 +22,14 @@ struct AgentProcess {
   var isOtherProgram: Bool { arguments.first.map(ProgramName.isSidecar) == !ProgramName.isSidecar }
 
   /// Whether the command line is that of an agent. Those of Dkron's scheduler and of `sudo` can be the same.
-  var hasAgentArguments: Bool { id != getpid() && arguments.contains("agent") && !isOtherProgram }
-
-  /// Whether it is `dkron agent`, and has the threads of SwiftNIO, which the scheduler lacks. Every user can see that.
-  var looksLikeAgent: Bool {
-    let arguments: [String] = arguments
-    // Only `--config` may come before the subcommand.
-    let isAgent: Bool = arguments.dropFirst().first.map { $0 == "agent" || $0.hasPrefix("-") } == true
-    return isAgent && arguments[0].split(separator: "/").last?.hasPrefix("dkron") == true
-      && Self.names(in: "/proc/\(id)/task").contains { Self.text(of: "/proc/\(id)/task/\($0)/comm").hasPrefix("NIO-") }
-  }
+  private var hasAgentArguments: Bool { id != getpid() && arguments.contains("agent") && !isOtherProgram }
 
   var hasOtherNetwork: Bool { !isSameFile("/proc/\(id)/net/unix", "/proc/self/net/unix") }
 
-  /// Nil if this user may not look into the process.
-  var workingFolder: String? { Self.target(of: "/proc/\(id)/cwd") }
-
-  /// A path to the folder that the process has locked, or else to the one for which it listens; nil if there is none.
+  /// A path to the folder that the process has locked, or else to the one for which it listens. Nil if there is none,
+  /// or if this user may not look into the process.
   var dataFolder: String? {
-    guard let workingFolder else { return nil }
+    guard hasAgentArguments, let workingFolder = Self.target(of: "/proc/\(id)/cwd") else { return nil }
     let parent = workingFolder == "/" ? "/" : "\(workingFolder)/"
     let locked: String? = lockedFolder
     let given = value(ofFlag: "data-dir") ?? variable(Settings.dataDirectory.untyped.variable)
@@ -57,11 +46,12 @@ struct AgentProcess {
     return locked != nil || file.processID == id || abstract.processID == id ? folder : nil
   }
 
-  /// The folder whose lock file the process has open.
+  /// The folder whose lock file the process has open, even if that file was deleted.
   private var lockedFolder: String? {
     let suffix = "/\(DataFolderLock.fileName)"
     let files = Self.names(in: "/proc/\(id)/fd").lazy.compactMap { Self.target(of: "/proc/\(id)/fd/\($0)") }
-    return files.first { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) }
+    let lock = files.map { $0.replacing(suffix + " (deleted)", with: suffix) }.first { $0.hasSuffix(suffix) }
+    return lock.map { String($0.dropLast(suffix.count)) }
   }
 
   /// Returns whether the agent runs with a configuration file; nil if this user cannot tell.
@@ -102,8 +92,9 @@ struct AgentProcess {
 
   /// Returns the strings in one of the process's files. Each ends with a NUL.
   private func strings(in name: String) -> [String] {
-    Self.text(of: "/proc/\(id)/\(name)").split(separator: "\0", omittingEmptySubsequences: false).dropLast()
-      .map(String.init)
+    let bytes = (try? LocalFileSystem().read("/proc/\(id)/\(name)", limit: Self.fileLimit)) ?? []
+    return bytes.split(separator: 0, omittingEmptySubsequences: false).dropLast()
+      .map { String(decoding: $0, as: UTF8.self) }
   }
 
   private static func names(in folder: String) -> [String] {
@@ -112,9 +103,5 @@ struct AgentProcess {
 
   private static func target(of link: String) -> String? {
     try? FileManager.default.destinationOfSymbolicLink(atPath: link)
-  }
-
-  private static func text(of path: String) -> String {
-    String(decoding: (try? LocalFileSystem().read(path, limit: fileLimit)) ?? [], as: UTF8.self)
   }
 }

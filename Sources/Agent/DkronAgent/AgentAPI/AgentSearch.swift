@@ -46,17 +46,11 @@ struct AgentSearch: Sendable {
 
   private var allAgents: [FoundAgent] {
     let local: [FoundAgent] = localAgents
-    if configFile == nil, local.map(\.state) == [.running] { return local }
-    var ofProcesses = AgentProcess.all.compactMap(agent).sorted { $0.folder ?? "" < $1.folder ?? "" }
+    if configFile == nil, local.map(\.state) == [.running], !local[0].isForeign { return local }
+    let ofProcesses = AgentProcess.all.compactMap(agent).sorted { $0.folder < $1.folder }
     // The folders come last, so that an agent which has just started there does not count as one from elsewhere.
     let others: [String] = [givenFolder].compactMap(\.self)
     let inFolders = localAgents + agents(in: [LocalAgent.serviceDirectory], place: .service) + agents(in: others)
-    // A user who may not look into the folder of an agent cannot tell which process uses it.
-    if let closed = inFolders.first(where: { $0.state == .denied }),
-      ofProcesses.count(where: { $0.state == .denied }) == 1
-    {
-      ofProcesses.removeAll { $0.state == .denied && (closed.runsWithFile || !$0.runsWithFile) }
-    }
     return (inFolders + ofProcesses).reduce([], Self.adding)
   }
 
@@ -72,7 +66,8 @@ struct AgentSearch: Sendable {
   private func agent(in folder: String, place: FoundAgent.Place = .elsewhere) -> FoundAgent? {
     let (file, abstract) = SocketListener.all(for: folder)
     var agent = FoundAgent(folder: folder, place: place, processID: file.processID ?? abstract.processID)
-    if file == .denied || file == .nobody && abstract.isForeign {
+    agent.isForeign = isForeign(folder, user: file.owner ?? abstract.owner ?? Self.owner(of: folder) ?? geteuid())
+    if file == .denied || file == .nobody && !abstract.isTrusted {
       agent.state = .denied
     } else if file == .nobody, abstract == .nobody, !DataFolderLock.isHeld(in: folder) {
       guard let remains = Self.remains(in: folder) else { return nil }
@@ -80,21 +75,32 @@ struct AgentSearch: Sendable {
     }
     guard let configFile else { return agent }
     // If its process cannot be seen, only its folder shows which file an agent has.
-    let isGiven = givenFolder.map { $0.hasPrefix("/") && isSameFile($0, folder) } == true
     agent.runsWithFile =
       agent.processID.flatMap { AgentProcess(id: $0).runs(with: configFile) }
-      ?? (isGiven || place == .service && Self.isPackaged(configFile))
+      ?? (isGiven(folder) || place == .service && Self.isPackaged(configFile))
     return agent
   }
 
-  /// Returns the agent of a process; nil if the process is none.
+  /// Returns the agent of a process; nil if the process is none, or if this user may not look into it.
   private func agent(of process: AgentProcess) -> FoundAgent? {
-    guard process.hasAgentArguments else { return nil }
-    let folder: String? = process.dataFolder
-    guard folder != nil || process.looksLikeAgent else { return nil }
+    guard let folder = process.dataFolder else { return nil }
     return FoundAgent(
-      folder: folder, state: process.workingFolder == nil ? .denied : .running, processID: process.id,
+      folder: folder, processID: process.id, isForeign: isForeign(folder, user: Self.owner(of: "/proc/\(process.id)")),
       runsWithFile: configFile.flatMap(process.runs) == true, hasOtherNetwork: process.hasOtherNetwork)
+  }
+
+  private func isForeign(_ folder: String, user: uid_t?) -> Bool {
+    user != geteuid() && !isGiven(folder) && !isSameFile(folder, LocalAgent.serviceDirectory)
+  }
+
+  /// Returns whether the settings lead to this folder, wherever the command runs.
+  private func isGiven(_ folder: String) -> Bool {
+    givenFolder.map { $0.hasPrefix("/") && isSameFile($0, folder) } == true
+  }
+
+  private static func owner(of path: String) -> uid_t? {
+    var status = stat()
+    return stat(path, &status) == 0 ? status.st_uid : nil
   }
 
   /// Returns the path of what an agent has left in a folder; nil if there is nothing, or only the scheduler's data.
@@ -116,7 +122,7 @@ struct AgentSearch: Sendable {
   /// Returns the list with one more agent, unless it has that agent already.
   private static func adding(_ agents: [FoundAgent], _ agent: FoundAgent) -> [FoundAgent] {
     let isKnown = agents.contains { known in
-      known.processID != nil && known.processID == agent.processID || isSameFile(known.folder ?? "", agent.folder ?? "")
+      known.processID != nil && known.processID == agent.processID || isSameFile(known.folder, agent.folder)
     }
     return isKnown ? agents : agents + [agent]
   }

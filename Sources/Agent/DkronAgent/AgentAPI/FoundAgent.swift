@@ -17,12 +17,14 @@ struct FoundAgent: Sendable, Equatable {
     case denied
   }
 
-  /// A path that leads from this process to the agent's data folder; nil if none is known.
-  var folder: String?
+  /// A path that leads from this process to the agent's data folder.
+  var folder: String
   var place: Place = .elsewhere
   var state: State = .running
   /// The ID of its process; nil if this process cannot see it.
   var processID: Int32?
+  /// Whether it belongs to another user, and its folder is neither that of the service nor one that the settings give.
+  var isForeign: Bool = false
   /// Whether it runs with the file of the command's `--config`.
   var runsWithFile: Bool = false
   /// Whether it runs in another network namespace, as in a container.

@@ -96,9 +96,9 @@ package struct LocalAgent: Sendable {
     do {
       return try await send("GET", path, to: socket)
     } catch {
-      guard let (other, owner) = await findAbstractSocket() else { throw await failure(for: error, after: timeout) }
-      // Any user can listen at this name while the agent does not run.
-      guard owner == 0 || owner == geteuid() else {
+      let (other, listener) = await abstractSocket()
+      guard let owner = listener.owner else { throw await failure(for: error, after: timeout) }
+      guard listener.isTrusted else {
         throw CommandFailure(
           .unavailable, "the agent at \(socket) seems to run as user \(owner); run the command as that user")
       }
@@ -178,13 +178,11 @@ package struct LocalAgent: Sendable {
     await BlockingExecutor.run { [folder] in DataFolderLock.isHeld(in: folder) }
   }
 
-  /// Finds the agent's abstract socket. Returns its path, which begins with a NUL, and the user of the program that
-  /// listens there. Returns nil if there is none.
-  private func findAbstractSocket() async -> (path: String, owner: uid_t)? {
+  /// Returns the path of the agent's abstract socket, which begins with a NUL, and the program that listens there.
+  private func abstractSocket() async -> (path: String, listener: SocketListener) {
     await BlockingExecutor.run { [folder] in
       let path: String = AbstractSocket(folder: folder).path
-      guard case .process(_, let owner) = SocketListener(at: path) else { return nil }
-      return (path, owner)
+      return (path, SocketListener(at: path))
     }
   }
 
@@ -214,7 +212,7 @@ package struct LocalAgent: Sendable {
 
   /// Returns the failure for a request that the abstract socket does not serve.
   private func commandFailure(for error: any Error, after time: Duration) async -> CommandFailure {
-    if await findAbstractSocket() == nil { return await failure(for: error, after: time) }
+    if await abstractSocket().listener.owner == nil { return await failure(for: error, after: time) }
     return CommandFailure(
       .unavailable,
       "the agent cannot create its socket in data-dir, which this command needs", remedy: "give it a writable data-dir")

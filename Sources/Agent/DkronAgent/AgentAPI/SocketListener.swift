@@ -14,8 +14,11 @@ enum SocketListener: Equatable {
   /// The process that listens; nil if it is unknown, or in a PID namespace that this process cannot see.
   var processID: pid_t? { if case .process(let id, _) = self, id > 0 { id } else { nil } }
 
-  /// Whether the program is neither of this user nor of root. Any user can listen at an abstract socket.
-  var isForeign: Bool { if case .process(_, let owner) = self { owner != 0 && owner != geteuid() } else { false } }
+  /// The user of the program that listens; nil if it is unknown.
+  var owner: uid_t? { if case .process(_, let owner) = self { owner } else { nil } }
+
+  /// False if the program is neither of this user nor of root. Any user can listen at an abstract socket.
+  var isTrusted: Bool { [nil, 0, geteuid()].contains(owner) }
 
   /// Returns the programs that listen for the commands of a data folder. Blocks the thread.
   static func all(for folder: String) -> (file: SocketListener, abstract: SocketListener) {

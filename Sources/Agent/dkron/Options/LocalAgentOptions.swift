@@ -6,7 +6,7 @@ import JoinDiscovery
 /// The options of commands that talk to the agent on this machine. The agent's socket is in its data directory.
 struct LocalAgentOptions: ParsableArguments {
   @Option(
-    help: "The data-dir of the agent. Default: the agent of this folder, or else the only one on this machine.",
+    help: "The data-dir of the agent. Default: your agent in this folder, or else your only agent or the service.",
     completion: .directory)
   var dataDir: String?
   @OptionGroup var config: ConfigFileOption

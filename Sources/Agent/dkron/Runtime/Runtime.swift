@@ -32,7 +32,7 @@ enum Runtime {
       throw failure(.threads, limit: ProcessLimits.threads, minimum: threads)
     }
     NIOSingletons.groupLoopCountSuggestion = isAgent ? 2 : 1
-    // Commands recognize an agent by the names of these threads.
+    // The event loops start now, while their threads and descriptors are known to be free.
     _ = MultiThreadedEventLoopGroup.singleton
   }
 
