@@ -72,7 +72,7 @@ struct CloudClientTests {
     let error = try #require(await Self.failure(of: Self.client(transport)))
     #expect(error.code == row.code)
     #expect(transport.requests.count == row.attempts)
-    #expect(error.message.hasPrefix("https://api.example/v1/list answered \(row.status)"))
+    #expect(error.message.hasPrefix("https://api.example/… answered \(row.status)"))
     #expect(!error.remedy.isEmpty)
     #expect(!"\(error)".contains("canary"))
   }
@@ -187,7 +187,7 @@ struct CloudClientTests {
     #expect(error.code == .badResponse)
     #expect(
       error.message == """
-        https://api.example/v1/list: the response is a web page or XML instead of JSON; it begins with: \
+        https://api.example/…: the response is a web page or XML instead of JSON; it begins with: \
         <html><title>Please log in</title></html>
         """)
   }

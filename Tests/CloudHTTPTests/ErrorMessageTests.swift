@@ -18,6 +18,6 @@ struct ErrorMessageTests {
   func message(body: String, expected: String) async throws {
     let client = CloudClientTests.client(ScriptedTransport(.text(400, body)))
     let error = try #require(await CloudClientTests.failure(of: client))
-    #expect(error.message == "https://api.example/v1/list answered 400: \(expected)")
+    #expect(error.message == "https://api.example/… answered 400: \(expected)")
   }
 }

@@ -12,7 +12,7 @@ struct LoggingTransportTests {
     LoggingTransport(ScriptedTransport(answers: answers), clock: ManualClock(), logger: log.logger)
   }
 
-  @Test("The log line contains the method, URL, status, size and duration, but no query, user or secret")
+  @Test("The log line contains the method, URL, status, size and duration, but no path, query or user")
   func line() async throws {
     let request = CloudRequest(
       method: "POST", url: "https://user:canary-1@cloud.example/v1/canary-3?token=canary-2",
@@ -21,7 +21,7 @@ struct LoggingTransportTests {
     // The line is written after the body has been read.
     #expect(log.entries.isEmpty)
     #expect(try await response.body.collect(limit: 100) == Array("12345".utf8))
-    #expect(log.entries.map(\.text) == ["POST https://cloud.example/v1/<secret>: 200, 5 bytes, 0s"])
+    #expect(log.entries.map(\.text) == ["POST https://cloud.example/…: 200, 5 bytes, 0s"])
     #expect(!log.text.contains("canary"))
   }
 
@@ -43,7 +43,7 @@ struct LoggingTransportTests {
     }
     #expect(
       log.entries.map(\.text) == [
-        "GET http://cloud.example/a: 404, 0 bytes, the rest of the response was not read, 0s"
+        "GET http://cloud.example/…: 404, 0 bytes, the rest of the response was not read, 0s"
       ])
   }
 

@@ -139,6 +139,8 @@ struct StoredDataTests {
       ("exec=list --token x", "provider=exec command=…"),
       (#"provider=http url="https://a/?token=x""#, "provider=http url=…"),
       (#"provider=http url="https://a/?b=c" token=x"#, "provider=http url=https://a/?… token=<secret>"),
+      (#"{{ GetInterfaceIP "a@b" }}{{/* c */}}"#, #"<secret>@b" }}{{/* c */}}"#),
+      ("provider=http url=https://a/b/c", "provider=http url=https://a/b/c"),
       ("provider=http url=https://a/#b", "provider=http url=https://a/#b"), ("seeds.example.:1", "seeds.example:1"),
     ])
   func secondRelease(entry: String, text: String) throws {

@@ -9,6 +9,20 @@ struct SecretTests {
     let optional: Secret? = Secret("canary")
   }
 
+  @Test(
+    "A URL is shown as its scheme, host and port",
+    arguments: [
+      ("https://a.example:8443/s/canary", "https://a.example:8443/…"), ("https://a.example/", "https://a.example/"),
+      ("http://[::1]:80?canary", "http://[::1]:80?…"), ("a.example/canary?to=http://b", "a.example/…"),
+      ("https://me:canary@a.example/canary", "https://<secret>@a.example/…"), ("/canary", "/…"),
+      ("https://me:can/ary@a.example", "https://…"), ("https://a.example/canary@canary", "https://…"),
+      ("https://a.example/\u{301}canary", "https://a.example/…"), ("unix:///run/a.sock", "unix:///run/a.sock"),
+      ("", ""),
+    ])
+  func url(text: String, shown: String) {
+    #expect(Secret.shownURL(text) == shown)
+  }
+
   @Test("A secret is never printed")
   func printing() {
     let secret = Secret("canary")

@@ -42,16 +42,9 @@ extension CloudClient {
     _ request: () async throws(DiscoveryError) -> CloudRequest,
     classify: (ErrorResponse) -> ErrorClassification? = { _ in nil }
   ) async throws(DiscoveryError) -> BearerToken {
-    var endpoint = "the token endpoint"
-    return try await perform { () throws(DiscoveryError) in
-      let request = try await request()
-      endpoint = URLParts(request.url)?.originAndPath ?? endpoint
-      return request
-    } classify: {
-      classify($0)
-    } read: { response in
+    try await perform(request, classify: classify) { response in
       let bytes = try await response.body.collect(limit: Self.textLimit)
-      return try BearerToken(json: bytes, from: endpoint, at: context.wallClock.now, provider: provider)
+      return try BearerToken(json: bytes, from: "the token endpoint", at: context.wallClock.now, provider: provider)
     }
   }
 }

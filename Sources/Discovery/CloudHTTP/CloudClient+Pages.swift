@@ -76,8 +76,7 @@ package struct PaginationGuard: Sendable {
     guard let link = try advance(to: url) else { return nil }
     // Some services do not encode spaces and letters such as ó.
     guard let next = URLParts(withAnyTarget: link), let first = URLParts(firstURL) else {
-      throw error(
-        "the link to the next page is not a complete URL: \(UntrustedText.excerpt(link.prefix { $0 != "?" }))")
+      throw error("the link to the next page is not a complete URL: \(UntrustedText.excerpt(Secret.shownURL(link)))")
     }
     guard next.scheme == first.scheme, next.authority == first.authority else {
       throw error("the link to the next page leads from \(first.origin) to \(UntrustedText.excerpt(next.origin))")

@@ -164,9 +164,12 @@ public struct CloudClient: Sendable {
       let response = try await context.http.send(request)
       if let credentials = response.proxy?.credentials { context.secrets.add([credentials]) }
       if (200..<300).contains(response.status) { return .success(try await read(response)) }
+      var body = try await response.body.firstBytes()
+      // Many error pages repeat the path.
+      if let path = URLParts(request.url)?.path, path != "/" { body.replace(path.utf8, with: "/…".utf8) }
       let errorResponse = ErrorResponse(
-        status: response.status, headers: response.headers, body: try await response.body.firstBytes(),
-        url: displayURL(request), receivedAt: context.wallClock.now)
+        status: response.status, headers: response.headers, body: body, url: request.shownURL,
+        receivedAt: context.wallClock.now)
       var classification = classify(errorResponse) ?? ErrorClassification(statusOf: errorResponse)
       if let proxy = response.proxy {
         let doubt = "the answer may also be that of the proxy \(proxy.address)"
@@ -178,8 +181,7 @@ public struct CloudClient: Sendable {
       error.mayLockAccount = request.hasPassword && refusesLogin
       return .failure(error, isTransient: classification.isTransient && !error.mayLockAccount)
     } catch var error as DiscoveryError {
-      let url = displayURL(request)
-      if !error.message.contains(url) { error.message = "\(url): \(error.message)" }
+      error.message = "\(request.shownURL): \(error.message)"
       // Some services report throttling and temporary failures with a successful status.
       return .failure(error, isTransient: error.code == .throttled || error.code == .serverFault)
     } catch let error as HTTPTransportError {
@@ -192,18 +194,20 @@ public struct CloudClient: Sendable {
     } catch {
       let reason = (error as? any CustomStringConvertible).map { ": \(UntrustedText.excerpt($0.description))" } ?? ""
       let error = DiscoveryError(
-        unexpectedResponse: "cannot read the response of \(displayURL(request))\(reason)", in: provider)
+        unexpectedResponse: "cannot read the response of \(request.shownURL)\(reason)", in: provider)
       return .failure(error, isTransient: false)
     }
   }
 
-  private func displayURL(_ request: CloudRequest) -> String {
-    guard let url = URLParts(request.url) else { return "the request's URL" }
-    return request.socketPath.map { "\(url.path) at unix://\($0.escapingControls)" } ?? url.originAndPath
-  }
-
   private func cancellationError(for request: CloudRequest) -> DiscoveryError {
-    DiscoveryError(HTTPTransportError(.cancelled, "the request to \(displayURL(request)) was cancelled"), in: provider)
+    DiscoveryError(HTTPTransportError(.cancelled, "the request to \(request.shownURL) was cancelled"), in: provider)
+  }
+}
+
+extension CloudRequest {
+  /// The URL or the Unix socket, for messages.
+  var shownURL: String {
+    socketPath.map { "unix://\($0.escapingControls)" } ?? URLParts(url)?.shown ?? "an invalid URL"
   }
 }
 

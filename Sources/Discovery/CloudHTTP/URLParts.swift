@@ -62,6 +62,9 @@ package struct URLParts: Sendable, Hashable {
   /// The URL without user, query and fragment.
   package var originAndPath: String { origin + path }
 
+  /// The URL for messages. Its host is certain, so an `@` in the path need not hide it.
+  package var shown: String { Secret.shownURL(origin + target.replacing("@", with: "%40")) }
+
   /// The URL without user, query, fragment and final slash, to which a path can be added.
   package var base: String { originAndPath.hasSuffix("/") ? String(originAndPath.dropLast()) : originAndPath }
 

@@ -48,8 +48,9 @@ public struct HostPort: Hashable, Sendable {
       self.init(address, port: nil)
     } else {
       let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-      let port = parts.count == 2 ? try Self.port(parts[1], minimum: minimumPort) : nil
-      self.init(host: try Self.host(String(parts[0])), port: port)
+      // The host comes first. If the colon is in the path of a URL, an error about the port would show that path.
+      let host = try Self.host(String(parts[0]))
+      self.init(host: host, port: parts.count == 2 ? try Self.port(parts[1], minimum: minimumPort) : nil)
     }
   }
 
@@ -136,7 +137,7 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The string after `]` is not a colon with a port.
   case unexpectedSuffix(String)
 
-  /// The reason. A gossip key is masked, and so are the user and the query of a URL.
+  /// The reason. A gossip key is masked, and so are the user, path and query of a URL.
   public var description: String {
     switch self {
     case .empty: "the host is empty"
@@ -151,12 +152,12 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
 
   /// Returns a sentence about a text. It names a character that is easily taken for another one, or overlooked.
   private static func reason(_ text: String, _ predicate: String) -> String {
-    let unusual = Secret.withoutUserAndQuery(text).unicodeScalars.first { $0.isHidden || !$0.isASCII && !$0.isLetter }
+    let unusual = Secret.shownURL(text).unicodeScalars.first { $0.isHidden || !$0.isASCII && !$0.isLetter }
     return "'\(masked(text))' \(predicate)" + (unusual.map { ": it contains \($0.nameInMessages)" } ?? "")
   }
 
   private static func masked(_ text: String) -> String {
-    Secret.withoutGossipKeys(Secret.withoutUserAndQuery(text)).escapingHiddenCharacters
+    Secret.withoutGossipKeys(Secret.shownURL(text)).escapingHiddenCharacters
   }
 }
 

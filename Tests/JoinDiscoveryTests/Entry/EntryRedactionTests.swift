@@ -29,8 +29,8 @@ struct EntryRedactionTests {
       (
         "provider=dummy endpoint=http://a.example/?me@b&\(canary)", "provider=dummy endpoint=http://…"
       ),
-      ("provider=dummy endpoint=https://a/?sig=\(canary)", "provider=dummy endpoint=https://a/?…"),
-      ("provider=dummy endpoint=a.example/?sig=\(canary)", "provider=dummy endpoint=a.example/?…"),
+      ("provider=dummy endpoint=https://a/?sig=\(canary)", "provider=dummy endpoint=https://a/…"),
+      ("provider=dummy endpoint=a.example/?sig=\(canary)", "provider=dummy endpoint=a.example/…"),
       ("provider=dummy tag_value=web-?", "provider=dummy tag_value=web-?"),
       ("provider=dummy tag_value=me@example.com", "provider=dummy tag_value=me@example.com"),
       ("provider=dummy tag.role=x label.zone=y", "provider=dummy tag.role=x label.zone=y"),

@@ -32,7 +32,7 @@ struct AzureErrorTests {
   ]
 
   private func classify(_ response: ErrorResponse) -> ErrorClassification? {
-    AzureClient.classify(response, subscription: "s-1", credentialOrigin: "the entry")
+    AzureClient.classify(response, subscription: "s-1", credentialOrigin: "the entry", isForScaleSet: false)
   }
 
   @Test("Each error code of the Azure Resource Manager has a remedy", arguments: resourceManagerErrors)

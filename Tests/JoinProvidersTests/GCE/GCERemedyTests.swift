@@ -56,7 +56,7 @@ struct GCERemedyTests {
   @Test(
     "A failure of an external account names its source",
     arguments: [
-      (#"{"url":"http://127.0.0.1:7/t"}"#, [:], "http://127.0.0.1:7/t answered 404"),
+      (#"{"url":"http://127.0.0.1:7/t"}"#, [:], "http://127.0.0.1:7/… answered 404"),
       (
         #"{"file":"/token","format":{"type":"json","subject_token_field_name":"id"}}"#, [:],
         "/token contains no token in the field 'id'; check the program that provides it"

@@ -4,7 +4,7 @@ import LocalSystem
 package import Logging
 import Synchronization
 
-/// Logs each request at debug level after its response has been read: the method, the URL without user and query, the
+/// Logs each request at debug level after its response has been read: the method, the URL without its path, the
 /// status, the size and the duration.
 package struct LoggingTransport: HTTPTransport {
   private let transport: any HTTPTransport
@@ -63,8 +63,7 @@ private final class RequestLogEntry: Sendable {
   private let state = Mutex(State())
 
   init(_ request: CloudRequest, clock: any Clock<Duration>, logger: Logger) {
-    let url = URLParts(request.url)?.originAndPath ?? "an invalid URL"
-    methodAndURL = "\(request.method) \(SecretMask(request.secrets).apply(to: url))"
+    methodAndURL = "\(request.method) \(request.shownURL)"
     stopwatch = .start(clock)
     self.logger = logger
   }

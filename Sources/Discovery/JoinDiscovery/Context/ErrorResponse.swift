@@ -24,7 +24,7 @@ public struct ErrorResponse: HTTPMessage, Sendable {
   public let headers: [(name: String, value: String)]
   /// The first 64 KiB of the body. They may repeat secrets of the request.
   public let body: [UInt8]
-  /// The URL of the request without user name, password, query and fragment.
+  /// The URL of the request for messages: its scheme, host and port, and an ellipsis for the rest.
   public let url: String
   /// When the response arrived, by this machine's clock.
   package let receivedAt: Date

@@ -42,7 +42,7 @@ struct EntryMask {
     if Secret.hasPrivateKey(value) || Secret.hasStrayGossipKey(value) { return Self.ellipsis }
     if option.isPath, !FileError.looksLikePath(value) { return Self.ellipsis }
     if option.isCredentialID, !option.accepts(value) { return Self.ellipsis }
-    let shown = option.isURL || Self.mayBeURL(value) ? Secret.withoutUserAndQuery(value) : value
+    let shown = option.isURL || Self.mayBeURL(value) ? Secret.shownURL(value) : value
     // If a quote is missing, the value contains the next pairs of the entry.
     return Self.containsSecretKey(shown) ? Self.ellipsis : shown
   }

@@ -29,7 +29,7 @@ extension JoinEntry {
       // Both releases removed the dot at the end of a name.
       guard case .name(let name) = host.host else { return host.description }
       return HostPort(host: .name(name.withoutFinalDot), port: host.port).description
-    case .template(let text): return RedactedEntry(text, using: registry).text
+    case .template(let text): return RedactedEntry(text.withoutUser, caret: nil).text
     case .query(let name, let pairs):
       let declaration = registry.provider(named: name)?.declaration
       return pairs.map { pair in
@@ -58,7 +58,11 @@ extension String {
   fileprivate var hasSecretPair: Bool { EntryMask.containsSecretKey(self) }
 
   fileprivate var withoutLogin: String {
-    guard let at = lastIndex(of: "@"), self[..<at].contains(":"), !isReference else { return self }
+    lastIndex(of: "@").map { self[..<$0].contains(":") } == true && !isReference ? withoutUser : self
+  }
+
+  fileprivate var withoutUser: String {
+    guard let at = lastIndex(of: "@"), at > startIndex else { return self }
     return self[..<(self[..<at].firstRange(of: "://")?.upperBound ?? startIndex)] + Secret.placeholder + self[at...]
   }
 }

@@ -3,7 +3,7 @@ import JoinPrimitives
 /// A valid or invalid entry without its secrets, on one line.
 struct RedactedEntry {
   /// A range of Unicode scalars to hide, and the text that replaces it.
-  private typealias Replacement = (range: Range<Int>, text: String)
+  typealias Replacement = (range: Range<Int>, text: String)
 
   /// The maximum width of an excerpt, in columns.
   private static let excerptWidth = 100
@@ -34,7 +34,8 @@ struct RedactedEntry {
     }
   }
 
-  private init(_ entry: String, replacements: [Replacement] = [], caret: Int?) {
+  /// Makes the replacements, and hides nothing else.
+  init(_ entry: String, replacements: [Replacement] = [], caret: Int?) {
     let scalars = Array(entry.unicodeScalars)
     text = Self.apply(replacements, to: scalars, end: scalars.count)
     self.caret = caret.map { Self.apply(replacements, to: scalars, end: $0).count }
@@ -108,13 +109,13 @@ struct RedactedEntry {
 
   /// Redacts a template if it may be a URL. In other templates, `?` belongs to a regular expression.
   private static func redactedTemplate(_ text: String) -> String {
-    text.contains("://") || text.contains("@") ? Secret.withoutUserAndQuery(text) : text
+    text.contains("://") || text.contains("@") ? Secret.shownURL(text) : text
   }
 
   /// Redacts a host or an entry of unknown kind. Several words are only shown if all of them are hosts.
   private static func redactedHost(_ text: String) -> String {
     let words = text.split { $0.isWhitespace || $0 == "," }
     let areAllHosts = words.allSatisfy { (try? HostPort(parsing: String($0))) != nil }
-    return words.count > 1 && !areAllHosts ? EntryMask.ellipsis : Secret.withoutUserAndQuery(text)
+    return words.count > 1 && !areAllHosts ? EntryMask.ellipsis : Secret.shownURL(text)
   }
 }

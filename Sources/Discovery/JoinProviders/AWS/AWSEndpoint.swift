@@ -1,5 +1,6 @@
 import CloudHTTP
 import JoinDiscovery
+import JoinPrimitives
 import LocalSystem
 
 /// The name of a region, for example `eu-west-1`.
@@ -62,7 +63,8 @@ struct AWSEndpoint: Sendable, Equatable {
     if let custom {
       guard !isFIPS, !isDualStack else {
         throw AWS.error(
-          .configuration, "the endpoint \(custom.url) cannot be combined with FIPS or dual-stack endpoints",
+          .configuration,
+          "the endpoint \(Secret.shownURL(custom.url)) cannot be combined with FIPS or dual-stack endpoints",
           remedy: "set AWS_USE_FIPS_ENDPOINT=false and use_dualstack=false, or remove the endpoint")
       }
       self = custom

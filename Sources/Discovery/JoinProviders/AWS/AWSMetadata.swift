@@ -167,7 +167,7 @@ struct ContainerCredentialsClient: Sendable {
         isPodIdentity && [.refused, .timedOut].contains($0.code) ? Self.addOnRemedy : nil
       }
       return try AccessKeyCredentials(
-        json: Array(json.utf8), returnedBy: "the service at \(url.originAndPath)", origin: "the container's role",
+        json: Array(json.utf8), returnedBy: "the service at \(url.shown)", origin: "the container's role",
         provider: AWS.declaration.name)
     }
   }

@@ -80,7 +80,9 @@ struct AzureClient: Sendable {
         }
         return try request.authorized(by: .bearer(token), provider: Azure.declaration.name)
       } classify: {
-        Self.classify($0, subscription: subscription, credentialOrigin: credentialOrigin)
+        Self.classify(
+          $0, subscription: subscription, credentialOrigin: credentialOrigin,
+          isForScaleSet: url.contains("/resourceGroups/"))
       }
     } recover: { _ throws(DiscoveryError) in
       credential.cachedToken(for: cloud, in: http.context).invalidate()
@@ -96,14 +98,13 @@ struct AzureClient: Sendable {
 extension AzureClient {
   /// Explains an error response; nil if it is not from the Azure Resource Manager.
   static func classify(
-    _ response: ErrorResponse, subscription: String, credentialOrigin origin: String
+    _ response: ErrorResponse, subscription: String, credentialOrigin origin: String, isForScaleSet: Bool
   ) -> ErrorClassification? {
     guard let error = response.document["error"], let code = error.string("code") else { return nil }
     let correlationID = response.header("x-ms-correlation-request-id")
       .map { "; correlation ID \(UntrustedText.excerpt($0))" }
     let excerpt =
       UntrustedText.excerpt(code: code, message: error.string("message"), limit: 300) + (correlationID ?? "")
-    let isForScaleSet = response.url.contains("/resourceGroups/")
     let table = ErrorTable(
       service: "subscription \(subscription)", credentials: "the credentials from \(origin)",
       action: "search for machines",

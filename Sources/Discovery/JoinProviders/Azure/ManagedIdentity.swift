@@ -107,7 +107,7 @@ struct ManagedIdentity: Sendable, Hashable {
       }
       throw Azure.error(
         error.code, "cannot get a token for \(name): \(error.message)",
-        remedy: ErrorClassification.retryRemedy("check the service at \(endpoint)"))
+        remedy: ErrorClassification.retryRemedy("check the service at \(Secret.shownURL(endpoint))"))
     }
   }
 

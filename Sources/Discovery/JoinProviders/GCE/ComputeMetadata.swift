@@ -85,7 +85,7 @@ struct ComputeMetadata: Sendable {
     } read: { response in
       // Other clouds have a metadata service at the same address.
       guard Self.isFromGoogle(response) else {
-        throw HTTPTransportError(.malformed, "another service answered \(url)")
+        throw HTTPTransportError(.malformed, "another service answered \(Secret.shownURL(url))")
       }
       return String(decoding: try await response.body.collect(limit: CloudClient.textLimit), as: UTF8.self)
     }

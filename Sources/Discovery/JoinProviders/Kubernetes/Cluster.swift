@@ -24,6 +24,7 @@ struct Cluster: Sendable {
 
   /// The URL of the API server, without a slash at its end.
   let server: String
+  var shownServer: String { Secret.shownURL(server) }
   var tls = TLSOptions()
   var proxy: ProxyOverride?
   var impersonationHeaders: [(name: String, value: String)] = []

@@ -118,7 +118,8 @@ struct ObjectSearch<Object: KubernetesObject> {
   private mutating func seedPage(_ objects: LossyArray<Object>) -> SeedPage {
     let previousNamespaceCount = foundNamespaces.count
     let invalidObjects = objects.countIncludingInvalid - objects.elements.count
-    var page = SeedPage(rowCount: invalidObjects, origin: "\(place) of \(cluster.server), credentials from \(origin)")
+    var page = SeedPage(
+      rowCount: invalidObjects, origin: "\(place) of \(cluster.shownServer), credentials from \(origin)")
     if invalidObjects > 0 { page.skip("with invalid data", count: invalidObjects) }
     for object in objects.elements {
       for result in object.results(for: selection) {
@@ -154,17 +155,17 @@ struct ObjectSearch<Object: KubernetesObject> {
     var classification = ErrorClassification(statusOf: response, serviceMessage: serviceMessage)
     switch response.status {
     case 401:
-      classification.message = "\(cluster.server) does not accept the credentials from \(origin) (\(reason))"
+      classification.message = "\(cluster.shownServer) does not accept the credentials from \(origin) (\(reason))"
       classification.remedy = credentialRemedy
     case 403:
       classification.message =
-        "\(cluster.server) does not allow the credentials from \(origin) to list \(objects) in \(place) (\(reason))"
+        "\(cluster.shownServer) does not allow the credentials from \(origin) to list \(objects) in \(place) (\(reason))"
       // A response without a status is not from the API server, so no role would help.
       classification.remedy = statusText.isEmpty ? "" : permissionRemedy(for: status.string("message") ?? "")
     case 400, 422:
       classification.code = .configuration
       if statusText.isEmpty { break }
-      classification.message = "\(cluster.server) rejected the query as invalid (\(reason))"
+      classification.message = "\(cluster.shownServer) rejected the query as invalid (\(reason))"
       classification.remedy = "correct label_selector, field_selector or tag.NAME, and put selectors in quotes"
     case 404:
       classification.message = "\(response.url) does not exist (\(reason))"

@@ -35,18 +35,17 @@ enum HTTPList: DiscoveryProvider {
     }
     let (bytes, link) = try await CloudClient(context, provider: declaration.name).perform {
       () throws(DiscoveryError) in
-      // The query may contain a token.
+      // The path and the query may contain a token, which the server may repeat.
       try CloudRequest(
         url: url.origin + url.target, headers: [("Accept", "application/json, text/plain")],
-        secrets: url.query.map { [Secret($0)] } ?? []
+        secrets: [url.path == "/" ? "" : url.path, url.query ?? ""].map { Secret($0) }
       ).authorized(by: authorization, provider: declaration.name)
     } classify: {
       classify($0, options)
     } read: { response in
       (try await response.body.collect(limit: CloudClient.pageLimit), response.header("Link") ?? "")
     }
-    let list = try HostList(
-      bytes, source: url.originAndPath, options: options, provider: declaration.name)
+    let list = try HostList(bytes, source: url.shown, options: options, provider: declaration.name)
     if list.hasNextPage || link.contains(/rel="?next/) {
       let warning: String =
         "the list has more pages, which are not read; ask for all hosts in url=, for example with limit=0"

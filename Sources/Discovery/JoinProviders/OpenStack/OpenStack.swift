@@ -108,7 +108,7 @@ enum OpenStack: DiscoveryProvider {
 
     try await PaginationGuard.forEachPage(provider: declaration.name) { marker throws(DiscoveryError) in
       let (page, endpoint) = try await nova.servers(after: marker)
-      let place = endpoint.region.map { "region \($0)" } ?? endpoint.url
+      let place = endpoint.region.map { "region \($0)" } ?? Secret.shownURL(endpoint.url)
       // The request cannot select servers by metadata: Nova allows that only to administrators.
       let seeds = SeedPage(page.servers, origin: "\(place), credentials from \(settings.origin)") { server in
         guard filter.accepts(tags: server.metadata) else { return .skipped(SkipReason.withoutTag) }

@@ -40,5 +40,5 @@ struct AgentAddress: Sendable, CustomStringConvertible {
     return CloudClient(context, provider: provider, retries: retries)
   }
 
-  var description: String { socketPath.map { "unix://\($0.escapingControls)" } ?? endpoint.base }
+  var description: String { socketPath.map { "unix://\($0.escapingControls)" } ?? Secret.shownURL(endpoint.base) }
 }

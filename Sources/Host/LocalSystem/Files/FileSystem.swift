@@ -89,9 +89,9 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   }
 
   /// The path and the cause. If the path is really the content of a file, given by mistake, it is masked. So are
-  /// the user and the query of a URL.
+  /// the user, path and query of a URL.
   package var description: String {
-    let shown = path.contains("://") ? Secret.withoutUserAndQuery(path) : path
+    let shown = path.contains("://") ? Secret.shownURL(path) : path
     let path = Self.looksLikeContent(path) ? Secret.placeholder : shown.escapingControls
     return switch reason {
     case .notFound: "\(path) does not exist"
