@@ -22,6 +22,12 @@ struct SecretTests {
     #expect(configuration[Settings.encrypt]?.reveal() == "MDEyMzQ1Njc4OWFiY2RlZg==")
   }
 
+  @Test("The error for a URL in another setting shows no path", arguments: ["http-allow", "serf-rpc-addr", "profile"])
+  func misplacedURL(key: String) {
+    let errors = TestMachine.file("\(key): https://a.example/canary").errorText
+    #expect(errors.contains("'https://a.example/…'") && !errors.contains("canary"), "\(errors)")
+  }
+
   @Test("Secrets on the command line cause one warning that names the flags")
   func exposed() throws {
     let machine = TestMachine(flags: [

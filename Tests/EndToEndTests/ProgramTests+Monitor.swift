@@ -14,7 +14,7 @@ extension ProgramTests {
           try await monitor.waitForLine(containing: "agent started version=")
           try await monitor.waitForLine(containing: "join failed attempt=1 ")
           _ = try await program.run("join", "provider=http url=http://127.0.0.1:1/list", "--data-dir", "data")
-          try await monitor.waitForLine(containing: "DEBUG GET http://127.0.0.1:1/list")
+          try await monitor.waitForLine(containing: "DEBUG GET http://127.0.0.1:1/…")
           try await agent.stop()
           try await monitor.expectExit(.code(0))
           #expect(monitor.output.contains("agent stopping"))

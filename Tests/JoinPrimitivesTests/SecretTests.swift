@@ -23,6 +23,12 @@ struct SecretTests {
     #expect(Secret.shownURL(text) == shown)
   }
 
+  @Test("The error for a URL in place of a host shows no path, and does not blame the ellipsis")
+  func urlAsHost() throws {
+    let error = try #require(throws: HostPortError.self) { try HostPort(parsing: "a.example/bot1:canary") }
+    #expect(error.description == "'a.example/…' is not a valid host name")
+  }
+
   @Test("A secret is never printed")
   func printing() {
     let secret = Secret("canary")

@@ -152,12 +152,13 @@ public enum HostPortError: Error, Sendable, Equatable, CustomStringConvertible {
 
   /// Returns a sentence about a text. It names a character that is easily taken for another one, or overlooked.
   private static func reason(_ text: String, _ predicate: String) -> String {
-    let unusual = Secret.shownURL(text).unicodeScalars.first { $0.isHidden || !$0.isASCII && !$0.isLetter }
+    let unusual = Secret.shownURL(text).unicodeScalars.filter(text.unicodeScalars.contains)
+      .first { $0.isHidden || !$0.isASCII && !$0.isLetter }
     return "'\(masked(text))' \(predicate)" + (unusual.map { ": it contains \($0.nameInMessages)" } ?? "")
   }
 
   private static func masked(_ text: String) -> String {
-    Secret.withoutGossipKeys(Secret.shownURL(text)).escapingHiddenCharacters
+    Secret.shownURL(Secret.withoutGossipKeys(text)).escapingHiddenCharacters
   }
 }
 

@@ -121,7 +121,9 @@ struct EntryErrorTests {
     // `EntryList` splits hosts at commas, except in a text that is a JSON array, so this entry comes from one.
     Mistake("10.0.0.5,10.0.0.6", "the entry contains several hosts"),
     Mistake("2001:db8::1:8946", "an IPv6 address with a port needs brackets", corrected: "[2001:db8::1]:8946"),
-    Mistake("http://db.example:8946/x", "the entry is a URL, not a host", column: 1, corrected: "db.example:8946"),
+    Mistake(
+      "http://db.example:8946/x", "the entry is a URL, not a host", excerpt: "http://db.example:8946/…", column: 1,
+      corrected: "db.example:8946"),
     Mistake(
       "admin:hunter2@db.example:8946", "a host cannot have a user name or password",
       excerpt: "<secret>@db.example:8946", column: 1),

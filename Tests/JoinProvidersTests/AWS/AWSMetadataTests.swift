@@ -181,7 +181,7 @@ struct AWSMetadataTests {
     let transport = FakeAWS.transport { _ in .text(status, #"{"code":"x","message":"no"}"#) }
     let lookup = ProviderLookup(environment: [Self.relativeURIVariable: "/x"])
     let error = try #require(await lookup.failure("\(Self.entry) region=eu-west-1", transport))
-    #expect(error.message.contains("http://169.254.170.2/x"))
+    #expect(error.message.contains("http://169.254.170.2/…"))
     #expect(transport.requests.count == 1)
   }
 

@@ -114,9 +114,10 @@ extension String {
   /// The string without whitespace around it.
   var trimmed: String { String(trimming(while: \.isWhitespace)) }
 
-  /// The first 60 characters for a message, on one line, in single quotes and without gossip keys. Invisible
-  /// characters are escaped.
+  /// The first 60 characters for a message, on one line, in single quotes, and without gossip keys and the path of a
+  /// URL. Invisible characters are escaped.
   var quotedExcerpt: String {
-    "'\(UntrustedText.excerpt(Secret.withoutGossipKeys(self).escapingHiddenCharacters, limit: 60))'"
+    let text = Secret.withoutGossipKeys(contains("://") ? Secret.shownURL(self) : self)
+    return "'\(UntrustedText.excerpt(text.escapingHiddenCharacters, limit: 60))'"
   }
 }

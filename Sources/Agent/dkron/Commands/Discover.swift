@@ -44,7 +44,7 @@ struct Discover: AsyncParsableCommand {
     completion: .values(of: Settings.profile.untyped))
   var profile: String?
   @OptionGroup var config: ConfigFileOption
-  @Flag(help: "Log each request, without its query and secrets.") var debug = false
+  @Flag(help: "Log each request, without its path, query and secrets.") var debug = false
   @Argument(help: "Addresses, DNS names or cloud queries.", completion: .entry) var entries: [String] = []
 
   func run() async throws {

@@ -18,7 +18,7 @@ extension ExternalAccount {
         throw GCE.subjectTokenError("\(error)", remedy: error.remedy(or: GCE.subjectTokenRemedy))
       }
     case .url(let url, let headers):
-      location = url
+      location = Secret.shownURL(url)
       let headers = headers.sorted { $0.key < $1.key }.map { (name: $0.key, value: $0.value) }
       for (name, value) in headers {
         try GCE.checkHeaderValue(Secret(value), from: "the header \(name.escapingControls) in the credentials file")
