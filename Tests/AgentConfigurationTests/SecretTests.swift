@@ -24,8 +24,8 @@ struct SecretTests {
 
   @Test("The error for a URL in another setting shows no path", arguments: ["http-allow", "serf-rpc-addr", "profile"])
   func misplacedURL(key: String) {
-    let errors = TestMachine.file("\(key): https://a.example/canary").errorText
-    #expect(errors.contains("'https://a.example/…'") && !errors.contains("canary"), "\(errors)")
+    let errors = TestMachine.file("\(key): https://a.example:1/canary").errorText
+    #expect(errors.contains("'https://a.example:1/…'") && !errors.contains("canary"), "\(errors)")
   }
 
   @Test("Secrets on the command line cause one warning that names the flags")
