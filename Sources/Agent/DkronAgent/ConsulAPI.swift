@@ -8,6 +8,11 @@ internal import PeerDiscovery
 
 /// The HTTP API of the Consul agent beside a sidecar. It is rarely needed, so each call has connections of its own.
 struct ConsulAPI: ProgramAPI {
+  /// Consul looks up other tokens at its servers, so it refuses them until it has joined.
+  private static let tokenRemedy: String =
+    "set the sidecar's CONSUL_HTTP_TOKEN to this agent's recovery token, the only one that works before a join "
+    + "(acl.tokens.agent_recovery, or agent_master before Consul 1.11)"
+
   let environment: CommandEnvironment
 
   func nodeName() async throws -> String {
@@ -28,6 +33,7 @@ struct ConsulAPI: ProgramAPI {
     } catch {
       await discovery.closeConnections()
       let cause = "its HTTP API fails: \(error.message)"
+      if error.response?.status == 403 { throw MembershipError(.denied, cause, remedy: Self.tokenRemedy) }
       throw MembershipError(error.code == .serverFault ? .rejected : .unavailable, cause, remedy: "see Consul's log")
     }
   }

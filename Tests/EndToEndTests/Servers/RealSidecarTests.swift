@@ -59,7 +59,7 @@ struct RealSidecarTests {
     }
   }
 
-  @Test("A new Consul is held back until the sidecar has a token, and then gets only the later events")
+  @Test("A new Consul is held back until the sidecar has its recovery token, and then gets only the later events")
   func earlierEvents() async throws {
     let consul = MemberlistProgram.consul
     let token = "0f3a9c41-b7e2-4d88-86c1-f47a9be3d520"
@@ -82,10 +82,16 @@ struct RealSidecarTests {
             ]
             try await withProcess(MemberlistProgram.consulPath, arguments, on: me) { agent in
               let flags = consul.sidecarFlags + ["--retry-join", "\(seed.address)"]
-              try await folder.withAgent(flags, on: me) { sidecar in
-                try await sidecar.waitForLine(containing: "403", within: Program.convergence)
-                #expect(sidecar.errors.contains("CONSUL_HTTP_TOKEN"))
-                try await sidecar.stop()
+              let mistakes = [
+                ([:], "403"), (["CONSUL_HTTP_TOKEN": "5d1c7be0-93aa-4f06-b2c4-0e8f6a7d3b19"], "403"),
+                (["CONSUL_HTTP_ADDR": "127.0.0.1:1"], "this agent's CONSUL_HTTP_ADDR"),
+              ]
+              for (variables, sign) in mistakes {
+                try await folder.withAgent(flags, on: me, variables: variables) { sidecar in
+                  try await sidecar.waitForLine(containing: sign, within: Program.convergence)
+                  #expect(sidecar.errors.contains("acl.tokens.agent_recovery, or agent_master") == (sign == "403"))
+                  try await sidecar.stop()
+                }
               }
               #expect(try await consul.liveMembers(on: seed).count == 2)
               try await folder.withAgent(flags, on: me, variables: ["CONSUL_HTTP_TOKEN": token]) { sidecar in

@@ -11,10 +11,11 @@ struct EarlierEventTests {
   private struct FakeAPI: ProgramAPI {
     /// Nil if the API does not answer.
     let name: String?
+    var failure = MembershipError(.unavailable, "connection refused", remedy: "")
     let joins = AwaitableValue<[String]>([])
 
     func nodeName() throws -> String {
-      guard let name else { throw MembershipError(.unavailable, "connection refused", remedy: "") }
+      guard let name else { throw failure }
       return name
     }
 
@@ -62,6 +63,18 @@ struct EarlierEventTests {
     let reason = await network.join(11).reasons
     #expect(network.receivers == (isHeld ? [] : [1, 11]) && api.joins.current == [])
     #expect(["serf-rpc-addr", "sidecar-replay-events"].allSatisfy(reason.contains) == isHeld)
+  }
+
+  @Test(
+    "An API that answers with a refusal has its own remedy, and another failure points to the address",
+    arguments: [(.denied, "own remedy"), (.rejected, "own remedy"), (.unavailable, "CONSUL_HTTP_ADDR")]
+      as [(MembershipError.Code, String)])
+  func remedy(code: MembershipError.Code, expected: String) async {
+    let api = FakeAPI(name: nil, failure: MembershipError(code, "no", remedy: "own remedy"))
+    let network = network(
+      members(1...1, Self.client), seed: members(11...12, Self.client), events: ["consul:event:deploy"], api: api)
+    let reason = await network.join(11).reasons
+    #expect(["own remedy", "CONSUL_HTTP_ADDR", "TOKEN"].filter(reason.contains) == [expected])
   }
 
   @Test("Events that the seed has ignored hold a Serf agent back, but not a Consul", arguments: [[:], client])

@@ -25,10 +25,7 @@ package struct ProgramInterfaces: Sendable {
   /// Without a seed, this only checks that the API answers, and is the program's.
   func failureOfBuiltInJoin(of program: ProgramState, through seed: HostPort?) async -> Explanation? {
     let isConsul = program.product == .consulLAN
-    let access =
-      isConsul
-      ? "give the sidecar this agent's CONSUL_HTTP_ADDR, and a CONSUL_HTTP_TOKEN with agent:write"
-      : "set serf-rpc-addr and serf-rpc-auth to those of this Serf agent"
+    let access = isConsul ? "give the sidecar this agent's CONSUL_HTTP_ADDR" : "set serf-rpc-addr to this agent's port"
     guard let api = isConsul ? consul : serf else {
       return Explanation("this sidecar has no client for its API", remedy: "let it join by itself")
     }
@@ -40,7 +37,7 @@ package struct ProgramInterfaces: Sendable {
       if let seed { try await api.join(seed) }
       return nil
     } catch let error as MembershipError {
-      return Explanation(error.message, remedy: error.code == .rejected ? error.remedy : access)
+      return Explanation(error.message, remedy: [.rejected, .denied].contains(error.code) ? error.remedy : access)
     } catch {
       return Explanation("\(error)", remedy: access)
     }
