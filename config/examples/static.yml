@@ -1,6 +1,5 @@
 # Joins nodes with fixed addresses. An address without a port gets the port of join-port, by default that of bind-addr.
-bind-addr: "0.0.0.0:8946"
-advertise-addr: 10.0.0.9:8946
+bind-addr: 10.0.0.9:8946
 retry-join:
   - 10.0.0.5
   - 10.0.0.6:8946
