@@ -143,7 +143,7 @@ def with_dkron() -> None:
         follow("kubernetes.md", "Update or restart")
     with cluster.step("new image", LONGEST_ROLLOUT_PAUSE):
         shell("""
-            sed -i 's/4.1.2/next/' config/sidecar/kubernetes/kustomization.yaml
+            sed -i 's/4.2.1/next/' config/sidecar/kubernetes/kustomization.yaml
             kubectl apply -k config/sidecar/kubernetes | grep configured
             kubectl rollout status statefulset/dkron-servers deployment/dkron-workers
             """)

@@ -51,7 +51,7 @@ def build_images() -> None:
         shell("cp ../REAL_DKRON context/dkron")
         recipes["dkron/dkron"] = busybox + 'COPY dkron /usr/local/bin/\nENTRYPOINT ["/usr/local/bin/dkron"]'
     for name, recipe in recipes.items():
-        tags = [f"docker.io/{name}:{tag}" for tag in ("latest", "4.1.2", "next")]
+        tags = [f"docker.io/{name}:{tag}" for tag in ("latest", "4.2.1", "next")]
         options = "--format docker --network host --build-context build=context"
         shell(f"podman build {options} -t {' -t '.join(tags)} -f - context", recipe)
         shell(f"podman save -o ../images/{name.replace('/', '-')} {' '.join(tags)}")

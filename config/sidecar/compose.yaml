@@ -2,7 +2,7 @@
 # See docs/compose.md.
 name: dkron-sidecar
 
-x-image: &image dkron/dkron # add a version, such as :4.1.2, so that a pull does not upgrade Dkron
+x-image: &image dkron/dkron # add a version, such as :4.2.1, so that a pull does not upgrade Dkron
 
 # A container that restarts gets a new network, and those that shared the old one stay there. So an idle container holds
 # the network of each node, as in a Kubernetes pod. Dkron and its sidecar then keep their address through a crash.

@@ -14,7 +14,7 @@ spec:
     seccompProfile: { type: RuntimeDefault }
   containers:
     - name: dkron
-      image: dkron/dkron:4.1.2
+      image: dkron/dkron:4.2.1
       args: [agent, --tag=worker=true]
       env:
         - name: DKRON_ENCRYPT

@@ -6,7 +6,7 @@ kind: Kustomization
 namespace: jobs
 images:
   - { name: sidecar, newName: dkron, newTag: "latest" } # the image that you have built
-  - { name: dkron/dkron, newTag: "4.1.2" }
+  - { name: dkron/dkron, newTag: "4.2.1" }
 
 resources: [servers.yml, workers.yml, rbac.yml]
 patches:
