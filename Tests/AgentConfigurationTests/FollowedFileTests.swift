@@ -52,6 +52,22 @@ struct FollowedFileTests {
     #expect(throws: (any Error).self) { try machine(own, dkron: nil).load() }
   }
 
+  @Test(
+    "The service's copy takes the place of a file only if the sidecar may not read that",
+    arguments: [(old, true, [newKey, ":2"]), (old, false, [oldKey, ":1"]), (nil, false, nil)]
+      as [(String?, Bool, [String?]?)])
+  func copy(dkron: String?, isDenied: Bool, expected: [String?]?) throws {
+    let path = "/etc/dkron/dkron.yml"
+    var machine = TestMachine.file("membership: sidecar\nsidecar-dkron-config: \(path)")
+    machine.files[path] = "server: true"
+    let running = try machine.load()
+    machine.files[path] = dkron
+    machine.files["/run/dkron-sidecar\(path)/copy"] = Self.new
+    machine.denied = isDenied ? [path] : []
+    #expect((try? machine.load()).map(values) == expected)
+    #expect((try? machine.readDkronFile(of: running)).map(values) == expected)
+  }
+
   @Test("A configuration file that is also Dkron's is followed", arguments: ["", "dkron.yml"])
   func sharedFile(named: String) throws {
     var machine = TestMachine.file(Self.old)

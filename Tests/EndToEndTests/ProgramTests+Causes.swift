@@ -197,7 +197,6 @@ extension ProgramTests {
         let errors = try await program.run(arguments, under: restricted).errors
         #expect(errors.contains("as the agent's user") == isCommand, "\(errors)")
         #expect(errors.contains("read the file") != isCommand, "\(errors)")
-        #expect(errors.contains("setfacl") != isCommand, "\(errors)")
       }
     }
 

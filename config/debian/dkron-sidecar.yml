@@ -9,7 +9,7 @@ retry-join:
 # Nodes that still have other members also look for replaced servers this often.
 rejoin-interval: 1m
 
-# For Dkron: takes the gossip key and the address from its file, which the user dkron-sidecar must be able to read.
+# For Dkron: takes the gossip key and the address from its file.
 # sidecar-dkron-config: /etc/dkron/dkron.yml
 
 # For Consul, Nomad, Serf or Alertmanager: its gossip port and its key.

@@ -81,7 +81,7 @@ fi
 # It can contain a key, so only root and the agent can read it.
 %config(noreplace) %attr(640, root, %{name}) /etc/%{name}/%{name}.yml
 /usr/bin/%{name}
-/usr/lib/systemd/system/%{name}.service
+/usr/lib/systemd/system/%{name}*.service
 /usr/lib/sysusers.d/%{name}.conf
 /usr/share/%{name}
 /usr/share/bash-completion/completions/%{name}

@@ -98,7 +98,6 @@ struct DebianPackageTests {
       try await machine.run("sh", "-ec", "dpkg --install /packages/dkron-sidecar_*.deb")
       let alerts = try await machine.run("cat", "/usr/share/doc/dkron-sidecar/examples/alerts.yml")
       #expect(alerts.contains("`dkron-sidecar join-status`"))
-      try await machine.run("usermod", "--append", "--groups", "dkron", "dkron-sidecar")
       try await machine.run(
         "sed", "-i", "s/^# sidecar-dkron/sidecar-dkron/; /^retry-join:/a\\  - \(peer.host.address)",
         "/etc/dkron-sidecar/dkron-sidecar.yml")
@@ -110,8 +109,9 @@ struct DebianPackageTests {
       #expect(try await !machine.run("dkron-sidecar", "doctor").contains("the service"))
       try await machine.run("systemctl", "stop", "dkron-sidecar")
       #expect(try await machine.run("dkron-sidecar", "doctor").contains("note: the service does not run"))
-      // Root can still read the file for which the service fails.
-      try await machine.run("sh", "-ec", "gpasswd --delete dkron-sidecar dkron; ! systemctl restart dkron-sidecar")
+      // A link is not copied, but root can still read the file for which the service fails.
+      try await machine.run(
+        "sh", "-ec", "cd /etc/dkron; mv dkron.yml target; ln -s target dkron.yml; ! systemctl restart dkron-sidecar")
       #expect(try await machine.run("sh", "-c", "! dkron-sidecar doctor").contains("problem: the service has failed"))
 
       try await machine.run("dpkg", "--purge", "dkron-sidecar")

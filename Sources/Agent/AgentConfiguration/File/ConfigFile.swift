@@ -21,10 +21,16 @@ struct ConfigFile {
   /// Formats that only Dkron supports.
   private static let unsupportedExtensions = ["toml", "hcl", "properties", "ini"]
 
-  /// Reads a file.
+  /// Reads a file. If this user may not, it reads the copy that `dkron-sidecar-copy@.service` keeps of it.
   init(reading path: String, files: any FileSystem) throws(FileError) {
     self.path = path
-    bytes = try files.read(path, limit: Self.sizeLimit)
+    do {
+      bytes = try files.read(path, limit: Self.sizeLimit)
+    } catch {
+      let copyPath = "/run/dkron-sidecar\(path)/copy"
+      guard error.reason == .denied, let copy = try? files.read(copyPath, limit: Self.sizeLimit) else { throw error }
+      bytes = copy
+    }
   }
 
   /// Reads the file that a setting at `origin` names. Returns nil if it does not exist.
@@ -131,8 +137,7 @@ struct ConfigFile {
     }
     let isOwnFile: Bool = origin == nil || origin == .flag("config")
     let alternative: String = isOwnFile ? "name another file with --config" : "set encrypt and sidecar-addr instead"
-    let remedy = !isOwnFile && error.reason == .denied ? FileError.foreignFileRemedy : error.remedy(or: alternative)
-    return ConfigurationProblem(at: origin, "\(error)", remedy: remedy)
+    return ConfigurationProblem(at: origin, "\(error)", remedy: error.remedy(or: alternative))
   }
 
   /// Returns whether both are one file, or copies. The content also shows this across links and separate mounts.

@@ -54,7 +54,7 @@ package struct SidecarConfiguration: Sendable {
       // Programs write the file only when they have a key, and some only when that changes.
       configured.missingFile = keyRingFile
       if error.reason == .notFound { return configured }
-      let remedy = error.reason == .denied ? FileError.foreignFileRemedy : error.remedy(or: "use only encrypt")
+      let remedy = error.remedy(or: "use only encrypt")
       throw MembershipError(.denied, "cannot read sidecar-keyring-file: \(error)", remedy: remedy)
     }
     do {

@@ -51,13 +51,6 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   package static let timeoutRemedy =
     "check its disk or file server; if it is a FIFO, check that a program writes to it"
 
-  /// The remedy for another program's file that this user may not read, and whose owner and mode should stay.
-  package static var foreignFileRemedy: String {
-    ProcessUser.remedy(granting: "\(grantRemedy), for example with setfacl")
-  }
-
-  private static var grantRemedy: String { "let \(ProcessUser.name) read the file and enter its folders" }
-
   /// Creates an error.
   package init(path: String, reason: Reason) {
     self.path = path
@@ -78,7 +71,9 @@ package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// empty for an error that points to neither, such as that of a failing disk.
   package func remedy(or alternative: String) -> String {
     switch reason {
-    case .denied: "\(ProcessUser.remedy(granting: Self.grantRemedy)), or \(alternative)"
+    case .denied:
+      ProcessUser.remedy(granting: "let \(ProcessUser.name) read the file and enter its folders")
+        + ", or \(alternative)"
     case .notFound: "create the file, or \(alternative)"
     case .timedOut: Self.timeoutRemedy
     case .brokenLink, .loopOfLinks: "repair the link, or \(alternative)"
