@@ -16,8 +16,8 @@ private let isolation = #"""
 /// The commands for the scenarios. The packages have the real scripts, and a text file in place of the program.
 private let commands = #"""
   umask 022
-  export HOME=$PWD
-  rm -rf /etc/dkron* /usr/bin/dkron* /usr/share/dkron* /etc/dpkg/dpkg.cfg.d
+  export HOME=$PWD PATH=/usr/sbin:/usr/bin:/sbin:/bin
+  rm -rf /etc/dkron* /usr/bin/dkron* /usr/share/dkron* /{etc,usr/lib}/systemd/system/dkron* /etc/dpkg/dpkg.cfg.d
   mkdir -p /var/lib/dpkg /usr/local/bin
   for name in dkron dkron-sidecar; do groupadd --force --system $name; done
   config=/etc/dkron/dkron.yml
@@ -40,7 +40,7 @@ private let commands = #"""
 
   our_files() {
     rm -rf tree
-    put tree/usr/bin/$1 agent
+    put tree/usr/bin/$1 'agent with the option sidecar-dkron-config'
     put tree/usr/share/$1/dkron.schema.json
     cp "$root/config/debian/$1.yml" tree/usr/share/$1
   }
@@ -84,6 +84,28 @@ private let commands = #"""
       "cp -r $PWD/tree/. %{buildroot}" %files /usr/bin/dkron "%config $config" >scheduler.spec
     rpmbuild -bb --quiet --define "_topdir $PWD/rpm" --define "_tmppath $PWD/rpm" scheduler.spec
     rpm --install rpm/RPMS/*/dkron-4.1.2-*.rpm
+  }
+
+  for tool in systemctl systemd-sysusers; do put stubs/$tool '#!/bin/sh'; chmod +x stubs/$tool; done
+  sudo() { PATH=$PWD/stubs:$PATH "$@"; }
+  # our_archive NAME ACTION [VERSION]: runs the commands of the manual to install, upgrade or remove an archive.
+  our_archive() {
+    our_files $1
+    put tree/usr/share/$1/version ${3:-1}
+    put tree/usr/lib/systemd/system/$1.service "$(sed s/dkron/$1/g "$root/config/systemd/dkron.service")"
+    mkdir -p .build-package
+    (cd tree && find usr -type f | tar -czf ../.build-package/$1_1_all.tar.gz --files-from=-)
+    local heading='Upgrade or remove'
+    if [ $2 = install ]; then heading=Install; fi
+    eval "$(sed -n "/^### $heading the archive/,/^END/p" "$root/docs/installation.md" |
+      sed "1,/^...sh/d; s/^name=dkron-sidecar/name=$1/; s/action=upgrade/action=$2/")"
+  }
+  # spares FILE ACTION: fails unless the archive dkron is refused, and the file and the archive's version stay.
+  spares() {
+    local before=$(cat $1 /usr/share/dkron/version)
+    if our_archive dkron $2 2 2>output; then echo "the $2 has succeeded beside $1"; exit 1; fi
+    grep "cannot $2 dkron: " output
+    [ "$(cat $1 /usr/share/dkron/version)" = "$before" ]
   }
   """#
 
@@ -178,6 +200,55 @@ struct PackageScriptTests {
       "scheduler_deb; add_jobs; our_deb dkron-sidecar; add_data dkron-sidecar; put /var/lib/dkron-sidecar/notes; "
         + "dpkg --purge dkron-sidecar", leaves: [config, jobs, "/var/lib/dkron-sidecar/notes"]),
   ]
+
+  static let archives: [Scenario] = [
+    Scenario(
+      "another program or service with the same name",
+      "PATH=$PWD/own:$PATH; for file in /usr/{,local/}bin/dkron $PWD/own/dkron /etc/init.d/dkron "
+        + "/{etc,usr/lib}/systemd/system/dkron.service; do put $file other; chmod +x $file; spares $file install; "
+        + "rm $file; done", leaves: []),
+    Scenario("the scheduler's jobs", "add_jobs; spares \(jobs) install", leaves: [jobs]),
+    Scenario(
+      "a configuration that was there first",
+      "put $config other; our_archive dkron install; our_archive dkron remove; grep other $config", leaves: [config]),
+    Scenario(
+      "a configuration in another format", "put /etc/dkron/dkron.json; our_archive dkron install",
+      leaves: ["/etc/dkron/dkron.json"]),
+    Scenario(
+      "a scheduler that has replaced the archive's files",
+      "our_archive dkron install; for file in /usr/bin/dkron /usr/lib/systemd/system/dkron.service; do cp $file ours; "
+        + "put $file other; spares $file upgrade; spares $file remove; cp ours $file; done", leaves: [config]),
+    Scenario(
+      "an upgrade, a removal and a new installation",
+      "our_archive dkron install; echo own >>$config; our_archive dkron upgrade 2; grep 2 /usr/share/dkron/version; "
+        + "our_archive dkron remove; [ ! -e /usr/bin/dkron ]; our_archive dkron install; grep own $config",
+      leaves: [config]),
+    Scenario(
+      "the sidecar beside the scheduler",
+      "scheduler_deb; add_jobs; for step in install upgrade remove; do our_archive dkron-sidecar $step; done; "
+        + #"[ -z "$(dpkg --verify dkron)" ]; grep Agent /usr/bin/dkron"#,
+      leaves: [config, jobs, "/etc/dkron-sidecar/dkron-sidecar.yml"]),
+  ]
+
+  @Test("The manual's commands for the archive replace only its own files", arguments: archives)
+  func archive(_ scenario: Scenario) async throws {
+    #expect(try await run(scenario) == scenario.remaining)
+  }
+
+  @Test(
+    "The copy for the sidecar follows a file, but no link or pipe",
+    arguments: [
+      ("echo new >next; mv next file", "new"), ("echo new >file", "new"), ("rm file", ""),
+      ("mv file target; ln -s target file", ""), ("rm file; mkfifo file", ""),
+    ])
+  func copy(change: String, content: String) async throws {
+    let steps = """
+      copy() { RUNTIME_DIRECTORY=. "$root/config/systemd/copy-file" file; }
+      echo old >file; copy; grep old copy; \(change); copy
+      [ "$(cat copy)" = '\(content)' ]
+      """
+    #expect(try await run(Scenario(change, steps, leaves: [])) == [])
+  }
 
   @Test("The package dkron refuses to replace the scheduler", arguments: refusals)
   func refuses(_ scenario: Scenario) async throws {
