@@ -82,6 +82,9 @@ fi
 %config(noreplace) %attr(640, root, %{name}) /etc/%{name}/%{name}.yml
 /usr/bin/%{name}
 /usr/lib/systemd/system/%{name}*.service
+%if "%{name}" == "dkron-sidecar"
+/usr/lib/systemd/system/dkron.service.d
+%endif
 /usr/lib/sysusers.d/%{name}.conf
 /usr/share/%{name}
 /usr/share/bash-completion/completions/%{name}
