@@ -36,7 +36,7 @@ struct AttemptDetailsTests {
       "hint":
         "refused: start the node there, correct the port, or open it in firewalls; 'dkron doctor' tests all seeds",
     ]
-    #expect(AttemptDetails(Self.report).fields == expected)
+    #expect(AttemptDetails(report: Self.report).fields == expected)
   }
 
   @Test("A repeated result omits the entries, the outcomes and the hint")
@@ -45,6 +45,6 @@ struct AttemptDetailsTests {
       "attempt": .stringConvertible(3), "result": "failed", "next_attempt_ms": .stringConvertible(2345),
       "repeats": .stringConvertible(7),
     ]
-    #expect(AttemptDetails(Self.report, repeats: 7).fields == expected)
+    #expect(AttemptDetails(report: Self.report, repeats: 7).fields == expected)
   }
 }

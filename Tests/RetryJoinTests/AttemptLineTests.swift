@@ -44,7 +44,7 @@ struct AttemptLineTests {
   }
 
   private static func line(_ report: AttemptReport) -> String {
-    "\(AttemptLine.event(report)) \(AttemptDetails(report))"
+    "\(AttemptLine.event(report)) \(AttemptDetails(report: report))"
   }
 
   private static let aws = "provider=aws tag_key=dkron secret_access_key=<secret>"
@@ -206,7 +206,7 @@ struct AttemptLineTests {
     let report = AttemptReport(
       number: 8, conclusion: .failed, entries: [Self.entry("db.example", found: 1)],
       seeds: Self.counts { $0.refused = Self.seeds(5...5) }, nextAttempt: .seconds(24))
-    #expect("\(AttemptDetails(report, repeats: 7))" == "attempt=8 repeats=7 next_attempt=24s")
+    #expect("\(AttemptDetails(report: report, repeats: 7))" == "attempt=8 repeats=7 next_attempt=24s")
   }
 
   @Test("Of many entries, the first eight are shown, and the others are counted")

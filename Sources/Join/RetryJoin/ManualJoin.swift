@@ -97,10 +97,6 @@ package struct EntryOutcome: Sendable, Equatable {
   /// The time until the first member was joined.
   fileprivate(set) var elapsed = Duration.zero
 
-  fileprivate init(source: LoopEntry) {
-    self.source = source
-  }
-
   /// The text of the entry, without secrets.
   package var entry: String { source.label }
 

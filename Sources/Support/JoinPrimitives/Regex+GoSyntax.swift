@@ -8,11 +8,12 @@ extension Regex<AnyRegexOutput> {
     // Go lacks many escapes and kinds of groups, or gives them another meaning. The capture is one of those.
     let escapeOrGroup = #/\\[AzbBdDsSwWfnrt[:^alnum:]]|(\\.|\(\?(?!i?:|i\)|P<).)/#
     if let unsupported = pattern.matches(of: escapeOrGroup).compactMap(\.output.1).first {
-      throw PatternError("'\(unsupported)' is not supported")
+      throw PatternError(description: "'\(unsupported)' is not supported")
     }
     // With a group such as `(\w+-?)+` or `(\w+|-)+`, each character of a text that does not match doubles the time.
     if pattern.contains(/\((\?:)?([^()]*\|)?((\\.|\[[^\]]+\]+|[^()])[*+?])+(\|[^()]*)?\)[*+{]/) {
-      throw PatternError("repeating a group of repetitions can take too long; write [a-z-]+ instead of ([a-z]+-?)+")
+      throw PatternError(
+        description: "repeating a group of repetitions can take too long; write [a-z-]+ instead of ([a-z]+-?)+")
     }
     // In Go, a hyphen after a class begins no range, as in `[\w-.]`.
     let escaped = pattern.replacing(/(\\[dsw]|:\])-/) { "\($0.1)\\-" }
@@ -20,7 +21,7 @@ extension Regex<AnyRegexOutput> {
     do {
       regex = try Regex(escaped.replacing(/\[:(\^?)(\w+):\]/) { "[\($0.1)\(try posixClass($0.2))]" })
     } catch {
-      throw PatternError("\(error)")
+      throw PatternError(description: "\(error)")
     }
     // Go matches scalars. In that mode, however, `Regex` finds no word boundary between a digit and a space.
     let level: RegexSemanticLevel = pattern.contains(/\\[bB]/) ? .graphemeCluster : .unicodeScalar
@@ -45,7 +46,7 @@ private func posixClass(_ name: Substring) throws(PatternError) -> String {
   case "upper": "A-Z"
   case "word": "0-9A-Za-z_"
   case "xdigit": "0-9A-Fa-f"
-  default: throw PatternError("there is no class [:\(name):]")
+  default: throw PatternError(description: "there is no class [:\(name):]")
   }
 }
 
@@ -53,6 +54,4 @@ private func posixClass(_ name: Substring) throws(PatternError) -> String {
 package struct PatternError: Error, CustomStringConvertible {
   /// The cause, for the operator.
   package let description: String
-
-  fileprivate init(_ description: String) { self.description = description }
 }

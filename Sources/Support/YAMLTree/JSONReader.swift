@@ -15,13 +15,9 @@ package struct JSONReader {
   package static func read(
     _ bytes: [UInt8], valueLimit: Int = YAMLReader.valueLimit, uniqueKeys: Set<String>? = nil
   ) throws(YAMLError) -> YAMLNode {
-    var reader = JSONReader(bytes: SavedText.withoutComments(bytes), valueLimit: valueLimit, uniqueKeys: uniqueKeys)
+    let tree = YAMLTreeBuilder(valueLimit: valueLimit, uniqueKeys: uniqueKeys)
+    var reader = JSONReader(bytes: SavedText.withoutComments(bytes), tree: tree)
     return try reader.read()
-  }
-
-  private init(bytes: [UInt8], valueLimit: Int, uniqueKeys: Set<String>?) {
-    self.bytes = bytes
-    tree = YAMLTreeBuilder(valueLimit: valueLimit, uniqueKeys: uniqueKeys)
   }
 
   private mutating func read() throws(YAMLError) -> YAMLNode {

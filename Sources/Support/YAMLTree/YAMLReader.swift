@@ -11,10 +11,6 @@ package struct YAMLReader {
   /// The position of the current document, until its first value.
   private var documentStart: FilePosition?
 
-  private init(valueLimit: Int, uniqueKeys: Set<String>?) {
-    tree = YAMLTreeBuilder(valueLimit: valueLimit, uniqueKeys: uniqueKeys)
-  }
-
   /// Returns the root of a file with one document; nil if the file contains only comments and whitespace.
   /// Empty documents, as after a final `---`, do not count. With `uniqueKeys`, only these keys of the root, in lower
   /// case, must not be repeated.
@@ -23,7 +19,7 @@ package struct YAMLReader {
   ) throws(YAMLError) -> YAMLNode? {
     let bytes: [UInt8] = SavedText.document(bytes)
     try TextEncoding.validate(bytes)
-    var reader = YAMLReader(valueLimit: valueLimit, uniqueKeys: uniqueKeys)
+    var reader = YAMLReader(tree: YAMLTreeBuilder(valueLimit: valueLimit, uniqueKeys: uniqueKeys))
     return try bytes.withUnsafeBufferPointer { (input) throws(YAMLError) in try reader.read(input) }
   }
 

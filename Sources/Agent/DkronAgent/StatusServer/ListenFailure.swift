@@ -12,7 +12,9 @@ struct ListenFailure: Error, Sendable, CustomStringConvertible {
 
   /// The reason with the remedy.
   var description: String { reason.withRemedy(remedy) }
+}
 
+extension ListenFailure {
   /// Creates a failure from the error of SwiftNIO.
   init(_ error: any Error) {
     switch error {
@@ -23,11 +25,6 @@ struct ListenFailure: Error, Sendable, CustomStringConvertible {
       self.init(reason: "the address is invalid", remedy: "check its spelling")
     default: self.init(reason: "\(error)", remedy: "")
     }
-  }
-
-  private init(reason: String, remedy: String) {
-    self.reason = reason
-    self.remedy = remedy
   }
 
   private init(errno code: CInt) {

@@ -6,13 +6,9 @@ struct SubnetAddress: Equatable {
   /// The address as a number.
   let value: UInt128
   let prefixLength: Int
+}
 
-  private init(family: IPAddress.Family, value: UInt128, prefixLength: Int) {
-    self.family = family
-    self.value = value
-    self.prefixLength = prefixLength
-  }
-
+extension SubnetAddress {
   init(_ address: NetworkInterface.Address) {
     self.init(
       family: address.ip.family, value: address.ip.value,

@@ -20,12 +20,6 @@ struct TemplateEvaluator {
     return evaluator.output
   }
 
-  private init(localAddresses: LocalAddresses, dot: TemplateValue, variables: [(name: String, value: TemplateValue)]) {
-    self.localAddresses = localAddresses
-    self.dot = dot
-    self.variables = variables
-  }
-
   private mutating func evaluate(_ nodes: [TemplateNode]) throws(TemplateError) -> Flow {
     for node in nodes {
       switch node {

@@ -89,8 +89,6 @@ struct TemplateParser {
     throw TemplateError("'\(open.block.keyword)' without '{{ end }}'", at: open.offset)
   }
 
-  private init(scanner: TemplateScanner) { self.scanner = scanner }
-
   /// Reads everything from after `{{` to after `}}`.
   private mutating func readAction() throws(TemplateError) {
     scanner.skipSpaces()

@@ -63,7 +63,7 @@ extension DNSMessage {
   /// In multicast DNS, a time to live of 0 announces the end of a record, so such records are left out. The records of
   /// a name server may always have it: set `includesZeroTTL` for them.
   init?(_ bytes: [UInt8], includesZeroTTL: Bool = false) {
-    var reader = DNSReader(bytes)
+    var reader = DNSReader(bytes: bytes)
     guard let id = reader.number(), let flags = reader.number() else { return nil }
     let counts = (0..<4).compactMap { _ in reader.number() }
     guard counts.count == 4 else { return nil }
@@ -80,12 +80,8 @@ extension DNSMessage {
 
 /// Reads the parts of a message. Each method returns nil or false at the end of the message.
 private struct DNSReader {
-  private let bytes: [UInt8]
-  private var position = 0
-
-  init(_ bytes: [UInt8]) {
-    self.bytes = bytes
-  }
+  let bytes: [UInt8]
+  private(set) var position = 0
 
   mutating func number() -> UInt16? {
     guard position + 2 <= bytes.count else { return nil }

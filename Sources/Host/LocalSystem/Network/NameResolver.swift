@@ -35,14 +35,9 @@ package struct NameResolutionError: Error, Sendable, Equatable, CustomStringConv
   var isKnownToServers: Bool = false
 
   /// Creates an error.
-  package init(name: String, reason: Reason) {
+  package init(name: String, reason: Reason, configuration: ResolverConfiguration? = nil) {
     self.name = name
     self.reason = reason
-  }
-
-  /// Creates an error of these name servers.
-  package init(name: String, reason: Reason, configuration: ResolverConfiguration?) {
-    self.init(name: name, reason: reason)
     self.configuration = configuration
   }
 

@@ -4,18 +4,12 @@ package import Logging
 /// The details of an attempt, as a single metadata value of a log event. The text log shows `description`, and the JSON
 /// log shows `fields`.
 package struct AttemptDetails: CustomStringConvertible, Sendable {
-  private let report: AttemptReport
-  private let repeats: Int?
+  let report: AttemptReport
+  /// The number of preceding attempts that had the same results. If it is set, the details omit the results and the
+  /// hint.
+  var repeats: Int?
   /// Whether the node has joined only after the attempt had ended, for example because a seed came up in the wait.
-  private let followsAttempt: Bool
-
-  /// Creates the details of a report. `repeats` is the number of preceding attempts that had the same results. If
-  /// `repeats` is given, the details omit the results and the hint.
-  init(_ report: AttemptReport, repeats: Int? = nil, followsAttempt: Bool = false) {
-    self.report = report
-    self.repeats = repeats
-    self.followsAttempt = followsAttempt
-  }
+  var followsAttempt: Bool = false
 
   /// The details as text: the `key=value` pairs, followed by the results and the hint.
   package var description: String {

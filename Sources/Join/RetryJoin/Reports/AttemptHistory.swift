@@ -15,7 +15,7 @@ struct AttemptHistory<Instant: InstantProtocol>: Sendable where Instant.Duration
     let hasNumber = report.conclusion != .rejoinChecked && report.number > 0
     // Other programs may match on the event name, so it stays `rejoin check` even though the log uses different words.
     let event: String = report.conclusion == .rejoinChecked ? "rejoin check" : AttemptLine.event(report)
-    let details: String = AttemptDetails(unnumbered).description
+    let details: String = AttemptDetails(report: unnumbered).description
     if items.count == Self.limit { items.removeFirst() }
     items.append((now, hasNumber ? report.number : nil, event, details, AttemptSentence.text(report)))
   }

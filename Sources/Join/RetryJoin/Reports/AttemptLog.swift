@@ -48,7 +48,7 @@ struct AttemptLog {
 
   private func write(_ level: Logger.Level, _ report: AttemptReport, repeats: Int? = nil, followsAttempt: Bool = false)
   {
-    let details = AttemptDetails(report, repeats: repeats, followsAttempt: followsAttempt)
+    let details = AttemptDetails(report: report, repeats: repeats, followsAttempt: followsAttempt)
     logger.log(level: level, "\(AttemptLine.event(report))", metadata: ["details": .stringConvertible(details)])
   }
 

@@ -22,9 +22,6 @@ struct RepeatFilter: Sendable {
   private var count = 0
   private var nextLoggedCount = 1
 
-  /// Creates a filter that has seen no report.
-  init() {}
-
   /// Records a report, and returns how much of it to log.
   mutating func verdict(for report: AttemptReport) -> Verdict {
     // The attempt number restarts at 1 after a reload or a manual join. The report is then logged in full again.

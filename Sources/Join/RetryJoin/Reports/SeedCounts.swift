@@ -25,9 +25,6 @@ package struct SeedCounts: Sendable, Equatable {
   /// Seeds that were not dialed, because the attempt had reached `SeedQueue.seedLimit`.
   var leftOut = 0
 
-  /// Creates a value in which all counts are zero.
-  init() {}
-
   /// Counts a result.
   package mutating func count(_ result: SeedOutcome.Result, of endpoint: HostPort) {
     switch result {

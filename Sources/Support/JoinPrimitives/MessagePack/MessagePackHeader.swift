@@ -6,18 +6,11 @@ struct MessagePackHeader {
 
   let kind: Kind
   /// The number of bytes of the header.
-  let length: Int
+  var length: Int = 1
   /// The number of bytes in a string or number, of elements in an array, or of pairs in a map.
-  let count: Int
+  var count: Int = 0
   /// The value of an integer that fits into the format byte.
-  let inlineValue: Int64?
-
-  private init(_ kind: Kind, length: Int = 1, count: Int = 0, inlineValue: Int64? = nil) {
-    self.kind = kind
-    self.length = length
-    self.count = count
-    self.inlineValue = inlineValue
-  }
+  var inlineValue: Int64?
 
   /// The number of bytes after the header, without the elements of an array or map, which are separate objects.
   var payloadLength: Int {
@@ -41,29 +34,29 @@ struct MessagePackHeader {
     guard offset < bytes.count else { return nil }
     let byte = bytes[offset]
     switch byte {
-    case 0x00...0x7F: return MessagePackHeader(.unsigned, inlineValue: Int64(byte))
-    case 0x80...0x8F: return MessagePackHeader(.map, count: Int(byte & 0x0F))
-    case 0x90...0x9F: return MessagePackHeader(.array, count: Int(byte & 0x0F))
-    case 0xA0...0xBF: return MessagePackHeader(.raw, count: Int(byte & 0x1F))
-    case 0xC0: return MessagePackHeader(.null)
-    case 0xC2: return MessagePackHeader(.bool(false))
-    case 0xC3: return MessagePackHeader(.bool(true))
+    case 0x00...0x7F: return MessagePackHeader(kind: .unsigned, inlineValue: Int64(byte))
+    case 0x80...0x8F: return MessagePackHeader(kind: .map, count: Int(byte & 0x0F))
+    case 0x90...0x9F: return MessagePackHeader(kind: .array, count: Int(byte & 0x0F))
+    case 0xA0...0xBF: return MessagePackHeader(kind: .raw, count: Int(byte & 0x1F))
+    case 0xC0: return MessagePackHeader(kind: .null)
+    case 0xC2: return MessagePackHeader(kind: .bool(false))
+    case 0xC3: return MessagePackHeader(kind: .bool(true))
     case 0xC4...0xC6: return sized(.binary, bytes, offset, width: 1 << Int(byte - 0xC4))
-    case 0xCA: return MessagePackHeader(.float, count: 4)
-    case 0xCB: return MessagePackHeader(.double, count: 8)
-    case 0xCC...0xCF: return MessagePackHeader(.unsigned, count: 1 << Int(byte - 0xCC))
-    case 0xD0...0xD3: return MessagePackHeader(.signed, count: 1 << Int(byte - 0xD0))
+    case 0xCA: return MessagePackHeader(kind: .float, count: 4)
+    case 0xCB: return MessagePackHeader(kind: .double, count: 8)
+    case 0xCC...0xCF: return MessagePackHeader(kind: .unsigned, count: 1 << Int(byte - 0xCC))
+    case 0xD0...0xD3: return MessagePackHeader(kind: .signed, count: 1 << Int(byte - 0xD0))
     case 0xD9...0xDB: return sized(.raw, bytes, offset, width: 1 << Int(byte - 0xD9))
     case 0xDC...0xDD: return sized(.array, bytes, offset, width: 2 << Int(byte - 0xDC))
     case 0xDE...0xDF: return sized(.map, bytes, offset, width: 2 << Int(byte - 0xDE))
-    case 0xE0...0xFF: return MessagePackHeader(.signed, inlineValue: Int64(Int8(bitPattern: byte)))
+    case 0xE0...0xFF: return MessagePackHeader(kind: .signed, inlineValue: Int64(Int8(bitPattern: byte)))
     default: throw .unsupportedFormat(byte)
     }
   }
 
   private static func sized(_ kind: Kind, _ bytes: [UInt8], _ offset: Int, width: Int) -> MessagePackHeader? {
     guard offset + width < bytes.count else { return nil }
-    return MessagePackHeader(kind, length: 1 + width, count: Int(bigEndian(bytes, at: offset + 1, width: width)))
+    return MessagePackHeader(kind: kind, length: 1 + width, count: Int(bigEndian(bytes, at: offset + 1, width: width)))
   }
 
   /// Reads a big-endian number of up to eight bytes.

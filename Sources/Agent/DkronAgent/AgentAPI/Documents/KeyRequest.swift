@@ -44,14 +44,7 @@ package struct KeyResponse: Codable, Sendable {
     /// The reason why the member has not carried out the request; nil if it has.
     package let error: String?
     /// For `list`, the IDs of its keys, first the one that encrypts.
-    package let keys: [String]
-
-    /// Creates an answer.
-    package init(name: String, error: String?, keys: [String] = []) {
-      self.name = name
-      self.error = error
-      self.keys = keys
-    }
+    package var keys: [String] = []
   }
 
   /// The answers of the live members, sorted by name.

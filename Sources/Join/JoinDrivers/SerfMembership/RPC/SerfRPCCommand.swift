@@ -22,16 +22,9 @@ struct SerfRPCCommand: Sendable {
   }
 
   let name: String
-  let body: MessagePackValue?
-  let answer: Answer
-  let isJoin: Bool
-
-  init(_ name: String, body: MessagePackValue? = nil, answer: Answer = .none, isJoin: Bool = false) {
-    self.name = name
-    self.body = body
-    self.answer = answer
-    self.isJoin = isJoin
-  }
+  var body: MessagePackValue?
+  var answer: Answer = .none
+  var isJoin: Bool = false
 
   /// Returns the time limit for the command.
   func deadline(_ deadlines: Deadlines) -> Duration { isJoin ? deadlines.join : deadlines.simple }
@@ -44,27 +37,28 @@ struct SerfRPCCommand: Sendable {
   }
 
   /// The first command of a connection.
-  static let handshake = SerfRPCCommand("handshake", body: .fields(["Version": .unsigned(1)]))
+  static let handshake = SerfRPCCommand(name: "handshake", body: .fields(["Version": .unsigned(1)]))
   /// Lists the members.
-  static let members = SerfRPCCommand("members", answer: .body)
+  static let members = SerfRPCCommand(name: "members", answer: .body)
   /// Reads statistics, which contain the name of the agent.
-  static let stats = SerfRPCCommand("stats", answer: .body)
+  static let stats = SerfRPCCommand(name: "stats", answer: .body)
   /// Subscribes to the events of members.
   static let memberEvents = SerfRPCCommand(
-    "stream",
+    name: "stream",
     body: .fields(["Type": .string("member-join,member-leave,member-failed,member-update,member-reap")]),
     answer: .records
   )
 
   /// The second command if the agent has a key.
   static func auth(_ key: Secret) -> SerfRPCCommand {
-    SerfRPCCommand("auth", body: .fields(["AuthKey": .string(key.reveal())]))
+    SerfRPCCommand(name: "auth", body: .fields(["AuthKey": .string(key.reveal())]))
   }
 
   /// Lets the agent join a seed.
   static func join(_ endpoint: HostPort) -> SerfRPCCommand {
     SerfRPCCommand(
-      "join", body: .fields(["Existing": .array([.string("\(endpoint)")]), "Replay": .bool(false)]), answer: .body,
+      name: "join", body: .fields(["Existing": .array([.string("\(endpoint)")]), "Replay": .bool(false)]),
+      answer: .body,
       isJoin: true
     )
   }
@@ -75,7 +69,8 @@ struct SerfRPCCommand: Sendable {
       MessagePackValue.Pair(key: .string($0.key), value: .string($0.value))
     }
     return SerfRPCCommand(
-      "tags", body: .fields(["Tags": .map(pairs), "DeleteTags": .array(delete.sorted().map(MessagePackValue.string))])
+      name: "tags",
+      body: .fields(["Tags": .map(pairs), "DeleteTags": .array(delete.sorted().map(MessagePackValue.string))])
     )
   }
 }
