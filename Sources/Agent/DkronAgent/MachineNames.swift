@@ -1,4 +1,3 @@
-internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem
 

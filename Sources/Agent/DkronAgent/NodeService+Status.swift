@@ -4,7 +4,6 @@ internal import JoinDiscovery
 internal import JoinDrivers
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import Logging
 internal import PeerDiscovery
 internal import RetryJoin

@@ -1,5 +1,4 @@
 internal import AgentConfiguration
-internal import JoinDiscovery
 internal import JoinPrimitives
 internal import LocalSystem
 internal import Logging

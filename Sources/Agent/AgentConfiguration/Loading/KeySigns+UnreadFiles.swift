@@ -1,4 +1,3 @@
-import JoinDiscovery
 import JoinPrimitives
 import LocalSystem
 

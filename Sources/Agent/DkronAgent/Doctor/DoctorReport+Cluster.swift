@@ -1,6 +1,5 @@
 internal import JoinMembership
 internal import JoinPrimitives
-internal import LocalSystem
 internal import PeerGossip
 
 extension DoctorReport {

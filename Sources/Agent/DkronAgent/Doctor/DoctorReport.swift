@@ -1,6 +1,5 @@
 internal import JoinDiscovery
 package import JoinMembership
-internal import JoinPrimitives
 
 /// The result of `dkron doctor`. The property names are also the field names in the JSON output.
 ///

@@ -1,6 +1,5 @@
 internal import AgentConfiguration
 internal import FoundationEssentials
-internal import JoinDiscovery
 internal import JoinMembership
 internal import JoinPrimitives
 internal import LocalSystem

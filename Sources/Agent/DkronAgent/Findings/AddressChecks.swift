@@ -4,7 +4,6 @@ internal import JoinPrimitives
 internal import LocalSystem
 internal import PeerDiscovery
 internal import PeerGossip
-internal import RetryJoin
 
 /// Checks the advertised address of a running node against its seeds, its members and the addresses of this machine.
 struct AddressChecks: Sendable {

@@ -1,4 +1,3 @@
-internal import AgentConfiguration
 internal import Logging
 internal import Synchronization
 

@@ -1,5 +1,4 @@
 internal import Glibc
-internal import JoinDiscovery
 internal import LocalSystem
 internal import Synchronization
 

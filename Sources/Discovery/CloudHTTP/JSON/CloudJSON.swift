@@ -1,6 +1,5 @@
 import FoundationEssentials
 package import JoinDiscovery
-import JoinPrimitives
 
 /// Decodes JSON, with errors for the operator.
 package enum CloudJSON {

@@ -1,4 +1,3 @@
-import JoinPrimitives
 package import LocalSystem
 
 extension JoinEntry {

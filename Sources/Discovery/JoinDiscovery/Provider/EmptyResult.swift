@@ -1,5 +1,3 @@
-import JoinPrimitives
-
 /// What it means if a query finds nothing, and what the operator should check then.
 package struct EmptyResult: Sendable {
   /// The meaning for a provider that declares none.

@@ -1,4 +1,3 @@
-import CloudHTTP
 import JoinDiscovery
 import JoinPrimitives
 

@@ -1,6 +1,5 @@
 import CloudHTTP
 import JoinDiscovery
-import JoinPrimitives
 
 /// The Auto Scaling group of an instance.
 enum AutoScalingGroup {

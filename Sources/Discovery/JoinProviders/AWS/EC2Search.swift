@@ -1,6 +1,5 @@
 import CloudHTTP
 import JoinDiscovery
-import JoinPrimitives
 
 /// A search for running EC2 instances with DescribeInstances.
 struct EC2Search: Sendable {

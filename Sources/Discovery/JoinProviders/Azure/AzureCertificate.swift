@@ -1,7 +1,6 @@
 import CloudHTTP
 import FoundationEssentials
 import JoinCryptography
-import JoinDiscovery
 import JoinPrimitives
 
 /// An application's certificate and its private key.

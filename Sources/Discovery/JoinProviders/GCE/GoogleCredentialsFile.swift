@@ -1,5 +1,4 @@
 import CloudHTTP
-import FoundationEssentials
 import JoinCryptography
 import JoinDiscovery
 import JoinPrimitives

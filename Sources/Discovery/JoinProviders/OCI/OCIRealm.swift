@@ -1,4 +1,3 @@
-import JoinDiscovery
 import LocalSystem
 
 /// The realms of Oracle Cloud, which are groups of regions with their own accounts and domain.

@@ -1,6 +1,5 @@
 import CloudHTTP
 import JoinDiscovery
-import JoinPrimitives
 import LocalSystem
 
 /// The zones to search, and the API to ask.

@@ -1,4 +1,3 @@
-import FoundationEssentials
 import JoinDiscovery
 import JoinPrimitives
 import LocalSystem

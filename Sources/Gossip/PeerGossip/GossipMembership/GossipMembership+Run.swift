@@ -5,7 +5,6 @@ internal import JoinMembership
 package import JoinPrimitives
 internal import LocalSystem
 internal import Logging
-internal import NIOCore
 
 extension GossipMembership {
   /// How long reading the stored keys may take.

@@ -1,5 +1,3 @@
-import JoinPrimitives
-
 // The rule for a node that has lost all its servers.
 //
 // A server that was only cut off dials its workers as soon as the network is back, and no message can prevent that. A

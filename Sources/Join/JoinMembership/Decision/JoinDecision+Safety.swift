@@ -1,5 +1,3 @@
-import JoinPrimitives
-
 // The safety rules. They keep a join from spreading harmful state, even between nodes of the same cluster.
 extension JoinDecision {
   /// The time that even a single worker needs to suspect all servers that have died. If a silent server is still listed

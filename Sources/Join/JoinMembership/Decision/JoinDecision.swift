@@ -1,5 +1,3 @@
-import JoinPrimitives
-
 /// Decides whether to join a seed. The sidecar, the gossip node and `doctor` all use this type.
 ///
 /// The decision gathers the `JoinFacts`, and then applies the rules. Each `JoinRule` is implemented by a method or

@@ -1,5 +1,3 @@
-import JoinPrimitives
-
 /// The facts about this node and a seed that the join rules need, for one group of servers. A "side" is one of these
 /// two nodes, together with all members that it lists. `JoinRule` defines the other terms.
 struct JoinFacts {

@@ -1,4 +1,3 @@
-import JoinDiscovery
 package import Logging
 
 /// The details of an attempt, as a single metadata value of a log event. The text log shows `description`, and the JSON

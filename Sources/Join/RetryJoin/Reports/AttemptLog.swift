@@ -1,4 +1,3 @@
-import JoinDiscovery
 import JoinMembership
 import JoinPrimitives
 import LocalSystem

@@ -1,4 +1,3 @@
-import JoinPrimitives
 import LocalSystem
 
 /// Finds members by the DNS records of one name.

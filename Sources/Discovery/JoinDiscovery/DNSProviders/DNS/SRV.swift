@@ -1,4 +1,3 @@
-import JoinPrimitives
 import LocalSystem
 
 /// Finds members by the SRV records of a service (RFC 2782).

@@ -1,6 +1,5 @@
 internal import Glibc
 internal import NIOCore
-internal import NIOPosix
 internal import Synchronization
 
 /// A second descriptor of a channel's socket. The socket stays open until both are closed.
