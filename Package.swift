@@ -182,8 +182,8 @@ let package = Package(
     Folder.testSupport.library(
       "JoinTestKit",
       [
-        "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "LocalSystem", logging, nioCore, nioHTTP1, nioHTTP2, nioPosix, subprocess, system,
+        "COpenSSL", "CloudHTTP", "GossipCore", "JoinCryptography", "JoinDiscovery", "JoinDrivers", "JoinMembership",
+        "JoinPrimitives", "LocalSystem", logging, nioCore, nioHTTP1, nioHTTP2, nioPosix, subprocess, system,
       ]),
 
     tests(

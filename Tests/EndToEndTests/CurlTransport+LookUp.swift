@@ -11,9 +11,10 @@ extension CurlTransport {
     _ entry: String, environment: Environment = [:], files: [String: String] = [:],
     cache: SessionCache = SessionCache(), log: LogCapture, onPage: @escaping @Sendable (SeedPage) -> Void = { _ in }
   ) async throws -> (report: EntryReport, seeds: [Seed]) {
-    let context = DiscoveryContext(
+    var context = DiscoveryContext(
       http: self, resolver: ScriptedResolver(), dns: ScriptedDNSClient(), files: InMemoryFiles(files),
-      commands: ScriptedCommandRunner(), environment: environment, cache: cache, logger: log.logger)
+      commands: ScriptedCommandRunner(), environment: environment, logger: log.logger)
+    context.cache = cache
     let seeds = AwaitableValue<[Seed]>([])
     let session = DiscoverySession(registry: BuiltinProviders.registry, context: context)
     let report = await session.lookUp(try JoinEntry.parse(entry)) { page in

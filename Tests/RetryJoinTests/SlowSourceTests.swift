@@ -69,11 +69,12 @@ struct SlowSourceTests {
       throw HTTPTransportError(.cancelled, "the request was cancelled")
     }
     let (blocked, gate) = (AwaitableValue<[String]>([]), DispatchSemaphore(value: 0))
-    let resolver = SystemResolver(clock: fixture.clock, threads: 8) { name, family in
+    let threads = SystemResolver.makeThreads(count: 8) { name, family in
       blocked.change { $0.append("\(name) \(family.map { "\($0)" } ?? "both")") }
       gate.wait()
       return .failure(.notFound)
     }
+    let resolver = SystemResolver(clock: fixture.clock, dns: nil, threads: threads)
     let names = (1...12).map { "silent\($0).example" }
     defer { for _ in 0..<100 { gate.signal() } }
     let context = DiscoveryContext.test(

@@ -12,9 +12,12 @@ extension DiscoveryContext {
     wallClock: any WallClock = ManualWallClock(), cache: SessionCache = SessionCache(),
     logger: Logger = LogCapture().logger
   ) -> DiscoveryContext {
-    DiscoveryContext(
+    var context = DiscoveryContext(
       http: transport, resolver: resolver, dns: dns, files: files, commands: commands, environment: environment,
-      wallClock: wallClock, clock: clock, cache: cache, logger: logger
-    )
+      logger: logger)
+    context.wallClock = wallClock
+    context.clock = clock
+    context.cache = cache
+    return context
   }
 }

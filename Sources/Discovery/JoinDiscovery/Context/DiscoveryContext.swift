@@ -19,11 +19,11 @@ public struct DiscoveryContext: Sendable {
   /// The environment variables and the host name.
   package var environment: Environment
   /// The clock for the dates in signatures and for the expiry of tokens.
-  package var wallClock: any WallClock
+  package var wallClock: any WallClock = SystemWallClock()
   /// The clock for delays and deadlines.
-  package var clock: any Clock<Duration>
+  package var clock: any Clock<Duration> = ContinuousClock()
   /// Keeps values between the lookups of a session.
-  package var cache: SessionCache
+  package var cache: SessionCache = .init()
   /// The logger of the lookup. Use the debug level, and put messages for the operator into ``SeedPage/warnings``.
   public var logger: Logger
   /// How long the lookup may take. After this time, its task is cancelled.
@@ -44,8 +44,7 @@ public struct DiscoveryContext: Sendable {
   /// Creates a context.
   package init(
     http: any HTTPTransport, resolver: any NameResolver, dns: any DNSClient, files: any FileSystem,
-    commands: any CommandRunner, environment: Environment, wallClock: any WallClock = SystemWallClock(),
-    clock: any Clock<Duration> = ContinuousClock(), cache: SessionCache = SessionCache(), logger: Logger
+    commands: any CommandRunner, environment: Environment, logger: Logger
   ) {
     self.http = http
     self.resolver = resolver
@@ -53,9 +52,6 @@ public struct DiscoveryContext: Sendable {
     self.files = files
     self.commands = commands
     self.environment = environment
-    self.wallClock = wallClock
-    self.clock = clock
-    self.cache = cache
     self.logger = logger
   }
 }

@@ -12,7 +12,7 @@ package final class SystemResolver: NameResolver {
   typealias Answer = Result<[IPAddress], NameResolutionError.Reason>
   /// A blocking function that looks up a name. Without a family, it returns IPv4 and IPv6 addresses.
   typealias Lookup = @Sendable (String, IPAddress.Family?) -> Answer
-  private typealias Threads = [IPAddress.Family?: ResolverThreads]
+  typealias Threads = [IPAddress.Family?: ResolverThreads]
 
   /// The maximum number of threads for each kind of lookup: the share, and those that `LookupQueue` keeps free.
   static var threadCount: Int { max(3, Share.resolverCalls.limit * 5 / 4) }
@@ -33,21 +33,15 @@ package final class SystemResolver: NameResolver {
     self.init(clock: ContinuousClock(), dns: dns, threads: Self.systemThreads)
   }
 
-  /// Creates a resolver with another lookup function. Each of the three kinds of lookup has up to `threads` threads.
-  /// `dns` gets the long answers that the function misses.
-  convenience init(
-    clock: any Clock<Duration>, threads: Int, dns: DNSStubResolver? = nil, lookup: @escaping Lookup
-  ) {
-    self.init(clock: clock, dns: dns, threads: Self.makeThreads(count: threads, lookup: lookup))
-  }
-
-  private init(clock: any Clock<Duration>, dns: DNSStubResolver?, threads: Threads) {
+  /// Creates a resolver. `dns` gets the long answers that the lookups of the threads miss.
+  init(clock: any Clock<Duration>, dns: DNSStubResolver?, threads: Threads) {
     self.clock = clock
     fallback = dns.map { LongAnswerFallback(dns: $0, clock: clock) }
     self.threads = threads
   }
 
-  private static func makeThreads(count: Int, lookup: @escaping Lookup) -> Threads {
+  /// Returns up to `count` threads for each of the three kinds of lookup.
+  static func makeThreads(count: Int, lookup: @escaping Lookup) -> Threads {
     [nil, .v4, .v6].reduce(into: [:]) { all, family in
       all[family] = ResolverThreads(count: count) { lookup($0, family) }
     }

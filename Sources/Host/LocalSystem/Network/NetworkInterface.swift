@@ -52,7 +52,7 @@ package struct NetworkInterface: Sendable, Equatable {
   /// The maximum size of a packet in bytes.
   var mtu: Int
   /// The MAC address; empty if the interface has none.
-  var hardwareAddress: [UInt8]
+  var hardwareAddress: [UInt8] = []
   /// The addresses that programs can bind to, in the kernel's order.
   package var assignedAddresses: [Address]
   /// The address families whose default route uses this interface.
@@ -63,7 +63,7 @@ package struct NetworkInterface: Sendable, Equatable {
   /// Creates an interface.
   package init(
     name: String, index: Int = 0, flags: Flags = [.up, .broadcast, .running, .multicast], isBridge: Bool = false,
-    mtu: Int = 1500, hardwareAddress: [UInt8] = [], addresses: [Address],
+    mtu: Int = 1500, addresses: [Address],
     defaultRouteFamilies: Set<IPAddress.Family> = [], hasIPv4DefaultGateway: Bool? = nil
   ) {
     self.name = name
@@ -71,7 +71,6 @@ package struct NetworkInterface: Sendable, Equatable {
     self.flags = flags
     self.isBridge = isBridge
     self.mtu = mtu
-    self.hardwareAddress = hardwareAddress
     assignedAddresses = addresses
     self.defaultRouteFamilies = defaultRouteFamilies
     self.hasIPv4DefaultGateway = hasIPv4DefaultGateway ?? defaultRouteFamilies.contains(.v4)

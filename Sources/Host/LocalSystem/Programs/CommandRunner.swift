@@ -20,19 +20,18 @@ package struct Command: Sendable {
   /// How long the program may run.
   package var timeout: Duration
   /// The maximum size of its standard output, in bytes.
-  var outputLimit: Int
+  var outputLimit: Int = 1 << 20
 
   /// Creates a command. By default, it may run for 60 s and write 1 MiB.
   package init(
     program: String, arguments: [String] = [], environment: [String: String] = [:], secrets: [Secret] = [],
-    timeout: Duration = .seconds(60), outputLimit: Int = 1 << 20
+    timeout: Duration = .seconds(60)
   ) {
     self.program = program
     self.arguments = arguments
     self.environment = environment
     self.secrets = secrets
     self.timeout = timeout
-    self.outputLimit = outputLimit
   }
 }
 

@@ -5,7 +5,7 @@ internal import NIOCore
 
 /// Opens TCP connections to seeds to find out which of them answer.
 package struct SeedDialer: Sendable {
-  enum ConnectResult: Sendable {
+  package enum ConnectResult: Sendable {
     case accepted(SeedConnection?)
     case failed(SeedOutcome.Result)
   }
@@ -18,7 +18,8 @@ package struct SeedDialer: Sendable {
   let connectTimeout: Duration
   let limit: Int
   let clock: any Clock<Duration>
-  private let open: @Sendable (Seed) async throws -> ConnectResult
+  /// Opens the connection to a seed.
+  package var open: @Sendable (Seed) async throws -> ConnectResult
 
   /// Creates a dialer whose joins and probes have at most `limit` connects open each.
   package init(
@@ -33,17 +34,6 @@ package struct SeedDialer: Sendable {
       ) { try $0.syncOptions?.setOption(.autoRead, value: false) }
       return .accepted(SeedConnection(channel))
     }
-  }
-
-  /// Creates a dialer that connects with `open`, which returns the failure, or nil if the seed accepts the connection.
-  package init(
-    connectTimeout: Duration = localTimeout, limit: Int = 1024, clock: any Clock<Duration> = ContinuousClock(),
-    open: @escaping @Sendable (Seed) async throws -> SeedOutcome.Result?
-  ) {
-    self.connectTimeout = connectTimeout
-    self.limit = limit
-    self.clock = clock
-    self.open = { try await open($0).map { .failed($0) } ?? .accepted(nil) }
   }
 
   /// The share of the process's descriptors that dials may use.
