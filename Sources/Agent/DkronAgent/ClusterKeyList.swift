@@ -67,17 +67,18 @@ struct ClusterKeyList {
       if !lacking.isEmpty {
         // An ID stands only for a key that a member has.
         let install = Self.command("install \(known.contains(key) ? key.id : "KEY")")
-        return "the key is not installed on \(Self.list(lacking)); run \(install) first"
+        return "the key is not installed on \(lacking.abridged(to: 5)); run \(install) first"
       }
     case .remove:
       let using = users(of: key)
       if !using.isEmpty {
         let step = known.last { $0 != key }.map { "use \($0.id)" } ?? "install NEW-KEY"
-        return "the key still encrypts on \(Self.list(using)); if it is the old key, run \(Self.command(step)) first"
+        return
+          "the key still encrypts on \(using.abridged(to: 5)); if it is the old key, run \(Self.command(step)) first"
       }
     }
     let silent = members.filter { answers[$0] == nil }
-    return silent.isEmpty ? nil : "no answer from \(Self.list(silent)); try again, or use --force to ignore this"
+    return silent.isEmpty ? nil : "no answer from \(silent.abridged(to: 5)); try again, or use --force to ignore this"
   }
 
   /// Returns warnings about the members that miss a change, or that forget it.
@@ -96,7 +97,7 @@ struct ClusterKeyList {
       ),
     ]
     return groups.filter { !$0.members.isEmpty }.map {
-      "\($0.cause): \(list($0.members.map(\.name), limit: 50)); \($0.remedy)"
+      "\($0.cause): \($0.members.map(\.name).abridged(to: 50)); \($0.remedy)"
     }
   }
 
@@ -107,10 +108,4 @@ struct ClusterKeyList {
 
   /// Returns a subcommand of `keys` in quotes, in the form that the command completes with its own flags.
   private static func command(_ arguments: String) -> String { "'\(ProgramName.current) keys \(arguments)'" }
-
-  /// Returns the first names, and the number of the others.
-  private static func list(_ names: [String], limit: Int = 5) -> String {
-    let shown = names.prefix(limit).joined(separator: ", ")
-    return names.count > limit ? "\(shown) and \(names.count - limit) more" : shown
-  }
 }

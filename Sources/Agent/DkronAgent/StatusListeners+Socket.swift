@@ -59,7 +59,7 @@ extension StatusListeners {
       group.addTask {
         for await _ in start.stream {}
         repeat {
-          guard await Self.pause(for: Self.socketCheckInterval) else { return }
+          guard await pause(for: Self.socketCheckInterval) else { return }
         } while await BlockingExecutor.run({ socket.exists && claim.renew() })
         logger.warning("socket removed | the agent creates it again in its data-dir")
       }
@@ -71,16 +71,11 @@ extension StatusListeners {
   /// Pauses at least once, and then until no other agent uses the data folder. Returns false if the agent stops.
   private func waitForFolder(_ claim: FolderClaim) async -> Bool {
     while !Task.isShuttingDownGracefully,
-      await cancelWhenGracefulShutdown({ await Self.pause(for: Self.socketRetryInterval) })
+      await cancelWhenGracefulShutdown({ await pause(for: Self.socketRetryInterval) })
     {
       if await BlockingExecutor.run(claim.renew), await !LocalAgent(dataDirectory: folder).isRunning() { return true }
     }
     return false
-  }
-
-  /// Returns false if the task is cancelled.
-  private static func pause(for time: Duration) async -> Bool {
-    (try? await ContinuousClock().sleep(for: time)) != nil
   }
 
   private func serveAbstractSocket() async {

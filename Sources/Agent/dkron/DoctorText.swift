@@ -134,7 +134,7 @@ struct DoctorText {
 
   private static func list(_ items: [String]) -> String {
     guard items.count > listLimit + 1 else { return items.joined(separator: ", ") }
-    return items.prefix(listLimit).joined(separator: ", ") + " and \(items.count - listLimit) more"
+    return items.abridged(to: listLimit)
   }
 
   /// Returns the first `limit` lines, followed by a line that says how many were omitted. If only one line would be

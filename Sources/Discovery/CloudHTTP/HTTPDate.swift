@@ -1,4 +1,5 @@
 package import FoundationEssentials
+internal import JoinPrimitives
 
 /// Dates in HTTP headers, for example `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110, section 5.6.7).
 package enum HTTPDate {
@@ -30,15 +31,10 @@ package enum HTTPDate {
   /// Formats a date. Fractions of a second are dropped.
   package static func format(_ date: Date) -> String {
     let parts = calendar.dateComponents([.weekday, .day, .month, .year, .hour, .minute, .second], from: date)
-    let time = [parts.hour, parts.minute, parts.second].map(twoDigits).joined(separator: ":")
+    let time = [parts.hour, parts.minute, parts.second].map { String($0 ?? 0, width: 2) }.joined(separator: ":")
     let weekday = weekdays[(parts.weekday ?? 1) - 1]
     let month = months[(parts.month ?? 1) - 1]
-    return "\(weekday), \(twoDigits(parts.day)) \(month) \(parts.year ?? 1970) \(time) GMT"
-  }
-
-  private static func twoDigits(_ number: Int?) -> String {
-    let digits = String(number ?? 0)
-    return digits.count == 1 ? "0\(digits)" : digits
+    return "\(weekday), \(String(parts.day ?? 0, width: 2)) \(month) \(parts.year ?? 1970) \(time) GMT"
   }
 }
 

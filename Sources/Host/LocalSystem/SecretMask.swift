@@ -129,7 +129,7 @@ extension SecretMask {
   }
 
   private static func encodings(of bytes: [UInt8]) -> [[UInt8]] {
-    var texts = [bytes.map { ($0 < 0x10 ? "0" : "") + String($0, radix: 16) }.joined()]
+    var texts = [bytes.map { String($0, radix: 16, width: 2) }.joined()]
     // Base64 encodes groups of three bytes, so the result depends on the position of the secret in its group.
     for offset in 0..<3 {
       let text = Data([UInt8](repeating: 0, count: offset) + bytes).base64EncodedString()

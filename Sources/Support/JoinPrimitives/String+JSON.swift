@@ -38,8 +38,5 @@ extension Unicode.Scalar {
   }
 
   /// The escape sequence for a scalar below U+10000.
-  fileprivate var jsonEscape: String {
-    let hex = String(value, radix: 16)
-    return "\\u" + String(repeating: "0", count: 4 - hex.count) + hex
-  }
+  fileprivate var jsonEscape: String { "\\u" + String(value, radix: 16, width: 4) }
 }

@@ -12,4 +12,17 @@ extension String {
   package var escapingControlsInLines: String {
     split(separator: "\n", omittingEmptySubsequences: false).map { String($0).escapingControls }.joined(separator: "\n")
   }
+
+  /// Creates the digits of a number that is not negative, with leading zeros up to `width`.
+  package init(_ number: some BinaryInteger, radix: Int = 10, width: Int, uppercase: Bool = false) {
+    let digits = String(number, radix: radix, uppercase: uppercase)
+    self = String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
+  }
+}
+
+extension [String] {
+  /// Returns the first `limit` strings, separated by commas and followed by "and N more" if there are more.
+  package func abridged(to limit: Int) -> String {
+    prefix(limit).joined(separator: ", ") + (count > limit ? " and \(count - limit) more" : "")
+  }
 }

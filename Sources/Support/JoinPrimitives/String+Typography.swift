@@ -19,8 +19,7 @@ extension Unicode.Scalar {
 
   /// The scalar as a message names it, for example `'/'`, `'–' (U+2013)` or `the invisible character U+200B`.
   package var nameInMessages: String {
-    let digits = String(value, radix: 16, uppercase: true)
-    let code = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+    let code = "U+" + String(value, radix: 16, width: 4, uppercase: true)
     if self == " " { return "a space" }
     if self == "\u{FFFD}" { return "a byte that is not UTF-8" }
     if isTypographicQuote { return "the typographic quote \(self)" }

@@ -71,9 +71,6 @@ extension NodeService {
     } while await pause(for: Self.lookInterval)
   }
 
-  /// Sleeps for the given time. Returns false if the task is cancelled.
-  func pause(for time: Duration) async -> Bool { (try? await ContinuousClock().sleep(for: time)) != nil }
-
   var connectTimeout: Duration { configuration[Settings.profile].gossip.connectTimeout }
 }
 
@@ -87,3 +84,6 @@ extension FindingWatch.Change {
     }
   }
 }
+
+/// Sleeps for the given time. Returns false if the task is cancelled.
+func pause(for time: Duration) async -> Bool { (try? await ContinuousClock().sleep(for: time)) != nil }

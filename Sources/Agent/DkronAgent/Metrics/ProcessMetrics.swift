@@ -8,8 +8,6 @@ internal import LocalSystem
 enum ProcessMetrics {
   /// Reads the metrics. Blocks its thread while it reads files.
   static func families() -> [MetricFamily] {
-    var fileLimit = rlimit()
-    getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &fileLimit)
     let openFiles = try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")
     let status = ProcessStatus()
     let values: [(name: String, help: String, value: Double?)] = [
@@ -18,7 +16,7 @@ enum ProcessMetrics {
       ("process_resident_memory_bytes", "Resident memory of the process in bytes.", status?.residentMemory),
       ("process_virtual_memory_bytes", "Virtual memory of the process in bytes.", status?.virtualMemory),
       ("process_open_fds", "Open file descriptors of the process.", openFiles.map { Double($0.count) }),
-      ("process_max_fds", "The maximum number of open file descriptors.", Double(fileLimit.rlim_cur)),
+      ("process_max_fds", "The maximum number of open file descriptors.", Double(ProcessLimits.descriptors)),
       ("process_start_time_seconds", "The start of the process as a Unix time in seconds.", status?.startTime),
     ]
     return values.compactMap { name, help, value in value.map { MetricFamily(name, help, [(KeyValuePairs(), $0)]) } }

@@ -76,16 +76,11 @@ enum EntrySyntax {
       case "\t": text += "\\t"
       case "\r": text += "\\r"
       case _ where scalar == " " || scalar.isVisible: text.unicodeScalars.append(scalar)
-      case _ where scalar.value < 0x10000: text += "\\u" + hexadecimal(scalar, digits: 4)
-      default: text += "\\U" + hexadecimal(scalar, digits: 8)
+      case _ where scalar.value < 0x10000: text += "\\u" + String(scalar.value, radix: 16, width: 4)
+      default: text += "\\U" + String(scalar.value, radix: 16, width: 8)
       }
     }
     return "\"\(text)\""
-  }
-
-  private static func hexadecimal(_ scalar: Unicode.Scalar, digits: Int) -> String {
-    let text = String(scalar.value, radix: 16)
-    return String(repeating: "0", count: digits - text.count) + text
   }
 }
 

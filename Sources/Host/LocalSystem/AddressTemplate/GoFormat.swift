@@ -1,14 +1,11 @@
+internal import JoinPrimitives
+
 /// Formats values like Go's package fmt (https://pkg.go.dev/fmt).
 enum GoFormat {
   /// The characters that escape sequences represent, by the letter after the backslash.
   static let escapes: [Unicode.Scalar: Unicode.Scalar] = [
     "a": "\u{7}", "b": "\u{8}", "f": "\u{C}", "n": "\n", "r": "\r", "t": "\t", "v": "\u{B}", "\\": "\\",
   ]
-
-  /// Returns a byte as two hexadecimal digits.
-  static func hex(_ byte: UInt8, uppercase: Bool = false) -> String {
-    (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: uppercase)
-  }
 
   /// Returns a string in double quotes with escape sequences, as `%q` formats it.
   private static func quote(_ text: String) -> String {
@@ -19,7 +16,7 @@ enum GoFormat {
       } else if scalar == "\"" {
         result += "\\\""
       } else if scalar.value < 0x20 || scalar.value == 0x7F {
-        result += "\\x" + hex(UInt8(scalar.value))
+        result += "\\x" + String(scalar.value, radix: 16, width: 2)
       } else {
         result.unicodeScalars.append(scalar)
       }
@@ -167,7 +164,7 @@ extension GoFormat {
     case ("q", .string(let text)): return isAlternate ? nil : ("", quote(text))
     case ("x", .string(let text)), ("X", .string(let text)):
       let prefix = isAlternate && !text.isEmpty ? "0\(directive.verb)" : ""
-      return ("", prefix + text.utf8.map { hex($0, uppercase: directive.verb == "X") }.joined())
+      return ("", prefix + text.utf8.map { String($0, radix: 16, width: 2, uppercase: directive.verb == "X") }.joined())
     case (let verb, .int(let value)): return formatInteger(value, verb, directive.flags)
     case (let verb, .otherInteger(let value, _)): return formatInteger(Int(clamping: value), verb, directive.flags)
     default: return nil

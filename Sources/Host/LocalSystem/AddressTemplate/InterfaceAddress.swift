@@ -45,7 +45,7 @@ extension NetworkInterface {
   var goDescription: String { "{\(index) \(mtu) \(name) \(hardwareAddressText) \(flags.goDescription)}" }
 
   /// The MAC address in hexadecimal notation, for example `02:42:0a:00:00:05`.
-  var hardwareAddressText: String { hardwareAddress.map { GoFormat.hex($0) }.joined(separator: ":") }
+  var hardwareAddressText: String { hardwareAddress.map { String($0, radix: 16, width: 2) }.joined(separator: ":") }
 }
 
 extension NetworkInterface.Flags {

@@ -95,9 +95,7 @@ extension SubnetAddress: CustomStringConvertible {
 
   /// Returns the address as a number with leading zeros. `radix` is 2 or 16.
   func digits(radix: Int) -> String {
-    let digits = String(value, radix: radix)
-    let length = radix == 2 ? bitWidth : bitWidth / 4
-    return String(repeating: "0", count: length - digits.count) + digits
+    String(value, radix: radix, width: radix == 2 ? bitWidth : bitWidth / 4)
   }
 }
 

@@ -12,11 +12,8 @@ package struct SerfMembershipConfiguration: Sendable {
   var readKey: @Sendable () throws -> Secret?
   /// The time limit for the connection.
   var connectDeadline = Duration.seconds(5)
-  /// The time limit for commands that need no other node.
-  var commandDeadline = Duration.seconds(10)
-  /// The time limit for one join. The agent waits ten seconds for a silent seed, and may be busy with another client's
-  /// join.
-  var joinDeadline = Duration.seconds(60)
+  /// The time limits for responses.
+  var deadlines = SerfRPCCommand.Deadlines()
   /// The interval at which the members are read without an event. This finds lost events and dead connections.
   var refreshInterval = Duration.seconds(30)
   /// The seed of the random waits between connections.

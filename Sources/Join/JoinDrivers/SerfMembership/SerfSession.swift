@@ -18,7 +18,7 @@ struct SerfSession: Sendable {
     return try await translatingErrors(agent) {
       let connection = try await SerfRPCConnection.open(
         to: agent, knownAddresses: addresses, deadline: configuration.connectDeadline,
-        deadlines: .init(simple: configuration.commandDeadline, join: configuration.joinDeadline), clock: clock
+        deadlines: configuration.deadlines, clock: clock
       )
       do {
         try await performHandshake(on: connection)

@@ -52,8 +52,7 @@ extension Finding {
 
   private static func subjects(of details: [Detail]) -> String {
     let names = details.map(\.subject).grouped(by: \.self).map { $0[0] }
-    let others = names.count > subjectLimit ? " and \(names.count - subjectLimit) more" : ""
-    return names.prefix(subjectLimit).joined(separator: ", ") + others
+    return names.abridged(to: subjectLimit)
   }
 }
 

@@ -118,8 +118,7 @@ package enum AttemptLine {
 
   /// Returns a list of the first three peers, followed by the number of remaining peers.
   static func list(_ peers: [AttemptReport.Peer]) -> String {
-    let shown = peers.prefix(shownPeers).map(describe).joined(separator: ", ")
-    return peers.count > shownPeers ? "\(shown) and \(peers.count - shownPeers) more" : shown
+    peers.map(describe).abridged(to: shownPeers)
   }
 
   /// Returns the name of a peer, if it is known, and its address.

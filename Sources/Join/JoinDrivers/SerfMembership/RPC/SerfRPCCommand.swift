@@ -17,7 +17,7 @@ struct SerfRPCCommand: Sendable {
   struct Deadlines: Sendable {
     /// The limit for commands that need no other node.
     var simple = Duration.seconds(10)
-    /// The limit for a join.
+    /// The limit for a join. The agent waits ten seconds for a silent seed, and may be busy with another client's join.
     var join = Duration.seconds(60)
   }
 
