@@ -253,3 +253,10 @@ struct AttemptLineTests {
       withoutSeeds.remedy == "correct the cause; then run 'dkron join', or use retry-join instead of join")
   }
 }
+
+extension SeedGroup {
+  fileprivate init(_ endpoints: [HostPort]) {
+    self.init()
+    for endpoint in endpoints { add(endpoint) }
+  }
+}

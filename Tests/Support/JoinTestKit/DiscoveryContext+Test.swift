@@ -21,3 +21,15 @@ extension DiscoveryContext {
     return context
   }
 }
+
+extension DiscoverySession {
+  /// The error for a template in a session without `expandTemplate`.
+  package static let templatesNotSupported = DiscoveryError(
+    .configuration, in: "template", "this program does not support address templates",
+    remedy: "give an IP address or a host name")
+
+  /// Creates a session that cannot expand address templates.
+  package init(registry: ProviderRegistry, context: DiscoveryContext) {
+    self.init(registry: registry, context: context) { _ in throw DiscoverySession.templatesNotSupported }
+  }
+}

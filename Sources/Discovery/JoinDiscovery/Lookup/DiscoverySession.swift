@@ -18,17 +18,12 @@ package struct DiscoverySession: Sendable {
   /// Creates a session. `expandTemplate` turns an address template into hosts, separated by spaces or commas.
   package init(
     registry: ProviderRegistry, context: DiscoveryContext,
-    expandTemplate: @escaping @Sendable (String) throws -> String = { _ in throw Self.templatesNotSupported }
+    expandTemplate: @escaping @Sendable (String) throws -> String
   ) {
     self.registry = registry
     self.context = context
     self.expandTemplate = expandTemplate
   }
-
-  /// The error for a template in a session without `expandTemplate`.
-  static let templatesNotSupported = DiscoveryError(
-    .configuration, in: "template", "this program does not support address templates",
-    remedy: "give an IP address or a host name")
 
   /// The variables to which entries refer.
   package var environment: Environment { context.environment }

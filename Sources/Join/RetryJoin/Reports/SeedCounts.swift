@@ -90,11 +90,6 @@ package struct SeedGroup: Sendable, Equatable {
   /// The seeds with the lowest addresses, in order, and at most three.
   package private(set) var named: [HostPort] = []
 
-  /// Creates a group of these seeds.
-  init(_ endpoints: [HostPort] = []) {
-    for endpoint in endpoints { add(endpoint) }
-  }
-
   /// Adds a seed.
   package mutating func add(_ endpoint: HostPort) {
     count += 1
