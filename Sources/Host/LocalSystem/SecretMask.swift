@@ -105,14 +105,7 @@ package struct SecretMask: Sendable {
   }
 
   /// Returns whether a byte is an ASCII letter or digit, or part of a non-ASCII character.
-  private static func isAlphanumeric(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "a")...UInt8(ascii: "z"), 0x80...:
-      true
-    default: false
-    }
-  }
+  private static func isAlphanumeric(_ byte: UInt8) -> Bool { byte.isAlphanumericASCII || byte >= 0x80 }
 }
 
 // MARK: - Encodings

@@ -98,10 +98,7 @@ final class PeersFileStore: Sendable {
   private func logIgnored(_ reason: String) { log("saved peers ignored file=\(shownPath) | \(reason)") }
 
   private func log(_ message: String) {
-    let isNew = lastMessage.withLock { last in
-      defer { last = message }
-      return last != message
-    }
+    let isNew = lastMessage.withLock { exchange(&$0, with: message) != message }
     logger.log(level: isNew ? .info : .debug, "\(message)")
   }
 

@@ -7,3 +7,10 @@ extension BidirectionalCollection {
     return self[first...last]
   }
 }
+
+extension Array where Element: Equatable {
+  /// Removes the first occurrence of an element, if there is one.
+  package mutating func removeFirst(of element: Element) {
+    if let index = firstIndex(of: element) { remove(at: index) }
+  }
+}

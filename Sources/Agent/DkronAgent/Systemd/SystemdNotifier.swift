@@ -25,10 +25,7 @@ final class SystemdNotifier: Sendable {
 
   /// Reports that the agent has started. Has an effect only the first time.
   func reportReady() async {
-    let isFirst = isReady.withLock { isReady in
-      defer { isReady = true }
-      return !isReady
-    }
+    let isFirst = isReady.withLock { !exchange(&$0, with: true) }
     if isFirst { await send("READY=1") }
   }
 

@@ -70,11 +70,7 @@ final class ObservedCommandRunner: CommandRunner {
 
   func run(_ command: Command) async throws(CommandError) -> [UInt8] {
     runningPrograms.withLock { $0.append(command.program) }
-    defer {
-      runningPrograms.withLock { programs in
-        if let index = programs.firstIndex(of: command.program) { programs.remove(at: index) }
-      }
-    }
+    defer { runningPrograms.withLock { $0.removeFirst(of: command.program) } }
     do {
       return try await runner.run(command)
     } catch {

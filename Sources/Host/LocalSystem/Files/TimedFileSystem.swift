@@ -1,3 +1,4 @@
+import JoinPrimitives
 import Synchronization
 
 /// Reads the files of one lookup or command. A read fails with `timedOut` after five seconds or when its task is
@@ -23,11 +24,7 @@ package final class TimedFileSystem: FileSystem {
 
   package func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
     pendingPaths.withLock { $0.append(path) }
-    defer {
-      pendingPaths.withLock { paths in
-        if let index = paths.firstIndex(of: path) { paths.remove(at: index) }
-      }
-    }
+    defer { pendingPaths.withLock { $0.removeFirst(of: path) } }
     do {
       return try FileRead.content(of: path, limit: limit, in: files)
     } catch {

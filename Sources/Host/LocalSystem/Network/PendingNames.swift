@@ -25,11 +25,7 @@ package final class PendingNames: Sendable {
   ) async throws(NameResolutionError) -> Value {
     let query = Query(name: name, server: server)
     current?.queries.withLock { $0.append(query) }
-    defer {
-      current?.queries.withLock { queries in
-        if let index = queries.firstIndex(of: query) { queries.remove(at: index) }
-      }
-    }
+    defer { current?.queries.withLock { $0.removeFirst(of: query) } }
     return try await body()
   }
 }
