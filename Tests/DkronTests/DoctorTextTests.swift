@@ -24,7 +24,7 @@ struct DoctorTextTests {
     }
     report.findings = [Finding(.timedOut, "a seed does not answer", details: dead)]
     #expect(
-      DoctorText(report: report.concluded()).text == """
+      DoctorText(report.concluded()).text == """
         settings: those of the running agent 'a'
         configuration: no file, with a key
         entry n1.example: 1 found
@@ -58,7 +58,7 @@ struct DoctorTextTests {
     ]
     report.clusters = [.init(members: [name, name], servers: [name])]
     report.fail(.nameConflict, "'\(name.prefix(40))' is taken")
-    let lines = DoctorText(report: report.concluded()).text.split(separator: "\n")
+    let lines = DoctorText(report.concluded()).text.split(separator: "\n")
     #expect(lines.allSatisfy { $0.count <= 80 && $0.utf8.allSatisfy { $0 >= 0x20 } }, "\(lines)")
     #expect(lines.count { $0.hasPrefix("problem:") } == 1)
   }
@@ -69,7 +69,7 @@ struct DoctorTextTests {
     let findings = [("a", "refused"), ("b", "timed out"), ("c", "1 found: refused")].map {
       Finding(.refused, "", details: [Finding.Detail($0, cause: $1, remedy: remedy)])
     }
-    let text = DoctorText(report: DoctorReport(findings: findings).concluded()).text
+    let text = DoctorText(DoctorReport(findings: findings).concluded()).text
     #expect(
       text.split(separator: "\n").filter { $0.hasPrefix("  - ") }
         == ["  - a: refused; \(remedy)", "  - b: timed out; do as for a", "  - c: 1 found: see a above"])
@@ -77,7 +77,7 @@ struct DoctorTextTests {
 
   @Test("If this user may not ask the agent, the last line says so")
   func denied() {
-    let lines = DoctorText(report: DoctorReport(isAgentDenied: true).concluded()).text.split(separator: "\n")
+    let lines = DoctorText(DoctorReport(isAgentDenied: true).concluded()).text.split(separator: "\n")
     #expect(lines.last?.hasPrefix("This user may not ask the running agent") == true)
   }
 }

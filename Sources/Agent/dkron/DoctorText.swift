@@ -12,8 +12,13 @@ struct DoctorText {
   /// The number of items shown when a long list of entries, clusters, regions or names is shortened.
   private static let listLimit: Int = 3
 
-  let report: DoctorReport
-  var palette: Palette = .plain
+  private let report: DoctorReport
+  private let palette: Palette
+
+  init(_ report: DoctorReport, palette: Palette = .plain) {
+    self.report = report
+    self.palette = palette
+  }
 
   var text: String {
     if report.isUndecided { return findings }

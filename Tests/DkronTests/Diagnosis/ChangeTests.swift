@@ -86,7 +86,7 @@ struct ChangeTests {
       #expect(scene.status.diagnosis.severity == (isCutOff ? .pending : nil), "\(text)")
       #expect(text.contains("may be cut off") == isCutOff)
       #expect(text.contains("force-leave") != isCutOff)
-      #expect(!isCutOff || !DoctorText(report: scene.doctorReport).text.contains("force-leave"))
+      #expect(!isCutOff || !DoctorText(scene.doctorReport).text.contains("force-leave"))
     }
   }
 }

@@ -39,7 +39,7 @@ struct ViewTests {
       return [
         "join-status": JoinStatusText(status: status).text,
         "the page": ([status.diagnosis.headline] + findings.map(\.message)).joined(separator: "\n"),
-        "doctor": DoctorText(report: doctor).text.split(whereSeparator: \.isWhitespace).joined(separator: " "),
+        "doctor": DoctorText(doctor).text.split(whereSeparator: \.isWhitespace).joined(separator: " "),
         "doctor --json": (doctor.problems.map(\.message) + doctor.warnings).joined(separator: "\n"),
       ]
     }
@@ -80,7 +80,7 @@ struct ViewTests {
   func once(_ situation: Situation) throws {
     let views = try Views(situation)
     let findings = views.doctor.diagnosis.findings
-    let text = DoctorText(report: views.doctor).text
+    let text = DoctorText(views.doctor).text
     #expect(findings.count { $0.severity != .note } == situation.mistakeCount, "\(text)")
     let all = findings + views.status.diagnosis.findings
     let remedies = Set(all.flatMap { [$0.remedy] + $0.details.map(\.remedy) }.compactMap(\.self))
@@ -157,7 +157,7 @@ struct ViewTests {
     #expect(scene.status.problems == [])
     #expect(scene.log.text == "")
     #expect(scene.doctorReport.problems.isEmpty)
-    #expect(DoctorText(report: scene.doctorReport).text.contains("1 finding is pending."))
+    #expect(DoctorText(scene.doctorReport).text.contains("1 finding is pending."))
   }
 
   @Test("Each entry has a line of its own with its cause, which stands only there")
@@ -180,7 +180,7 @@ struct ViewTests {
     let palette = Palette(isTerminal: isTerminal, variables)
     let texts = [
       (JoinStatusText(status: views.status, palette: palette).text, JoinStatusText(status: views.status).text),
-      (DoctorText(report: views.doctor, palette: palette).text, DoctorText(report: views.doctor).text),
+      (DoctorText(views.doctor, palette: palette).text, DoctorText(views.doctor).text),
     ]
     for (text, plain) in texts {
       #expect(text.contains("\u{1B}[31mproblem\u{1B}[0m: ") == isColoured)

@@ -25,7 +25,7 @@ struct DoctorCommand: AsyncParsableCommand {
     }
     let report = try await run.report()
     if isTerminal { StandardError.write(DiscoverOutput.clearLine) }
-    StandardOutput.write(json ? report.jsonLine + "\n" : DoctorText(report: report, palette: .standard).text)
+    StandardOutput.write(json ? report.jsonLine + "\n" : DoctorText(report, palette: .standard).text)
     if !report.problems.isEmpty { throw CommandFailure(.notJoined, "") }
   }
 }
