@@ -120,10 +120,4 @@ package struct CommandEnvironment: Sendable {
     }
     return arguments.lazy.compactMap { ConfigurationProblem(fileName: $0) }.first?.explanation
   }
-
-  private struct NoFiles: FileSystem {
-    func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] {
-      throw FileError(path: path, reason: .notFound)
-    }
-  }
 }

@@ -18,7 +18,12 @@ extension NodeService: StatusSource {
     let members = try await driver.members()
     let latencies = await driver.latencies()
     let versions = await driver.memberVersions()
-    return members.map { MemberStatus($0, versions[$0.name] ?? .unknown, latencies[$0.name]) }
+    return members.map { member in
+      let latency = latencies[member.name]
+      return MemberStatus(
+        member, versions: versions[member.name] ?? .unknown, roundTrip: latency?.roundTrip,
+        coordinate: latency.map { .init(position: $0.coordinate.position, height: $0.coordinate.height) })
+    }
   }
 
   func replacesDkronServer() async -> Bool {
@@ -120,14 +125,6 @@ extension NodeService: StatusSource {
   /// Whether the agent exits when it gives up. Entries of the setting `join` do not cause this.
   private var exitsWhenExhausted: Bool {
     configuration[Settings.retryExhausted] == .exit && !configuration[Settings.retryJoin].isEmpty
-  }
-}
-
-extension MemberStatus {
-  fileprivate init(_ member: Member, _ versions: MemberVersions, _ latency: MemberLatency?) {
-    self.init(
-      member, versions: versions, roundTrip: latency?.roundTrip,
-      coordinate: latency.map { Coordinate(position: $0.coordinate.position, height: $0.coordinate.height) })
   }
 }
 

@@ -74,11 +74,9 @@ package struct AESGCM: Sendable {
   }
 }
 
-extension AESGCM: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
+extension AESGCM: CustomStringConvertible, CustomReflectable {
   /// The name of the cipher, without the key.
   package var description: String { "AES-\(key.count * 8)-GCM" }
-  /// The name of the cipher, without the key.
-  package var debugDescription: String { description }
   /// An empty mirror, so that `dump` does not print the key.
   package var customMirror: Mirror { Mirror(self, children: []) }
 }

@@ -30,17 +30,15 @@ package struct Certificate: Sendable, Hashable {
     PEMBlock.all(in: pem).filter { $0.label.hasSuffix("CERTIFICATE") }.compactMap(\.bytes).map(Certificate.init(der:))
   }
 
-  private init(der: [UInt8]) {
-    self.der = der
-  }
-
-  fileprivate init(_ parsed: OpaquePointer) {
-    der = Libcrypto.encode { i2d_X509(parsed, $0) } ?? []
-  }
-
   /// Returns the digest of the DER encoding.
   package func thumbprint(_ algorithm: DigestAlgorithm) throws(KeyError) -> [UInt8] {
     try algorithm.digest(of: der)
+  }
+}
+
+extension Certificate {
+  fileprivate init(_ parsed: OpaquePointer) {
+    der = Libcrypto.encode { i2d_X509(parsed, $0) } ?? []
   }
 }
 

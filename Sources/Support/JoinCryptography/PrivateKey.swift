@@ -103,7 +103,7 @@ package struct PrivateKey: Sendable {
   }
 }
 
-extension PrivateKey: CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
+extension PrivateKey: CustomStringConvertible, CustomReflectable {
   /// The type of the key, for example `an RSA key`.
   package var description: String {
     switch kind {
@@ -112,8 +112,6 @@ extension PrivateKey: CustomStringConvertible, CustomDebugStringConvertible, Cus
     case .ed25519: "an Ed25519 key"
     }
   }
-  /// The type of the key.
-  package var debugDescription: String { description }
   /// An empty mirror, so that `dump` does not print the key.
   package var customMirror: Mirror { Mirror(self, children: []) }
 }

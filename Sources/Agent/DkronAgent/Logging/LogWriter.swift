@@ -44,8 +44,7 @@ package final class LogWriter: Sendable {
       } else {
         queue.dropped += 1
       }
-      defer { queue.isWriting = true }
-      return !queue.isWriting
+      return !exchange(&queue.isWriting, with: true)
     }
     if needsThread { thread.submit { _ in self.writeQueue() } }
   }

@@ -51,8 +51,7 @@ struct DiscoverRun: Sendable {
       if isProbing {
         for await outcome in dialer.probe(seeds) {
           // A probe that succeeds has the result `joined`.
-          let result =
-            if case .joined = outcome.result { DiscoverOutput.answers } else { AttemptLine.describe(outcome.result) }
+          let result = outcome.result.isJoined ? DiscoverOutput.answers : AttemptLine.describe(outcome.result)
           await output.add(outcome.seed, from: text, probe: result)
         }
       } else {

@@ -35,14 +35,10 @@ extension EntryValidator {
   private func accepts(_ text: String) -> Bool {
     guard let parts = try? EntryList.parse(text, using: registry) else { return false }
     let validator = EntryValidator(
-      registry: registry, environment: environment, files: UnreadFiles(), checkTemplate: checkTemplate)
+      registry: registry, environment: environment, files: NoFiles(), checkTemplate: checkTemplate)
     return parts.allSatisfy { part in
       guard let entry = try? JoinEntry.parse(part, using: registry) else { return false }
       return validator.problemsWithUncheckedCorrections(in: entry).allSatisfy(\.isBrokenReference)
     }
   }
-}
-
-private struct UnreadFiles: FileSystem {
-  func read(_ path: String, limit: Int) throws(FileError) -> [UInt8] { throw FileError(path: path, reason: .notFound) }
 }

@@ -32,7 +32,9 @@ struct ScannedQuery {
   /// The words without `=`.
   fileprivate(set) var unpairedWords: [Word] = []
   fileprivate(set) var errors: [SyntaxError] = []
+}
 
+extension ScannedQuery {
   /// Scans a query. Continues after errors, so that invalid queries can be redacted.
   init(_ text: String, using registry: ProviderRegistry) {
     let firstScan = QueryScanner.scan(text, isKnownKey: { _ in false })
@@ -43,10 +45,6 @@ struct ScannedQuery {
     }
     // A second scan finds missing values, because it knows the keys of the provider.
     self = QueryScanner.scan(text, isKnownKey: { $0 == "provider" || declaration.option(for: $0) != nil })
-  }
-
-  fileprivate init(scalars: [Unicode.Scalar]) {
-    self.scalars = scalars
   }
 
   /// Whether it is uncertain which value belongs to which key. If so, any value may be a part of a secret.

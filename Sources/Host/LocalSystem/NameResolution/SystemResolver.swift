@@ -126,12 +126,9 @@ package final class SystemResolver: NameResolver {
     case EAI_AGAIN: return .failure(serverFailure)
     default: return .failure(.failed(String(cString: gai_strerror(code))))
     }
-    var addresses: [IPAddress] = []
-    var next = list
-    while let entry = next {
-      if let socketAddress = entry.pointee.ai_addr, let address = IPAddress(socketAddress) { addresses.append(address) }
-      next = entry.pointee.ai_next
-    }
+    guard let first = list else { return .failure(.notFound) }
+    let entries = sequence(first: first) { $0.pointee.ai_next }
+    let addresses: [IPAddress] = entries.compactMap { $0.pointee.ai_addr }.compactMap { IPAddress($0) }
     return addresses.isEmpty ? .failure(.notFound) : .success(addresses)
   }
 }

@@ -86,8 +86,7 @@ package struct SeedJoin: Sendable {
       if schedule.endConnect(to: seed, isAccepted: false) { report(SeedOutcome(seed: seed, result: result)) }
     case .exchangeIsLate(let seed): schedule.markLate(seed)
     case .exchangeEnded(let seed, let exchange):
-      let hasJoined = if case .joined = exchange.result { true } else { false }
-      guard schedule.endExchange(with: seed, hasJoined: hasJoined) else { return }
+      guard schedule.endExchange(with: seed, hasJoined: exchange.result.isJoined) else { return }
       context.note(exchange.verdict, about: seed)
       report(SeedOutcome(seed: seed, result: exchange.result))
     case .rampIntervalPassed: schedule.widen()
