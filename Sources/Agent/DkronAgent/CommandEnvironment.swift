@@ -12,15 +12,12 @@ package struct CommandEnvironment: Sendable {
   /// The providers for cloud queries.
   package let registry = BuiltinProviders.registry
   let files: any FileSystem
+}
 
+extension CommandEnvironment {
   /// Reads the environment of this process.
   package init() {
     self.init(variables: .process, files: LocalFileSystem())
-  }
-
-  init(variables: Environment, files: any FileSystem) {
-    self.variables = variables
-    self.files = files
   }
 
   private func makeValidator(_ files: any FileSystem) -> EntryValidator {

@@ -149,10 +149,9 @@ struct DoctorText {
     return lines.prefix(limit) + ["\(lines.count - limit) more \(noun); use --json to see all"]
   }
 
-  private static func paragraphs(_ lines: [String]) -> String { lines.map { wrapped($0) + "\n" }.joined() }
-
-  /// Makes a line free of control characters, and wraps it to the terminal width. Continuation lines are indented.
-  private static func wrapped(_ line: String) -> String {
-    UntrustedText.excerpt(line, limit: 1000).wrapped(to: FindingText.terminalWidth, indent: "  ")
+  /// Makes lines free of control characters, and wraps them to the terminal width. Continuation lines are indented.
+  private static func paragraphs(_ lines: [String]) -> String {
+    let cleanLines = lines.map { UntrustedText.excerpt($0, limit: 1000) }
+    return cleanLines.map { $0.wrapped(to: FindingText.terminalWidth, indent: "  ") + "\n" }.joined()
   }
 }

@@ -63,7 +63,8 @@ import Testing
     "Only an SSH agent that refuses to sign may be locked",
     arguments: [SSHAgentError.Code.refused, .unreachable, .malformed])
   func sshAgent(code: SSHAgentError.Code) {
-    #expect(DiscoveryError(SSHAgentError(code, "failure")).remedy.contains("unlock") == (code == .refused))
+    #expect(
+      DiscoveryError(SSHAgentError(code: code, message: "failure")).remedy.contains("unlock") == (code == .refused))
   }
 
   @Test(

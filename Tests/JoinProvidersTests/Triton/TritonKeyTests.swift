@@ -182,7 +182,7 @@ private final class FakeSSHAgent: SSHAgent {
       }
       return response.bytes
     } catch {
-      throw SSHAgentError(.refused, error.message)
+      throw SSHAgentError(code: .refused, message: error.message)
     }
   }
 }

@@ -50,7 +50,7 @@ extension SSHAgent {
     do {
       return try KeySignature(wire: signature)
     } catch {
-      throw SSHAgentError(.malformed, error.message)
+      throw SSHAgentError(code: .malformed, message: error.message)
     }
   }
 
@@ -62,7 +62,7 @@ extension SSHAgent {
     var reader = SSHReader(try await exchange(request))
     switch reader.byte() {
     case type: return reader
-    case MessageType.failure: throw SSHAgentError(.refused, "the SSH agent \(refusal)")
+    case MessageType.failure: throw SSHAgentError(code: .refused, message: "the SSH agent \(refusal)")
     default: throw .malformed
     }
   }
@@ -82,18 +82,12 @@ package struct SSHAgentError: Error, Sendable, Equatable, CustomStringConvertibl
     case cancelled
   }
 
-  static let malformed = SSHAgentError(.malformed, "the SSH agent sent an invalid response")
+  static let malformed = SSHAgentError(code: .malformed, message: "the SSH agent sent an invalid response")
 
   /// The kind of error.
   package let code: Code
   /// The failure and its cause.
   package let message: String
-
-  /// Creates an error.
-  init(_ code: Code, _ message: String) {
-    self.code = code
-    self.message = message
-  }
 
   /// The message.
   package var description: String { message }

@@ -39,10 +39,10 @@ package struct SSHAgentSocket: SSHAgent {
     } catch let error as SSHAgentError {
       throw error
     } catch is CancellationError {
-      throw SSHAgentError(.cancelled, "waiting for the SSH agent was cancelled")
+      throw SSHAgentError(code: .cancelled, message: "waiting for the SSH agent was cancelled")
     } catch {
       let reason = (error as? IOError).map { ": \(String(cString: strerror($0.errnoCode)))" } ?? ""
-      throw SSHAgentError(.unreachable, "the SSH agent at \(path) does not answer\(reason)")
+      throw SSHAgentError(code: .unreachable, message: "the SSH agent at \(path) does not answer\(reason)")
     }
   }
 
@@ -53,11 +53,12 @@ package struct SSHAgentSocket: SSHAgent {
       received.writeImmutableBuffer(chunk)
       guard let length = received.getInteger(at: received.readerIndex, as: UInt32.self) else { continue }
       guard (1...Self.responseLimit).contains(Int(length)) else {
-        throw SSHAgentError(.malformed, "the SSH agent at \(path) sent a response with the invalid length \(length)")
+        throw SSHAgentError(
+          code: .malformed, message: "the SSH agent at \(path) sent a response with the invalid length \(length)")
       }
       if let body = received.getBytes(at: received.readerIndex + 4, length: Int(length)) { return body }
     }
     try Task.checkCancellation()
-    throw SSHAgentError(.unreachable, "the SSH agent at \(path) sent no complete response")
+    throw SSHAgentError(code: .unreachable, message: "the SSH agent at \(path) sent no complete response")
   }
 }

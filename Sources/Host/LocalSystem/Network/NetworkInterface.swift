@@ -138,8 +138,8 @@ extension NetworkInterface {
     var head: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&head) == 0 else { throw InterfaceListError(code: errno) }
     defer { freeifaddrs(head) }
-    guard let head else { return }
-    for entry in sequence(first: head, next: { $0.pointee.ifa_next }) { body(entry.pointee) }
+    guard let first = head else { return }
+    for entry in sequence(first: first, next: { $0.pointee.ifa_next }) { body(entry.pointee) }
   }
 
   /// Returns the MAC address in a `sockaddr_ll` (packet(7)), a type that Swift does not import. Byte 11 is the length
