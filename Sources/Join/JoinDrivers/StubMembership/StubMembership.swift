@@ -112,7 +112,8 @@ package actor StubMembership: MembershipDriver {
   private func record(_ outcome: SeedOutcome) -> SeedOutcome {
     let seed = outcome.seed
     let known = others.values.first { $0.endpoint == seed.endpoint }
-    guard outcome.result.isJoined || known != nil else { return outcome }
+    let hasJoined = if case .joined = outcome.result { true } else { false }
+    guard hasJoined || known != nil else { return outcome }
     let name = known?.name ?? "stub-\(seed.endpoint)"
     set(
       Member(
