@@ -56,7 +56,7 @@ jobs:
         shell: bash
       - if: matrix.stages == 'dkron'
         run: |
-          docker run --rm --entrypoint cat dkron/dkron:4.1.2 /usr/local/bin/dkron |
+          docker run --rm --entrypoint cat dkron/dkron:4.2.1 /usr/local/bin/dkron |
             install -D /dev/stdin .build-tools/dkron
         shell: bash
       # The tests need --privileged, because they create network namespaces and mounts. Some need the address ::1.

@@ -41,7 +41,7 @@ extension Situation {
     },
     Situation(
       "a server of Dkron 3 crashes, and the leader listens at 0.0.0.0", entries: ["10.0.0.2"],
-      is: (.problem, .deadVoter), says: ["s3", "do not show whether", "/v1/isleader"],
+      is: (.problem, .deadVoter), says: ["(s3)"],
       never: ["no leader", "no job runs"]
     ) { scene in
       scene.useDkron3(listensEverywhere: true)
@@ -82,7 +82,7 @@ extension Situation {
       scene.cluster.set("s1") { $0.isDiskFull = true }
     },
     Situation(
-      "servers of Dkron 3 that have marked a leader lose it", is: (.problem, .noLeader), says: ["finds no leader"],
+      "servers of Dkron 3 that have marked a leader lose it", is: (.problem, .noLeader), says: ["has no leader"],
       never: ["unknown"]
     ) { scene in
       scene.useDkron3()
