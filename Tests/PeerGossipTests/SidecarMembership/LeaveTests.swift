@@ -70,7 +70,14 @@ struct LeaveTests {
     _ body: (_ pass: (Int) async throws -> Void) async throws -> Void
   ) async throws {
     var state = SidecarMembership.RemovalState(removal: DeadServerRemoval(delay: .seconds(10)))
-    for name in replacements { _ = state.removal.step(.joinedAsNewServer(name: name), now: .zero) }
+    if let name = replacements.first { _ = state.removal.step(.joinedAsNewServer(name: name, voters: []), now: .zero) }
+    if replacements.count > 1 {
+      // The sidecar has seen the cluster before the further replacements joined.
+      _ = try await network.sidecar.readProgram()
+      let view = try await ClusterView(network.sidecar.members().filter { !replacements[1...].contains($0.name) })
+      let before = DeadServers.Evidence(Leadership(ServerGroup.all(in: view)[0]), view: view, memory: .init())
+      _ = state.removal.step(.tick(before), now: .zero)
+    }
     try await body { seconds in
       for _ in 0..<seconds {
         _ = try? await network.sidecar.readProgram()
@@ -139,9 +146,9 @@ struct LeaveTests {
 
   @Test("Dead servers are removed one at a time, each after its own lookup, and with a log line")
   func oneAtATime() async throws {
-    let network = network(Self.live + members(4...5, Tags.dkron(), .dead))
-    try await removing(network, replacements: ["n2", "n3"]) { pass in
-      for (seconds, names) in [(10, []), (1, ["n4"]), (4, ["n4"]), (1, ["n4", "n5"]), (100, ["n4", "n5"])] {
+    let network = network(Self.live + members(4...5, Tags.dkron(), .dead) + members(6...6, Tags.dkron()))
+    try await removing(network, found: [1, 2, 3, 6], replacements: ["n3", "n6"]) { pass in
+      for (seconds, names) in [(9, []), (1, ["n4"]), (4, ["n4"]), (1, ["n4", "n5"]), (100, ["n4", "n5"])] {
         try await pass(seconds)
         #expect(network[1]?.leaves.map(\.node) == names && lookups.current == names.count)
         #expect(network.log.texts(.warning).count { $0.hasPrefix("dead server removed") } == names.count)
@@ -324,5 +331,5 @@ struct LeaveTests {
 }
 
 extension SidecarMembership {
-  fileprivate func pretendToBeNew() { newServer = localMember?.name }
+  fileprivate func pretendToBeNew() { arrival = .joinedAsNewServer(name: "n1", voters: []) }
 }

@@ -10,7 +10,7 @@ import Testing
 struct ReplacementTests {
   enum Step: Sendable {
     case start(UInt8), stop(UInt8), forceLeave(UInt8)
-    /// Dkron's own command removes a vote, and the member stays failed.
+    /// The server stops, and Dkron's own command removes its vote. The member stays failed.
     case removePeer(UInt8)
     case wait(minutes: Int)
     /// All sidecars restart, and forget what they have seen.
@@ -47,12 +47,9 @@ struct ReplacementTests {
     Story("a replacement counts once", [.start(6), .stop(1), .stop(2)], removes: [1]),
     Story("the replacement is down too", [.start(6), .stop(6), .stop(1)]),
     Story("force-leave uses up a replacement", [.start(6), .forceLeave(1), .stop(2)]),
-    Story("force-leave uses up a later one", [.stop(1), .forceLeave(1), .start(6), .stop(2)]),
-    Story("remove-peer uses up a replacement", [.stop(1), .removePeer(1), .start(6), .stop(2)]) {
-      $0.holdsWithGossip = false
-    },
-    Story("an old shrink does not", [.forceLeave(5), .wait(minutes: 61), .start(6), .stop(1)], removes: [1]),
-    Story("nor one before the sidecars' start", [.forceLeave(5), .restartSidecars, .start(6), .stop(1)], removes: [1]),
+    Story("so does remove-peer", [.start(6), .removePeer(5), .stop(2)]) { $0.holdsWithGossip = false },
+    Story("a replacement for a crash is used up too", [.stop(1), .start(6), .stop(2)], removes: [1]),
+    Story("an earlier shrink does not", [.forceLeave(5), .start(6), .stop(1)], removes: [1]),
     Story("a former voter returns", [.forceLeave(5), .wait(minutes: 61), .start(5), .stop(1)]),
     Story("a server that only Raft knew returns", [.stop(5), .forgetFailed, .restartSidecars, .start(5), .stop(1)]) {
       $0.holdsWithGossip = false
@@ -73,7 +70,10 @@ struct ReplacementTests {
     ) { $0.size = 3 },
     Story(
       "all new servers come first", [.start(4), .start(5), .start(6), .stop(1), .stop(2), .stop(3)], removes: [1, 2, 3]
-    ) { $0.size = 3 },
+    ) {
+      $0.size = 3
+      $0.holdsWithGossip = false
+    },
   ]
 
   /// Servers with a sidecar each. The entries find the running ones.
@@ -114,8 +114,8 @@ struct ReplacementTests {
       switch step {
       case .start(let host):
         sidecars[host] = DeadServers(delay: .seconds(30))
-        if status[host] == nil, !voters.contains(host) {
-          sidecars[host]?.replacements.noteOwnArrival(as: "n\(host)", at: now)
+        if tellsVoters, status[host] == nil, !voters.contains(host) {
+          sidecars[host]?.replacements.noteOwnArrival(as: "n\(host)", among: Set(voters.map { "n\($0)" }), at: now)
         }
         status[host] = .alive
         voters.insert(host)
@@ -123,7 +123,9 @@ struct ReplacementTests {
       case .forceLeave(let host):
         status[host] = .left
         voters.remove(host)
-      case .removePeer(let host): voters.remove(host)
+      case .removePeer(let host):
+        status[host] = .failed
+        voters.remove(host)
       case .wait(let minutes): now += .seconds(60 * minutes)
       case .restartSidecars: for host in live { sidecars[host] = DeadServers(delay: .seconds(30)) }
       case .forgetFailed: status = status.filter { $0.value == .alive }
@@ -197,12 +199,12 @@ struct ReplacementTests {
   @Test(
     "A sidecar knows that its own server is new only if neither side knows its name",
     arguments: [
-      ([], ["n11"], [], 3, true), (["n1", "n11"], ["n11"], [], 3, false), ([], ["n1", "n11"], [], 3, false),
-      ([], ["n11"], ["n1"], 3, false), ([], [], [], 4, false),
-    ] as [([String], [String], [String], Int, Bool)])
-  func ownArrival(own: [String], others: [String], failed: [String], expect: Int, isNew: Bool) async throws {
-    let cluster = members(11...13, Tags.dkron(expect: expect))
-    let network = FakeNetwork(clusters: members(1...1, Tags.dkron(expect: expect)), cluster) {
+      ([], ["n11"], [], true), (["n1", "n11"], ["n11"], [], false), ([], ["n1", "n11"], [], false),
+      ([], ["n11"], ["n1"], false), ([], [], [], false),
+    ] as [([String], [String], [String], Bool)])
+  func ownArrival(own: [String], others: [String], failed: [String], isNew: Bool) async throws {
+    let cluster = members(11...13, Tags.dkron())
+    let network = FakeNetwork(clusters: members(1...1, Tags.dkron()), cluster) {
       $0.interfaces.askServers = { servers in
         let names = servers[0].name == "n1" ? own : others
         return [servers[0].name: .success(names.map { Voter(name: $0, address: "", isLeader: false) })]
@@ -211,6 +213,6 @@ struct ReplacementTests {
     network.hosts.change { $0[11] = FakeNode(cluster[0], Array(cluster.dropFirst())).withSerf(also: failed) }
     _ = await network.join(11)
     #expect(network.isJoined(to: 11))
-    #expect(await network.sidecar.newServer == (isNew ? "n1" : nil))
+    #expect(await (network.sidecar.arrival != nil) == isNew)
   }
 }

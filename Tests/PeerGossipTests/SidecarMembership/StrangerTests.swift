@@ -131,7 +131,9 @@ struct StrangerTests {
   @Test("All other groups are joined", arguments: oneCluster)
   func joined(sides: Sides) async {
     let network = FakeNetwork(clusters: sides.own, sides.other)
-    #expect(await network.join(11) == [.joined(name: sides.other[0].name)])
+    var terms = JoinTerms()
+    terms.followsWithoutEvidence = true
+    #expect(await network.join(11, on: terms) == [.joined(name: sides.other[0].name)])
   }
 
   @Test("The names of most servers count, if only Serf still lists them", arguments: [["n12"], ["n11", "n12"]])

@@ -89,6 +89,7 @@ struct WaitingTests {
     #expect(await network.join(2).reasons.hasPrefix("the server 'old' at 10.0.0.9:8946 is listed as alive, but"))
     #expect(network[1]?.received == [] && network[2]?.received == [])
     network.hosts.change { $0[host]?.nodes["old"]?.state = .dead }
+    network.hosts.change { $0[9] = FakeNode(.init("other", at: 9)) }
     _ = await network.join(2)
     #expect(network.isJoined(to: 2) && network[3 - host]?.nodes["old"] == nil)
   }

@@ -9,8 +9,8 @@ package struct DeadServerRemoval: Sendable {
   package enum Event: Sendable {
     /// A second has passed. There is no evidence while the program cannot be read.
     case tick(DeadServers.Evidence?)
-    /// The server beside this sidecar has joined a running cluster that did not know its name.
-    case joinedAsNewServer(name: String)
+    /// The server beside this sidecar has joined a cluster with these voters, under a name that was never one of them.
+    case joinedAsNewServer(name: String, voters: Set<String>)
     /// All addresses that the entries find.
     case found(Set<HostPort>)
     /// The present members, with the answers of the servers.
@@ -75,8 +75,8 @@ package struct DeadServerRemoval: Sendable {
     case .tick(let evidence):
       servers.update(evidence, at: now)
       return try beginRound(now)
-    case .joinedAsNewServer(let name):
-      servers.replacements.noteOwnArrival(as: name, at: now)
+    case .joinedAsNewServer(let name, let voters):
+      servers.replacements.noteOwnArrival(as: name, among: voters, at: now)
       return nil
     case .found(let addresses):
       found = addresses

@@ -74,8 +74,8 @@ package struct Introduction: Sendable {
   private var voters: (own: Set<String>, seed: Set<String>)?
   private var verdict: JoinVerdict = .init(.join)
   private var rounds: Int = 0
-  /// Whether the program is a server that joins a running cluster under a name that was never a voter there.
-  private(set) var isNewServer: Bool = false
+  /// The voters of the seed's cluster, if the program is a server whose name was never one of them.
+  private(set) var votersBeforeArrival: Set<String>?
 
   /// Creates the introduction to a seed that has been read.
   ///
@@ -168,7 +168,7 @@ package struct Introduction: Sendable {
     if let voters {
       own.raftVoters = voters.own
       seed.raftVoters = voters.seed
-      isNewServer = own.isNewServer(in: seed, remembering: terms.memory)
+      votersBeforeArrival = own.isNewServer(in: seed, remembering: terms.memory) ? voters.seed : nil
     } else if let server = own.node, case let servers = own.serversToAsk(in: seed), !servers.isEmpty {
       return .askVoters(of: server, and: servers)
     }

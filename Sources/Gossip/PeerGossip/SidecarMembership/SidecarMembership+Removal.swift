@@ -52,7 +52,7 @@ extension SidecarMembership {
         logger.warning("sidecar-remove-dead-servers has no effect | it is only for Dkron; remove the setting")
       }
     }
-    if let name = newServer.take() { _ = state.removal.step(.joinedAsNewServer(name: name), now: stopwatch.elapsed) }
+    if let arrival = arrival.take() { _ = state.removal.step(arrival, now: stopwatch.elapsed) }
     var event: DeadServerRemoval.Event? = .tick(state.evidence)
     while !Task.isCancelled, let action = event.flatMap({ state.removal.step($0, now: stopwatch.elapsed) }) {
       do {

@@ -39,9 +39,9 @@ package actor SidecarMembership {
   var hasNewEvidence: Bool = false {
     didSet { if hasNewEvidence { evidenceNews.continuation.yield() } }
   }
-  /// The name under which the program has joined as a new server, until the removal of dead servers has taken note.
-  var newServer: String? {
-    didSet { if newServer != nil { hasNewEvidence = true } }
+  /// The event that the program has joined as a new server, until the removal of dead servers has taken it.
+  var arrival: DeadServerRemoval.Event? {
+    didSet { if arrival != nil { hasNewEvidence = true } }
   }
   /// Why dead servers that are overdue keep their votes; nil if none is overdue, or nothing keeps it.
   package internal(set) var removalObjection: Explanation?
@@ -190,7 +190,9 @@ package actor SidecarMembership {
       case .joinProgram(let state): try await introduction.program.tell(.pushPull(state.message.asJoin))
       case .tellProgram(let messages): for message in messages { try await introduction.program.tell(message) }
       case .finish(let end):
-        if introduction.isNewServer, case .joined = end.result { newServer = program.record.name }
+        if end.result.isJoined, let voters = introduction.votersBeforeArrival {
+          arrival = .joinedAsNewServer(name: program.record.name, voters: voters)
+        }
         return end
       }
       try Task.checkCancellation()

@@ -80,9 +80,9 @@ package struct ClusterView: Sendable {
     return servers.contains(where: lists) ? [] : servers.sorted { $0.name < $1.name }
   }
 
-  /// Returns whether `node` is a server whose name neither side knows as a server, while `other` is a running cluster.
+  /// Returns whether `node` is a server whose name neither side knows as a server, while `other` has voters.
   package func isNewServer(in other: ClusterView, remembering memory: ClusterMemory) -> Bool {
-    guard let node, let group = RaftGroup(of: node), other.showsCluster(group) else { return false }
+    guard let node, let group = RaftGroup(of: node), !other.raftVoters.isEmpty else { return false }
     return !other.names.contains(node.name) && !raftVoters.union(other.raftVoters).contains(node.name)
       && !memory.hasServer(named: node.name, in: group)
   }
