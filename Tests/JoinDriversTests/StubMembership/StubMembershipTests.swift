@@ -18,7 +18,9 @@ struct StubMembershipTests {
   ) -> StubMembership {
     StubMembership(
       name: "local", address: address, port: 8946, tags: ["dc": "x"],
-      dialer: SeedDialer { seed in accepting.contains(seed.endpoint) ? nil : failing[seed.endpoint] ?? .timedOut },
+      dialer: SeedDialer(clock: ContinuousClock()) { seed in
+        accepting.contains(seed.endpoint) ? nil : failing[seed.endpoint] ?? .timedOut
+      },
       logger: logs.logger)
   }
 
