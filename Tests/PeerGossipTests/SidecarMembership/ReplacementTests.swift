@@ -184,6 +184,15 @@ struct ReplacementTests {
     #expect(replacements.replaced == [])
   }
 
+  @Test("A removal uses up the live replacement, and not an earlier one that is down")
+  func liveReplacementFirst() {
+    var cluster = Cluster(Self.stories[0], tellsVoters: true)
+    for step in [Step.start(6), .start(7)] { cluster.play(step) }
+    cluster.status.merge([1: .failed, 6: .failed]) { $1 }
+    for _ in 1...5 { cluster.tick() }
+    #expect(cluster.removed == [1])
+  }
+
   @Test("A sidecar that would have chosen another server does not use the replacement again")
   func otherOrder() throws {
     var cluster = Cluster(Self.stories[0], tellsVoters: true)

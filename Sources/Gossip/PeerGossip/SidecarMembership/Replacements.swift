@@ -33,7 +33,11 @@ struct Replacements: Sendable {
     let dead = states.compactMap { name, state in
       if case .dead(let since) = state { (since: since, name: name) } else { nil }
     }
-    return dead.sorted(by: <).filter { Self.take(from: &free, forFailureAt: $0.since) }.map(\.name)
+    return dead.sorted(by: <).compactMap { server in
+      guard let index = free.firstIndex(where: { $0.time >= server.since - Self.window }) else { return nil }
+      free.remove(at: index)
+      return server.name
+    }
   }
 
   /// Records that the server beside this sidecar has joined a cluster whose voters did not include it.
@@ -77,8 +81,11 @@ struct Replacements: Sendable {
     }
     states[name] = .removed
     arrivals.removeAll { $0.name == name }
+    guard state != nil, state != .removed else { return }
     // This also keeps a sidecar that would have chosen another dead server from using the replacement again.
-    if state != nil, state != .removed { _ = Self.take(from: &arrivals, forFailureAt: since) }
+    let fitting = arrivals.filter { $0.time >= since - Self.window }.map(\.name)
+    let replacement = fitting.first { states[$0] == .alive } ?? fitting.first
+    arrivals.removeAll { $0.name == replacement }
   }
 
   /// Returns whether the cluster has had its first election, and this node sees a majority of several servers.
@@ -86,12 +93,5 @@ struct Replacements: Sendable {
     let total = states.values.count { $0 != .removed }
     let hasStarted = hasSeenVoters || total >= servers.live.expectedServers ?? .max
     return hasStarted && servers.live.count > 1 && servers.live.count * 2 > total
-  }
-
-  /// Removes the earliest server that can replace one that has failed at `time`. Returns false if there is none.
-  private static func take(from arrivals: inout [Arrival], forFailureAt time: Duration) -> Bool {
-    guard let index = arrivals.firstIndex(where: { $0.time >= time - window }) else { return false }
-    arrivals.remove(at: index)
-    return true
   }
 }
