@@ -82,8 +82,11 @@ final class ClusterKeysTests {
       .start([1], uses: [1])),
     Example("A node that has never changed its key may give it up", after: joined, .start([], uses: [])),
     Example(
-      "A removed key can be installed again", after: changed, .install(1), .start([1], uses: [2, 1]), .use(1),
+      "A removed key can be installed again", after: changed, .install(1), .start([2], uses: [2, 1]), .use(1),
       .remove(2), .start([2], uses: [1])),
+    Example(
+      "It then counts as new, so a node that misses use gets it from encrypt", after: changed, .install(1),
+      .start([1], uses: [1, 2])),
     Example(
       "The first format keeps its keys", .earlier([2], encrypt: []), .start([1], uses: [2]), .start([3], uses: [3]),
       .start([1], uses: [2])),

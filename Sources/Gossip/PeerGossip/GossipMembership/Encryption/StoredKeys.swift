@@ -100,6 +100,8 @@ package struct StoredKeys: Sendable {
     if !isStored, ring != nil { try file.delete() }
     ring = isStored ? next : nil
     history.current = kept
+    // A key that is installed again may encrypt again.
+    history.retired.removeAll { kept.contains($0) && !keys.digests.contains($0) }
     try? saveHistory()
   }
 
