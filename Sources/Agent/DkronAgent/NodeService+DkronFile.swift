@@ -19,7 +19,7 @@ extension NodeService {
 
   /// Checks that the sidecar could start with Dkron's file, until the task is cancelled.
   ///
-  /// A file that is replaced loses the sidecar's permission. Otherwise, nobody would notice that before a reboot.
+  /// A file that is replaced may lose the sidecar's permission. Otherwise, nobody would notice that before a reboot.
   func watchDkronFile() async {
     guard let file = configuration.dkronFile, !GivenSettings.namesPipe(file.path) else { return }
     while await pause(for: Self.fileCheckInterval) {
