@@ -41,10 +41,11 @@ extension Situation {
     },
     Situation(
       "a server of Dkron 3 crashes, and the leader listens at 0.0.0.0", entries: ["10.0.0.2"],
-      is: (.problem, .deadVoter), says: ["(s3)"],
-      never: ["no leader", "no job runs"]
+      is: (.problem, .deadVoter), says: ["(s3)", "force-leave s3"],
+      never: ["no leader", "no job runs", "sidecars remove"]
     ) { scene in
       scene.useDkron3(listensEverywhere: true)
+      scene.seen.removalDelay = .seconds(30)
       scene.later(.failed, "s3")
     },
     Situation(

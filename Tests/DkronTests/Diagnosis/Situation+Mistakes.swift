@@ -269,6 +269,7 @@ extension Situation {
       "one of five servers is stopped", entries: ["10.0.0.2"], is: (.problem, .deadVoter),
       says: ["keeps it, since this node has seen no replacement", "gone for good, run 'dkron force-leave s3'"]
     ) { scene in
+      scene.seen.removalDelay = .seconds(30)
       scene.seen.removalObjection = Explanation("this node has seen no replacement", remedy: "")
       for host: UInt8 in [4, 5] { scene.cluster.machines["s\(host)"] = .init(host: host, isServer: true) }
       scene.cluster.voters += ["s4", "s5"]

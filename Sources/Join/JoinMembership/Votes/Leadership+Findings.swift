@@ -86,7 +86,7 @@ extension Leadership {
     Finding(
       .leaderUnknown,
       "the answers do not show whether \(servers.id) has a leader, since Dkron 3 marks none that listens at 0.0.0.0",
-      remedy: "ask each server for /v1/isleader", severity: .note)
+      remedy: "ask each server for /v1/isleader, or set bind-addr to the address of each machine", severity: .note)
   }
 
   private func changingLeader(_ names: [String]) -> Finding {

@@ -87,12 +87,15 @@ extension Leadership {
     let restart = "start it again with its node-name, or if it is gone for good, "
     let removal = "run \(local.forceLeave(name)) beside a live server"
     let byHand = hasReplacement ? removal : "start a replacement and \(removal)"
+    // The sidecars remove a server only by the list of a known leader.
+    guard local.removalDelay > .zero, !isLeaderUnknown else {
+      return Explanation("it has failed", remedy: restart + byHand)
+    }
     if let objection = local.removalObjection {
       // If there is no replacement server, the objection only says so, and `byHand` already includes that step.
       let steps = hasReplacement && !objection.remedy.isEmpty ? "\(objection.remedy), or \(removal)" : byHand
       return Explanation("it has failed, and this sidecar keeps it, since \(objection.cause)", remedy: restart + steps)
     }
-    guard local.removalDelay > .zero else { return Explanation("it has failed", remedy: restart + byHand) }
     return Explanation(
       "it has failed",
       remedy: restart + "replace it: the sidecars remove it once it has been dead for "
