@@ -211,6 +211,22 @@ struct LeaveTests {
     #expect(network.log.texts(.warning).contains { $0.contains("votes were not checked") } != hasVotes)
   }
 
+  @Test("A restarted sidecar counts a replacement that joins before it has read the saved roles")
+  func earlyReplacement() async throws {
+    let network = network(Array(Self.live[..<2]), unknown: ["n4"])
+    var saved = ClusterMemory()
+    let server = Member(name: "n4", address: PeerAddress.host(4).address, port: 8946, tags: Tags.dkron())
+    saved.servers.add([(KnownNode(server), -9)])
+    try await removing(network, replacements: []) { pass in
+      try await pass(1)
+      network.hosts.change { $0[1] = FakeNode(Self.live[0], Array(Self.live[1...])).withSerf(also: ["n4"], time: 7) }
+      try await pass(1)
+      try await tell(network, [:], saved: saved)
+      try await pass(15)
+    }
+    #expect(network[1]?.leaves.map(\.node) == ["n4"])
+  }
+
   @Test("Nothing is removed until the servers name a leader again, whatever gossip shows")
   func withoutLeader() async throws {
     let network = network(Self.live + Self.dead)

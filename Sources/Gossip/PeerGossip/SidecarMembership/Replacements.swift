@@ -68,7 +68,7 @@ struct Replacements: Sendable {
       noteAbsence(of: name, hasVote: evidence.leavers.contains(name) ? false : voters?.contains(name), at: now)
     }
     if states.count > Self.nameLimit { states = states.filter { names.contains($0.key) } }
-    if isRunning(servers) { self.formerNames = evidence.formerNames }
+    if isRunning(servers, unknownCount: evidence.unknownCount) { self.formerNames = evidence.formerNames }
   }
 
   /// Records that a server is not alive. `hasVote` is nil if the evidence does not show it.
@@ -89,9 +89,10 @@ struct Replacements: Sendable {
   }
 
   /// Returns whether the cluster has had its first election, and this node sees a majority of several servers.
-  private func isRunning(_ servers: ServerGroup) -> Bool {
+  /// The failed members of unknown role may have taken part in that election.
+  private func isRunning(_ servers: ServerGroup, unknownCount: Int) -> Bool {
     let total = states.values.count { $0 != .removed }
-    let hasStarted = hasSeenVoters || total >= servers.live.expectedServers ?? .max
+    let hasStarted = hasSeenVoters || total + unknownCount >= servers.live.expectedServers ?? .max
     return hasStarted && servers.live.count > 1 && servers.live.count * 2 > total
   }
 }
