@@ -138,6 +138,8 @@ package struct LookupCount {
   private mutating func runRemoval(of member: Member) {
     var view: ClusterView = view
     view.node = member
+    // The other nodes do nothing, which would take most of the time.
+    guard LookupBudget.removalSlot(in: view) != nil else { return }
     let evidence = Self.evidence(in: view)
     let found = Set(listed.map(\.endpoint))
     var removal = DeadServerRemoval(delay: .seconds(30))
