@@ -216,7 +216,7 @@ struct LeaveTests {
     let network = network(Array(Self.live[..<2]), unknown: ["n4"])
     var saved = ClusterMemory()
     let server = Member(name: "n4", address: PeerAddress.host(4).address, port: 8946, tags: Tags.dkron())
-    saved.servers.add([(KnownNode(server), -9)])
+    saved.servers.add([(KnownNode(server), Int64(-9))])
     try await removing(network, replacements: []) { pass in
       try await pass(1)
       network.hosts.change { $0[1] = FakeNode(Self.live[0], Array(Self.live[1...])).withSerf(also: ["n4"], time: 7) }
