@@ -79,6 +79,7 @@ extension JSONDocument {
       ("error", "string", "An error that a library has attached to the event."),
       ("file", "string", "The path of the file that the event is about."),
       ("from", "string", "The sender of a rejected message, or this node's former address."),
+      ("id", "string", "The ID of a gossip key, which does not reveal the key."),
       ("incarnation", "string", "The incarnation number with which this node has refuted a suspicion."),
       ("kind", "string", "The `kind` of [a finding](#a-finding), in `problem began` and `problem ended`."),
       ("members", "string", "The number of members that a Serf agent lists."),
