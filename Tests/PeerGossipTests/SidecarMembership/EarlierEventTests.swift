@@ -117,6 +117,7 @@ struct EarlierEventTests {
     let own = members(1...1, Self.client) + members(2...2, Tags.consul(expect: 1), .dead)
     let network = network(own, seed: members(11...11, Tags.consul(expect: 1)), events: [], api: FakeAPI(name: "n1"))
     network.hosts.change { $0[1]?.addEvents(["consul:event:deploy"]) }
+    network.hosts.change { $0[2] = FakeNode(.init("other", at: 2)) }
     #expect(await network.join(11) == [.joined(name: "n11")])
   }
 
