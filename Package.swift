@@ -196,7 +196,7 @@ let package = Package(
       "DkronAgent",
       [
         "AgentConfiguration", "DkronAgent", "GossipCore", "JoinDiscovery", "JoinMembership", "JoinPrimitives",
-        "JoinProviders", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip", "RetryJoin", logging,
+        "JoinProviders", "JoinTestKit", "LocalSystem", "PeerDiscovery", "PeerGossip", "RetryJoin", lifecycle, logging,
       ],
       fixtures: true),
     tests(

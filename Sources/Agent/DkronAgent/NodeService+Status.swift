@@ -48,14 +48,14 @@ extension NodeService: StatusSource {
     }
   }
 
-  func logLines(from level: String?) throws -> AsyncStream<String> {
-    guard let level else { return feed.lines(from: LogThreshold(configuration[Settings.logLevel]).level) }
+  func logLines(from level: String?) throws -> LogFeed.Subscription {
+    guard let level else { return feed.subscribe(from: LogThreshold(configuration[Settings.logLevel]).level) }
     guard let level = LogLevel(rawValue: level.lowercased()) else {
       throw RequestRejection.invalid(
         "--log-level: invalid value '\(UntrustedText.excerpt(level, limit: 40))'; use one of "
           + LogLevel.allCases.map(\.rawValue).joined(separator: ", "))
     }
-    return feed.lines(from: LogThreshold(level).level)
+    return feed.subscribe(from: LogThreshold(level).level)
   }
 
   func join(_ request: JoinRequest) async throws -> JoinResponse {

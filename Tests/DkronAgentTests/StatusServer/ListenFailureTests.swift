@@ -1,5 +1,6 @@
 import JoinMembership
 import JoinTestKit
+import Logging
 import Testing
 
 @testable import DkronAgent
@@ -11,7 +12,7 @@ struct ListenFailureTests {
     func forceLeave(_ name: String, prune: Bool) async throws {}
     func leave() async throws {}
     func changeKeys(_ request: KeyRequest) async throws -> KeyResponse { KeyResponse(members: []) }
-    func logLines(from level: String?) throws -> AsyncStream<String> { AsyncStream { $0.finish() } }
+    func logLines(from level: String?) throws -> LogFeed.Subscription { LogFeed().subscribe(from: .info) }
     func join(_ request: JoinRequest) async throws -> JoinResponse {
       JoinResponse(node: "a", entries: [], warnings: [])
     }

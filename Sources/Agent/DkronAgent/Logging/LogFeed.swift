@@ -1,8 +1,24 @@
 internal import Logging
+internal import ServiceLifecycle
 internal import Synchronization
 
 /// The log of a running agent for `dkron monitor`: the latest lines, and new ones as soon as they are logged.
 package final class LogFeed: Sendable {
+  /// The lines for one reader.
+  package struct Subscription: Sendable {
+    let lines: AsyncStream<String>
+    fileprivate let continuation: AsyncStream<String>.Continuation
+
+    /// Passes each line to `write`. A graceful shutdown ends this, but only after the lines that are already waiting.
+    func forEach(_ write: (String) async throws -> Void) async rethrows {
+      try await withGracefulShutdownHandler {
+        for await line in lines { try await write(line) }
+      } onGracefulShutdown: {
+        continuation.finish()
+      }
+    }
+  }
+
   private struct Line {
     let level: Logger.Level
     let text: String
@@ -48,8 +64,8 @@ package final class LogFeed: Sendable {
     }
   }
 
-  /// Returns the latest lines and all new ones with at least this level. The stream has no end.
-  func lines(from level: Logger.Level) -> AsyncStream<String> {
+  /// Returns the latest lines and all new ones with at least this level.
+  func subscribe(from level: Logger.Level) -> Subscription {
     let (lines, continuation) = AsyncStream.makeStream(
       of: String.self, bufferingPolicy: .bufferingOldest(Self.bufferSize))
     let number = state.withLock { state in
@@ -59,7 +75,7 @@ package final class LogFeed: Sendable {
       return state.lastReader
     }
     continuation.onTermination = { [weak self] _ in self?.state.withLock { $0.readers[number] = nil } }
-    return lines
+    return Subscription(lines: lines, continuation: continuation)
   }
 
   /// Sends a line, and before it a warning if earlier ones are missing.

@@ -60,8 +60,7 @@ extension StatusServer {
       let body = ResponseBody { writer in
         defer { withExtendedLifetime(stream) {} }
         try await request.body.consumeWithCancellationOnInboundClose { _ in
-          // Otherwise, an open response would delay the end of the agent.
-          for await line in lines.cancelOnGracefulShutdown() { try await writer.write(ByteBuffer(string: line)) }
+          try await lines.forEach { try await writer.write(ByteBuffer(string: $0)) }
         }
         try await writer.finish(nil)
       }

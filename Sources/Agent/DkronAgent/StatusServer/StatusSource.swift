@@ -10,7 +10,7 @@ package protocol StatusSource: Sendable {
   func changeKeys(_ request: KeyRequest) async throws -> KeyResponse
   /// Returns the latest log lines and all new ones with at least this level; nil is the agent's own level. Throws
   /// `RequestRejection`.
-  func logLines(from level: String?) throws -> AsyncStream<String>
+  func logLines(from level: String?) throws -> LogFeed.Subscription
   /// Looks up entries and joins the members that they return, once. Throws `RequestRejection`.
   func join(_ request: JoinRequest) async throws -> JoinResponse
   /// Runs the tests of `dkron doctor`, and returns their results without secrets. Throws `RequestRejection`.
