@@ -227,6 +227,28 @@ struct LeaveTests {
     #expect(network[1]?.leaves.map(\.node) == ["n4"])
   }
 
+  @Test(
+    "Without the voters, a server that was down when this node joined is no replacement when it returns",
+    arguments: [true, false])
+  func returnAfterJoin(wasDown: Bool) async throws {
+    let servers = members(11...15, Tags.dkron())
+    let worker = members(1...1, Tags.worker)
+    let network = FakeNetwork(clusters: worker, Array(servers[..<4]))
+    network.hosts.change { $0[11] = $0[11]?.withSerf(also: wasDown ? ["n15"] : []) }
+    _ = await network.join(11)
+    try #require(network.isJoined(to: 11))
+    // The program gets no names of lost members from a join.
+    network.hosts.change { $0[1] = FakeNode(worker[0], Array(servers[..<4])).withSerf() }
+    try await removing(network, found: [11, 13, 14, 15], replacements: []) { pass in
+      try await pass(1)
+      network.hosts.change { $0[1] = FakeNode(worker[0], servers).withSerf() }
+      try await pass(1)
+      network.hosts.change { $0[1]?.nodes["n12"]?.state = .dead }
+      try await pass(300)
+    }
+    #expect(network[1]?.leaves.map(\.node) == (wasDown ? [] : ["n12"]))
+  }
+
   @Test("Nothing is removed until the servers name a leader again, whatever gossip shows")
   func withoutLeader() async throws {
     let network = network(Self.live + Self.dead)

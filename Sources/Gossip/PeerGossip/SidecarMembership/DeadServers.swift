@@ -34,7 +34,7 @@ package struct DeadServers: Sendable {
     let formerNames: Set<String>
     let slot: LookupBudget.RemovalSlot?
 
-    package init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory) {
+    package init(_ leadership: Leadership, view: ClusterView, memory: ClusterMemory, lostBySeeds: Set<String> = []) {
       let known: [KnownNode] = leadership.servers.failed + leadership.servers.left
       let voters: [Voter] = leadership.leaders.count == 1 ? leadership.deadVoters : []
       // The leader's list is better than a saved role.
@@ -57,7 +57,7 @@ package struct DeadServers: Sendable {
         !view.leavers.contains(name) && !memory.names.contains(name) && !known.contains { $0.name == name }
       }
       leavers = view.leavers
-      formerNames = bareNames.union(memory.servers.all.map(\.name))
+      formerNames = bareNames.union(lostBySeeds).union(memory.servers.all.map(\.name))
       slot = LookupBudget.removalSlot(in: view)
       self.leadership = leadership
     }

@@ -76,6 +76,8 @@ package struct Introduction: Sendable {
   private var rounds: Int = 0
   /// The voters of the seed's cluster, if the program is a server whose name was never one of them.
   private(set) var votersBeforeArrival: Set<String>?
+  /// The names of the members that the seed has lost. A join does not tell them to the program.
+  private(set) var lostNames: Set<String> = []
 
   /// Creates the introduction to a seed that has been read.
   ///
@@ -165,6 +167,7 @@ package struct Introduction: Sendable {
     if name.map(remote.showsLeave) == true { return .finish(ExchangeResult(.failed(reason: "\(Self.seedHasLeft)"))) }
     var own = program.view
     var seed = remote.message.view(of: name)
+    lostNames = seed.names.filter { seed.live[$0] == nil }
     if let voters {
       own.raftVoters = voters.own
       seed.raftVoters = voters.seed

@@ -61,7 +61,7 @@ struct Replacements: Sendable {
     let names = live.union((servers.failed + servers.left).map(\.name) + leadership.voters.map(\.name))
 
     arrivals += names.filter { states[$0] == nil && formerNames?.contains($0) == false }.sorted().map { ($0, now) }
-    // Gossip does not tell a node about servers that were down when it joined, so these look new when they return.
+    // If the seeds did not know a server that was down when this node joined, it looks new when it returns.
     if let voters, !exchange(&hasSeenVoters, with: true) { arrivals.removeAll { voters.contains($0.name) } }
     for name in live { states[name] = .alive }
     for name in names.union(states.keys).subtracting(live).sorted() {

@@ -100,6 +100,6 @@ extension SidecarMembership {
     let leadership = Leadership(
       servers, answers: answers ?? votes.leadership?.answers ?? [:],
       replacedTooLate: votes.leadership?.replacedTooLate ?? [])
-    return DeadServers.Evidence(leadership, view: view, memory: votes.saved)
+    return DeadServers.Evidence(leadership, view: view, memory: votes.saved, lostBySeeds: namesLostBySeeds)
   }
 }

@@ -13,6 +13,8 @@ package actor SidecarMembership {
 
   /// The maximum number of seeds whose state is read at the same time.
   private static let exchangeLimit: Int = 32
+  /// The number of `namesLostBySeeds` above which a join replaces them.
+  private static let lostNameLimit: Int = 10_000
 
   package nonisolated let events: AsyncStream<MembershipEvent>
   nonisolated let eventInput: AsyncStream<MembershipEvent>.Continuation
@@ -43,6 +45,8 @@ package actor SidecarMembership {
   var arrival: DeadServerRemoval.Event? {
     didSet { if arrival != nil { hasNewEvidence = true } }
   }
+  /// The members that were down when the program joined. Such a server is not new when it returns.
+  private(set) var namesLostBySeeds: Set<String> = []
   /// Why dead servers that are overdue keep their votes; nil if none is overdue, or nothing keeps it.
   package internal(set) var removalObjection: Explanation?
   /// Wakes the removal of dead servers.
@@ -190,12 +194,20 @@ package actor SidecarMembership {
       case .joinProgram(let state): try await introduction.program.tell(.pushPull(state.message.asJoin))
       case .tellProgram(let messages): for message in messages { try await introduction.program.tell(message) }
       case .finish(let end):
-        if end.result.isJoined, let voters = introduction.votersBeforeArrival {
-          arrival = .joinedAsNewServer(name: program.record.name, voters: voters)
-        }
+        if end.result.isJoined { noteJoin(introduction) }
         return end
       }
       try Task.checkCancellation()
     }
+  }
+
+  /// Keeps what a join has shown about which servers are new.
+  private func noteJoin(_ introduction: Introduction) {
+    if let voters = introduction.votersBeforeArrival {
+      arrival = .joinedAsNewServer(name: introduction.program.record.name, voters: voters)
+    }
+    if namesLostBySeeds.count > Self.lostNameLimit { namesLostBySeeds = [] }
+    namesLostBySeeds.formUnion(introduction.lostNames)
+    hasNewEvidence = true
   }
 }
