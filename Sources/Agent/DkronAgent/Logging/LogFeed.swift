@@ -4,16 +4,30 @@ internal import Synchronization
 
 /// The log of a running agent for `dkron monitor`: the latest lines, and new ones as soon as they are logged.
 package final class LogFeed: Sendable {
-  /// The lines for one reader.
-  package struct Subscription: Sendable {
+  /// The lines for one reader, for as long as this object exists.
+  package final class Subscription: Sendable {
     let lines: AsyncStream<String>
-    fileprivate let continuation: AsyncStream<String>.Continuation
+    private let continuation: AsyncStream<String>.Continuation
+    private let feed: LogFeed
+
+    fileprivate init(to feed: LogFeed, from level: Logger.Level) {
+      self.feed = feed
+      (lines, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(LogFeed.bufferSize))
+      feed.state.withLock { state in
+        for line in state.latest where line.level >= level { continuation.yield(line.text) }
+        state.readers[ObjectIdentifier(self)] = Reader(level: level, lines: continuation)
+      }
+    }
+
+    // In `onTermination`, this could deadlock: a cancellation runs that under the lock of the reader's task, which
+    // `add` needs to wake the reader.
+    deinit { feed.state.withLock { $0.readers[ObjectIdentifier(self)] = nil } }
 
     /// Passes each line to `write`. A graceful shutdown ends this, but only after the lines that are already waiting.
     func forEach(_ write: (String) async throws -> Void) async rethrows {
       try await withGracefulShutdownHandler {
         for await line in lines { try await write(line) }
-      } onGracefulShutdown: {
+      } onGracefulShutdown: { [continuation] in
         continuation.finish()
       }
     }
@@ -33,8 +47,7 @@ package final class LogFeed: Sendable {
 
   private struct State {
     var latest: [Line] = []
-    var readers: [Int: Reader] = [:]
-    var lastReader = 0
+    var readers: [ObjectIdentifier: Reader] = [:]
   }
 
   /// The number of lines that a new reader receives at once.
@@ -58,25 +71,14 @@ package final class LogFeed: Sendable {
       let line = Line(level: line.level, text: line.formatted(as: .text))
       if isLogged { state.latest.append(line) }
       if state.latest.count > Self.latestCount { state.latest.removeFirst() }
-      for (number, reader) in state.readers where reader.level <= line.level {
-        state.readers[number] = Self.send(line.text, to: reader)
+      for (id, reader) in state.readers where reader.level <= line.level {
+        state.readers[id] = Self.send(line.text, to: reader)
       }
     }
   }
 
   /// Returns the latest lines and all new ones with at least this level.
-  func subscribe(from level: Logger.Level) -> Subscription {
-    let (lines, continuation) = AsyncStream.makeStream(
-      of: String.self, bufferingPolicy: .bufferingOldest(Self.bufferSize))
-    let number = state.withLock { state in
-      state.lastReader += 1
-      for line in state.latest where line.level >= level { continuation.yield(line.text) }
-      state.readers[state.lastReader] = Reader(level: level, lines: continuation)
-      return state.lastReader
-    }
-    continuation.onTermination = { [weak self] _ in self?.state.withLock { $0.readers[number] = nil } }
-    return Subscription(lines: lines, continuation: continuation)
-  }
+  func subscribe(from level: Logger.Level) -> Subscription { Subscription(to: self, from: level) }
 
   /// Sends a line, and before it a warning if earlier ones are missing.
   private static func send(_ text: String, to reader: Reader) -> Reader {
