@@ -85,8 +85,11 @@ final class ClusterKeysTests {
       "A removed key can be installed again", after: changed, .install(1), .start([2], uses: [2, 1]), .use(1),
       .remove(2), .start([2], uses: [1])),
     Example(
-      "It then counts as new, so a node that misses use gets it from encrypt", after: changed, .install(1),
-      .start([1], uses: [1, 2])),
+      "It then counts as new, so a node that misses use gets it from encrypt", after: changed,
+      .start([2], uses: [2]), .install(1), .start([1], uses: [1, 2])),
+    Example(
+      "But it does not encrypt merely because encrypt still has it", after: changed, .install(1),
+      .start([1], uses: [2, 1]), .exchange, .start([1], uses: [2, 1])),
     Example(
       "The first format keeps its keys", .earlier([2], encrypt: []), .start([1], uses: [2]), .start([3], uses: [3]),
       .start([1], uses: [2])),

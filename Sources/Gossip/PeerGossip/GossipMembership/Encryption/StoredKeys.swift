@@ -100,8 +100,10 @@ package struct StoredKeys: Sendable {
     if !isStored, ring != nil { try file.delete() }
     ring = isStored ? next : nil
     history.current = kept
-    // A key that is installed again may encrypt again.
-    history.retired.removeAll { kept.contains($0) && !keys.digests.contains($0) }
+    // A key that is installed again counts as new, unless an outdated `encrypt` would then make it encrypt.
+    history.retired.removeAll { [configured] in
+      kept.contains($0) && !keys.digests.contains($0) && $0 != configured?.primary.digest
+    }
     try? saveHistory()
   }
 
