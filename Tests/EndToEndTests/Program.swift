@@ -65,6 +65,16 @@ struct Program: Sendable {
     try await run([command, "--data-dir", "data"] + arguments)
   }
 
+  /// Waits until an agent answers commands. Its log does not show when its socket has started.
+  func waitForCommands(to agent: ChildProcess, in dataFolder: String = "data", under wrapper: [String] = [])
+    async throws
+  {
+    try await agent.waitForLine(containing: "HTTP server started")
+    try await eventually("the agent answers commands", seen: { agent.errors }) {
+      try await run(["health", "--data-dir", dataFolder], under: wrapper).status == .code(0)
+    }
+  }
+
   /// Runs an agent for as long as `body` runs. Unless the flags say otherwise, it uses the stub membership at
   /// `stubAddress`, and serves HTTP on any free port.
   func withAgent<Result: Sendable>(

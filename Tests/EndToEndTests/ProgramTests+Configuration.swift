@@ -125,9 +125,7 @@ extension ProgramTests {
             let warning = try await agent.waitForLine(containing: "cannot create dkron.sock in data-dir '\(folder)'")
             #expect(warning.contains(" WARN "))
             #expect(warning.contains(cause))
-            try await agent.waitForLine(containing: "HTTP server started")
-            let health = try await program.run("health", "--data-dir", folder)
-            #expect(health.status == .code(0), "\(health.errors)")
+            try await program.waitForCommands(to: agent, in: folder)
             try await agent.stop()
           }
         }

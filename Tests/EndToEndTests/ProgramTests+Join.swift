@@ -11,7 +11,7 @@ extension ProgramTests {
       let closed = try FreePort.find()
       try await Program.with { program in
         try await program.withAgent { agent in
-          try await agent.waitForLine(containing: "HTTP server started")
+          try await program.waitForCommands(to: agent)
           let result = try await program.ask("join", "127.0.0.1:\(seed.port)", "\(ownAddress):\(closed)")
           #expect(result.status == .code(0))
           let lines = result.output.split(separator: "\n")
@@ -38,7 +38,7 @@ extension ProgramTests {
         try await Program.withAgent(
           ["--join-port", "\(seed.port)"], variables: FakeEC2.variables(cloud)
         ) { program, agent in
-          try await agent.waitForLine(containing: "HTTP server started")
+          try await program.waitForCommands(to: agent)
           let failed = try await program.ask("join", FakeEC2.entry)
           #expect(failed.status == .code(69))
           #expect(failed.output.contains("join failed | failed: "))
@@ -82,7 +82,7 @@ extension ProgramTests {
     @Test("The limit of 256 entries also holds for one argument with commas")
     func entryLimit() async throws {
       try await Program.withAgent { program, agent in
-        try await agent.waitForLine(containing: "HTTP server started")
+        try await program.waitForCommands(to: agent)
         let result = try await program.ask("join", (1...257).map { "\(ownAddress):\($0)" }.joined(separator: ","))
         #expect(result.status == .code(78) && result.errors.contains("invalid number of entries"), "\(result)")
       }
@@ -92,7 +92,7 @@ extension ProgramTests {
     func stopWhileJoining() async throws {
       try await withFakeHTTPServer(answering: { _ in .silence }) { cloud in
         try await Program.withAgent(variables: FakeEC2.variables(cloud)) { program, agent in
-          try await agent.waitForLine(containing: "HTTP server started")
+          try await program.waitForCommands(to: agent)
           async let result = program.ask("join", FakeEC2.entry)
           _ = try await withDeadline(for: "a request") { try await cloud.waitForRequests(count: 1) }
           let start = ContinuousClock().now

@@ -150,7 +150,7 @@ extension ProgramTests {
         try await agent.stop()
       }
       try await Program.withAgent { program, agent in
-        try await agent.waitForLine(containing: "HTTP server started")
+        try await program.waitForCommands(to: agent)
         let stub = try await program.run("keys", "list", "--data-dir", "data")
         #expect(stub.status == .code(78) && stub.errors.contains("--membership stub"))
         #expect(stub.errors.contains("use --membership gossip"))

@@ -205,7 +205,7 @@ extension ProgramTests {
     func noEntries() async throws {
       try await Program.withAgent { program, agent in
         try await agent.waitForLine(containing: "retry-join is empty")
-        try await agent.waitForLine(containing: "HTTP server started")
+        try await program.waitForCommands(to: agent)
         let status = try await program.ask("join-status")
         #expect(status.status == .code(0))
         #expect(status.output.hasPrefix("me: standalone"))

@@ -10,6 +10,7 @@ extension ProgramTests {
     func monitor() async throws {
       try await Program.withAgent(["--retry-join", "nobody.invalid"]) { program, agent in
         try await agent.waitForLine(containing: "join failed attempt=1 ")
+        try await program.waitForCommands(to: agent)
         try await program.start(["monitor", "--data-dir", "data", "--log-level", "debug"]) { monitor in
           try await monitor.waitForLine(containing: "agent started version=")
           try await monitor.waitForLine(containing: "join failed attempt=1 ")
@@ -30,7 +31,7 @@ extension ProgramTests {
       "The commands end without an error when their reader has read enough", arguments: ["monitor", "members --watch"])
     func pipe(_ command: String) async throws {
       try await Program.withAgent { program, agent in
-        try await agent.waitForLine(containing: "HTTP server started")
+        try await program.waitForCommands(to: agent)
         let pipeline = "\(try Program.binary()) \(command) --data-dir \(program.folder)/data | head -n 1"
         let result = try await withProcess(
           "bash", ["-o", "pipefail", "-c", pipeline], environment: ["HOME": program.folder]
@@ -43,7 +44,7 @@ extension ProgramTests {
     @Test("An unknown level is an error that lists the known ones")
     func level() async throws {
       try await Program.withAgent { program, agent in
-        try await agent.waitForLine(containing: "HTTP server started")
+        try await program.waitForCommands(to: agent)
         let result = try await program.run("monitor", "--data-dir", "data", "--log-level", "loud")
         #expect(result.status == .code(78) && result.errors.contains("trace, debug, info, warn, error"))
         try await agent.stop()

@@ -17,7 +17,7 @@ extension ProgramTests {
         try await program.withAgent(["--data-dir", folder, "--node-name", "node-1"], under: readOnly) { agent in
           let warning = try await agent.waitForLine(containing: "cannot create dkron.sock")
           #expect(warning.contains("'\(folder)' is on a read-only file system; mount a writable volume"))
-          try await agent.waitForLine(containing: "HTTP server started")
+          try await program.waitForCommands(to: agent, in: folder, under: readOnly)
           for command in ["health", "members", "join-status"] {
             let result = try await program.run([command, "--data-dir", folder], under: readOnly)
             #expect(result.status == .code(0), "\(result.errors)")

@@ -16,7 +16,11 @@ struct RealNomadTests {
       let job = String(try #require(page.firstMatch(of: /(?s)```hcl\n(job .*?)```/)).1)
         .replacing("\"exec\"", with: "\"raw_exec\"").replacing("/usr/bin/dkron", with: try Program.binary())
       try nomad.program.write(job, to: "job.hcl")
-      try await nomad.run("var put nomad/jobs/dkron encrypt=\(MemberlistProgram.key)", variables)
+      // Nomad creates the key for its variables in the background.
+      try await eventually("the variable") {
+        let command = ["var", "put", "nomad/jobs/dkron", "encrypt=\(MemberlistProgram.key)"]
+        return try await nomad.result(command, variables).status == .code(0)
+      }
       try await nomad.run("job run -detach job.hcl", variables)
       let members = AwaitableValue<[Substring]>([])
       try await eventually("three members", within: Program.convergence) {

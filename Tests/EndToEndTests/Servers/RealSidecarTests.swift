@@ -82,14 +82,15 @@ struct RealSidecarTests {
             ]
             try await withProcess(MemberlistProgram.consulPath, arguments, on: me) { agent in
               let flags = consul.sidecarFlags + ["--retry-join", "\(seed.address)"]
+              let denial = "acl.tokens.agent_recovery, or agent_master"
               let mistakes = [
-                ([:], "403"), (["CONSUL_HTTP_TOKEN": "5d1c7be0-93aa-4f06-b2c4-0e8f6a7d3b19"], "403"),
+                ([:], denial), (["CONSUL_HTTP_TOKEN": "5d1c7be0-93aa-4f06-b2c4-0e8f6a7d3b19"], denial),
                 (["CONSUL_HTTP_ADDR": "127.0.0.1:1"], "this agent's CONSUL_HTTP_ADDR"),
               ]
               for (variables, sign) in mistakes {
                 try await folder.withAgent(flags, on: me, variables: variables) { sidecar in
                   try await sidecar.waitForLine(containing: sign, within: Program.convergence)
-                  #expect(sidecar.errors.contains("acl.tokens.agent_recovery, or agent_master") == (sign == "403"))
+                  #expect(sidecar.errors.contains(denial) == (sign == denial))
                   try await sidecar.stop()
                 }
               }
