@@ -80,4 +80,6 @@ def with_dkron() -> None:
     with step("start", check_cluster):
         follow("compose.md", "Start Dkron")
     dkron.add_job("127.0.0.1", "tick", "@every 1s", "true", {"server": "true:1"})
+    addresses = project.addresses()
     project.survive_restarts(check)
+    expect(project.addresses() == addresses, "the servers have not kept their addresses")

@@ -27,7 +27,7 @@ x-sidecar: &sidecar
 services:
   one-network:
     <<: *network
-    networks: { default: { aliases: [one] } }
+    networks: { default: { aliases: [one], ipv4_address: 172.16.89.201 } }
     ports: ["127.0.0.1:8080:8080"]
   one:
     <<: *dkron
@@ -43,7 +43,7 @@ services:
 
   two-network:
     <<: *network
-    networks: { default: { aliases: [two] } }
+    networks: { default: { aliases: [two], ipv4_address: 172.16.89.202 } }
   two:
     <<: *dkron
     command: [agent, --server, --bootstrap-expect=3, --data-dir=/data, --node-name=two]
@@ -58,7 +58,7 @@ services:
 
   three-network:
     <<: *network
-    networks: { default: { aliases: [three] } }
+    networks: { default: { aliases: [three], ipv4_address: 172.16.89.203 } }
   three:
     <<: *dkron
     command: [agent, --server, --bootstrap-expect=3, --data-dir=/data, --node-name=three]
@@ -70,6 +70,12 @@ services:
     volumes: ["three-sidecar:/var/lib/dkron"]
     network_mode: service:three-network
     depends_on: { three-network: { condition: service_started, restart: true } }
+
+# Each server has a fixed address, because Dkron can lose its leader for good if two servers swap theirs. If this subnet
+# is in use on your machine, choose another.
+networks:
+  default:
+    ipam: { config: [{ subnet: 172.16.89.0/24 }] }
 
 volumes:
   one:
