@@ -30,20 +30,16 @@ struct EntryListTests {
   }
 
   @Test(
-    "In a flag, a host after a query is a separate entry unless the last option of the query takes a list or a secret",
+    "In a flag, an address after a query is a separate entry unless the last option of the query takes a list or a secret",
     arguments: [
       ("provider=dummy tag_key=a,10.0.0.1, c.example:1", ["provider=dummy tag_key=a", "10.0.0.1", "c.example:1"]),
-      ("provider=dummy tag_key=a,b.example:8946,c", ["provider=dummy tag_key=a", "b.example:8946", "c"]),
-      ("provider=dummy port=8946,node-1", ["provider=dummy port=8946", "node-1"]),
-      ("provider=dummy addr_type=private_v4,c.example", ["provider=dummy addr_type=private_v4", "c.example"]),
+      ("provider=dummy port=8946,10.0.0.1:1", ["provider=dummy port=8946", "10.0.0.1:1"]),
       ("provider=dummy tag_key=http://a:1/x,10.0.0.5", ["provider=dummy tag_key=http://a:1/x", "10.0.0.5"]),
       ("provider=dummy tag_key=a,[fd00::1]", ["provider=dummy tag_key=a", "[fd00::1]"]),
       ("provider=dummy,c.example", ["provider=dummy", "c.example"]),
       (#"provider=dummy tag_key="a=b",dkron-1, dkron-2"#, [#"provider=dummy tag_key="a=b""#, "dkron-1", "dkron-2"]),
       (#"provider=dummy tag_key="a",b"#, [#"provider=dummy tag_key="a""#, "b"]),
       ("provider=dummy tag_key=a,", ["provider=dummy tag_key=a", ""]),
-      // `b` is probably a part of the unquoted value, because no obvious host such as 10.0.0.1 is next to it.
-      ("provider=dummy tag_key=a,b", ["provider=dummy tag_key=a,b"]),
       ("provider=dummy label_selector='a=b,c',d=e", ["provider=dummy label_selector='a=b,c',d=e"]),
       ("provider=dummy zones=a,10.0.0.1", ["provider=dummy zones=a,10.0.0.1"]),
       ("provider=dummy secret_access_key=a,b.c", ["provider=dummy secret_access_key=a,b.c"]),
@@ -57,7 +53,7 @@ struct EntryListTests {
     "In a flag, text after a comma that may continue the last value is refused, with both spellings",
     arguments: [
       ("us-central1-a", "us-central1-b"), ("a.example", "b.example"), ("a", "b,10.0.0.1"), ("10.0.0.1", "10.0.0.2"),
-      ("a:1", "b:2"), ("web", "db:5432"),
+      ("a:1", "b:2"), ("web", "db:5432"), ("server", "seed1"), ("a", "b"), ("a", "b.example:8946"),
     ])
   func ambiguousComma(value: String, rest: String) throws {
     func parse(_ text: String) throws -> [String] { try EntryList.parse(text, using: .test, splitsTrailingHosts: true) }

@@ -5,10 +5,10 @@ import JoinPrimitives
 enum EntryList {
   /// Returns the entries of a JSON array, or of a string with one entry per line or with commas between entries.
   ///
-  /// A comma inside a query or template does not end the entry. With `splitsTrailingHosts`, hosts after a query are
-  /// separate entries, as in Dkron's flags and variables: `provider=aws region=eu-west-1,10.0.0.5` is two entries. If
-  /// the last value of the query is a list or a secret, which may contain commas, the hosts belong to it. Throws if
-  /// the text after the comma can be either.
+  /// A comma inside a query or template does not end the entry. With `splitsTrailingHosts`, IP addresses after a query
+  /// are separate entries, as in Dkron's flags and variables: `provider=aws region=eu-west-1,10.0.0.5` is two entries.
+  /// A name there may also continue the last value, and is an error. If that value is a list or a secret, which may
+  /// contain commas, the hosts belong to it.
   ///
   /// Empty entries are kept, so that the caller can warn about them. Errors show only values that are not secret
   /// according to `registry`.
@@ -57,10 +57,7 @@ enum EntryList {
     let words = group.dropFirst().map(EntrySyntax.trimmed)
     let possibleHosts = Array(words.reversed().prefix { $0.isEmpty || isHost($0) }.reversed())
     let query = group.dropLast(possibleHosts.count).joined(separator: ",")
-    // After an unquoted value, plain words such as `b` in `tag_value=a,b` are a part of the value, with a warning.
-    let isQuoted = query.hasSuffix("\"") || query.hasSuffix("'")
-    let resemblesHosts = possibleHosts.contains { host in host.isEmpty || host.contains { ".:-".contains($0) } }
-    guard isQuoted || resemblesHosts, let entry = try? JoinEntry.parse(query), let name = entry["provider"],
+    guard !possibleHosts.isEmpty, let entry = try? JoinEntry.parse(query), let name = entry["provider"],
       let last = entry.pairs.last
     else { return [] }
     if last.key == "provider" { return possibleHosts }
@@ -69,21 +66,19 @@ enum EntryList {
     guard let option = registry.provider(named: name)?.declaration.option(for: last.key), !option.isList,
       !option.isSecret
     else { return [] }
+    let isQuoted = query.hasSuffix("\"") || query.hasSuffix("'")
     guard !isQuoted, let first = possibleHosts.first(where: { !$0.isEmpty }) else { return possibleHosts }
     let rest = possibleHosts.filter { !$0.isEmpty }.joined(separator: ",")
     let mayBeOneValue = option.accepts("\(last.value),\(rest)")
-    // A second valid value, as in `region=eu-west-1,eu-west-2`, may be meant as a list that the option does not take.
-    if !mayBeOneValue, !option.accepts(first) { return possibleHosts }
-    // Zones, regions and tags have hyphens, dots and colons, too. A tag such as `db:5432` only resembles a host.
-    let isClearlyHost = hasAddressOrPort(first) && (first.contains(".") || first.count { $0 == ":" } > 1)
-    if isClearlyHost, !hasAddressOrPort(last.value) { return possibleHosts }
+    // An address can only continue a value that is an address too, as in `tag_value=10.0.0.1,10.0.0.2`.
+    let mayContinueValue = isAddress(last.value) && (mayBeOneValue || option.accepts(first))
+    if isAddress(first), !mayContinueValue { return possibleHosts }
     throw commaError(
       after: last, before: rest, mayBeOneValue: mayBeOneValue, mask: EntryMask(registry, pairs: entry.pairs))
   }
 
-  private static func hasAddressOrPort(_ text: String) -> Bool {
-    (try? HostPort(parsing: text)).map { $0.port != nil } == true
-      || IPAddress(text.trimming { "[]".contains($0) }) != nil
+  private static func isAddress(_ text: String) -> Bool {
+    if case .address? = (try? HostPort(parsing: text))?.host { true } else { false }
   }
 
   private static func isHost(_ text: String) -> Bool { (try? HostPort(parsing: text)) != nil }
