@@ -90,7 +90,8 @@ extension StatusListeners {
     recordStart(.httpServer)
   }
 
-  /// Serves HTTP. If `http-addr` is a template, the server moves when the result of the template changes.
+  /// Serves HTTP. The server moves when the result of a template in `http-addr` changes. Without a host there, it
+  /// moves to `::` once the machine has an IPv6 address.
   private func serveAtConfiguredAddress() async throws {
     guard let setting = configuration[Settings.httpAddress] else { return }
     let (address, isFallback) = try self.address(from: setting, on: NetworkInterface.all())
@@ -98,7 +99,9 @@ extension StatusListeners {
       logger.warning(
         "the template in http-addr matches no address of this machine; until it does, only this machine has access")
     }
-    guard setting.contains("{{") else { return try await serveHTTP(at: address) }
+    let isAnyV4 = if case .tcp("0.0.0.0", _) = address { true } else { false }
+    let awaitsV6 = (try? ListenAddress(parsing: setting))?.host == nil && isAnyV4
+    guard setting.contains("{{") || awaitsV6 else { return try await serveHTTP(at: address) }
     // An error at the first address ends the agent. After a move, the agent logs the error and tries again.
     var next = try await serveHTTP(at: address, untilChangeOf: setting)
     var loggedError: String?

@@ -16,7 +16,8 @@ package protocol MovableNode: Sendable {
 ///
 /// Until a member has accepted this node, each new seed can change the address before the seed is dialed. After that,
 /// the address changes only if this machine loses it, if a template in the settings matches for the first time, or if
-/// the host name in `advertise-addr` no longer has it.
+/// the host name in `advertise-addr` no longer has it. A node that listens on all addresses can be contacted at any of
+/// them, so it also changes an address that reaches none of its new seeds.
 package final class AddressMonitor: Sendable {
   private struct State {
     var addresses: NodeAddresses
@@ -76,7 +77,7 @@ package final class AddressMonitor: Sendable {
     wakeups.continuation.yield()
   }
 
-  /// Adds the seeds that an entry has found. Before this node knows a member, waits until its address has been checked.
+  /// Adds the seeds that an entry has found. If they may change the address, waits until it has been checked.
   @Sendable package func add(_ seeds: [Seed], from entry: String) async {
     let addresses = addresses
     if let error = seeds.lazy.compactMap({ addresses.loopbackError(for: $0.endpoint, from: entry) }).first {
@@ -85,11 +86,14 @@ package final class AddressMonitor: Sendable {
     guard let node else { return }
     let isFirstJoin = node.peerAddresses.isEmpty
     let (check, continuation) = AsyncStream.makeStream(of: Never.self)
-    state.withLock { state in
+    let needsCheck = state.withLock { state in
+      let former = state.seeds
       state.seeds.add(seeds.map(\.address), own: addresses.interfaceAddresses)
-      if isFirstJoin { state.waitingLookups.append(continuation) }
+      guard isFirstJoin || addresses.boundAddress.isUnspecified && state.seeds != former else { return false }
+      state.waitingLookups.append(continuation)
+      return true
     }
-    guard isFirstJoin else { return }
+    guard needsCheck else { return }
     if case .terminated = wakeups.continuation.yield() { finish(takeWaitingLookups()) }
     for await _ in check {}
   }
@@ -121,7 +125,8 @@ package final class AddressMonitor: Sendable {
         else { continue }
         let now = ContinuousClock.now
         missingSince = isMissing ? missingSince ?? now : nil
-        await check(node, isLost: missingSince.map { now - $0 >= Self.shortestLoss } ?? false)
+        let isLost = missingSince.map { now - $0 >= Self.shortestLoss } ?? false
+        await check(node, isLost: isLost, hasNewSeeds: !waitingLookups.isEmpty)
         // The first lookups may still lead to a private address.
         let (current, mayMove) = state.withLock { ($0.addresses, $0.seeds.hasUnresolvedEntries) }
         if reviewed?.hasSameEndpoints(as: current) == true || mayMove && now - start < Self.interval { continue }
@@ -151,13 +156,13 @@ package final class AddressMonitor: Sendable {
     for lookup in lookups { lookup.finish() }
   }
 
-  private func check(_ node: any MovableNode, isLost: Bool) async {
+  private func check(_ node: any MovableNode, isLost: Bool, hasNewSeeds: Bool) async {
     var (current, seeds, nameChange) = state.withLock { ($0.addresses, $0.seeds, $0.nameChange) }
     let renamed: AddressSettings? = nameChange?.old == current.settings ? nameChange?.new : nil
     let isForced: Bool = isLost || renamed != nil
     // A template without a match may match later, for example after a VPN has started.
     let isUnsettled = !current.emptyTemplates.isEmpty || state.withLock { $0.needsPublicAddress }
-    guard isForced || !node.isAccepted || isUnsettled else { return report(nil) }
+    guard isForced || !node.isAccepted || isUnsettled || hasNewSeeds else { return report(nil) }
     let lost = isLost ? current.localAddress.map { "this machine has lost the address \($0)" } : nil
     if isLost { seeds.add(node.peerAddresses) }
     guard let interfaces = try? await BlockingExecutor.run({ try NetworkInterface.list() }) else { return }
@@ -172,15 +177,16 @@ package final class AddressMonitor: Sendable {
       let new = try NodeAddresses(
         settings, interfaces: interfaces, seeds: seeds,
         isTaken: { [current] in $0 != current.boundAddress && SourceAddress.isInUse($0, port: $1) })
-      warnAboutNAT(new, seeds: seeds)
-      let isNeeded = isForced || !node.isAccepted || new.emptyTemplates.count < current.emptyTemplates.count
+      let selection = AddressSelection(interfaces: interfaces, seeds: seeds)
+      let missesSeeds = hasNewSeeds && !selection.reachesMembers(from: current.advertisedAddress)
+      let isNeeded =
+        isForced || !node.isAccepted || missesSeeds || new.emptyTemplates.count < current.emptyTemplates.count
       let problem = new.publicAddressProblem
       state.withLock { $0.needsPublicAddress = problem != nil }
       guard isNeeded, !new.hasSameEndpoints(as: current) else {
         return report(lost.map { Explanation($0, remedy: "waiting until it has the address again") } ?? problem)
       }
       // While a DHCP lease is missing, the only other address may be that of a Docker bridge.
-      let selection = AddressSelection(interfaces: interfaces, seeds: seeds)
       if let lost, let address = new.localAddress, !selection.reachesMembers(from: address) {
         return report(Explanation(lost, remedy: problem?.remedy ?? "waiting for an address that reaches other members"))
       }
@@ -211,20 +217,6 @@ package final class AddressMonitor: Sendable {
     let previous = state.withLock { exchange(&$0.fault, with: fault) }
     guard let fault, fault != previous else { return }
     logger.warning("\(fault)")
-  }
-
-  private func warnAboutNAT(_ addresses: NodeAddresses, seeds: KnownSeeds) {
-    let address = addresses.advertisedAddress
-    guard addresses.isAutomatic, address.isPrivate,
-      let seed = seeds.addresses.first(where: { seed in
-        !seed.isPrivate && !seed.isLoopback && !seed.isLinkLocal && SourceAddress.find(for: seed) == address
-      })
-    else { return }
-    warnOnce(
-      """
-      this node advertises the private address \(address), but the seed \(seed) is public; if the seed cannot reach \
-      this address, set advertise-addr to the public address of this machine
-      """)
   }
 
   private func warnOnce(_ message: String) {
