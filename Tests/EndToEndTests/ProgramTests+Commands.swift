@@ -7,7 +7,7 @@ extension ProgramTests {
   struct Commands {
     static let names = [
       "agent", "discover", "template", "validate", "providers", "members", "join-status", "health", "join", "keygen",
-      "completion", "force-leave", "reload", "version",
+      "completion", "force-leave", "ok-to-stop", "reload", "version",
     ]
 
     @Test("Each command has a help page", arguments: names)

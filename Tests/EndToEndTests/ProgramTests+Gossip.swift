@@ -58,6 +58,9 @@ extension ProgramTests {
             try await agent.waitForLine(containing: "member left name=serf address=\(serf.seed.endpoint)")
             let members = try await program.ask("members")
             #expect(members.output.contains("left"))
+            let several = try await program.ask("force-leave", "--prune", "nobody", "serf", "me")
+            #expect(several.status == .code(69) && several.output == "serf is removed.\n")
+            #expect(several.errors.contains("'nobody'") && several.errors.contains("'me' is this node"))
             try await agent.stop()
           }
         }

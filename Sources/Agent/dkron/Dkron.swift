@@ -13,7 +13,8 @@ struct Dkron: AsyncParsableCommand {
     version: VersionCommand.text(commit: VersionCommand.commit),
     subcommands: [
       AgentCommand.self, DoctorCommand.self, Discover.self, Template.self, Validate.self, Providers.self, Members.self,
-      JoinStatusCommand.self, Monitor.self, Health.self, Reload.self, Join.self, Leave.self, ForceLeave.self, Keys.self,
+      JoinStatusCommand.self, Monitor.self, Health.self, Reload.self, Join.self, Leave.self, ForceLeave.self,
+      OkToStop.self, Keys.self,
       Keygen.self, Completion.self, VersionCommand.self,
     ]
   )

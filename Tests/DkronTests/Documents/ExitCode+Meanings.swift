@@ -9,6 +9,7 @@ extension ExitCode {
       [
         "`agent`: the last allowed attempt to join has failed; `join-status`: not ready yet; `join`: joined no member",
         "`doctor`: there is a problem, which may be in the configuration",
+        "`ok-to-stop`: Dkron may not be stopped yet",
       ]
     case .gaveUp: ["`join-status`: the agent has given up joining"]
     case .usage: ["unknown flag or subcommand"]
@@ -18,12 +19,13 @@ extension ExitCode {
         "`agent`: the configured `http-addr` cannot be used",
         "`discover`: a lookup failed or is incomplete; with `--allow-partial`, only if nothing was found",
         "`discover --probe`: no address answers",
-        "`force-leave`: the member is unknown or still alive, or a sidecar cannot remove it",
+        "`force-leave`: a member is unknown or still alive, or a sidecar cannot remove it",
         "`force-leave --prune`: a sidecar does not prune a Dkron server, which would keep its vote",
         "`join`: a lookup failed and nothing was found",
         "`keys`: a member has not carried out the change",
         "`leave`: the leave timed out",
         "`members --watch`: the agent has stopped",
+        "`ok-to-stop`: the votes cannot be read",
       ]
     case .software: ["a bug in `dkron`; please report it"]
     case .temporary:

@@ -7,31 +7,40 @@ import LocalSystem
 
 struct ForceLeave: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "force-leave", abstract: "Mark a failed member as left.",
-    discussion: "Otherwise, the other members try to reach it for 24 hours (serf-reconnect-timeout).")
+    commandName: "force-leave", abstract: "Mark failed members as left.",
+    discussion: "Otherwise, the other members try to reach them for 24 hours (serf-reconnect-timeout).")
 
   @OptionGroup var local: LocalAgentOptions
-  @Flag(help: "Also remove the member from the list.") var prune = false
+  @Flag(help: "Also remove the members from the list.") var prune = false
   @Argument(
-    help: "The name of the member.", completion: .custom { arguments, _, _ in await completions(for: arguments) })
-  var name: String
+    help: "The names of the members.", completion: .custom { arguments, _, _ in await completions(for: arguments) })
+  var names: [String]
 
+  /// Tries all names, even if one is refused.
   func run() async throws {
-    if name.isEmpty {
+    if names.contains("") {
       throw CommandFailure(.configuration, "the name is empty; '\(ProgramName.current) members' lists all names")
     }
-    let path = "/v1/force-leave/\(PercentEncoding.encode(name))\(prune ? "?prune=true" : "")"
     let agent = try await local.agentToChange()
-    let shown = UntrustedText.excerpt(name, limit: 500)
     // If this fails, the next request reports why.
     let members: [Member] = await agent.memberList() ?? []
     let status = await agent.status()
-    let response = try await agent.post(path)
-    guard response.status == 204 else {
-      throw CommandFailure(.unavailable, "cannot mark \(shown) as left: \(response.errorMessage)")
+    var failures: [String] = []
+    for name in names {
+      let shown = UntrustedText.excerpt(name, limit: 500)
+      let response = try await agent.post(
+        "/v1/force-leave/\(PercentEncoding.encode(name))\(prune ? "?prune=true" : "")")
+      if response.status == 204 {
+        report(shown, members.first { $0.name == name }, among: members, status: status)
+      } else {
+        failures.append("cannot mark \(shown) as left: \(response.errorMessage)")
+      }
     }
+    guard failures.isEmpty else { throw CommandFailure(.unavailable, problems: failures) }
+  }
+
+  private func report(_ shown: String, _ member: Member?, among members: [Member], status: JoinStatus?) {
     StandardOutput.write(prune ? "\(shown) is removed.\n" : "\(shown) is marked as left.\n")
-    let member = members.first { $0.name == name }
     if let status, Self.keepsVote(member, in: status) {
       StandardError.write(
         "warning: this node finds no leader, and only a leader removes votes; so if \(shown) has one, it stays\n")

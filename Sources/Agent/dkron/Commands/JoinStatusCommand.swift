@@ -13,8 +13,8 @@ struct JoinStatusCommand: AsyncParsableCommand {
     commandName: "join-status",
     abstract: "Show whether the agent has joined the cluster, the result of each entry, and current problems.",
     discussion: """
-      Exit code 0: joined, alone as the first node of a cluster, or without entries; 1: not joined yet, or without \
-      its address; 2: gave up; 69: no agent answers. Other problems do not change it.
+      Exit code 0: joined, alone as the first node of a cluster, or without entries; 1: not joined yet, or the \
+      cluster does not reach this node; 2: gave up; 69: no agent answers. Other problems do not change it.
       """)
 
   @OptionGroup var local: LocalAgentOptions
@@ -28,7 +28,7 @@ struct JoinStatusCommand: AsyncParsableCommand {
 
   func run() async throws {
     let answer: Answer =
-      if let limit = try parseWait() { try await waitUntilReady(within: limit) } else {
+      if let limit = try wait.map(Duration.init(waitOption:)) { try await waitUntilReady(within: limit) } else {
         try await ask(local.agentToRead())
       }
     StandardOutput.write(answer.text)
@@ -68,13 +68,5 @@ struct JoinStatusCommand: AsyncParsableCommand {
       }
       try await clock.sleep(until: min(clock.now + Self.pollInterval, deadline))
     }
-  }
-
-  private func parseWait() throws -> Duration? {
-    guard let wait else { return nil }
-    guard let limit = GoDuration.parse(wait), limit >= .zero else {
-      throw CommandFailure("--wait", value: wait, "is not a duration; write it like 30s or 1m30s")
-    }
-    return limit
   }
 }

@@ -183,7 +183,7 @@ package struct Leadership: Sendable, Equatable {
   }
 
   /// Returns the sorted names of the voters that a server has listed; nil if it has not answered or its list is empty.
-  func voterNames(listedBy server: String) -> [String]? {
+  package func voterNames(listedBy server: String) -> [String]? {
     guard let list = try? answers[server]?.get(), !list.isEmpty else { return nil }
     return list.map(\.name).sorted()
   }
