@@ -66,17 +66,6 @@ struct ProblemTests {
     #expect(test.node.findings() == [])
   }
 
-  @Test("With a single member, the advertised address is blamed only if it looks wrong", arguments: [false, true])
-  func singleMember(isAddressDoubtful: Bool) throws {
-    var test = TestNode()
-    test.addMembers(2)
-    _ = test.node.prober.noteStreamOnly("n2", among: test.node.peers)
-    test.node.lastStreamOnlyProbe = test.now
-    let finding = try #require(test.node.findings(isAddressDoubtful: isAddressDoubtful).first)
-    #expect(finding.summary.contains("advertised address") == isAddressDoubtful)
-    #expect(finding.details.map(\.subject).contains("n2"))
-  }
-
   @Test(
     "A claim of a name is a problem once it has lasted, until one node is gone",
     arguments: ["dies", "renamed", "silent"])

@@ -10,11 +10,13 @@ struct GossipDriverTests {
 
   /// Creates a node on any free port of the loopback interface.
   private func makeNode(
-    _ name: String, joining entries: [String] = [], bindAddress: String = "127.0.0.1:0"
+    _ name: String, joining entries: [String] = [], bindAddress: String = "127.0.0.1:0", advertiseAddress: String? = nil
   ) async throws -> (node: ClusterNode, driver: GossipDriver) {
     let key = Secret("MDEyMzQ1Njc4OWFiY2RlZg==")
     let driver = try await GossipDriver(
-      configuration: .init(name: name, bindAddress: bindAddress, encryptionKey: key, clusterLabel: "blue"),
+      configuration: .init(
+        name: name, bindAddress: bindAddress, advertiseAddress: advertiseAddress, encryptionKey: key,
+        clusterLabel: "blue"),
       logger: log.logger)
     return (try await ClusterNode(joining: entries, driver: driver, discovery: Discovery(logger: log.logger)), driver)
   }
@@ -57,6 +59,20 @@ struct GossipDriverTests {
       try await withDeadline(for: "the end of the node") { try await node.run() }
     }
     #expect(error?.description.contains("\(ownAddress):7002") == true)
+  }
+
+  @Test("A node that has joined is ready only if members reach its advertised address", arguments: [true, false])
+  func readiness(isAddressRight: Bool) async throws {
+    let first = try await makeNode("first").node
+    async let firstRun: Void = first.run()
+    let advertised = isAddressRight ? nil : "\(ownAddress):1"
+    let second = try await makeNode("second", joining: [endpoint(of: first)], advertiseAddress: advertised).node
+    async let secondRun: Void = second.run()
+    try await eventually("the join") { second.status.phase == .joined && second.isReady == isAddressRight }
+    #expect(first.isReady)
+    await second.leave()
+    await first.leave()
+    _ = try await (firstRun, secondRun)
   }
 
   @Test("A node whose port is in use throws, and names the port")

@@ -59,6 +59,20 @@ struct LocalAddressesTests {
     #expect(addresses.contains(address, port: port) == example.isLocal)
   }
 
+  @Test(
+    "A seed that refuses stands for this node at its own address, or by the name of this machine",
+    arguments: [
+      ("10.0.0.1", 8946, nil, true), ("127.0.0.1", 8946, "localhost", true), ("127.0.1.1", 8946, "Web", true),
+      ("127.0.1.1", 8946, "web.example", true), ("127.0.0.1", 8946, nil, false), ("127.0.1.1", 8946, "web2", false),
+      ("192.168.1.5", 8946, nil, false), ("127.0.0.1", 8947, "localhost", false), ("10.0.0.2", 8946, "web", false),
+    ] as [(String, UInt16, String?, Bool)])
+  func refusingSeed(address: String, port: UInt16, name: String?, isMeant: Bool) throws {
+    let interfaces = ["10.0.0.1", "192.168.1.5"].compactMap { IPAddress($0) }
+    let addresses = LocalAddresses(bound: try HostPort(parsing: "10.0.0.1:8946"), interfaces: interfaces)
+    let seed = Seed(try #require(IPAddress(address)), port: port, name: name)
+    #expect(addresses.isMeant(by: seed, hostName: "web.internal") == isMeant)
+  }
+
   @Test("Without a socket, an address of the machine is not this node")
   func unbound() {
     #expect(!LocalAddresses(interfaces: [.loopbackV4]).contains(.loopbackV4, port: 8946))

@@ -38,7 +38,7 @@ enum PeerList {
       node.members.map { "\($0.name) \($0.endpoint) \($0.status)\n" }.joined()
     }
     router.get("/ready") { _, _ -> HTTPResponse.Status in
-      [.joined, .alone].contains(node.status.phase) || node.status.entries.isEmpty ? .ok : .serviceUnavailable
+      node.isReady ? .ok : .serviceUnavailable
     }
 
     // The application runs the node. After SIGTERM or SIGINT, it stops serving, and then the node leaves the cluster.

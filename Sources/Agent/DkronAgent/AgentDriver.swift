@@ -67,30 +67,9 @@ extension GossipDriver: AgentDriver {
   func isEncrypted() async -> Bool? { node.hasKey }
 
   func findings() async -> [Finding] {
-    let addresses = monitor.addresses
-    let isForeign = !addresses.advertisedAddress.isOnMachine(with: addresses.interfaceAddresses)
-    let doubt: String? =
-      if addresses.advertisedAddress.isLoopback {
-        ", and only this machine can"
-      } else if isForeign {
-        ", and this machine does not have it"
-      } else if !addresses.boundAddress.isUnspecified, addresses.boundAddress != addresses.advertisedAddress {
-        ", and this node does not listen there"
-      } else { nil }
-    let faults = await node.findings(isAddressDoubtful: doubt != nil)
-    return faults.map { advised($0, about: addresses, doubt: doubt, isForeign: isForeign) }
-      + (isForeign ? [.foreignAddress(addresses.advertisedAddress)] : [])
-  }
-
-  /// Adds what the node cannot know about an unproven address: why it looks wrong, and the settings that it came from.
-  private func advised(_ finding: Finding, about addresses: NodeAddresses, doubt: String?, isForeign: Bool) -> Finding {
-    let unproven = Finding.Detail.unprovenAddress(addresses.advertised, of: "this node")
-    let advice = Finding.Detail(
-      unproven.subject, cause: unproven.cause + (doubt ?? ""), remedy: "check \(monitor.advertisedSource)")
-    var finding = finding
-    if isForeign, finding.details.contains(unproven) { finding.explains = [.foreignAddress] }
-    finding.details = finding.details.map { $0 == unproven ? advice : $0 }
-    return finding
+    let address = monitor.addresses.advertisedAddress
+    let isForeign = !address.isOnMachine(with: monitor.addresses.interfaceAddresses)
+    return await node.findings() + (isForeign ? [.foreignAddress(address)] : [])
   }
 }
 

@@ -45,6 +45,9 @@ public struct DriverCapabilities: Sendable {
   /// unrelated node has taken the address of a former member.
   package var checksSeeds: Bool = false
 
+  /// Returns whether this node knows other live members, but they do not reach it at its advertised address.
+  package var isUnreachable: @Sendable () -> Bool = { false }
+
   /// Returns how many times a sidecar has seen its program start. The program is the service that the sidecar runs
   /// beside, such as Dkron. If this property is nil, the retry loop assumes a single start.
   package var programStarts: (@Sendable () async -> Int)?

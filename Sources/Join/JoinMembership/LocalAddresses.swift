@@ -33,11 +33,12 @@ public struct LocalAddresses: Sendable, Equatable {
     return address.isOnMachine(with: interfaces)
   }
 
-  /// Returns whether `port` is the port that this node listens on, and `address` is any address of this machine.
-  ///
-  /// If such a seed refuses connections, it stands for this node, which listens on another address. For example,
-  /// Debian's hosts file maps the machine's own name to 127.0.1.1. If the seed accepts connections, it is another node.
-  package func isOwnPort(_ address: IPAddress, port: UInt16) -> Bool {
-    bound?.port == port && address.isOnMachine(with: interfaces)
+  /// Returns whether a seed that refuses connections stands for this node: it has one of the node's own addresses, or
+  /// the node's port at `localhost` or the machine's host name. Debian maps that name to 127.0.1.1.
+  package func isMeant(by seed: Seed, hostName: String) -> Bool {
+    let firstLabel = { (name: String) in name.prefix { $0 != "." }.lowercased() }
+    let hasOwnName = seed.name.map { ["localhost", firstLabel(hostName)].contains(firstLabel($0)) } ?? false
+    return contains(seed.address, port: seed.port ?? 0)
+      || hasOwnName && bound?.port == seed.port && seed.address.isOnMachine(with: interfaces)
   }
 }

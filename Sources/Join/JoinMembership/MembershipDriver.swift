@@ -88,7 +88,7 @@ extension MembershipDriver {
 /// No future release will add a case, so a `switch` needs no `default`.
 public enum MembershipEvent: Sendable, Equatable {
   /// Some members have joined, left or changed. The array holds their new state. It is empty if members were only
-  /// removed from the list, or if the only change is that ``MembershipDriver/isAccepted`` has become true.
+  /// removed from the list, or if only this node's own standing has changed, such as ``MembershipDriver/isAccepted``.
   case changed([Member])
   /// The layer can be used, for example because its socket is bound.
   ///

@@ -25,7 +25,7 @@ public final class ClusterNode: Service {
 
   /// The membership layer.
   package let driver: any MembershipDriver
-  private let capabilities: DriverCapabilities
+  package let capabilities: DriverCapabilities
   private let discovery: Discovery
   private let localNode: @Sendable () async -> LocalNode
   private let loop: RetryJoinRunner<ContinuousClock>
@@ -75,8 +75,11 @@ public final class ClusterNode: Service {
     leaveTimeout = configuration.leaveTimeout
     localNode = { [capabilities] in
       let member: Member? = await driver.localMember
-      return capabilities.localAddresses.map { LocalNode(member, at: $0(), configuration) }
+      var local =
+        capabilities.localAddresses.map { LocalNode(member, at: $0(), configuration) }
         ?? LocalNode(member, joinPort: joinPort?() ?? configuration.joinPort, interfaces: interfaces)
+      local.hostName = discovery.session.environment.hostName
+      return local
     }
     let jitterSeed = UInt64.random(in: .min ... .max)
     // An observer asks the driver when it needs the members. In a large cluster, each list takes a noticeable time.
@@ -96,8 +99,16 @@ public final class ClusterNode: Service {
   /// A slow reader skips to the latest list. The stream ends when ``run()`` ends. Each task needs its own stream.
   public var memberUpdates: AsyncStream<[Member]> { memberList.updates() }
 
-  /// The progress of joining, for example for a readiness check.
+  /// The progress of joining.
   public var status: RetryJoinStatus { loop.status }
+
+  /// Whether this node has joined, is the first node, or has no entries. Use it for a readiness check.
+  ///
+  /// A `GossipDriver` that has joined must also receive the pings of other members at its advertised address.
+  public var isReady: Bool {
+    let status = status
+    return status.entries.isEmpty || status.phase == .alone || status.phase == .joined && !capabilities.isUnreachable()
+  }
 
   /// Runs the driver, and keeps this node in the cluster. Call it once.
   ///

@@ -11,6 +11,7 @@ package struct LocalNode: Sendable, Equatable {
   var usualPort: UInt16?
   /// The addresses of this node.
   package var addresses: LocalAddresses
+  package var hostName: String = ""
 
   /// Creates a description of this node.
   package init(joinPort: UInt16? = nil, usualPort: UInt16? = nil, addresses: LocalAddresses = LocalAddresses()) {

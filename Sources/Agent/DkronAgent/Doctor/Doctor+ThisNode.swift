@@ -12,14 +12,15 @@ extension Doctor {
   struct LocalNode {
     /// The addresses of this machine.
     let interfaces: [IPAddress]
+    let hostName: String
     /// The agent's node name and addresses; nil unless the agent itself is a cluster member (a sidecar is not).
     var own: (name: String, addresses: NodeAddresses)?
 
-    /// Returns whether a connection to `endpoint` would reach this agent while it is running.
-    func isAt(_ endpoint: HostPort) -> Bool {
-      guard let addresses = own?.addresses, case .address(let address) = endpoint.host else { return false }
-      return endpoint == addresses.advertised
-        || endpoint.port == addresses.boundPort && address.isOnMachine(with: interfaces)
+    /// Returns whether a seed stands for this agent, which need not be running.
+    func isMeant(by seed: Seed) -> Bool {
+      guard let addresses = own?.addresses else { return false }
+      return LocalAddresses(bound: addresses.bound, advertised: addresses.advertised, interfaces: interfaces)
+        .isMeant(by: seed, hostName: hostName)
     }
   }
 
@@ -75,7 +76,8 @@ extension Doctor {
     results: [Examination.SeedResult]
   ) async -> LocalNode {
     let interfaces: [NetworkInterface] = await BlockingExecutor.run { NetworkInterface.all() }
-    var local = LocalNode(interfaces: interfaces.flatMap(\.assignedAddresses).map(\.ip))
+    var local = LocalNode(
+      interfaces: interfaces.flatMap(\.assignedAddresses).map(\.ip), hostName: environment.variables.hostName)
     let remote: Seed? = seeds.first { !$0.address.isOnMachine(with: local.interfaces) }
     if let (member, product) = examiner.programNode {
       report.node = DoctorReport.Node(name: member.name, address: "\(member.endpoint)", product: product.label)
@@ -213,7 +215,7 @@ extension Doctor {
   mutating func checkName(of local: LocalNode, in clusters: [ClusterView]) {
     guard let name = local.own?.name,
       let other = clusters.compactMap({ $0.live[name] }).first(where: {
-        !local.isAt($0.endpoint) && $0.endpoint != agentEndpoint
+        !local.isMeant(by: Seed($0.address, port: $0.port)) && $0.endpoint != agentEndpoint
       })
     else { return }
     var finding = Finding(

@@ -122,9 +122,8 @@ struct Doctor {
     }
     // A refused connection to this node is normally not a problem, since the node may not be running yet. But if this
     // node is the only seed given on the command line, the user wants to know whether it answers.
-    report.add(examination, listed: Set(listed), missed: missed) {
-      (arguments.isEmpty || seeds.count > 1) && local.isAt($0)
-    }
+    let own = Set(arguments.isEmpty || seeds.count > 1 ? seeds.filter(local.isMeant).map(\.endpoint) : [])
+    report.add(examination, listed: Set(listed), missed: missed, isThisNode: own.contains)
     blameProgram(for: examination, failing: examiner.error, on: local, port: joinPort)
     progress("checking the members")
     try await checkCluster(
@@ -180,7 +179,7 @@ struct Doctor {
   private mutating func checkPorts(of seeds: [Seed], from local: LocalNode, _ configuration: AgentConfiguration) async {
     let dialer = SeedDialer(connectTimeout: configuration[Settings.profile].gossip.connectTimeout, limit: dialLimit)
     var results: [Seed: SeedOutcome.Result] = [:]
-    for await outcome in dialer.probe(seeds.filter { !local.isAt($0.endpoint) }) {
+    for await outcome in dialer.probe(seeds.filter { !local.isMeant(by: $0) }) {
       results[outcome.seed] = outcome.result
     }
     report.note(
@@ -188,7 +187,7 @@ struct Doctor {
       "membership stub is only for tests: it counts each open TCP port as a member, and forms no cluster")
     // This node is not dialed, and counts as one that does not run yet.
     let outcomes = seeds.map { SeedOutcome(seed: $0, result: results[$0] ?? .refused) }
-    report.add(Examination(outcomes), listed: [], isThisNode: local.isAt)
+    report.add(Examination(outcomes), listed: [], isThisNode: seeds.filter(local.isMeant).map(\.endpoint).contains)
   }
 
   /// Looks up all entries concurrently. Returns a report for each entry, and up to `seedLimit` seeds sorted by address.

@@ -12,12 +12,14 @@ extension JoinStatus {
     // The hint for a node that is alone says that this is normal for the first node of a cluster. Leave the hint out if
     // a problem explains why the node is alone.
     let isWronglyAlone = loop?.phase == .alone && !diagnosis.findings.contains { $0.kind == .alone }
+    // A node that is alone or has no entries is the first one, and must be ready before the others start.
+    let unreachable = phase == .joined && loop?.entries.isEmpty == false ? seen.unreachable : nil
     self.init(
       node: node, membership: membership, phase: phase, attempt: loop?.attempt ?? 0,
       gaveUp: loop.map { $0.phase != .alone && ($0.hasGivenUp || $0.phase == .exhausted) } ?? false,
       peers: loop?.liveMembers ?? 0, entries: loop?.entries.map { Entry($0, shortResult: causes.describe($0)) } ?? [],
       seeds: loop?.seeds ?? "", hint: isWronglyAlone && diagnosis.severity == .problem ? nil : loop?.hint,
-      membershipError: seen.membershipError, addressError: seen.addressError?.description,
+      membershipError: seen.membershipError, addressError: seen.addressError?.description ?? unreachable?.message,
       attempts: loop?.attempts.map(Attempt.init) ?? [], problems: Problem.all(in: diagnosis),
       votes: seen.leaderships.map(VoteStatus.init), diagnosis: diagnosis)
   }

@@ -17,6 +17,8 @@ struct Observations: Sendable {
   var membershipError: String?
   /// Why other members cannot reach this node.
   var addressError: Explanation?
+  /// The finding that this node knows other members, but that they do not reach it.
+  var unreachable: Finding?
   /// Why the agent runs without its HTTP server.
   var httpError: Explanation?
   /// Why a sidecar can no longer use Dkron's configuration file.
@@ -48,7 +50,7 @@ struct Observations: Sendable {
   }
 
   var findings: [Finding] {
-    let others = ownFindings + tested + serverFindings + [failureFinding].compactMap(\.self)
+    let others = ownFindings + tested + serverFindings + [unreachable, failureFinding].compactMap(\.self)
     let ofLoop =
       loop?.findings(beside: others) ?? [Finding(.address, "this node has no address yet", severity: .pending)]
     return (others + ofLoop).map { configuration?.explaining($0) ?? $0 }

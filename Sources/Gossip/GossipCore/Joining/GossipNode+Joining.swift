@@ -180,6 +180,9 @@ extension GossipNode {
     // Every member passes each intent on, so the seeds of one attempt share one.
     if !isAnnouncingJoin { announceJoin() }
     scheduleCatchUp(after: configuration.timing.probeInterval)
+    if !isReached, witness == nil, let name = join.seedName(in: peers) {
+      witness = Witness(name: name, incarnation: peers.local.incarnation, lastRead: now)
+    }
     joins[id]?.isAwaitingAcceptance = true
     awaitAcceptance(of: id)
     checkAcceptance(of: id, in: state)
@@ -252,7 +255,10 @@ extension GossipNode {
     // Until this node has left its old address, members may have accepted it only there.
     guard departure.isRunning else { return }
     let isSender: (Peer) -> Bool = { $0.name == name || $0.address.hasSameEndpoint(as: sender) }
-    if !isAccepted, peers.others.contains(where: { !$0.state.isDeadOrLeft && isSender($0) }) { acceptance.confirm() }
+    if !isAccepted, peers.others.contains(where: { !$0.state.isDeadOrLeft && isSender($0) }) {
+      acceptance.confirm()
+      if joins.isEmpty { requestPing() }
+    }
     let confirmed = joins.values.filter { join in
       join.isAwaitingAcceptance
         && (join.memberNames.contains(name) || join.memberAddresses.contains { $0.hasSameEndpoint(as: sender) })
@@ -263,6 +269,7 @@ extension GossipNode {
   private mutating func confirmJoin(_ id: JoinID) {
     guard let join = joins[id], join.isAwaitingAcceptance else { return }
     acceptance.confirm()
+    requestPing()
     logLimiter.noteJoin()
     if lastNameConflict?.name == configuration.name { lastNameConflict = nil }
     finishJoin(id, .joined(name: join.seedName(in: peers)))

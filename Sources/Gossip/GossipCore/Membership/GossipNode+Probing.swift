@@ -5,6 +5,7 @@ extension GossipNode {
     if let probe = prober.probe, probe.endsAt <= now { endProbe() }
     let timing = configuration.timing
     timers.schedule(.probe, at: now + timing.probeInterval)
+    requestPing()
     guard prober.probe == nil, departure.phase != .awaitingPropagation else { return }
     let now = now
     let isExpired = { (peer: Peer) in peer.state.isDeadOrLeft && now - peer.since > timing.gossipToTheDeadTime }
@@ -78,10 +79,9 @@ extension GossipNode {
 extension GossipNode {
   mutating func handlePing(_ ping: Ping, from sender: PeerAddress, isAnswered: Bool) {
     guard ping.isFor(configuration.name) else { return }
-    let isFromMember = peers.isAliveOrSuspect(ping.sourceName)
-    if isFromMember { lastMemberPing = now }
+    notePing(ping, from: sender)
     // A second ack carries the broadcasts, from which a new member learns that it was accepted.
-    if !isAnswered || !broadcasts.isEmpty && isFromMember {
+    if !isAnswered || !broadcasts.isEmpty && peers.isAliveOrSuspect(ping.sourceName) {
       let ack = Ack(sequence: ping.sequence, payload: coordinatePayload)
       send([.ack(ack)], to: ping.source ?? sender, named: ping.sourceName)
     }

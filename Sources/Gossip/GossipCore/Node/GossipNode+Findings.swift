@@ -15,21 +15,12 @@ struct NameConflict: Sendable {
 }
 
 extension GossipNode {
-  /// Returns what is wrong with this node and its connections.
-  ///
-  /// - Parameter isAddressDoubtful: whether the advertised address looks wrong on this machine.
-  package func findings(isAddressDoubtful: Bool = false) -> [Finding] {
-    [networkFault(isAddressDoubtful: isAddressDoubtful), nameFault].compactMap(\.self)
-  }
+  /// Returns what is wrong with this node and its connections, apart from what `isReachable` says.
+  package func findings() -> [Finding] { [isReachable ? networkFault : nil, nameFault].compactMap(\.self) }
 
-  /// Whether a member has pinged this node at its advertised address within the last 10 probe intervals. A reachable
-  /// node receives about one ping per interval.
-  var isReached: Bool { lastMemberPing.map { now - $0 < configuration.timing.probeInterval * 10 } ?? false }
-
-  private func networkFault(isAddressDoubtful: Bool) -> Finding? {
-    let address = configuration.address.endpoint
+  private var networkFault: Finding? {
     if recentSuspicions.areFrequent(at: now.offset) {
-      return .unreachable("this node", at: address, hasWorked: lastMemberPing != nil)
+      return .unreachable("this node", at: configuration.address.endpoint, hasWorked: true)
     }
     // After brief packet loss, a few members stay marked as reachable only over TCP until they are probed again. In a
     // large cluster, that takes minutes. So report blocked UDP only if a recent probe needed TCP, and at least a
@@ -37,9 +28,7 @@ extension GossipNode {
     let (interval, others): (Duration, Int) = (configuration.timing.probeInterval, roster.liveCount - 1)
     let names: [String] = prober.streamOnlyMembers.filter(peers.isAliveOrSuspect)
     guard let last = lastStreamOnlyProbe, now - last < interval * 15, names.count >= others / 4 else { return nil }
-    let unproven: Finding.Detail? = lastMemberPing == nil ? .unprovenAddress(address, of: "this node") : nil
-    return .udpBlocked(
-      to: names, of: others, unproven: unproven, isAddressDoubtful: isAddressDoubtful, delay: interval * 20)
+    return .udpBlocked(to: names, of: others, unproven: nil, delay: interval * 20)
   }
 
   private var nameFault: Finding? {

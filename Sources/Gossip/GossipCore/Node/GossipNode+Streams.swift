@@ -63,7 +63,7 @@ extension GossipNode {
     case .joinNameCheck: .ping(ping(configuration.name, stream.nameCheckSequence))
     case .pushPull(let isJoin): .pushPull(localState(isJoin: isJoin, origin: stream.origin))
     case .nameRelease(let address): .pushPull(nameReleaseState(at: address, origin: stream.origin))
-    case .joinRead, .joinRecheck: .pushPull(PushPull(isJoin: false, origin: stream.origin))
+    case .joinRead, .joinRecheck, .witnessRead: .pushPull(PushPull(isJoin: false, origin: stream.origin))
     case .joinAnnounce(let id): .pushPull(announcement(for: id, origin: stream.origin))
     }
   }
@@ -83,6 +83,7 @@ extension GossipNode {
       handleJoinReply(state, of: id)
       if departure.isLeavePending { beginLeave() }
     case (.joinRecheck(let id), .pushPull(let state)): handleRecheck(state, of: id)
+    case (.witnessRead, .pushPull(let state)): handleWitnessState(state)
     case (_, .error(let text)): fail(stream, SeedOutcome.Result(errorMessage: text))
     default:
       counters.malformed += 1
@@ -97,7 +98,7 @@ extension GossipNode {
     case .joinPing(let id, let node), .joinGreeting(let id, let node): endPing(of: node, for: id, with: .silent)
     case .joinRecheck(let id):
       if joins[id] != nil { timers.schedule(.joinRecheck(id), at: now + configuration.timing.gossipInterval) }
-    case .probe, .reconnect, .pushPull, .nameRelease: break
+    case .probe, .reconnect, .pushPull, .nameRelease, .witnessRead: break
     }
   }
 
@@ -155,6 +156,7 @@ extension GossipNode {
       close(id)
       // A ping without a sender is a test, and does not show that a member lists this node.
       if !ping.sourceName.isEmpty || ping.source != nil {
+        notePing(ping, from: ping.source ?? sender)
         handleContact(from: ping.source ?? sender, name: ping.sourceName)
       }
     case .message(.pushPull(let state)):

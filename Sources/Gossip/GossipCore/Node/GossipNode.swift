@@ -25,6 +25,7 @@ package struct GossipNode: Sendable {
   var lastStreamOnlyProbe: GossipInstant?
   /// When the last ping of a member has arrived at the present address.
   var lastMemberPing: GossipInstant?
+  var witness: Witness?
   var lastNameConflict: NameConflict?
   var coordinateEstimate = CoordinateEstimate()
   var broadcasts: BroadcastQueues = .init()

@@ -24,6 +24,8 @@ struct OutgoingStream: Sendable {
     case joinAnnounce(JoinID)
     /// Read the seed's state again, to see whether it has accepted this node.
     case joinRecheck(JoinID)
+    /// Read the state of a seed that has not pinged this node.
+    case witnessRead
   }
 
   let purpose: Purpose

@@ -29,7 +29,7 @@ enum GossipLoopInput: Sendable {
   /// Yield the protocol versions of each member, then finish this async stream.
   case versions(AsyncStream<[String: MemberVersions]>.Continuation)
   /// Yield the problems of the node, then finish this async stream.
-  case findings(isAddressDoubtful: Bool, AsyncStream<[Finding]>.Continuation)
+  case findings(AsyncStream<[Finding]>.Continuation)
   /// Join the cluster of a seed, first over this connection. The async stream yields the result and finishes.
   case join(JoinID, PeerAddress, SeedConnection?, JoinTerms, AsyncStream<ExchangeResult>.Continuation)
   /// End a join without a result.
@@ -56,7 +56,7 @@ enum GossipLoopInput: Sendable {
     case .requestKeys(_, let answer): answer.finish()
     case .latencies(let answer): answer.finish()
     case .versions(let answer): answer.finish()
-    case .findings(_, let answer): answer.finish()
+    case .findings(let answer): answer.finish()
     case .leave(let completion), .ready(let completion): completion.finish()
     case .changeAddress(let sockets, _): await sockets?.close()
     case .node, .alarm, .stream, .ended, .keyRingResponse, .cancelJoin: break

@@ -136,8 +136,8 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
     case .versions(let answer):
       answer.yield(node.memberVersions)
       answer.finish()
-    case .findings(let isAddressDoubtful, let answer):
-      answer.yield(node.findings(isAddressDoubtful: isAddressDoubtful))
+    case .findings(let answer):
+      answer.yield(node.findings())
       answer.finish()
     case .join(let id, let seed, let connection, let terms, let answer):
       joins[id] = answer
@@ -162,16 +162,16 @@ struct GossipLoop<C: Clock>: Sendable where C.Duration == Duration {
   }
 
   private mutating func step(_ input: GossipInput, at time: GossipInstant? = nil, _ group: inout DiscardingTaskGroup) {
-    let wasAccepted = node.isAccepted
+    let (wasAccepted, wasReachable) = (node.isAccepted, node.isReachable)
     let wasAlone = node.memberCount == 1
     let effects = node.step(input, now: time ?? now)
     if wasAlone, node.memberCount > 1 { context.keys.confirm() }
     // Update the snapshot first, because receivers of an event or a join result read it.
-    let isNewlyAccepted = node.isAccepted && !wasAccepted
+    let hasNewStanding = node.isAccepted && !wasAccepted || node.isReachable != wasReachable
     let changes: [MemberChange] = if case .membersChanged(let changes)? = effects.first { changes } else { [] }
-    if !changes.isEmpty || isNewlyAccepted { snapshot.update(from: node, after: changes) }
-    // An event without members makes its receivers check `isAccepted`.
-    if isNewlyAccepted { snapshot.send(.changed([])) }
+    if !changes.isEmpty || hasNewStanding { snapshot.update(from: node, after: changes) }
+    // An event without members makes its receivers check `isAccepted` and the readiness.
+    if hasNewStanding { snapshot.send(.changed([])) }
     for effect in effects { perform(effect, &group) }
   }
 

@@ -54,6 +54,7 @@ package final class GossipMembership: MembershipDriver {
   package var capabilities: DriverCapabilities {
     var capabilities = DriverCapabilities(probe: dialer.isUp, liveMembers: { [snapshot] in snapshot.liveMembers })
     capabilities.checksSeeds = true
+    capabilities.isUnreachable = { [snapshot] in snapshot.isUnreachable }
     return capabilities
   }
 
@@ -73,9 +74,7 @@ package final class GossipMembership: MembershipDriver {
   package func memberVersions() async -> [String: MemberVersions] { await ask { .versions($0) } ?? [:] }
 
   /// Returns what is wrong with the node; empty like `latencies`.
-  package func findings(isAddressDoubtful: Bool = false) async -> [Finding] {
-    await ask { .findings(isAddressDoubtful: isAddressDoubtful, $0) } ?? []
-  }
+  package func findings() async -> [Finding] { await ask { .findings($0) } ?? [] }
 
   private func ask<Value: Sendable>(_ input: (AsyncStream<Value>.Continuation) -> GossipLoopInput) async -> Value? {
     let (answers, answer) = AsyncStream.makeStream(of: Value.self)

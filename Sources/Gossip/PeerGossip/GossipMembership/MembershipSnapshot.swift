@@ -13,6 +13,7 @@ final class MembershipSnapshot: Sendable {
     var members: MemberDirectory = .init()
     var live: LiveMembers = .init()
     var isAccepted = false
+    var isReachable: Bool = false
     var statistics: GossipStatistics?
   }
 
@@ -31,6 +32,7 @@ final class MembershipSnapshot: Sendable {
   var liveMembers: LiveMembers { state.withLock { $0.isAccepted ? $0.live : LiveMembers() } }
   /// Whether another member has accepted this node.
   var isAccepted: Bool { state.withLock { $0.isAccepted } }
+  var isUnreachable: Bool { state.withLock { !$0.isReachable && !$0.live.names.isEmpty } }
   /// The statistics of the node; nil before it runs.
   var statistics: GossipStatistics? { state.withLock { $0.statistics } }
 
@@ -54,6 +56,7 @@ final class MembershipSnapshot: Sendable {
       state.local = local
       state.members = members
       state.isAccepted = node.isAccepted
+      state.isReachable = node.isReachable
     }
   }
 

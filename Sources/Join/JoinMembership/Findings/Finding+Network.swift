@@ -45,20 +45,17 @@ extension Finding {
   /// Returns the finding that the members in `names` answer this node over TCP, but not over UDP. Returns nil if no
   /// member is affected, or only one of several. In the latter case, the fault lies with that member.
   ///
-  /// - Parameters:
-  ///   - unproven: a detail about this node's advertised address, to which members send their UDP answers; nil if that
-  ///     address has worked before.
-  ///   - isAddressDoubtful: whether the advertised address looks wrong for this machine. If it looks right and there is
-  ///     only one member, the fault may just as well lie with that member. The finding then does not name the address.
-  package static func udpBlocked(
-    to names: [String], of memberCount: Int, unproven: Detail?, isAddressDoubtful: Bool = false, delay: Duration
-  ) -> Finding? {
+  /// `unproven` is a detail about the advertised address, to which members send their UDP answers; nil if that address
+  /// has worked before. With only one member, the fault may just as well lie there, so the finding omits the detail.
+  package static func udpBlocked(to names: [String], of memberCount: Int, unproven: Detail?, delay: Duration)
+    -> Finding?
+  {
     guard !names.isEmpty, names.count >= min(2, memberCount) else { return nil }
     let members = names.sorted().prefix(memberLimit).map {
       Detail($0, cause: "no answer over UDP", about: [.member($0)])
     }
     let remedy = "open the gossip port for UDP in both directions"
-    guard let unproven, names.count > 1 || isAddressDoubtful else {
+    guard let unproven, names.count > 1 else {
       let subject = names.count == 1 ? "the member \(names.abridged) answers" : "members answer"
       return Finding(
         .udpBlocked, "\(subject) over TCP, but not over UDP", details: members, remedy: remedy, delay: delay,

@@ -237,10 +237,10 @@ struct SeedQueue: Sendable {
   /// again or delivers another page.
   mutating func forgetPeer(of origin: SeedOrigin) { results.forgetPeer(of: origin) }
 
-  /// Returns `thisNode` if a seed at this node's own port refused the connection, and `result` otherwise.
+  /// Returns `thisNode` if a seed that stands for this node refused the connection, and `result` otherwise.
   private func actualResult(_ result: SeedOutcome.Result, of seed: Seed) -> SeedOutcome.Result {
-    let isThisNode = result == .refused && local?.addresses.isOwnPort(seed.address, port: seed.port ?? 0) == true
-    return isThisNode ? .thisNode : result
+    guard result == .refused, let local else { return result }
+    return local.addresses.isMeant(by: seed, hostName: local.hostName) ? .thisNode : result
   }
 
   private mutating func finish(_ endpoint: HostPort, _ result: SeedOutcome.Result) {

@@ -1,0 +1,61 @@
+/// The seed of a join, until it has shown that it keeps this node in its cluster.
+///
+/// Until then, the pings of other members prove nothing, because those may be behind the same NAT as this node.
+struct Witness: Sendable {
+  let name: String
+  /// The incarnation at which the seed last listed this node as alive; nil if it did not.
+  var incarnation: UInt32?
+  var lastRead: GossipInstant
+}
+
+extension GossipNode {
+  /// Whether the cluster reaches this node at its advertised address. Otherwise, it regards the node as failed.
+  package var isReachable: Bool { isReached && witness == nil }
+
+  /// Whether a member has pinged this node within the time that members need to declare it failed.
+  var isReached: Bool { isPinged(withIntervalsLeft: 0) }
+
+  private func isPinged(withIntervalsLeft count: Int) -> Bool {
+    let timing = configuration.timing
+    let limit = timing.shortestSuspicion(for: peers.count) + timing.probeInterval * (2 - count)
+    return lastMemberPing.map { now - $0 < limit } ?? false
+  }
+
+  /// Records a ping over UDP or TCP. Old versions of memberlist send no name.
+  mutating func notePing(_ ping: Ping, from sender: PeerAddress) {
+    let member =
+      ping.sourceName.isEmpty ? peers.others.first { $0.address.hasSameEndpoint(as: sender) } : peers[ping.sourceName]
+    guard let member, !member.state.isDeadOrLeft, member.name != configuration.name else { return }
+    lastMemberPing = now
+    if member.name == witness?.name { witness = nil }
+  }
+
+  /// Asks a member for an indirect ping of this node, unless pings arrive anyway.
+  ///
+  /// A member does that for anyone, so only a node that is already accepted may ask.
+  mutating func requestPing() {
+    if let name = witness?.name, !peers.isAliveOrSuspect(name) { witness = nil }
+    guard isAccepted, departure.isRunning, witness != nil || !isPinged(withIntervalsLeft: 3),
+      let member = witness.flatMap({ peers[$0.name] })
+        ?? peers.sample(1, random: &random, where: { $0.state == .alive }).first
+    else { return }
+    // No probe has the number 0.
+    let request = IndirectPing(
+      sequence: 0, target: configuration.address, node: configuration.name, requestsNack: false,
+      source: configuration.address, sourceName: configuration.name)
+    send([.indirectPing(request)], to: member.address, named: member.name)
+    if isReached, let lastRead = witness?.lastRead,
+      now - lastRead >= configuration.timing.failureTimeout(for: peers.count)
+    {
+      witness?.lastRead = now
+      open(.witnessRead, to: member.address)
+    }
+  }
+
+  /// Trusts the other members if the seed has listed this node as alive all along, since they probe it for the seed.
+  mutating func handleWitnessState(_ state: PushPull) {
+    let incarnation = state.nodes.first { $0.name == configuration.name && $0.state == .alive }?.incarnation
+    if incarnation != nil, incarnation == witness?.incarnation { witness = nil }
+    witness?.incarnation = incarnation
+  }
+}
