@@ -21,7 +21,7 @@ package enum Agent {
     feed: LogFeed, reloadSignals: ReloadSignals,
     load: @escaping @Sendable () async throws(CommandFailure) -> AgentConfiguration
   ) async throws(CommandFailure) {
-    try configuration.requireMeantKey()
+    try configuration.requireMeantSettings()
     try NodeAddresses.checkLoopback(configuration)
     logStart(configuration, logger)
     let lock = try await BlockingExecutor.run { () throws(CommandFailure) in

@@ -51,13 +51,10 @@ struct ReloadService: Service {
     do throws(CommandFailure) {
       let new = try await load()
       // A file can be empty or missing for a moment while it is replaced. This must not remove the entries.
-      if let file = new.file, new.hasEmptyFile {
-        throw CommandFailure(.configuration, "\(file) contains no settings")
-      }
       if new.file == nil, let file = node.configuration.file {
-        throw CommandFailure(.configuration, "\(file) does not exist")
+        throw CommandFailure(.configuration, "\(file) does not exist, or contains no settings")
       }
-      try new.requireMeantKey()
+      try new.requireMeantSettings()
       try NodeAddresses.checkLoopback(new)
       return await apply(new)
     } catch {

@@ -88,7 +88,9 @@ struct ConfigFile {
       for path in extensions.map({ "\(directory)/\(name).\($0)" }) {
         do {
           let file = try ConfigFile(reading: path, files: files)
-          if let found {
+          if file.isEmpty {
+            context.warn("\(path) contains no settings")
+          } else if let found {
             context.warn(
               "ignored \(path), because \(found.path) was found first", remedy: "remove one of the two")
           } else {
@@ -108,11 +110,6 @@ struct ConfigFile {
       where (try? context.files.read(path, limit: Self.sizeLimit)) != nil { throw unsupported(path, at: nil) }
     }
     return nil
-  }
-
-  /// Returns the files with the name of the program in the working directory, where `search` does not look.
-  static func inWorkingDirectory(_ files: any FileSystem) -> [ConfigFile] {
-    extensions.compactMap { try? open("\(ProgramName.current).\($0)", files: files) }
   }
 
   private static func unsupported(_ path: String, at origin: SettingOrigin?) -> ConfigurationProblem {
@@ -156,6 +153,15 @@ struct ConfigFile {
   var lines: [Substring] {
     String(decoding: SavedText.document(bytes), as: UTF8.self)
       .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+  }
+
+  /// Whether the file has nothing but comments and whitespace. As a configuration file, it then counts as missing.
+  var isEmpty: Bool {
+    do {
+      return try YAMLReader.read(bytes).map { ConfigNode($0) { _ in .default }.isNull } ?? true
+    } catch {
+      return false
+    }
   }
 
   var isJSON: Bool { path.lowercased().hasSuffix(".json") }

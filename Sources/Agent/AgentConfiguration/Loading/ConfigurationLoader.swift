@@ -43,7 +43,7 @@ package struct ConfigurationLoader: Sendable {
   ) throws(ConfigurationError) -> AgentConfiguration {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
-    var given = (fromFile ?? [:]).merging(overriding) { $1 }
+    var given = fromFile.merging(overriding) { $1 }
     let sidecar = SidecarSource(given, file: file, context)
     let dkronFile = sidecar?.followedFile(given)
     sidecar?.complete(&given, &context)
@@ -57,28 +57,25 @@ package struct ConfigurationLoader: Sendable {
       }
     }
     var configuration = AgentConfiguration(
-      file: file?.path, hasEmptyFile: file != nil && fromFile == nil,
-      overriddenKeys: Settings.all.map(\.key).filter { fromFile?[$0] != nil && overriding[$0] != nil }, values: values)
+      file: file?.path,
+      overriddenKeys: Settings.all.map(\.key).filter { fromFile[$0] != nil && overriding[$0] != nil }, values: values)
     if !context.problems.isEmpty {
       throw ConfigurationError(context.problems, logFormat: configuration[Settings.logFormat])
     }
     configuration.arguments = (flags, configFile)
     configuration.dkronFile = dkronFile
-    if configuration[Settings.membership] == .gossip, given[Settings.encrypt.key]?.isNull ?? true {
-      configuration.signsOfKey =
-        KeySigns(file: file, flags: flags, configFile: configFile, given: given, context: context).problems
+    func slips(in setting: AnySetting) -> [ConfigurationProblem] {
+      LostSetting(setting: setting, file: file, given: given, configuration: configuration, context: context).problems
     }
+    if configuration[Settings.membership] == .gossip, given[Settings.encrypt.key]?.isNull ?? true {
+      configuration.signsOfKey = slips(in: Settings.encrypt.untyped)
+    }
+    if configuration.entries.isEmpty { configuration.signsOfEntries = slips(in: Settings.retryJoin.untyped) }
     configuration.isForDkronServer =
       !configuration.isSidecar && (try? given[SchedulerSettings.server]?.boolean()) ?? false
-    let unread = configFile == nil ? warningAboutUnreadFile(for: configuration, loadedFrom: file) : nil
-    let misplaced = configuration.entries.isEmpty ? file.flatMap(FileSource.warningAboutMisplacedEntries) : nil
     let exposed = context.exposedFlags + context.exposedOptions
-    let exposure = exposed.isEmpty ? nil : AgentConfiguration.warning(aboutExposedSecrets: exposed)
-    configuration.explainedWarnings =
-      context.warnings + warnings(about: configuration, given: given)
-      + [unread, misplaced, exposure].compactMap(\.self)
-    configuration.toleratedWarnings = misplaced.map { [$0.description] } ?? []
-    configuration.causeOfMissingEntries = misplaced ?? unread
+    let exposure = exposed.isEmpty ? [] : [AgentConfiguration.warning(aboutExposedSecrets: exposed)]
+    configuration.explainedWarnings = context.warnings + warnings(about: configuration, given: given) + exposure
     return configuration
   }
 
@@ -100,7 +97,7 @@ package struct ConfigurationLoader: Sendable {
     var context = context
     let (file, fromFile, overriding) = Self.read(flags, configFile, &context)
     let setting = Settings.dataDirectory.untyped
-    var given: [String: ConfigNode] = (fromFile ?? [:]).merging(overriding) { $1 }
+    var given: [String: ConfigNode] = fromFile.merging(overriding) { $1 }
     SidecarSource(given, file: file, context)?.removeDkronResources(from: &given, &context)
     // Without a node, the default would be the directory of the systemd service that runs this command.
     guard let node = given[setting.key] else {
@@ -124,46 +121,33 @@ package struct ConfigurationLoader: Sendable {
     return keys.contains(Settings.dataDirectory.key) || file.mentions(Settings.dataDirectory.key)
   }
 
-  /// Reads all sources. `fromFile` is nil if there is no file, or if it contains no settings.
+  /// Reads all sources.
   private static func read(
     _ flags: [FlagValue], _ configFile: String?, _ context: inout ConfigurationContext
-  ) -> (file: ConfigFile?, fromFile: [String: ConfigNode]?, overriding: [String: ConfigNode]) {
+  ) -> (file: ConfigFile?, fromFile: [String: ConfigNode], overriding: [String: ConfigNode]) {
     let overriding = VariableSource.read(&context).merging(FlagSource.read(flags, &context)) { $1 }
     let hasEntries = overriding[Settings.retryJoin.key] != nil || overriding[Settings.joinOnce.key] != nil
     let file = open(configFile, isOptional: hasEntries, &context)
-    return (file, file.flatMap { FileSource.read($0, &context) }, overriding)
+    return (file, file.map { FileSource.read($0, &context) } ?? [:], overriding)
   }
 
-  /// Opens the configuration file. If `isOptional` is true, a missing file causes only a warning: Dkron's Helm chart
-  /// passes the entries as flags, and the path of a file that does not exist. `KeySigns` objects to any other path.
+  /// Opens the configuration file. If `isOptional` is true, a missing or empty file causes only a warning: Dkron's Helm
+  /// chart passes the entries as flags, and the path of a file that does not exist. `LostSetting` objects to others.
   private static func open(_ path: String?, isOptional: Bool, _ context: inout ConfigurationContext) -> ConfigFile? {
     do throws(ConfigurationProblem) {
       guard let path else { return try ConfigFile.search(&context) }
-      if let file = try ConfigFile.open(path, files: context.files) { return file }
-      if isOptional {
-        context.warn("--config: \(FileError(path: path, reason: .notFound)); using only flags and variables")
-      } else {
-        throw ConfigurationProblem(
-          at: .flag("config"), "\(FileError(path: path, reason: .notFound))", remedy: "correct the path")
+      let file = try ConfigFile.open(path, files: context.files)
+      if let file, !file.isEmpty { return file }
+      let cause = file == nil ? "\(FileError(path: path, reason: .notFound))" : "\(path) contains no settings"
+      guard isOptional else {
+        let remedy = file == nil ? "correct the path" : "write them, or {} for none"
+        throw ConfigurationProblem(at: .flag("config"), cause, remedy: remedy)
       }
+      context.warn("--config: \(cause); using only flags and variables")
     } catch {
       context.problems.append(error)
     }
     return nil
-  }
-
-  /// Returns a warning if there are no entries, and the working directory has a file that may be meant to give them.
-  private func warningAboutUnreadFile(for configuration: AgentConfiguration, loadedFrom file: ConfigFile?)
-    -> Explanation?
-  {
-    guard configuration.entries.isEmpty else { return nil }
-    let unread: ConfigFile? = ConfigFile.inWorkingDirectory(context.files).first {
-      file?.isSame(as: $0) != true && $0.path != configuration[Settings.sidecarDkronConfig]
-    }
-    return unread.map {
-      Explanation(
-        "there are no entries, and \($0.path) in this folder was not read", remedy: "use --config \($0.path.shellWord)")
-    }
   }
 
   /// Returns warnings about settings that have no effect in this program, or because of other settings.
@@ -206,7 +190,7 @@ struct ConfigurationContext: Sendable {
   let ownFiles: any FileSystem
   let registry: ProviderRegistry
   /// Whether to accept `@file:` and `@env:` references without reading them.
-  let skipsReferences: Bool
+  var skipsReferences: Bool
   let validator: EntryValidator
 
   var problems: [ConfigurationProblem] = []

@@ -3,15 +3,11 @@ import YAMLTree
 
 /// Reads settings from the configuration file.
 enum FileSource {
-  /// Returns the values by key; nil if the file contains no settings. Unknown keys and those of Dkron's scheduler cause
-  /// one warning. Duplicate keys and misspelled ones are errors.
-  static func read(_ file: ConfigFile, _ context: inout ConfigurationContext) -> [String: ConfigNode]? {
+  /// Returns the values by key. Unknown keys and those of Dkron's scheduler cause one warning. Duplicate keys and
+  /// misspelled ones are errors.
+  static func read(_ file: ConfigFile, _ context: inout ConfigurationContext) -> [String: ConfigNode] {
     do throws(ConfigurationProblem) {
-      guard let fields = try fields(of: file) else {
-        context.warn("\(file.path) contains no settings")
-        return nil
-      }
-      return fields.isEmpty ? nil : values(of: fields, in: file, &context)
+      return values(of: try fields(of: file) ?? [], in: file, &context)
     } catch {
       context.problems.append(error)
       return [:]
@@ -74,40 +70,9 @@ enum FileSource {
   }
 }
 
-extension FileSource {
-  /// Returns a warning if the file has `retry-join` below the tags or inside a block that is ignored.
-  static func warningAboutMisplacedEntries(in file: ConfigFile) -> Explanation? {
-    for block in (try? fields(of: file)) ?? [] where !block.isForOtherTools {
-      guard [nil, Settings.tags.key].contains(Settings.named(block.key)?.key), let field = retryJoin(in: block.value)
-      else { continue }
-      return Explanation(
-        "\(field.keyOrigin): \(field.shownKey) is inside '\(block.shownKey)', so it gives no entries",
-        remedy: "move it to the top level of the file")
-    }
-    return nil
-  }
-
-  /// Returns the first `retry-join` with a value, at any depth.
-  private static func retryJoin(in node: ConfigNode) -> ConfigField? {
-    switch node.content {
-    case .null, .scalar: break
-    case .sequence(let items):
-      for item in items {
-        if let found = retryJoin(in: item) { return found }
-      }
-    case .mapping(let fields):
-      for field in fields where !field.isForOtherTools && !field.value.isEmpty {
-        if Settings.named(field.key)?.key == Settings.retryJoin.key { return field }
-        if let found = retryJoin(in: field.value) { return found }
-      }
-    }
-    return nil
-  }
-}
-
 extension ConfigField {
   /// Whether the key is `$schema`, which editors read, or has the prefix `x-`, and so only defines YAML anchors.
-  fileprivate var isForOtherTools: Bool { key == "$schema" || key.hasPrefix("x-") }
+  var isForOtherTools: Bool { key == "$schema" || key.hasPrefix("x-") }
 
   /// The part of the key that messages may show.
   var shownKey: String { YAMLField.excerpt(of: key) }

@@ -3,7 +3,7 @@ package struct FlagValue: Sendable, Hashable, Codable {
   /// The key of the setting, for example `tags` for `--tag`, or the name of a flag that has no effect.
   package let key: String
   /// The strings in the order of the command line. A flag that has no effect has none, unless it is
-  /// `--server` with another value than true, or names a file that may have a gossip key.
+  /// `--server` with another value than true, or an overridden `--config`.
   package let texts: [String]
 
   /// Creates the value of a flag.

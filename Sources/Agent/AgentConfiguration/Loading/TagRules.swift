@@ -71,7 +71,7 @@ enum TagRules {
   }
 
   /// Returns whether a tag contains a gossip key that is not its whole value.
-  static func hasStrayKey(_ name: String, _ value: String) -> Bool {
+  private static func hasStrayKey(_ name: String, _ value: String) -> Bool {
     // A key ends with `=`, so on its own it has been split into a name and a value.
     let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
     return Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey)

@@ -5,18 +5,14 @@ package import JoinPrimitives
 package struct AgentConfiguration: Sendable {
   /// The path of the configuration file; nil if there is none.
   package let file: String?
-  /// Whether there is a configuration file, but it contains no settings.
-  package let hasEmptyFile: Bool
   /// Keys in the file that have no effect, because a variable or a flag sets them too.
   package let overriddenKeys: [String]
   /// Warnings for the operator, without secrets.
   package internal(set) var explainedWarnings: [Explanation] = []
-  /// The warning that says why there are no entries; nil if none does.
-  package internal(set) var causeOfMissingEntries: Explanation?
-  /// Those of the warnings that `validate --strict` does not treat as errors, because the file may be meant that way.
-  package internal(set) var toleratedWarnings: [String] = []
   /// What shows that a gossip key was meant, if a member's settings have none. It does not start then.
   package internal(set) var signsOfKey: [ConfigurationProblem] = []
+  /// What shows that entries were meant, if the settings have none. The agent does not start then.
+  package internal(set) var signsOfEntries: [ConfigurationProblem] = []
   /// Whether the setting `server` of Dkron's scheduler is true.
   package internal(set) var isForDkronServer = false
   /// The flags and the value of `--config` from which it was loaded.

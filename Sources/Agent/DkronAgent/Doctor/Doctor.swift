@@ -58,7 +58,7 @@ struct Doctor {
     report.config = configuration.file
     report.findings += configuration.notes
     do {
-      try configuration.requireMeantKey()
+      try configuration.requireMeantSettings()
     } catch {
       report.findings += error.reasons.map { Finding(.configuration, $0) }
     }
@@ -101,9 +101,7 @@ struct Doctor {
     let missed: [HostPort] = await checkPort(of: local, examiner, seeds: seeds)
     if entries.isEmpty, report.isAgentDenied == true {
       report.fail(.configuration, "this command has no entries to test, and may not ask the agent for its own")
-    } else if entries.isEmpty, seeds.isEmpty, let cause = configuration.causeOfMissingEntries {
-      report.findings.append(Finding(.configuration, cause))
-    } else if entries.isEmpty, seeds.isEmpty {
+    } else if entries.isEmpty, seeds.isEmpty, configuration.signsOfEntries.isEmpty {
       let flags: String = report.examinesAgent ? "" : " add the agent's flags, such as --config,"
       var finding = Finding(
         .configuration, "there are no entries",

@@ -88,7 +88,7 @@ extension Doctor {
     var mistakes: [CommandFailure.Reason] = []
     do {
       let stored = try await own.load(flags: flags, configFile: configFile)
-      try stored.requireMeantKey()
+      try stored.requireMeantSettings()
       if given.isEmpty { await checkEncrypt(of: stored) }
       warnOfChanges(from: running, to: stored, inEffect: await usesKey(stored) ? Settings.encrypt.key : nil)
     } catch {

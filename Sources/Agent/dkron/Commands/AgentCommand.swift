@@ -33,7 +33,7 @@ struct AgentCommand: AsyncParsableCommand {
     if printConfig {
       for warning in loaded.warnings { StandardError.write("warning: \(warning)\n") }
       StandardOutput.write(ConfigurationPrinter.render(loaded))
-      return try loaded.requireMeantKey()
+      return try loaded.requireMeantSettings()
     }
     let style = LogStyle(loaded[Settings.logFormat], isForJournal: StandardError.isJournal)
     let threshold = LogThreshold(loaded[Settings.logLevel])

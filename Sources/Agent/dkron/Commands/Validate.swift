@@ -12,7 +12,7 @@ struct Validate: AsyncParsableCommand {
 
   @OptionGroup var config: ConfigFileOption
   @Flag(help: "Treat warnings as errors, for example unknown keys.") var strict = false
-  @Flag(help: "Accept missing @file: and @env: references, to check a configuration for another machine.")
+  @Flag(help: "Check a configuration for another machine, without the files and variables that it refers to.")
   var skipReferences = false
   @Argument(help: "Entries to check.", completion: .entry) var entries: [String] = []
 
@@ -24,9 +24,14 @@ struct Validate: AsyncParsableCommand {
       do {
         let loaded = try await environment.load(
           flags: [], configFile: config.path, skipsReferences: skipReferences)
-        failures += report(loaded.warnings, tolerating: loaded.toleratedWarnings)
-        try loaded.requireMeantKey()
+        failures += report(loaded.warnings)
+        try loaded.requireMeantSettings()
         try NodeAddresses.checkLoopback(loaded)
+        for entry in loaded.entries {
+          if let mistake = await mistake(in: entry.entry, environment) {
+            failures.append("\(entry.origin): \(mistake)")
+          }
+        }
         let isJoin = loaded[Settings.retryJoin].isEmpty && !loaded[Settings.joinOnce].isEmpty
         let count = loaded.entries.count
         lines.append(
@@ -41,6 +46,7 @@ struct Validate: AsyncParsableCommand {
     failures += report(environment.warnings(aboutEntries: others).map(\.description))
     do {
       for entry in try await environment.parseEntries(others, skipsReferences: skipReferences) {
+        if let mistake = await mistake(in: entry, environment) { failures.append(mistake) }
         lines.append("valid: \(entry.redacted(using: environment.registry))")
       }
     } catch {
@@ -50,12 +56,14 @@ struct Validate: AsyncParsableCommand {
     StandardOutput.write(lines.map { "\($0.escapingControls)\n" }.joined())
   }
 
-  /// Prints warnings, or with `--strict` returns them as failures, except the tolerated ones.
-  private func report(_ warnings: [String], tolerating tolerated: [String] = []) -> [String] {
-    let failures = strict ? warnings.filter { !tolerated.contains($0) } : []
-    for warning in warnings where !failures.contains(warning) {
-      StandardError.write("warning: \(warning.escapingControls)\n")
-    }
-    return failures
+  private func mistake(in entry: JoinEntry, _ environment: CommandEnvironment) async -> String? {
+    skipReferences ? nil : await OfflineLookup.error(of: entry, in: environment)?.description
+  }
+
+  /// Prints warnings, or with `--strict` returns them as failures.
+  private func report(_ warnings: [String]) -> [String] {
+    if strict { return warnings }
+    for warning in warnings { StandardError.write("warning: \(warning.escapingControls)\n") }
+    return []
   }
 }

@@ -52,7 +52,7 @@ enum GoFlagSyntax {
         let given =
           SchedulerSettings.nonBooleans.contains(flag.name)
           ? withValue(flag, from: &rest) : withBoolean(flag, from: &rest)
-        let keepsValue = flag.name == "key-file" || flag.name == SchedulerSettings.server && given != flag.with("true")
+        let keepsValue = flag.name == SchedulerSettings.server && given != flag.with("true")
         let text = keepsValue ? String(given.joined(separator: "=").dropFirst(2)) : flag.name
         result.append("--\(unusedFlag)=\(text)")
       } else if nonBooleans.contains(flag.name) {

@@ -34,6 +34,11 @@ package final class CurlTransport: HTTPTransport {
     await withCheckedContinuation { continuation in loop.stop { continuation.resume() } }
   }
 
+  /// Throws if a request or its proxy setting is invalid. Sends nothing.
+  package static func check(_ request: CloudRequest, in environment: Environment) throws(HTTPTransportError) {
+    _ = try Route(request, rules: ProxyRules(environment))
+  }
+
   /// Sends a request; see `HTTPTransport`.
   package func send(_ request: CloudRequest) async throws(HTTPTransportError) -> HTTPResponse {
     var route = try Route(request, rules: rules)

@@ -160,7 +160,7 @@ struct SpawnedProcess: ~Copyable {
 
     // The new process touches each file first, because it can be killed if a mount hangs. A thread cannot.
     var result: CommandRun.Failure = .program(.notFound)
-    for path in paths(of: command) {
+    for path in command.paths {
       var id: pid_t = 0
       switch posix_spawn(&id, path, &actions, &attributes, lists[0], lists[1]) {
       case 0: return (id, path)
@@ -175,14 +175,19 @@ struct SpawnedProcess: ~Copyable {
     throw result
   }
 
-  /// Returns where the program may be. Relative folders in PATH are skipped: they depend on the working directory.
-  private static func paths(of command: Command) -> [String] {
-    if command.program.contains("/") { return [command.program] }
-    return (command.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin").split(separator: ":")
-      .filter { $0.hasPrefix("/") }.map { "\($0)/\(command.program)" }
-  }
-
   private static func failure(_ code: Int32) -> CommandRun.Failure {
     Shortage(errno: code).map { .shortage($0) } ?? .program(.notStarted("\(Errno(rawValue: code))"))
+  }
+}
+
+extension Command {
+  /// Whether the program may exist. This blocks the thread.
+  package var hasProgram: Bool { paths.contains { access($0, F_OK) == 0 || errno == EACCES } }
+
+  /// Where the program may be. Relative folders in PATH are skipped: they depend on the working directory.
+  fileprivate var paths: [String] {
+    if program.contains("/") { return [program] }
+    return (environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin").split(separator: ":")
+      .filter { $0.hasPrefix("/") }.map { "\($0)/\(program)" }
   }
 }

@@ -4,7 +4,7 @@ import Testing
 @testable import AgentConfiguration
 
 @Suite("Signs that a gossip key was meant")
-struct KeySignsTests {
+struct LostKeyTests {
   private static let key = "bWFkZS11cCBrZXkgZm9yIHRoZXNlIHRlc3RzLCAwMDE="
   private static let entry = FlagValue("retry-join", ["10.0.0.1"])
   private static let chart = "/etc/dkron/dkron.yaml"
@@ -17,22 +17,14 @@ struct KeySignsTests {
   static let signs: [(TestMachine, String)] = [
     (.file("encrypt:\nlog-level: info"), "dkron.yml:1:"),
     (.file("tags:\n  role: web\n  encrypt: \(key)"), "dkron.yml:3:3"),
-    (.file("tags:\n  secret-key: \(key)"), "dkron.yml:2:3"),
     (.file("gossip:\n  encrypt: \(key)"), "dkron.yml:2:3: 'encrypt' is inside 'gossip'"),
-    (.file("serf:\n  - { encrypt_key: '@file:/missing' }"), "dkron.yml:2:7"),
     (.file("secret-key: \(key)"), "dkron.yml:1:1: the agent does not read a key from 'secret-key'"),
     (.file("keys: [\(key)]"), "dkron.yml:1:1"),
     (.file("x-key: &key \(key)"), "dkron.yml:1:1"),
     (.file("dog-statsd-tags:\n  encrypt: \(key)"), "dkron.yml:2:3"),
-    (.file("mail-payload: |\n  Hello\n  encrypt: \(key)"), "dkron.yml:1:1"),
-    (.file("cluster-label: \(key)"), "dkron.yml:1:1"),
-    (.file("tags:\n  serf_key: \(key)"), "dkron.yml:2:3"),
-    (variable("DKRON_TAGS", "gossip-key=@file:/key"), "DKRON_TAGS"),
-    (variable("DKRON_KEY_FILE", "/key"), "DKRON_KEY_FILE"),
-    (variable("DKRON_SECRET_FILE", "/key"), "DKRON_SECRET_FILE"),
-    (variable("GOSSIP_KEY_FILE", "/key"), "GOSSIP_KEY_FILE"),
-    (variable("SERF_ENCRYPT", key), "SERF_ENCRYPT"),
-    (variable("export DKRON_ENCRYPT", key), "export DKRON_ENCRYPT"),
+    (.file("tags:\n  encrypt: '@file:/missing'"), "dkron.yml:2:3"),
+    (.file("gossip:\n  encrypt: ${KEY}"), "dkron.yml:2:3"),
+    (.file("serf:\n  - { key: \(key) }"), "dkron.yml:2:7"),
     (.file("encrpyt:"), "dkron.yml:1:1"),
     (.file("keyring-file: /var/lib/serf/keyring"), "keyring-file"),
     (.file(#"{"agent": {"encrypt": "\#(key)"}}"#, at: "a.json"), "a.json:1:12"),
@@ -46,12 +38,12 @@ struct KeySignsTests {
     (variable("DKRON_ENCRYPT_KEY", key), "DKRON_ENCRYPT_KEY"),
     (variable("DKRON_ENCRYPT_FILE", "/key"), "DKRON_ENCRYPT_FILE"),
     (variable("DKRON_ENCRPYT", ""), "DKRON_ENCRPYT"),
-    (variable("DKRON_SECRET", key), "DKRON_SECRET"),
     (variable("dkron_encrypt", key), "dkron_encrypt"),
     (variable("DKORN_ENCRYPT", key), "DKORN_ENCRYPT"),
-    (variable("GOSSIP_KEY", key), "GOSSIP_KEY"),
-    (variable("DKRON_CONFIG", "/a.yml"), "DKRON_CONFIG: /a.yml may have a gossip key"),
-    (TestMachine(flags: [entry], configFile: "/etc/dkron/typo.yml"), "--config: /etc/dkron/typo.yml cannot be read"),
+    (variable("DKRON_GOSSIP_KEY", key), "DKRON_GOSSIP_KEY"),
+    (variable("DKRON_CONFIG", "/a.yml"), "DKRON_CONFIG: /a.yml may have encrypt"),
+    (TestMachine(flags: [entry], configFile: "/etc/dkron/typo.yml"), "--config: /etc/dkron/typo.yml is empty or"),
+    (TestMachine(files: ["a.yml": "# none"], flags: [entry], configFile: "a.yml"), "--config: a.yml is empty"),
     (TestMachine(flags: [FlagValue("config", [""])]), "--config: the path is empty"),
     (
       TestMachine(
@@ -60,7 +52,6 @@ struct KeySignsTests {
     ),
     (TestMachine(files: ["/etc/dkron/dkron.yml": "encrypt: \(key)"], flags: [entry], configFile: chart), "dkron.yml"),
     (TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "encrypt: \(key)"]), "config/dkron.yml"),
-    (TestMachine(files: ["config/dkron.json": "{}"], denied: ["config/dkron.yml"]), "config/dkron.yml"),
     (TestMachine(files: ["/etc/dkron/dkron.yml": "", "config/dkron.toml": "encrypt = 'x'"]), "config/dkron.toml"),
     (TestMachine(files: ["/etc/dkron/config.yml": "encrypt: \(key)"]), "/etc/dkron/config.yml"),
     (TestMachine(files: ["./dkron.yml": "encrypt: \(key)"], flags: [entry]), "./dkron.yml"),
@@ -90,6 +81,13 @@ struct KeySignsTests {
       variable("DKRON_ENCRYPT_SERVICE_HOST", "10.0.0.1"), variable("DKRON_KEY_FILE", "/a.yml"),
       variable("DKRON_CONFIG_HASH", "abc123"), variable("DKRON_DB_ENCRYPTED", "false"),
       variable("DKRON_TAGS", "encrypt=false"), variable("SERF_RPC_AUTH", key),
+      variable("CONSUL_GOSSIP_KEY", key), variable("ENCRYPT_KEY", key), variable("SERF_ENCRYPT", key),
+      variable("DKRON_INVENTORY_TOKEN", key), variable("DKRON_BACKUP_ENCRYPTION", "aes256"),
+      variable("DKRON_ENCRYPTION", "false"), variable("DKRON_TAGS", "encrypt=luks"),
+      .file("tags: { secret-key: \(key) }"), .file("backup: { encryption: aes256 }"), .file("cluster-label: \(key)"),
+      TestMachine(
+        environment: ["DKRON_ENCRYPTED_TAG": "a"],
+        flags: [FlagValue("retry-join", ["provider=aws tag_key=@env:DKRON_ENCRYPTED_TAG"])]),
       TestMachine(flags: [entry], configFile: chart),
       TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "profile: wan"]),
       TestMachine(files: ["/etc/dkron/dkron.yml": "encrypt: \(key)", "a.yml": "profile: wan"], configFile: "a.yml"),
