@@ -53,6 +53,7 @@ struct LostKeyTests {
     (TestMachine(files: ["/etc/dkron/dkron.yml": "encrypt: \(key)"], flags: [entry], configFile: chart), "dkron.yml"),
     (TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "encrypt: \(key)"]), "config/dkron.yml"),
     (TestMachine(files: ["/etc/dkron/dkron.yml": "", "config/dkron.toml": "encrypt = 'x'"]), "config/dkron.toml"),
+    (TestMachine(files: ["config/dkron.json": "{}"], denied: ["config/dkron.yml"]), "config/dkron.yml"),
     (TestMachine(files: ["/etc/dkron/config.yml": "encrypt: \(key)"]), "/etc/dkron/config.yml"),
     (TestMachine(files: ["./dkron.yml": "encrypt: \(key)"], flags: [entry]), "./dkron.yml"),
   ]

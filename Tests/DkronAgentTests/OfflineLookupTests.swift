@@ -8,7 +8,9 @@ import Testing
 @Suite("The mistakes that validate finds without a network")
 struct OfflineLookupTests {
   private func error(of entry: String, variables: [String: String]) async throws -> String? {
-    let files = InMemoryFiles(["/hosts": "seed.invalid\n10.0.0.1\n", "/broken.json": "[1,", "/kube": "clusters: ["])
+    let files = InMemoryFiles([
+      "/hosts": "seed.invalid\n10.0.0.1\n", "/broken.json": "[1,", "/kube": "clusters: [", "/bin/false": "",
+    ])
     let environment = CommandEnvironment(variables: Environment(variables, hostName: "web"), files: files)
     return await OfflineLookup.error(of: try JoinEntry.parse(entry), in: environment)?.description
   }

@@ -61,6 +61,7 @@ extension ProgramTests {
         try await eventually("not ready") { try await readiness(of: network["me"]).hasSuffix(" 503") }
         try await network.heal()
         #expect(try await program.ask("join-status", "--wait", "3m").status == .code(0))
+        try await serf.waitFor("me", "alive")
       }
     }
 

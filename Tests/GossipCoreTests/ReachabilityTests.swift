@@ -16,6 +16,10 @@ struct ReachabilityTests {
     Ping(sequence: 7, node: "local", source: name.isEmpty ? nil : TestNode.peerAddress(9), sourceName: name)
   }
 
+  private static func isRead(_ stream: OutgoingStream) -> Bool {
+    if case .witnessRead = stream.purpose { true } else { false }
+  }
+
   /// Lets time pass while all members answer the node's probes, and while `pinger` pings it each second.
   private func run(_ test: inout TestNode, seconds: Int, pinger: String? = nil) {
     for _ in 0..<seconds * 10 {
@@ -41,11 +45,13 @@ struct ReachabilityTests {
     #expect(asked(test) == [JoinTests.seed])
   }
 
-  @Test("A node that is not accepted does not ask, because the answer would look like its acceptance")
-  func notAccepted() throws {
-    var test = try JoinTests().announceNode()
-    run(&test, seconds: 3)
-    #expect(asked(test).isEmpty && !test.node.isAccepted)
+  @Test(
+    "A node that is not accepted does not ask, because the answer would look like its acceptance",
+    arguments: [false, true])
+  func notAccepted(wasAcceptedBefore: Bool) throws {
+    var test = try JoinTests().announceNode { if wasAcceptedBefore { $0.node.acceptance.confirm() } }
+    run(&test, seconds: wasAcceptedBefore ? 1 : 3)
+    #expect(asked(test).isEmpty)
   }
 
   @Test(
@@ -77,8 +83,10 @@ struct ReachabilityTests {
     #expect(asked(test).count == 2 && test.node.isReachable)
     run(&test, seconds: 2)
     #expect(!test.node.isReachable)
+    test.effects = []
     test.receive(.ping(Self.ping(from: "n3")))
-    #expect(test.node.isReachable)
+    // The state of that member would show a failure, which the node can then refute.
+    #expect(test.node.isReachable && test.openedStreams.map(\.to) == [TestNode.peerAddress(3)])
   }
 
   @Test(
@@ -88,14 +96,20 @@ struct ReachabilityTests {
     ] as [(PeerState?, UInt32, Bool)])
   func keptAlive(state: PeerState?, refutations: UInt32, counts: Bool) throws {
     var test = try listedNode()
-    let incarnation = test.node.peers.local.incarnation + refutations
-    run(&test, seconds: 13, pinger: "n3")
-    #expect(!test.node.isReachable)
-    let read = try #require(
-      test.node.streams.outgoing.first { if case .witnessRead = $0.value.purpose { true } else { false } })
-    let own = state.map { [TestNode.record(1, name: "local", incarnation: incarnation, state: $0)] } ?? []
-    test.step(.stream(read.key, .opened))
-    test.step(.stream(read.key, .message(.pushPull(PushPull(isJoin: false, nodes: [TestNode.record(2)] + own)))))
+    let incarnation = test.node.peers.local.incarnation
+    for round in 1...5 {
+      for _ in 0..<14 where !test.node.streams.outgoing.values.contains(where: Self.isRead) {
+        run(&test, seconds: 1, pinger: "n3")
+      }
+      #expect(!test.node.isReachable)
+      let read = try #require(test.node.streams.outgoing.first { Self.isRead($0.value) }).key
+      // Only the third read shows the example.
+      let own = (round == 3 ? state : .alive).map {
+        TestNode.record(1, name: "local", incarnation: incarnation + (round < 3 ? 0 : refutations), state: $0)
+      }
+      test.step(.stream(read, .opened))
+      test.step(.stream(read, .message(.pushPull(PushPull(isJoin: false, nodes: own.map { [$0] } ?? [])))))
+    }
     #expect(test.node.isReachable == counts)
   }
 

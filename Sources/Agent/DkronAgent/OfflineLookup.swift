@@ -6,14 +6,14 @@ internal import Synchronization
 
 /// Runs a provider up to its first request, program or page. Every real lookup would have the errors until then too.
 package final class OfflineLookup: HTTPTransport, CommandRunner {
-  private let environment: Environment
+  private let environment: CommandEnvironment
   private let hasEnded: Atomic<Bool> = Atomic(false)
 
   /// Returns the error of a query that needs no network to be found; nil if there is none.
   package static func error(of entry: JoinEntry, in environment: CommandEnvironment) async -> DiscoveryError? {
     // Only the DNS providers ask name servers before their first page.
     guard case .query(let name, _) = entry.kind, ProviderRegistry.dns.provider(named: name) == nil else { return nil }
-    let offline = OfflineLookup(environment.variables)
+    let offline = OfflineLookup(environment)
     let context = DiscoveryContext(
       http: offline, resolver: SystemResolver(), dns: DNSStubResolver(files: NoFiles()), files: environment.files,
       commands: offline, environment: environment.variables,
@@ -23,7 +23,7 @@ package final class OfflineLookup: HTTPTransport, CommandRunner {
     return offline.hasEnded.load(ordering: .relaxed) || error?.code == .timedOut ? nil : error
   }
 
-  private init(_ environment: Environment) { self.environment = environment }
+  private init(_ environment: CommandEnvironment) { self.environment = environment }
 
   private func end<Failure: Error>(with error: Failure) -> Failure {
     hasEnded.store(true, ordering: .relaxed)
@@ -31,12 +31,13 @@ package final class OfflineLookup: HTTPTransport, CommandRunner {
   }
 
   package func send(_ request: CloudRequest) throws(HTTPTransportError) -> HTTPResponse {
-    try CurlTransport.check(request, in: environment)
+    try CurlTransport.check(request, in: environment.variables)
     throw end(with: HTTPTransportError(.cancelled, ""))
   }
 
   package func run(_ command: Command) throws(CommandError) -> [UInt8] {
-    guard command.hasProgram else { throw CommandError(program: command.program, reason: .notFound) }
+    let exists = command.paths.contains(where: TimedFileSystem(environment.files).mayExist)
+    guard exists else { throw CommandError(program: command.program, reason: .notFound) }
     throw end(with: CommandError(program: command.program, reason: .cancelled))
   }
 }

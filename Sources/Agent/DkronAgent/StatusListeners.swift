@@ -99,9 +99,11 @@ extension StatusListeners {
       logger.warning(
         "the template in http-addr matches no address of this machine; until it does, only this machine has access")
     }
-    let isAnyV4 = if case .tcp("0.0.0.0", _) = address { true } else { false }
-    let awaitsV6 = (try? ListenAddress(parsing: setting))?.host == nil && isAnyV4
-    guard setting.contains("{{") || awaitsV6 else { return try await serveHTTP(at: address) }
+    if case .tcp("0.0.0.0", _) = address, let parsed = try? ListenAddress(parsing: setting), parsed.host == nil {
+      guard let anyV6 = try await serveHTTP(at: address, untilChangeOf: setting) else { return }
+      return try await serveHTTP(at: anyV6, orElseAt: address)
+    }
+    guard setting.contains("{{") else { return try await serveHTTP(at: address) }
     // An error at the first address ends the agent. After a move, the agent logs the error and tries again.
     var next = try await serveHTTP(at: address, untilChangeOf: setting)
     var loggedError: String?
@@ -137,12 +139,15 @@ extension StatusListeners {
   }
 
   /// Throws if the server cannot listen, but only logs a warning if `http-addr` has its default value.
-  private func serveHTTP(at address: StatusServer.Address) async throws(CommandFailure) {
+  private func serveHTTP(at address: StatusServer.Address, orElseAt other: StatusServer.Address? = nil)
+    async throws(CommandFailure)
+  {
     let error = await serve(at: address) { port in
       logger.info("HTTP server started", metadata: ["address": "\(address.with(port: port))"])
       recordStart(.httpServer)
     }
     guard let error else { return }
+    if let other { return try await serveHTTP(at: other) }
     let listening = error as? ListenFailure
     let message = Explanation(
       "cannot start the HTTP server at \(address) (http-addr): \(listening?.reason ?? "\(error)")",

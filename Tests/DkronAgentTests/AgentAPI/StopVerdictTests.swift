@@ -19,6 +19,7 @@ struct StopVerdictTests {
     (["a": "A"], false, "only 0 of 1 voters would remain; waiting for another server"),
     (["a": "Abc", "b": "Abc", "c": ""], false, "waiting for c"),
     (["a": "Abc", "b": "Abc", "c": "Abcd"], false, "waiting for c"),
+    (["a": "Abc", "b": "Abc", "c": "abc"], false, "waiting for c"),
     (["a": "abc", "b": "abc", "c": "abc"], false, "waiting for a leader"),
     (["a": "abcdE", "b": "abcdE", "c": "abcdE", "d": "abcdE"], false, "waiting for a leader"),
     (["a": "Abc", "b": "aBc", "c": "aBc"], false, "waiting for a leader"),

@@ -57,22 +57,13 @@ struct ConfigFile {
   static func likelyPaths(_ context: ConfigurationContext) -> [String] {
     let name = ProgramName.current
     let named = context.environment["DKRON_CONFIG_DIR"].map { [$0] } ?? []
-    let folders = (defaultFolders(home: context.environment["HOME"]) + named).filter { exists($0, in: context.files) }
+    let folders = (defaultFolders(home: context.environment["HOME"]) + named).filter(context.files.mayExist)
     let inFolders = folders.flatMap { folder in
       // Below the working directory, a file such as config.yml belongs to another program.
       let stems = folder == localFolder ? [name] : [name, "config"]
       return stems.flatMap { stem in (extensions + ["toml", "hcl", "conf"]).map { "\(folder)/\(stem).\($0)" } }
     }
     return inFolders + extensions.map { "./\(name).\($0)" }
-  }
-
-  private static func exists(_ folder: String, in files: any FileSystem) -> Bool {
-    do {
-      _ = try files.read(folder, limit: 0)
-      return true
-    } catch {
-      return error.reason != .notFound
-    }
   }
 
   /// Reads the first file that exists in `/etc/dkron`, `$HOME/.dkron` and `./config`. Returns nil if there is none.

@@ -46,7 +46,13 @@ extension LostSetting {
   }
 
   private func hasSetting(_ path: String) -> Bool {
-    (try? ConfigFile(reading: path, files: context.files)).map(hasSetting) ?? false
+    do {
+      return hasSetting(try ConfigFile(reading: path, files: context.files))
+    } catch {
+      // Outside the folder of the file that was read, access is denied even to files that do not exist.
+      return error.reason == .denied
+        && file?.path.split(separator: "/").dropLast() == path.split(separator: "/").dropLast()
+    }
   }
 
   private func hasSetting(_ other: ConfigFile) -> Bool {

@@ -62,19 +62,15 @@ enum TagRules {
   static func removeStrayKeys(
     from tags: inout [String: String], in node: ConfigNode, _ context: inout ConfigurationContext
   ) {
-    for (name, value) in tags.sorted(by: { $0.key < $1.key }) where hasStrayKey(name, value) {
+    for (name, value) in tags.sorted(by: { $0.key < $1.key }) {
+      // A key ends with `=`, so on its own it has been split into a name and a value.
+      let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
+      guard Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey) else { continue }
       tags[name] = nil
       context.warn(
         "\(origin(of: name, in: node)): ignored a tag that seems to contain a gossip key, because all members can read "
           + "tags", remedy: "make that key the value of encrypt, or remove it")
     }
-  }
-
-  /// Returns whether a tag contains a gossip key that is not its whole value.
-  private static func hasStrayKey(_ name: String, _ value: String) -> Bool {
-    // A key ends with `=`, so on its own it has been split into a name and a value.
-    let words = "\(name)=\(value)".split(whereSeparator: \.isWhitespace)
-    return Secret.looksLikeGossipKey(name) || words.contains(where: Secret.looksLikeGossipKey)
   }
 
   /// Returns each word that stands before a `=` or `:`.

@@ -11,15 +11,16 @@ package struct StopVerdict: Equatable {
 extension StopVerdict {
   /// Decides by what the servers have just answered. Gossip lists a stopped server as alive for some more seconds.
   ///
-  /// A voter counts only if it lists the same voters as the leader. Otherwise, it would need another majority.
+  /// A voter counts only if it knows the leader and its voters. Otherwise, Raft does not reach it.
   init(forServer name: String, _ leadership: Leadership) {
     guard leadership.hasLeadersList else {
       self.init(isSafe: false, reason: "waiting for a leader that answers at its RPC port")
       return
     }
     let voters = leadership.voters.map(\.name)
-    let missing = voters.filter { $0 != name && leadership.voterNames(listedBy: $0) != voters }
-    let remaining = voters.count { $0 != name } - missing.count
+    let others = voters.filter { $0 != name }
+    let missing = others.filter { leadership.voterNames(listedBy: $0) != voters || leadership.strayVoters.contains($0) }
+    let remaining = others.count - missing.count
     let share = "\(remaining) of \(voters.count) voters would remain"
     let need = missing.isEmpty ? "another server to get a vote" : "\(missing.abridged) to answer, or to lose the vote"
     let isSafe = remaining * 2 > voters.count
@@ -42,7 +43,7 @@ extension LocalAgent {
     }
     let client = VoteClient(connectTimeout: GossipDriver.Profile.lan.connectTimeout)
     let leadership = Leadership(servers, answers: await client.ask(servers))
-    guard leadership.isChecked else { throw CommandFailure(.unavailable, leadership.summary(program: "")) }
-    return StopVerdict(forServer: node.name, leadership)
+    if leadership.isChecked, !leadership.isLeaderUnknown { return StopVerdict(forServer: node.name, leadership) }
+    throw CommandFailure(.unavailable, leadership.summary(program: ""))
   }
 }

@@ -198,7 +198,7 @@ struct StatusServer: Sendable {
       }
       // After an error, Prometheus keeps the last list. So it still monitors all members if this node is cut off.
       guard await source.joinStatus().isReady else {
-        let message = "this node has not joined; '\(ProgramName.current) join-status' shows the cause"
+        let message = "this node is not ready; '\(ProgramName.current) join-status' shows the cause"
         throw HTTPError(.serviceUnavailable, message: suggestions.completing(message))
       }
       // With failed members, Prometheus notices that their programs do not answer.

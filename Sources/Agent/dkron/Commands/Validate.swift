@@ -27,10 +27,9 @@ struct Validate: AsyncParsableCommand {
         failures += report(loaded.warnings)
         try loaded.requireMeantSettings()
         try NodeAddresses.checkLoopback(loaded)
-        for entry in loaded.entries {
-          if let mistake = await mistake(in: entry.entry, environment) {
-            failures.append("\(entry.origin): \(mistake)")
-          }
+        for entry in loaded.entries where !skipReferences {
+          guard let error = await OfflineLookup.error(of: entry.entry, in: environment) else { continue }
+          failures.append("\(entry.origin): \(error)")
         }
         let isJoin = loaded[Settings.retryJoin].isEmpty && !loaded[Settings.joinOnce].isEmpty
         let count = loaded.entries.count
@@ -46,7 +45,9 @@ struct Validate: AsyncParsableCommand {
     failures += report(environment.warnings(aboutEntries: others).map(\.description))
     do {
       for entry in try await environment.parseEntries(others, skipsReferences: skipReferences) {
-        if let mistake = await mistake(in: entry, environment) { failures.append(mistake) }
+        if !skipReferences, let error = await OfflineLookup.error(of: entry, in: environment) {
+          failures += ["\(error)"]
+        }
         lines.append("valid: \(entry.redacted(using: environment.registry))")
       }
     } catch {
@@ -54,10 +55,6 @@ struct Validate: AsyncParsableCommand {
     }
     guard failures.isEmpty else { throw CommandFailure(.configuration, problems: failures) }
     StandardOutput.write(lines.map { "\($0.escapingControls)\n" }.joined())
-  }
-
-  private func mistake(in entry: JoinEntry, _ environment: CommandEnvironment) async -> String? {
-    skipReferences ? nil : await OfflineLookup.error(of: entry, in: environment)?.description
   }
 
   /// Prints warnings, or with `--strict` returns them as failures.

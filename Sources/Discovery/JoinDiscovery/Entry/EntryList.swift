@@ -73,6 +73,7 @@ enum EntryList {
     // An address can only continue a value that is an address too, as in `tag_value=10.0.0.1,10.0.0.2`.
     let mayContinueValue = isAddress(last.value) && (mayBeOneValue || option.accepts(first))
     if isAddress(first), !mayContinueValue { return possibleHosts }
+    if option.isCommand { return [] }
     throw commaError(
       after: last, before: rest, mayBeOneValue: mayBeOneValue, mask: EntryMask(registry, pairs: entry.pairs))
   }

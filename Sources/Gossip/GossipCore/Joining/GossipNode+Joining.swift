@@ -257,7 +257,7 @@ extension GossipNode {
     let isSender: (Peer) -> Bool = { $0.name == name || $0.address.hasSameEndpoint(as: sender) }
     if !isAccepted, peers.others.contains(where: { !$0.state.isDeadOrLeft && isSender($0) }) {
       acceptance.confirm()
-      if joins.isEmpty { requestPing() }
+      requestPing()
     }
     let confirmed = joins.values.filter { join in
       join.isAwaitingAcceptance
@@ -269,10 +269,10 @@ extension GossipNode {
   private mutating func confirmJoin(_ id: JoinID) {
     guard let join = joins[id], join.isAwaitingAcceptance else { return }
     acceptance.confirm()
-    requestPing()
     logLimiter.noteJoin()
     if lastNameConflict?.name == configuration.name { lastNameConflict = nil }
     finishJoin(id, .joined(name: join.seedName(in: peers)))
+    requestPing()
   }
 
   /// Ends a join because the cluster has not accepted this node in time.

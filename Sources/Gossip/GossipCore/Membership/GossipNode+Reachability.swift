@@ -5,6 +5,8 @@ struct Witness: Sendable {
   let name: String
   /// The incarnation at which the seed last listed this node as alive; nil if it did not.
   var incarnation: UInt32?
+  /// How many reads in a row have confirmed that incarnation.
+  var confirmations: Int = 0
   var lastRead: GossipInstant
 }
 
@@ -26,16 +28,18 @@ extension GossipNode {
     let member =
       ping.sourceName.isEmpty ? peers.others.first { $0.address.hasSameEndpoint(as: sender) } : peers[ping.sourceName]
     guard let member, !member.state.isDeadOrLeft, member.name != configuration.name else { return }
+    // The cluster has probably declared this node failed meanwhile, and a member's state lets it refute that at once.
+    if lastMemberPing != nil, !isReached, departure.isRunning { open(.pushPull(isJoin: false), to: member.address) }
     lastMemberPing = now
     if member.name == witness?.name { witness = nil }
   }
 
   /// Asks a member for an indirect ping of this node, unless pings arrive anyway.
-  ///
-  /// A member does that for anyone, so only a node that is already accepted may ask.
+  /// Members do that for anyone, so the node does not ask while the ping could pass for its acceptance.
   mutating func requestPing() {
     if let name = witness?.name, !peers.isAliveOrSuspect(name) { witness = nil }
     guard isAccepted, departure.isRunning, witness != nil || !isPinged(withIntervalsLeft: 3),
+      !joins.values.contains(where: \.isAwaitingAcceptance),
       let member = witness.flatMap({ peers[$0.name] })
         ?? peers.sample(1, random: &random, where: { $0.state == .alive }).first
     else { return }
@@ -52,10 +56,13 @@ extension GossipNode {
     }
   }
 
-  /// Trusts the other members if the seed has listed this node as alive all along, since they probe it for the seed.
+  /// Trusts the other members once the seed has listed this node as alive for five reads, since they probe it for the
+  /// seed. A single read is not enough, because a seed whose probes fail slows them down.
   mutating func handleWitnessState(_ state: PushPull) {
+    guard let former = witness else { return }
     let incarnation = state.nodes.first { $0.name == configuration.name && $0.state == .alive }?.incarnation
-    if incarnation != nil, incarnation == witness?.incarnation { witness = nil }
     witness?.incarnation = incarnation
+    witness?.confirmations = incarnation != nil && incarnation == former.incarnation ? former.confirmations + 1 : 0
+    if witness?.confirmations == 5 { witness = nil }
   }
 }

@@ -150,3 +150,11 @@ extension FileError {
     knownExtensions.contains { text.lowercased().hasSuffix(".\($0)") }
   }
 }
+
+extension FileSystem {
+  /// Returns false only if there is certainly no file or folder at a path.
+  package func mayExist(_ path: String) -> Bool {
+    do { _ = try read(path, limit: 0) } catch { return error.reason != .notFound }
+    return true
+  }
+}

@@ -17,7 +17,7 @@ package protocol MovableNode: Sendable {
 /// Until a member has accepted this node, each new seed can change the address before the seed is dialed. After that,
 /// the address changes only if this machine loses it, if a template in the settings matches for the first time, or if
 /// the host name in `advertise-addr` no longer has it. A node that listens on all addresses can be contacted at any of
-/// them, so it also changes an address that reaches none of its new seeds.
+/// them, so it also changes an address that reaches none of the first seeds that it finds.
 package final class AddressMonitor: Sendable {
   private struct State {
     var addresses: NodeAddresses
@@ -29,6 +29,8 @@ package final class AddressMonitor: Sendable {
     var needsPublicAddress: Bool = false
     /// Whether a warning that other members may not reach this node was logged.
     var hasWarned = false
+    /// Whether a lookup has found another machine.
+    var hasFoundSeeds: Bool = false
     /// The lookups that wait for the next check. A lookup continues when its stream finishes.
     var waitingLookups: [AsyncStream<Never>.Continuation] = []
   }
@@ -81,15 +83,16 @@ package final class AddressMonitor: Sendable {
   @Sendable package func add(_ seeds: [Seed], from entry: String) async {
     let addresses = addresses
     if let error = seeds.lazy.compactMap({ addresses.loopbackError(for: $0.endpoint, from: entry) }).first {
-      warnOnce(error.description)
+      if state.withLock({ !exchange(&$0.hasWarned, with: true) }) { logger.warning("\(error)") }
     }
     guard let node else { return }
     let isFirstJoin = node.peerAddresses.isEmpty
+    let areRemote = seeds.contains { !$0.address.isOnMachine(with: addresses.interfaceAddresses) }
     let (check, continuation) = AsyncStream.makeStream(of: Never.self)
     let needsCheck = state.withLock { state in
-      let former = state.seeds
       state.seeds.add(seeds.map(\.address), own: addresses.interfaceAddresses)
-      guard isFirstJoin || addresses.boundAddress.isUnspecified && state.seeds != former else { return false }
+      let areFirstSeeds = areRemote && !exchange(&state.hasFoundSeeds, with: true)
+      guard isFirstJoin || addresses.boundAddress.isUnspecified && areFirstSeeds else { return false }
       state.waitingLookups.append(continuation)
       return true
     }
@@ -217,10 +220,5 @@ package final class AddressMonitor: Sendable {
     let previous = state.withLock { exchange(&$0.fault, with: fault) }
     guard let fault, fault != previous else { return }
     logger.warning("\(fault)")
-  }
-
-  private func warnOnce(_ message: String) {
-    let isFirst = state.withLock { !exchange(&$0.hasWarned, with: true) }
-    if isFirst { logger.warning("\(message)") }
   }
 }

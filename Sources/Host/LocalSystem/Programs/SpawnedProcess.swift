@@ -181,11 +181,8 @@ struct SpawnedProcess: ~Copyable {
 }
 
 extension Command {
-  /// Whether the program may exist. This blocks the thread.
-  package var hasProgram: Bool { paths.contains { access($0, F_OK) == 0 || errno == EACCES } }
-
   /// Where the program may be. Relative folders in PATH are skipped: they depend on the working directory.
-  fileprivate var paths: [String] {
+  package var paths: [String] {
     if program.contains("/") { return [program] }
     return (environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin").split(separator: ":")
       .filter { $0.hasPrefix("/") }.map { "\($0)/\(program)" }

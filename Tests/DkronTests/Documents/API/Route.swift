@@ -41,8 +41,7 @@ struct Route: Sendable {
         "GET /health", .anyone, "Returns \(JSONDocument.health.link) while the agent runs.", response: .health),
       Route(
         "GET /ready", .anyone,
-        "Returns \(JSONDocument.health.link). The node is ready if it has joined, has no entries, or is `alone` or "
-          + "`standalone`, unless it has lost its address.",
+        "Returns \(JSONDocument.health.link), and shows whether the node is [ready](monitoring.md#health-checks).",
         statuses: "200; 503 if the node is not ready", response: .health),
       Route(
         "GET /metrics", .anyone, "Returns the [metrics](monitoring.md) in Prometheus's text format.",
