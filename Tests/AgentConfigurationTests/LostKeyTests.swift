@@ -34,7 +34,7 @@ struct LostKeyTests {
       "--sidecar"
     ),
     (TestMachine(flags: [FlagValue("tags", ["encrypt=\(key)"])]), "--tag"),
-    (variable("DKRON_ENCRYPT", ""), "DKRON_ENCRYPT: the variable is empty"),
+    (variable("DKRON_ENCRYPT", ""), "DKRON_ENCRYPT: encrypt is empty"),
     (variable("DKRON_ENCRYPT_KEY", key), "DKRON_ENCRYPT_KEY"),
     (variable("DKRON_ENCRYPT_FILE", "/key"), "DKRON_ENCRYPT_FILE"),
     (variable("DKRON_ENCRPYT", ""), "DKRON_ENCRPYT"),
@@ -52,7 +52,7 @@ struct LostKeyTests {
     ),
     (TestMachine(files: ["/etc/dkron/dkron.yml": "encrypt: \(key)"], flags: [entry], configFile: chart), "dkron.yml"),
     (TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "encrypt: \(key)"]), "config/dkron.yml"),
-    (TestMachine(files: ["/etc/dkron/dkron.yml": "", "config/dkron.toml": "encrypt = 'x'"]), "config/dkron.toml"),
+    (TestMachine(files: ["/etc/dkron/dkron.yml": "{}", "config/dkron.toml": "encrypt = 'x'"]), "config/dkron.toml"),
     (TestMachine(files: ["config/dkron.json": "{}"], denied: ["config/dkron.yml"]), "config/dkron.yml"),
     (TestMachine(files: ["/etc/dkron/config.yml": "encrypt: \(key)"]), "/etc/dkron/config.yml"),
     (TestMachine(files: ["./dkron.yml": "encrypt: \(key)"], flags: [entry]), "./dkron.yml"),
@@ -76,7 +76,7 @@ struct LostKeyTests {
   @Test(
     "Settings that only resemble a key are no sign",
     arguments: [
-      TestMachine(), .file("# encrypt: \(key)"), .file("tags: { encryption: 'on', public-key: \(key) }"),
+      TestMachine(), .file("retry-join:\n# encrypt: \(key)"), .file("tags: { encryption: 'on', public-key: \(key) }"),
       .file("mail-password: \(key)"), .file("storage: { encrypt: false }"),
       .file("build: 0123456789abcdef0123456789abcdef"), variable("APP_SECRET_KEY", key),
       variable("DKRON_ENCRYPT_SERVICE_HOST", "10.0.0.1"), variable("DKRON_KEY_FILE", "/a.yml"),
@@ -92,7 +92,7 @@ struct LostKeyTests {
       TestMachine(flags: [entry], configFile: chart),
       TestMachine(files: ["config/dkron.json": "{}", "config/dkron.yml": "profile: wan"]),
       TestMachine(files: ["/etc/dkron/dkron.yml": "encrypt: \(key)", "a.yml": "profile: wan"], configFile: "a.yml"),
-      TestMachine(files: ["/etc/dkron/dkron.yml": ""], environment: ["HOME": "/h"], denied: ["/h/.dkron/dkron.yml"]),
+      TestMachine(files: ["/etc/dkron/dkron.yml": "{}"], environment: ["HOME": "/h"], denied: ["/h/.dkron/dkron.yml"]),
     ])
   func noSign(machine: TestMachine) throws {
     #expect(try machine.load().signsOfKey.isEmpty)

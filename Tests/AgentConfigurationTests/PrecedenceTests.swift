@@ -30,7 +30,7 @@ struct PrecedenceTests {
 
   @Test("Flags override variables, variables override the file, and the file overrides defaults", arguments: rows)
   func precedence(_ row: Row) throws {
-    var machine = TestMachine.file(row.file ? "retry-max: 3\n" : "")
+    var machine = TestMachine.file(row.file ? "retry-max: 3\n" : "{}")
     if row.variable { machine.environment["DKRON_RETRY_MAX"] = "2" }
     if row.flag { machine.flags = [FlagValue("retry-max", ["1"])] }
     let loaded = try machine.load()

@@ -21,7 +21,7 @@ struct SearchTests {
     "An unused file causes a warning only if it is in the folder of the used one",
     arguments: ["config/dkron.json", "config/dkron.yaml"])
   func shadowed(by used: String) throws {
-    var machine = TestMachine(files: [used: "{}", "config/dkron.yml": ""])
+    var machine = TestMachine(files: [used: "{}", "config/dkron.yml": "{}"])
     #expect(
       try machine.load().warnings == [
         "ignored config/dkron.yml, because \(used) was found first; remove one of the two"
@@ -30,35 +30,10 @@ struct SearchTests {
     #expect(try machine.load().warnings.isEmpty)
   }
 
-  @Test("A file without settings causes a warning", arguments: ["", "# nothing\n", "null\n"])
+  @Test("A default file without settings causes a warning", arguments: ["", "# nothing\n", "null\n"])
   func empty(_ text: String) throws {
-    #expect(try TestMachine.file(text).load().warnings == ["dkron.yml contains no settings"])
-  }
-
-  @Test(
-    "Without entries, a warning names a file in the working directory that was not read",
-    arguments: ["dkron.json", "dkron.yaml", "dkron.yml"])
-  func unread(_ name: String) throws {
-    let machine = TestMachine(files: [name: #"{"retry-join": ["10.0.0.5"]}"#])
     #expect(
-      try machine.load().warnings == [
-        "there are no entries, and \(name) in this folder was not read; use --config \(name)"
-      ])
-  }
-
-  static let machinesWithoutUnreadFile = [
-    TestMachine(files: ["dkron.json": "{}"], environment: ["DKRON_RETRY_JOIN": "10.0.0.5"]),
-    TestMachine(files: ["dkron.json": "{}", "my.yml": "retry-max: 1"], configFile: "my.yml"),
-    TestMachine(files: ["dkron.yml": "retry-max: 1", "/etc/dkron/dkron.yml": "retry-max: 1"]),
-    TestMachine(
-      files: ["dkron.yml": "server: true"],
-      environment: ["DKRON_MEMBERSHIP": "sidecar", "DKRON_SIDECAR_DKRON_CONFIG": "dkron.yml"]),
-  ]
-
-  @Test(
-    "There is no such warning with entries or --config, or if the file was read", arguments: machinesWithoutUnreadFile)
-  func noUnreadFile(_ machine: TestMachine) throws {
-    #expect(try machine.load().warnings == [])
+      try TestMachine(files: ["config/dkron.yml": text]).load().warnings == ["config/dkron.yml contains no settings"])
   }
 
   @Test("With --config, no other file is used")

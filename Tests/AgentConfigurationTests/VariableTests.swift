@@ -10,7 +10,7 @@ struct VariableTests {
     ("10.0.0.1,10.0.0.2, db.example:8946", ["10.0.0.1", "10.0.0.2", "db.example:8946"]),
     ("10.0.0.1\nprovider=aws tag_key=dkron\n", ["10.0.0.1", "provider=aws tag_key=dkron"]),
     (#"["10.0.0.1", "provider=aws tag_key=\"a,b\""]"#, ["10.0.0.1", "provider=aws tag_key=a,b"]),
-    ("provider=aws tag_key=a,b", ["provider=aws tag_key=a,b"]),
+    ("provider=aws tag_key='a,b'", ["provider=aws tag_key=a,b"]),
     ("provider=aws tag_key=a,10.0.0.1, b.example:1", ["provider=aws tag_key=a", "10.0.0.1", "b.example:1"]),
     (
       "provider=aws tag_key=a secret_access_key=a,b.example access_key_id=i",

@@ -20,7 +20,7 @@ struct OfflineLookupTests {
     arguments: [
       ("provider=consul service=a", ["CONSUL_HTTP_ADDR": "10.0.0.1:8500", "CONSUL_HTTP_TOKEN": "t"], "has no scheme"),
       ("provider=nomad service=a", ["NOMAD_ADDR": "10.0.0.1:4646", "NOMAD_TOKEN": "t"], "has no scheme"),
-      ("provider=http url=https://a.invalid ca_file=/missing", [:], "/missing"),
+      ("provider=http url=https://a.invalid cacert=/missing", [:], "/missing"),
       ("provider=http url=https://a.invalid", ["HTTPS_PROXY": "ftp://proxy.invalid"], "HTTPS_PROXY"),
       ("provider=k8s kubeconfig=/kube", [:], "/kube"), ("provider=aws tag.a=b profile=missing", [:], "missing"),
       ("provider=file file=/missing", [:], "/missing"), ("provider=file file=/broken.json", [:], "/broken.json"),

@@ -119,7 +119,7 @@ struct ProbeTests {
     #expect(test.logEvents == [.answersOnlyOverStreams(name: "n2")])
     #expect(test.node.statistics.streamOnlyProbes == 3)
     #expect(test.node.statistics.streamOnlyMembers == 1)
-    #expect(test.node.findings().map(\.kind) == [.udpBlocked])
+    #expect(test.findingsAfterPing() == [.udpBlocked])
     test.receive(.ack(Ack(sequence: ping.sequence)))
     #expect(test.node.statistics.streamOnlyMembers == 0)
   }

@@ -12,12 +12,13 @@ struct ProblemTests {
     for incarnation in UInt32(1)...7 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
       test.advance(by: .seconds(30))
-      #expect(test.node.findings().map(\.kind) == (incarnation < 3 ? [] : [.unreachable]))
+      #expect(test.findingsAfterPing() == (incarnation < 3 ? [] : [.unreachable]))
     }
-    #expect(test.node.findings().first?.message.contains("10.0.0.1:8946: no member has reached") == true)
+    // Without a ping, `isReachable` already says more.
+    #expect(test.node.findings() == [])
     #expect(test.logEvents.count { $0 == .refutedOften(at: TestNode.address) } == 1)
     test.advance(by: .seconds(121))
-    #expect(test.node.findings() == [])
+    #expect(test.findingsAfterPing() == [])
   }
 
   @Test(
@@ -36,9 +37,7 @@ struct ProblemTests {
       let others = example.isMemberInTrouble ? [trouble, back] : []
       for message in accusesFirst ? [accusation] + others : others + [accusation] { test.receive(message) }
     }
-    #expect(test.node.findings().map(\.kind) == (example.counts ? [.unreachable] : []))
-    // An address at which a member has reached this node is not blamed.
-    #expect(test.node.findings().allSatisfy { $0.details.isEmpty == example.isPinged })
+    #expect(test.findingsAfterPing() == (example.counts ? [.unreachable] : []))
   }
 
   @Test("A suspicion before this node has met a member means an earlier run, and does not count")
@@ -48,7 +47,7 @@ struct ProblemTests {
     test.addMembers(2)
     for incarnation in UInt32(2)...4 {
       test.receive(.suspect(Accusation(incarnation: incarnation, node: "local", from: "n2")))
-      #expect(test.node.findings().map(\.kind) == (incarnation < 4 ? [] : [.unreachable]))
+      #expect(test.findingsAfterPing() == (incarnation < 4 ? [] : [.unreachable]))
     }
   }
 
@@ -61,9 +60,9 @@ struct ProblemTests {
     for host in 2...members + 1 { test.addMembers(host) }
     for host in 2..<2 + streamOnly { _ = test.node.prober.noteStreamOnly("n\(host)", among: test.node.peers) }
     test.node.lastStreamOnlyProbe = test.now
-    #expect(test.node.findings().map(\.kind) == (isBlocked ? [.udpBlocked] : []))
+    #expect(test.findingsAfterPing() == (isBlocked ? [.udpBlocked] : []))
     test.node.lastStreamOnlyProbe = test.now.advanced(by: .seconds(-15))
-    #expect(test.node.findings() == [])
+    #expect(test.findingsAfterPing() == [])
   }
 
   @Test(

@@ -6,9 +6,10 @@ import Testing
 struct ReachabilityTests {
   /// Returns a node that the seed `n2` lists, beside the member `n3`, and that nobody has pinged.
   private func listedNode() throws -> TestNode {
-    let cluster = [TestNode.record(2), TestNode.record(3), TestNode.record(1, name: "local")]
-    let test = try JoinTests().announceNode(toClusterOf: cluster)
-    try #require(test.node.isAccepted)
+    var test = try JoinTests().announceNode(toClusterOf: [TestNode.record(2), TestNode.record(3)])
+    test.receive(.alive(test.node.peers.local.alive))
+    let isAccepted = test.node.isAccepted
+    try #require(isAccepted)
     return test
   }
 

@@ -96,6 +96,13 @@ struct TestNode {
     return nil
   }
 
+  /// Returns the kinds of findings of the node if a member had just pinged it.
+  func findingsAfterPing() -> [Finding.Kind] {
+    var copy = self
+    copy.node.lastMemberPing = now
+    return copy.node.findings().map(\.kind)
+  }
+
   func status(_ name: String) -> Member.Status? { node.member(name)?.status }
 
   // MARK: - Effects

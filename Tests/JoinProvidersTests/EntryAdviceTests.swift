@@ -45,7 +45,7 @@ struct EntryAdviceTests {
       ("tag.dkron=server,10.1.0.5", "10.1.0.5"), ("tag.dkron=server,agent,[fd00::5]:8946", "[fd00::5]:8946"),
       ("tag.dkron=server,seed.example", "seed.example"), ("tag.dkron=server,seed:8946", "seed:8946"),
       ("tag.dkron=server,node1", "node1"), ("tag.dkron=10.1.0.4,10.1.0.5", "10.1.0.5"),
-      ("tag.dkron=server,10.1.0.5 region=eu-west-1", "10.1.0.5"), ("tag_key=dkron tag_value=server,seed", "seed"),
+      ("tag.dkron=server,10.1.0.5 region=eu-west-1", "10.1.0.5"),
       ("filter.instance-type=t3.micro,10.1.0.5", "10.1.0.5"), ("tag.dkron=server,{{GetPrivateIP}}", "{{GetPrivateIP}}"),
     ], [true, false])
   func hostInValue(example: (options: String, host: String), splitsTrailingHosts: Bool) {
@@ -54,6 +54,14 @@ struct EntryAdviceTests {
     #expect(entries.flatMap(\.problems) == [])
     let messages = entries.flatMap(\.warnings).map(\.message)
     #expect(messages.count == 1 && messages.allSatisfy { $0.hasPrefix("'\(example.host)' after the comma") })
+  }
+
+  @Test("A name after the last value is an error in a flag, and causes a warning in a file")
+  func nameAfterValue() {
+    let entry = "provider=aws tag_key=dkron tag_value=server,seed"
+    #expect(read(entry, splitsTrailingHosts: true).map { $0.mistake != nil } == [true])
+    #expect(read(entry, splitsTrailingHosts: false).map(\.warnings.count) == [1])
+    #expect(read("provider=exec command=/bin/list,a", splitsTrailingHosts: true).map { $0.mistake == nil } == [true])
   }
 
   @Test(

@@ -35,13 +35,13 @@ struct AloneTests {
     #expect(loop.reports.first?.conclusion == .alone)
   }
 
-  @Test("If another address of this machine refuses connections at this node's port, the seed is this node")
-  func ownPortAtOtherAddress() {
+  @Test("Another address of this machine that refuses is this node only by its name", arguments: ["localhost", nil])
+  func ownPortAtOtherAddress(name: String?) {
     var loop = TestLoop.started(["a"])
-    let loopback = Seed(.loopbackV4, port: 8946)
+    let loopback = Seed(.loopbackV4, port: 8946, name: name)
     loop.answer(0, [loopback])
     loop.finish([loopback], .refused)
-    #expect(loop.reports.first?.conclusion == .alone)
+    #expect(loop.reports.first?.conclusion == (name == nil ? .failed : .alone))
   }
 
   @Test("A seed that refuses connections at another port of this machine is another node")

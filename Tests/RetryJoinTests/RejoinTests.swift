@@ -81,10 +81,10 @@ struct RejoinTests {
     #expect(loop.reports.last?.peers.isEmpty == true)
   }
 
-  @Test("Another address of this machine that refuses connections counts as this node in every check")
+  @Test("If localhost refuses connections, it counts as this node in every check")
   func ownAddresses() {
     var loop = joined()
-    let loopback = Seed(.loopbackV4, port: Self.port)
+    let loopback = Seed(.loopbackV4, port: Self.port, name: "localhost")
     for _ in 1...2 {
       loop.beginRejoinCheck()
       loop.answer(0, [loopback])

@@ -94,7 +94,7 @@ struct HelpExampleTests {
   @Test("Each other option of a command accepts its examples")
   func commandOptions() throws {
     let checks: [String: (String) -> Bool] = [
-      "join-status duration": { GoDuration.parse($0) != nil },
+      "join-status duration": { GoDuration.parse($0) != nil }, "ok-to-stop duration": { GoDuration.parse($0) != nil },
       "discover timeout": { GoDuration.parse($0) != nil }, "providers name": { Self.registry.names.contains($0) },
     ]
     var checked: Set<String> = []

@@ -88,19 +88,15 @@ struct LostSetting {
     return keys.reveal().split(separator: ",").allSatisfy(Secret.looksLikeGossipKey)
   }
 
-  /// Returns whether a text is what a template leaves of a missing value. An empty list is meant that way.
+  /// Returns whether a value is what a template leaves of a missing one. An empty list is meant that way.
   private static func isBlank(_ text: String) -> Bool {
     QuotedText.string(in: text)?.filter { !$0.isWhitespace } != "[]"
       && text.allSatisfy { $0.isWhitespace || ",\"'[]".contains($0) }
   }
 
   private static func isBlank(_ node: ConfigNode) -> Bool {
-    switch node.content {
-    case .null: true
-    case .scalar(let text): isBlank(text)
-    case .sequence(let items): !items.isEmpty && items.allSatisfy(isBlank)
-    case .mapping: false
-    }
+    if case .sequence(let items) = node.content { return !items.isEmpty && items.allSatisfy(isBlank) }
+    return node.isNull || (try? node.uncheckedString()).map(isBlank) == true
   }
 
   // MARK: - Variables

@@ -12,7 +12,7 @@ extension Doctor {
   struct LocalNode {
     /// The addresses of this machine.
     let interfaces: [IPAddress]
-    let hostName: String
+    let hostName: String = Environment.process.hostName
     /// The agent's node name and addresses; nil unless the agent itself is a cluster member (a sidecar is not).
     var own: (name: String, addresses: NodeAddresses)?
 
@@ -76,8 +76,7 @@ extension Doctor {
     results: [Examination.SeedResult]
   ) async -> LocalNode {
     let interfaces: [NetworkInterface] = await BlockingExecutor.run { NetworkInterface.all() }
-    var local = LocalNode(
-      interfaces: interfaces.flatMap(\.assignedAddresses).map(\.ip), hostName: environment.variables.hostName)
+    var local = LocalNode(interfaces: interfaces.flatMap(\.assignedAddresses).map(\.ip))
     let remote: Seed? = seeds.first { !$0.address.isOnMachine(with: local.interfaces) }
     if let (member, product) = examiner.programNode {
       report.node = DoctorReport.Node(name: member.name, address: "\(member.endpoint)", product: product.label)
@@ -215,7 +214,7 @@ extension Doctor {
   mutating func checkName(of local: LocalNode, in clusters: [ClusterView]) {
     guard let name = local.own?.name,
       let other = clusters.compactMap({ $0.live[name] }).first(where: {
-        !local.isMeant(by: Seed($0.address, port: $0.port)) && $0.endpoint != agentEndpoint
+        !local.isMeant(by: Seed($0.address, port: $0.port, name: local.hostName)) && $0.endpoint != agentEndpoint
       })
     else { return }
     var finding = Finding(

@@ -20,6 +20,7 @@ struct Validate: AsyncParsableCommand {
     let environment = CommandEnvironment()
     var failures: [String] = []
     var lines: [String] = []
+    var lookups: [(place: String, entry: JoinEntry)] = []
     if entries.isEmpty || config.path != nil {
       do {
         let loaded = try await environment.load(
@@ -27,10 +28,7 @@ struct Validate: AsyncParsableCommand {
         failures += report(loaded.warnings)
         try loaded.requireMeantSettings()
         try NodeAddresses.checkLoopback(loaded)
-        for entry in loaded.entries where !skipReferences {
-          guard let error = await OfflineLookup.error(of: entry.entry, in: environment) else { continue }
-          failures.append("\(entry.origin): \(error)")
-        }
+        lookups += loaded.entries.map { ("\($0.origin): ", $0.entry) }
         let isJoin = loaded[Settings.retryJoin].isEmpty && !loaded[Settings.joinOnce].isEmpty
         let count = loaded.entries.count
         lines.append(
@@ -45,13 +43,14 @@ struct Validate: AsyncParsableCommand {
     failures += report(environment.warnings(aboutEntries: others).map(\.description))
     do {
       for entry in try await environment.parseEntries(others, skipsReferences: skipReferences) {
-        if !skipReferences, let error = await OfflineLookup.error(of: entry, in: environment) {
-          failures += ["\(error)"]
-        }
+        lookups.append(("", entry))
         lines.append("valid: \(entry.redacted(using: environment.registry))")
       }
     } catch {
       failures += error.problems
+    }
+    for (place, entry) in lookups where !skipReferences {
+      if let error = await OfflineLookup.error(of: entry, in: environment) { failures.append("\(place)\(error)") }
     }
     guard failures.isEmpty else { throw CommandFailure(.configuration, problems: failures) }
     StandardOutput.write(lines.map { "\($0.escapingControls)\n" }.joined())

@@ -43,11 +43,11 @@ extension GossipNode {
       let member = witness.flatMap({ peers[$0.name] })
         ?? peers.sample(1, random: &random, where: { $0.state == .alive }).first
     else { return }
-    // No probe has the number 0.
+    // No probe has the number 0. The packet has no broadcasts, which would be wasted on the seed.
     let request = IndirectPing(
       sequence: 0, target: configuration.address, node: configuration.name, requestsNack: false,
       source: configuration.address, sourceName: configuration.name)
-    send([.indirectPing(request)], to: member.address, named: member.name)
+    send([PacketMessage.indirectPing(request).encoded], to: member.address, versions: member.versions)
     if isReached, let lastRead = witness?.lastRead,
       now - lastRead >= configuration.timing.failureTimeout(for: peers.count)
     {
