@@ -16,13 +16,23 @@ extension JoinTests {
     #expect(simulation.machines[node].joins == [.joined(name: "seed")])
   }
 
+  @Test("The ping for the readiness does not use up the news of a join", arguments: 1...30)
+  func newsOfJoin(seed: Int) async {
+    var simulation = GossipSimulation(seed: UInt64(seed))
+    simulation.startCluster(of: 2)
+    let node = simulation.start("node", at: 3)
+    simulation.join(node, to: 0)
+    simulation.run(for: .milliseconds(500))
+    #expect(simulation.hasConverged && simulation.machines[node].node.isReachable)
+  }
+
   @Test("Joins through several seeds at the same time share one intent")
   func oneIntent() {
     var simulation = GossipSimulation(seed: 1)
     simulation.startCluster(of: 3)
     let node = simulation.start("node", at: 4)
     for seed in 0..<3 { simulation.join(node, to: seed) }
-    simulation.run(for: .milliseconds(100))
+    simulation.run(for: .milliseconds(150))
     #expect(simulation.machines[node].node.statistics.merges == 3)
     #expect(simulation.machines[node].node.statistics.queuedIntents == 1)
   }

@@ -31,7 +31,10 @@ extension GossipNode {
     // The cluster has probably declared this node failed meanwhile, and a member's state lets it refute that at once.
     if lastMemberPing != nil, !isReached, departure.isRunning { open(.pushPull(isJoin: false), to: member.address) }
     lastMemberPing = now
-    if member.name == witness?.name { witness = nil }
+    guard member.name == witness?.name else { return }
+    witness = nil
+    // With its packets for the ping, the seed has sent most copies of the news about this node back to it.
+    if departure.isRunning { broadcast(.alive(peers.local.alive), about: configuration.name, minimumTransmits: 8) }
   }
 
   /// Asks a member for an indirect ping of this node, unless pings arrive anyway.
