@@ -54,6 +54,7 @@ struct LostEntriesTests {
       .file("agent:\n  retry-join: []"), .file("tags:\n  retry-join: not now"), variable("CONSUL_RETRY_JOIN", "a"),
       variable("DKRON_RETRY_MAX", "3"), variable("DKRON_RETRY_JOIN_SERVICE_HOST", "10.0.0.1"),
       TestMachine(files: ["./dkron.yml": entries, "my.yml": "{}"], configFile: "my.yml"),
+      TestMachine(files: ["./dkron.yml": entries], environment: ["DKRON_RETRY_JOIN": "[]"]),
       TestMachine(files: ["./dkron.yml": "retry-join:"]), TestMachine(files: ["/etc/dkron/dkron.yml": ""]),
       TestMachine(
         files: ["./dkron.yml": entries],

@@ -45,8 +45,8 @@ public struct DriverCapabilities: Sendable {
   /// unrelated node has taken the address of a former member.
   package var checksSeeds: Bool = false
 
-  /// Returns whether this node knows other live members, but they do not reach it at its advertised address.
-  package var isUnreachable: @Sendable () -> Bool = { false }
+  /// Returns whether this node has joined or knows live members, but none reaches it at its advertised address.
+  package var isUnreachable: @Sendable (_ hasJoined: Bool) -> Bool = { _ in false }
 
   /// Returns how many times a sidecar has seen its program start. The program is the service that the sidecar runs
   /// beside, such as Dkron. If this property is nil, the retry loop assumes a single start.

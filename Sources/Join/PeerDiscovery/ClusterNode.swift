@@ -106,8 +106,8 @@ public final class ClusterNode: Service {
   ///
   /// A `GossipDriver` that has joined must also receive the pings of other members at its advertised address.
   public var isReady: Bool {
-    let status = status
-    return status.entries.isEmpty || status.phase == .alone || status.phase == .joined && !capabilities.isUnreachable()
+    let join = status
+    return join.entries.isEmpty || join.phase == .alone || join.phase == .joined && !capabilities.isUnreachable(true)
   }
 
   /// Runs the driver, and keeps this node in the cluster. Call it once.

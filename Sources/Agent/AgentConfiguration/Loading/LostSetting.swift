@@ -15,8 +15,9 @@ struct LostSetting {
   let configuration: AgentConfiguration
   let context: ConfigurationContext
 
-  /// One problem for each slip.
+  /// One problem for each slip. There is none if a flag or variable says `[]`, which overrides all other places.
   var problems: [ConfigurationProblem] {
+    if let own = given[setting.key], !own.origin.isFile, !Self.isBlank(own) { return [] }
     let inFile = file.flatMap { try? FileSource.fields(of: $0) } ?? []
     let overriding = given.filter { !$0.value.origin.isFile && $0.key != setting.key }.sorted { $0.key < $1.key }
       .map { ConfigField(key: $0.key, keyOrigin: $0.value.origin, value: $0.value) }
@@ -76,7 +77,6 @@ struct LostSetting {
   private func isValid(_ text: String) -> Bool {
     var context = context
     context.skipsReferences = true
-    context.problems = []
     let value = try? setting.evaluate(ConfigNode(.scalar(text), at: .default), &context)
     return value != nil && context.problems.isEmpty && !Self.isBlank(text)
   }

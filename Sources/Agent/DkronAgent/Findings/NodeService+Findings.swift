@@ -18,11 +18,11 @@ extension NodeService {
     var seen = stored
     seen.loop = node?.status
     seen.addressError = node?.addressMonitor?.fault
-    if let monitor = node?.addressMonitor, node?.capabilities.isUnreachable() == true {
+    if let monitor = node?.addressMonitor, node?.capabilities.isUnreachable(seen.loop?.phase == .joined) == true {
       seen.unreachable = Finding(
         .unreachable, "the cluster does not reach this node at its advertised address \(monitor.addresses.advertised)",
         remedy:
-          "check \(monitor.advertisedSource); if the address is right, open its port for UDP and TCP in firewalls",
+          "check \(monitor.advertisedSource); if the address is right, check firewalls (UDP and TCP) and the network",
         delay: .seconds(10), explainedBy: [.address], about: [.ownAddress])
     }
     seen.configuration = configuration

@@ -54,7 +54,7 @@ package final class GossipMembership: MembershipDriver {
   package var capabilities: DriverCapabilities {
     var capabilities = DriverCapabilities(probe: dialer.isUp, liveMembers: { [snapshot] in snapshot.liveMembers })
     capabilities.checksSeeds = true
-    capabilities.isUnreachable = { [snapshot] in snapshot.isUnreachable }
+    capabilities.isUnreachable = snapshot.isUnreachable
     return capabilities
   }
 

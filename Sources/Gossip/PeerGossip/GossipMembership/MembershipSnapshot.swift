@@ -32,11 +32,11 @@ final class MembershipSnapshot: Sendable {
   var liveMembers: LiveMembers { state.withLock { $0.isAccepted ? $0.live : LiveMembers() } }
   /// Whether another member has accepted this node.
   var isAccepted: Bool { state.withLock { $0.isAccepted } }
-  var isUnreachable: Bool { state.withLock { !$0.isReachable && !$0.live.names.isEmpty } }
   /// The statistics of the node; nil before it runs.
   var statistics: GossipStatistics? { state.withLock { $0.statistics } }
 
   func member(_ name: String) -> Member? { state.withLock { $0.members[name] } }
+  func isUnreachable(hasJoined: Bool) -> Bool { state.withLock { !$0.isReachable && (hasJoined || $0.live.count > 0) } }
 
   /// Returns the name of the other member that is alive at an address; nil before a member has accepted this node.
   func joinedName(at endpoint: HostPort) -> String? {
