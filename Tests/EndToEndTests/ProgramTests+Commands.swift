@@ -93,9 +93,12 @@ extension ProgramTests {
     func entryWithFileName() async throws {
       try await Program.with { program in
         let entry = "provider=gce tag_value=x credentials_file=/etc/dkron/gce.json"
-        let result = try await program.run("validate", entry)
+        let result = try await program.run("validate", "--skip-references", entry)
         #expect(result.status == .code(0))
         #expect(result.output == "valid: \(entry)\n")
+        let here = try await program.run("validate", entry)
+        #expect(
+          here.status == .code(78) && here.errors.contains("/etc/dkron/gce.json does not exist"), "\(here.errors)")
       }
     }
 

@@ -22,7 +22,8 @@ extension ProgramTests {
           #expect(rejection.contains("leave-timeut"))
           try program.write("# nothing yet\n", to: "dkron.yml")
           agent.send(SIGHUP)
-          try await agent.waitForLine(containing: "cannot reload the configuration: \(path) contains no settings")
+          try await agent.waitForLine(
+            containing: "cannot reload the configuration: --config: \(path) contains no settings")
           try FileManager.default.removeItem(atPath: path)
           agent.send(SIGHUP)
           try await agent.waitForLine(containing: "cannot reload the configuration: --config: \(path) does not exist")

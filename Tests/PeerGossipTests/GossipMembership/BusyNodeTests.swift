@@ -121,6 +121,8 @@ struct BusyNodeTests {
       configuration: GossipConfiguration(name: "node", address: PeerAddress(.loopbackV4, port: 1)), seed: 1, now: now)
     let alive = Alive(incarnation: 1, node: "other", address: address, meta: [], versions: .serf)
     _ = node.step(.packet(Packet(decoding: PacketMessage.alive(alive).encoded), from: address), now: now)
+    // A node that no member has pinged yet would also ask for a ping.
+    node.lastMemberPing = now
     let before = node.statistics.packetsSent
     var packet = Packet(
       decoding: PacketMessage.ping(Ping(sequence: 1, node: receiver, source: address, sourceName: sender)).encoded)
