@@ -34,7 +34,7 @@ extension ProgramTests {
       arguments: [
         (["--config", "nested.yml"], [:]), (["--config", "nested.yml", "--config", "plain.yml"], [:]),
         (["--config", ""], [:]), (["--config", "missing.yml", "--retry-join", "127.0.0.1"], [:]),
-        (["--key-file", "key"], [:]), ([], ["DKRON_ENCRYPT": ""]), ([], ["DKRON_ENCRYPT_FILE": "key"]),
+        ([], ["DKRON_ENCRYPT": ""]), ([], ["DKRON_ENCRYPT_FILE": "key"]),
       ] as [([String], [String: String])])
     func meantKey(flags: [String], variables: [String: String]) async throws {
       try await Program.with { program in

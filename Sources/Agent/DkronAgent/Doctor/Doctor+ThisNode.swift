@@ -201,10 +201,10 @@ extension Doctor {
           remedy: "unless it is this agent, change bind-addr, or join that program with --membership sidecar")
       }
     }
-    // If a problem with the address is already reported, do not report a second problem for the same wrong setting.
-    if report.findings.contains(where: { $0.kind == .address && $0.severity == .problem }) { return [] }
     let missed = MissedSeeds(among: seeds, port: port, advertised: advertised, interfaces: interfaces) { listeners }
     guard let missed else { return [] }
+    // If a problem with the address is already reported, do not report a second problem for the same wrong setting.
+    if report.findings.contains(where: { $0.kind == .address && $0.severity == .problem }) { return missed.endpoints }
     let explanation = missed.explanation(program: own == nil ? examiner.subject : nil)
     report.findings.append(Finding(.notListening, explanation, about: [.ownAddress]))
     return missed.endpoints
