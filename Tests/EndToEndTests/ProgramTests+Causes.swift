@@ -104,13 +104,13 @@ extension ProgramTests {
       }
     }
 
-    @Test("Entries below tags cause a warning, which does not fail a strict check")
+    @Test("Entries below tags are an error that names their place")
     func misplacedEntries() async throws {
       try await Program.with { program in
         try program.write("tags:\n  dc: east\n  retry-join: 10.1.0.1\n", to: "a.yml")
-        let result = try await program.run("validate", "--strict", "--config", "a.yml")
-        #expect(result.errors.hasPrefix("warning: a.yml:3:3: retry-join is inside 'tags'"))
-        #expect(result.status == .code(0))
+        let result = try await program.run("validate", "--config", "a.yml")
+        #expect(result.errors.hasPrefix("dkron: a.yml:3:3: 'retry-join' is inside 'tags'"))
+        #expect(result.status == .code(78))
       }
     }
 
