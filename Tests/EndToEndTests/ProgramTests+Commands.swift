@@ -89,6 +89,18 @@ extension ProgramTests {
       }
     }
 
+    @Test(
+      "validate leaves the metadata service to the agent, and only warns of missing credentials",
+      arguments: [("provider=aws tag.a=b", 0), ("provider=k8s", 78)] as [(String, Int32)])
+    func missingCredentials(entry: String, strictCode: Int32) async throws {
+      try await Program.with { program in
+        let variables = ["AWS_EC2_METADATA_DISABLED": "true"]
+        let lenient = try await program.run("validate", entry, variables: variables)
+        #expect(lenient.status == .code(0), "\(lenient.errors)")
+        #expect(try await program.run("validate", "--strict", entry, variables: variables).status == .code(strictCode))
+      }
+    }
+
     @Test("validate accepts an entry that ends with a file name, and does not take the entry for a file")
     func entryWithFileName() async throws {
       try await Program.with { program in

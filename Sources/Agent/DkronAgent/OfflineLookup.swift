@@ -14,9 +14,11 @@ package final class OfflineLookup: HTTPTransport, CommandRunner {
     // Only the DNS providers ask name servers before their first page.
     guard case .query(let name, _) = entry.kind, ProviderRegistry.dns.provider(named: name) == nil else { return nil }
     let offline = OfflineLookup(environment)
+    // The variable only keeps a lookup off the network, where this one ends anyway.
+    let variables = environment.variables.variables.filter { $0.key != "AWS_EC2_METADATA_DISABLED" }
     let context = DiscoveryContext(
       http: offline, resolver: SystemResolver(), dns: DNSStubResolver(files: NoFiles()), files: environment.files,
-      commands: offline, environment: environment.variables,
+      commands: offline, environment: Environment(variables, hostName: environment.variables.hostName),
       logger: Logger(label: "validate") { _ in SwiftLogNoOpLogHandler() })
     let session = DiscoverySession(registry: environment.registry, context: context) { $0 }
     let error = await session.lookUp(entry) { _ in throw offline.end(with: CancellationError()) }.error

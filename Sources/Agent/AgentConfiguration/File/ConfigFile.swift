@@ -56,8 +56,7 @@ struct ConfigFile {
   /// Returns the paths at which a user may expect the agent to find a file, even if `search` does not read them.
   static func likelyPaths(_ context: ConfigurationContext) -> [String] {
     let name = ProgramName.current
-    let named = context.environment["DKRON_CONFIG_DIR"].map { [$0] } ?? []
-    let folders = (defaultFolders(home: context.environment["HOME"]) + named).filter(context.files.mayExist)
+    let folders = defaultFolders(home: context.environment["HOME"]).filter(context.files.mayExist)
     let inFolders = folders.flatMap { folder in
       // Below the working directory, a file such as config.yml belongs to another program.
       let stems = folder == localFolder ? [name] : [name, "config"]

@@ -18,8 +18,7 @@ extension LostSetting {
     // Whoever names a file that exists does not mean the default ones.
     if configuration.arguments.configFile != nil, file != nil { return problems }
     let paths = ConfigFile.likelyPaths(context).filter { $0 != file?.path && hasSetting($0) }
-    return problems
-      + paths.map { problem(at: nil, unread($0), remedy: "use --config \($0.shellWord), or move it away") }
+    return problems + paths.map { problem(at: nil, unread($0), remedy: "use --config \($0.shellWord), or move it") }
   }
 
   private func unread(_ path: String) -> String { "\(path) may have \(setting.key), but was not read" }

@@ -16,7 +16,6 @@ struct ForceLeave: AsyncParsableCommand {
     help: "The names of the members.", completion: .custom { arguments, _, _ in await completions(for: arguments) })
   var names: [String]
 
-  /// Tries all names, even if one is refused.
   func run() async throws {
     if names.contains("") {
       throw CommandFailure(.configuration, "the name is empty; '\(ProgramName.current) members' lists all names")

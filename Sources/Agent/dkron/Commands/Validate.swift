@@ -50,7 +50,8 @@ struct Validate: AsyncParsableCommand {
       failures += error.problems
     }
     for (place, entry) in lookups where !skipReferences {
-      if let error = await OfflineLookup.error(of: entry, in: environment) { failures.append("\(place)\(error)") }
+      guard let error = await OfflineLookup.error(of: entry, in: environment) else { continue }
+      failures += error.code == .noCredentials ? report(["\(place)\(error)"]) : ["\(place)\(error)"]
     }
     guard failures.isEmpty else { throw CommandFailure(.configuration, problems: failures) }
     StandardOutput.write(lines.map { "\($0.escapingControls)\n" }.joined())
