@@ -103,14 +103,13 @@ import Testing
     "The option region determines the zones to search",
     arguments: [
       ("par1", ["fr-par-1"]), ("ams1", ["nl-ams-1"]), ("pl-waw-2", ["pl-waw-2"]),
-      ("fr-par", ["fr-par-1", "fr-par-2", "fr-par-3"]), ("it-mil", ["it-mil-1"]),
+      ("fr-par", ["fr-par-1", "fr-par-2", "fr-par-3"]), ("it-mil", ["it-mil-1", "it-mil-2", "it-mil-3"]),
       // An unknown region is assumed to have three zones. A zone is searched as given, even if it is unknown.
       ("de-ber", ["de-ber-1", "de-ber-2", "de-ber-3"]), ("xx-abcdefg-12", ["xx-abcdefg-12"]),
     ])
   func regions(text: String, zones: [String]) throws {
     #expect(ScalewayRegion(text)?.zones == zones)
-    // Three zones each in fr-par, nl-ams and pl-waw, and one in it-mil.
-    #expect(ScalewayRegion("all")?.zones.count == 10)
+    #expect(ScalewayRegion("all")?.zones.count == 12)
   }
 
   @Test(
@@ -120,20 +119,22 @@ import Testing
     #expect(ScalewayRegion(text) == nil)
   }
 
-  @Test("Unknown zones are skipped, but a region without any known zone is an error")
-  func unknownZones() async throws {
-    let unknown = #"{"message":"Unknown zone in path"}"#
+  @Test(
+    "Unknown zones are skipped, but a region without any known zone is an error",
+    arguments: [(400, "Unknown zone in path"), (501, "unknown service")])
+  func unknownZones(status: Int, message: String) async throws {
+    let unknown = #"{"message":"\#(message)"}"#
     let transport = try scaleway { request in
-      request.url.contains("zones/de-ber-1/") || request.url.contains("/ipam/") ? nil : .text(400, unknown)
+      request.url.contains("zones/de-ber-1/") || request.url.contains("/ipam/") ? nil : .text(status, unknown)
     }
     #expect(
       try await ProviderLookup().run("\(Self.entry) region=de-ber", transport).addresses == ["172.16.4.2", "10.1.2.3"])
 
     let error = await ProviderLookup().failure(
-      "\(Self.entry) region=de-ber", ScriptedTransport { _ in .text(400, unknown) })
+      "\(Self.entry) region=de-ber", ScriptedTransport { _ in .text(status, unknown) })
     #expect(error?.code == .configuration)
     #expect(error?.message.hasPrefix("the service does not know region de-ber: ") == true)
-    #expect(error?.message.hasSuffix("answered 400: Unknown zone in path") == true)
+    #expect(error?.message.hasSuffix("answered \(status): \(message)") == true)
     #expect(error?.remedy.contains("region=") == true)
   }
 

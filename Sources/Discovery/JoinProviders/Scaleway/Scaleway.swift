@@ -58,7 +58,7 @@ enum Scaleway: DiscoveryProvider {
           try await report(try await seeds(of: servers, in: zone, origin: origin, options, filter, api))
         }
       } catch {
-        // Either `ScalewayRegion` assumes too many zones, or region= is wrong.
+        // Either the region has fewer than three zones, or region= is wrong.
         guard !zoneExists, let response = error.response, ScalewayAPI.isUnknownZone(response) else { throw error }
         unknownZones.append(error)
       }

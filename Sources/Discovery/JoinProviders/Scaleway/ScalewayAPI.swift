@@ -163,9 +163,14 @@ struct ScalewayAPI {
   // MARK: - Errors
 
   /// Returns whether the response to the first page of a zone means that the zone does not exist. The API's gateway
-  /// sends the status 400 with "Unknown zone in path".
+  /// sends the status 400 with "Unknown zone in path", or 501 with "unknown service" for a zone without Instances.
   static func isUnknownZone(_ response: ErrorResponse) -> Bool {
-    response.status == 404 || response.status == 400 && response.excerpt?.lowercased().contains("zone") == true
+    let message = response.excerpt?.lowercased() ?? ""
+    return switch response.status {
+    case 400: message.contains("zone")
+    case 501: message.contains("unknown service")
+    default: response.status == 404
+    }
   }
 
   /// Classifies the error response to a request that needs `permission`; returns nil if its body is not a JSON object.

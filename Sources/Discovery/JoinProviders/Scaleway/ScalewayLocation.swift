@@ -59,9 +59,6 @@ struct ScalewayRegion: Sendable, Equatable {
     zone.split(separator: "-").prefix(2).joined(separator: "-")
   }
 
-  /// Returns the zones of a region. New regions are assumed to have three, but the lookup also works with fewer.
-  private static func zones(of region: String) -> [String] {
-    let count = region == "it-mil" ? 1 : 3
-    return (1...count).map { "\(region)-\($0)" }
-  }
+  /// Returns the zones that a region can have. The lookup skips those that do not exist.
+  private static func zones(of region: String) -> [String] { (1...3).map { "\(region)-\($0)" } }
 }
