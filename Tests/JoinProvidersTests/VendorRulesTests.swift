@@ -39,6 +39,8 @@ import Testing
       ),
       ("provider=http url='https://a.example/@ó?by=a@b'", [:], "https://a.example/@%C3%B3?by=a@b"),
       (FakeAzure.entryWithSecret, ["ARM_ENVIRONMENT": "AzureChinaCloud"], "https://login.chinacloudapi.cn/"),
+      (FakeAzure.entryWithSecret, ["ARM_ENVIRONMENT": "AzureBleuCloud"], "https://login.sovcloud-identity.fr/"),
+      (FakeAzure.entryWithSecret, ["ARM_ENVIRONMENT": "delos"], "https://login.sovcloud-identity.de/"),
     ] as [(String, [String: String], String)])
   func hosts(entry: String, variables: [String: String], url: String) async throws {
     let transport = ScriptedTransport(.text(418))

@@ -188,6 +188,16 @@ struct AzureTests {
     #expect(pages.flatMap(\.warnings).first?.hasPrefix("stopped machines are not skipped") == true)
   }
 
+  @Test("If Azure leaves out the machines that the identity may not read, they are kept with a warning")
+  func hiddenStates() async throws {
+    var cloud = FakeAzure()
+    #expect(try await ProviderLookup().report(FakeAzure.entryWithSecret, cloud.transport).warnings == [])
+    cloud.lists[FakeAzure.machineStatesPath] = FakeAzure.list([])
+    let report = try await ProviderLookup().report(FakeAzure.entryWithSecret, cloud.transport)
+    #expect(report.found == 1)
+    #expect(report.warnings.count == 1 && report.warnings.allSatisfy { $0.hasSuffix("virtualMachines/read") })
+  }
+
   @Test("All pages of the power states share a quarter of the time, and those that were read count")
   func slowStates() async throws {
     let cloud = cloud(states: [:])

@@ -19,7 +19,7 @@ struct FakeAzure: Sendable {
   static let machineStatesPath = "\(machinesPath)&statusOnly=true"
   static let scaleSetsPath = "/providers/Microsoft.Compute/virtualMachineScaleSets?api-version=2023-09-01"
 
-  /// The responses with lists, by the end of their URL. Other lists do not exist, except that no machine is stopped.
+  /// The responses with lists, by the end of their URL. Other lists do not exist, except that all machines are running.
   var lists = [FakeAzure.interfacesPath: FakeAzure.page(["10.0.0.1"])]
   /// The response to token requests of a managed identity; nil if this machine is not in Azure.
   var managedIdentity: HTTPResponse?
@@ -69,7 +69,9 @@ struct FakeAzure: Sendable {
       return managedIdentity
     }
     if let list = lists.first(where: { request.url.hasSuffix($0.key) }) { return .text(200, list.value) }
-    return Self.asksForStates(request) ? .text(200, Self.list([])) : Self.error(404, "NotFound")
+    guard Self.asksForStates(request) else { return Self.error(404, "NotFound") }
+    let machines = lists.values.flatMap { $0.matches(of: /"virtualMachine":\s*\{\s*"id":\s*"([^"]+)"/) }
+    return .text(200, Self.list(machines.map { Self.machine(id: String($0.1), state: "running") }))
   }
 
   static func asksForStates(_ request: CloudRequest) -> Bool {

@@ -1,11 +1,13 @@
 import CloudHTTP
 import JoinDiscovery
 
-/// An Azure cloud. The raw values are the names that Terraform uses.
+/// An Azure cloud. The raw values are the names that Terraform uses, where it has one.
 enum AzureEnvironment: String, Sendable, CaseIterable {
   case worldwide = "public"
   case usGovernment = "usgovernment"
   case china
+  case bleu
+  case delos
 
   /// Finds a cloud by its name in Terraform, in the Azure CLI or in the SDK for Go, in any letter case.
   init?(rawValue: String) {
@@ -31,6 +33,8 @@ enum AzureEnvironment: String, Sendable, CaseIterable {
       AzureCloud(
         authority: "https://login.chinacloudapi.cn/", endpoint: "https://management.chinacloudapi.cn/",
         audience: "https://management.core.chinacloudapi.cn")
+    case .bleu, .delos:
+      AzureCloud(sovereignIn: self == .bleu ? "fr" : "de")
     }
   }
 
@@ -60,6 +64,12 @@ struct AzureCloud: Sendable, Hashable {
 extension AzureCloud {
   /// The remedy for a token of the wrong cloud.
   static let remedy: String = "check environment= and AZURE_AUTHORITY_HOST: the tenant may belong to another cloud"
+
+  /// Creates the national cloud of a partner of Microsoft, whose URLs differ only in their top-level domain.
+  fileprivate init(sovereignIn country: String) {
+    let endpoint = "https://management.sovcloud-api.\(country)/"
+    self.init(authority: "https://login.sovcloud-identity.\(country)/", endpoint: endpoint, audience: endpoint)
+  }
 
   /// Returns whether the options leave it open which cloud is meant.
   static func isOpen(in options: ResolvedOptions) -> Bool {

@@ -26,8 +26,11 @@ struct AzureSearch {
   // Values from other lists, since the list of interfaces does not contain them. All IDs are in lower case, because the
   // lists write the same ID in different letter case.
   private var selectedMachines: Set<String> = []
-  /// Nil until an interface matches.
-  private var stoppedMachines: Set<String>?
+  /// Whether each machine is stopped; nil until an interface matches.
+  private var isStopped: [String: Bool]?
+  /// Why the state of a machine can be missing in `isStopped`. Azure leaves out what an identity may not read.
+  private var causeOfUnknownState: String =
+    "Azure does not list it; give the identity Microsoft.Compute/virtualMachines/read"
   private var publicAddresses: [String: IPAddress] = [:]
 
   /// Whether the identity sees any interface.
@@ -101,13 +104,11 @@ struct AzureSearch {
 
   /// Returns the results for some interfaces. The power states are read only once an interface matches.
   private mutating func page(of interfaces: LossyArray<AzureInterface>) async throws(DiscoveryError) -> SeedPage {
-    var failure: DiscoveryError?
-    if stoppedMachines == nil, interfaces.elements.contains(where: { mismatch(of: $0) == nil }) {
-      failure = try await readPowerStates()
-    }
+    let matches = interfaces.elements.filter { mismatch(of: $0) == nil }
+    if isStopped == nil, !matches.isEmpty { try await readPowerStates() }
     var page = SeedPage(interfaces, origin: client.origin) { result(for: $0) }
-    if let failure {
-      page.warnings.append("stopped machines are not skipped, since their state is unknown: \(failure.message)")
+    if matches.compactMap(\.machine).contains(where: { isStopped?[$0.lowercased()] == nil }) {
+      page.warnings.append("stopped machines are not skipped, since their state is unknown: \(causeOfUnknownState)")
     }
     return page
   }
@@ -134,7 +135,7 @@ struct AzureSearch {
     }
     hasMatch = true
     guard let machine = interface.machine?.lowercased() else { return .skipped(Self.withoutMachine) }
-    guard stoppedMachines?.contains(machine) != true else { return .skipped(Self.ofStoppedMachine) }
+    guard isStopped?[machine] != true else { return .skipped(Self.ofStoppedMachine) }
     let result = filter.result(
       // Without a host name, the filter would use the name of the machine, which may not be a host name.
       name: interface.machineName, hostName: filter.addressType == .hostname ? interface.hostName ?? "" : nil,
@@ -171,21 +172,21 @@ struct AzureSearch {
     }
   }
 
-  /// Finds the machines that are stopped. Returns why that is not possible; nil if it is.
-  private mutating func readPowerStates() async throws(DiscoveryError) -> DiscoveryError? {
+  /// Finds the machines that are stopped. A failure does not end the lookup.
+  private mutating func readPowerStates() async throws(DiscoveryError) {
     let path: String =
       if case .scaleSet(let group, let name) = target {
         "\(Self.path(group: group, scaleSet: name))/virtualMachines?api-version=2023-09-01&$expand=instanceView"
       } else {
         "\(Self.machinesPath)&statusOnly=true"
       }
-    var stopped: Set<String> = []
+    var states: [String: Bool] = [:]
     let failure: DiscoveryError? = try await client.forOptionalLists.failure(reading: AzureMachine.self, at: path) {
       machines in
-      for machine in machines.elements where machine.isStopped { stopped.insert(machine.id.lowercased()) }
+      for machine in machines.elements { states[machine.id.lowercased()] = machine.isStopped }
     }
-    stoppedMachines = stopped
-    return failure
+    isStopped = states
+    if let failure { causeOfUnknownState = failure.message }
   }
 
   private mutating func selectMachines(
