@@ -16,6 +16,8 @@ package struct InstanceMetadataClient: Sendable {
     package var name: String
     /// The URL, ending in a slash.
     package var url: String
+    /// The URL to use if `url` accepts no connection, as on an instance without IPv4.
+    package var otherURL: String?
     /// The header for the token. With `-ttl-seconds`, it is the one for the lifetime of a new token.
     package var tokenHeader: String
     /// The environment variable that currently forbids requests without a token; nil if none does.
@@ -40,11 +42,13 @@ package struct InstanceMetadataClient: Sendable {
     }
   }
 
-  private enum Access: Sendable {
-    case token(Secret)
-    /// Requests have no token. `tokenError` is the error of the request for one; nil if the service does not support
-    /// tokens.
-    case withoutToken(tokenError: String?)
+  private struct Access: Sendable {
+    /// The URL at which the service is asked.
+    let url: String
+    /// Nil if requests have no token.
+    var token: Secret?
+    /// The error of the request for a token; nil if it was answered.
+    var tokenError: String?
   }
 
   /// The lifetime of a token in seconds, the maximum that both clouds allow.
@@ -109,13 +113,13 @@ package struct InstanceMetadataClient: Sendable {
   private func requestText(at path: String, hasAnswered: Bool) async throws(DiscoveryError) -> String? {
     let access = try await currentAccess()
     // If the token request failed, there may be no service.
-    let isProbe = if case .withoutToken(tokenError: .some) = access { !hasAnswered } else { false }
+    let isProbe = access.tokenError != nil && !hasAnswered
     let client = CloudClient(context, provider: provider, retries: isProbe ? .metadataProbe : .metadata)
-    let url = service.url + path
+    let url = access.url + path
     do {
       return try await client.text { () throws(DiscoveryError) in
         let request: CloudRequest = isProbe ? .metadataProbe(url) : .metadata(url, in: context)
-        guard case .token(let token) = access else { return request }
+        guard let token = access.token else { return request }
         return try request.authorized(by: .token(token, in: service.tokenHeader), provider: provider)
       } classify: {
         ErrorClassification(statusOf: $0, credentialsRemedy: Self.refusalRemedy)
@@ -123,7 +127,7 @@ package struct InstanceMetadataClient: Sendable {
     } catch {
       let status = error.response?.status
       if status == 404 { return nil }
-      if case .withoutToken(let tokenError?) = access, status == 401 || status == 403 {
+      if let tokenError = access.tokenError, status == 401 || status == 403 {
         throw failure(
           .timedOut, "\(service.name) requires a token, but the request for one failed (\(tokenError))",
           remedy: service.tokenTimeoutRemedy)
@@ -146,20 +150,18 @@ package struct InstanceMetadataClient: Sendable {
 
   private func requestAccess() async throws(DiscoveryError) -> (Access, expires: Date?) {
     let now = context.wallClock.now
-    // In a container, the response is often lost, and the request without a token should follow soon.
-    var request = CloudRequest.metadataProbe(
-      service.url + "latest/api/token", headers: [("\(service.tokenHeader)-ttl-seconds", "\(Self.tokenLifetime)")])
-    request.method = "PUT"
+    let (url, answer) = await requestToken()
     let token: String
     do {
-      token = try await CloudClient(context, provider: provider, retries: .metadataProbe).text { request }
+      token = try answer.get()
     } catch {
       switch error.response?.status {
       // The service answers, but is turned off or does not support tokens.
-      case 403, 404, 405: return (try accessWithoutToken(tokenError: nil), now + Self.tokenSupportCheckInterval)
+      case 403, 404, 405:
+        return (try accessWithoutToken(at: url, tokenError: nil), now + Self.tokenSupportCheckInterval)
       case nil where !Task.isCancelled:
         // This expires at once, so that the next request asks for a token again.
-        return (try accessWithoutToken(tokenError: error.message), now)
+        return (try accessWithoutToken(at: url, tokenError: error.message), now)
       default: throw error
       }
     }
@@ -168,11 +170,34 @@ package struct InstanceMetadataClient: Sendable {
         .badResponse, "\(service.name) returned an invalid token",
         remedy: "check whether a proxy or another program answers instead of it")
     }
-    return (.token(Secret(token)), now + Double(Self.tokenLifetime))
+    return (Access(url: url, token: Secret(token)), now + Double(Self.tokenLifetime))
   }
 
-  private func accessWithoutToken(tokenError: String?) throws(DiscoveryError) -> Access {
-    guard let variable = service.tokenRequiredBy else { return .withoutToken(tokenError: tokenError) }
+  /// Returns the answer of the first URL that accepts a connection, or else the failure of the usual one.
+  private func requestToken() async -> (url: String, answer: Result<String, DiscoveryError>) {
+    func isUnreachable(_ answer: Result<String, DiscoveryError>) -> Bool {
+      if case .failure(let error) = answer { error.isBeforeConnection } else { false }
+    }
+    let answer = await requestToken(at: service.url)
+    guard isUnreachable(answer), let otherURL = service.otherURL else { return (service.url, answer) }
+    let otherAnswer = await requestToken(at: otherURL)
+    return isUnreachable(otherAnswer) ? (service.url, answer) : (otherURL, otherAnswer)
+  }
+
+  private func requestToken(at url: String) async -> Result<String, DiscoveryError> {
+    // In a container, the response is often lost, and the request without a token should follow soon.
+    var request = CloudRequest.metadataProbe(
+      url + "latest/api/token", headers: [("\(service.tokenHeader)-ttl-seconds", "\(Self.tokenLifetime)")])
+    request.method = "PUT"
+    do {
+      return .success(try await CloudClient(context, provider: provider, retries: .metadataProbe).text { request })
+    } catch {
+      return .failure(error)
+    }
+  }
+
+  private func accessWithoutToken(at url: String, tokenError: String?) throws(DiscoveryError) -> Access {
+    guard let variable = service.tokenRequiredBy else { return Access(url: url, tokenError: tokenError) }
     let cause = tokenError ?? "it is turned off, or does not support tokens"
     throw failure(
       tokenError == nil ? .badResponse : .unreachable,

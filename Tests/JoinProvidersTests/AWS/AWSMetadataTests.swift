@@ -90,6 +90,19 @@ struct AWSMetadataTests {
     }
   }
 
+  @Test(
+    "An instance without IPv4 uses the IPv6 address of the service, unless a setting chooses the family",
+    arguments: [[:], ["AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE": "IPv4"]])
+  func withoutIPv4(variables: [String: String]) async throws {
+    let transport = ScriptedTransport { request throws(HTTPTransportError) in
+      if request.url.hasPrefix("http://[fd00:ec2::254]/") { return FakeEC2Metadata().response(to: request) }
+      throw HTTPTransportError(.refused, "no route to 169.254.169.254", cause: .noRoute)
+    }
+    let context = DiscoveryContext.test(transport: transport, environment: Environment(variables))
+    let metadata = try #require(try EC2Metadata(AWSProfile(option: nil, in: context), in: context))
+    #expect((try? await metadata.region())?.name == (variables.isEmpty ? "eu-north-1" : nil))
+  }
+
   @Test("The profile can set the endpoint of the metadata service")
   func endpointInProfile() async throws {
     let transport = ScriptedTransport { FakeEC2Metadata().response(to: $0) }

@@ -7,6 +7,9 @@ import LocalSystem
 ///
 /// Settings: https://docs.aws.amazon.com/sdkref/latest/guide/feature-imds-credentials.html
 struct EC2Metadata: Sendable {
+  private static let ipv4URL: String = "http://169.254.169.254/"
+  private static let ipv6URL: String = "http://[fd00:ec2::254]/"
+
   private let client: InstanceMetadataClient
 
   /// Creates a client; nil if AWS_EC2_METADATA_DISABLED is true.
@@ -26,15 +29,18 @@ struct EC2Metadata: Sendable {
     // The hop limit affects only the response with the token. If a request without one gets no answer either, it is not
     // the cause.
     let enablingRemedy = "enable the metadata service if this is an EC2 instance"
-    let service = InstanceMetadataClient.Service(
-      name: "the metadata service of EC2", url: try Self.url(environment), tokenHeader: "X-aws-ec2-metadata-token",
+    let url = try Self.chosenURL(environment)
+    var service = InstanceMetadataClient.Service(
+      name: "the metadata service of EC2", url: url ?? Self.ipv4URL, tokenHeader: "X-aws-ec2-metadata-token",
       tokenRequiredBy: requiresToken ? v1DisabledVariable : nil,
       unreachableRemedy: requiresToken ? "\(enablingRemedy); \(hopLimitRemedy)" : enablingRemedy,
       tokenTimeoutRemedy: "\(hopLimitRemedy), or run the container on the host network")
+    if url == nil { service.otherURL = Self.ipv6URL }
     client = InstanceMetadataClient(service, provider: AWS.declaration.name, in: context)
   }
 
-  private static func url(_ environment: Environment) throws(DiscoveryError) -> String {
+  /// Returns the URL that the settings choose; nil if they leave it open.
+  private static func chosenURL(_ environment: Environment) throws(DiscoveryError) -> String? {
     let endpointVariable = "AWS_EC2_METADATA_SERVICE_ENDPOINT"
     let url = try AWS.serviceURL(
       in: endpointVariable, of: environment, subject: "\(endpointVariable), or the same setting in the profile,",
@@ -42,8 +48,9 @@ struct EC2Metadata: Sendable {
     if let url { return url.base + "/" }
     let modeVariable = "AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"
     switch environment[modeVariable]?.lowercased() {
-    case nil, "ipv4": return "http://169.254.169.254/"
-    case "ipv6": return "http://[fd00:ec2::254]/"
+    case nil: return nil
+    case "ipv4": return ipv4URL
+    case "ipv6": return ipv6URL
     default:
       throw AWS.error(
         .configuration, "\(modeVariable), or the same setting in the profile, is invalid",
