@@ -60,6 +60,50 @@ struct HandshakeTests {
     }
   }
 
+  /// OpenSSL always announces secure renegotiation, so the server uses GnuTLS. For `/again`, it asks to renegotiate.
+  @Test(
+    "Only an insecure request accepts a server without secure renegotiation, and never renegotiates", .needs("python3"))
+  func legacyServer() async throws {
+    let script = """
+      import ctypes, socket, sys
+      tls, keys = ctypes.CDLL("libgnutls.so.30"), ctypes.c_void_p()
+      tls.gnutls_certificate_allocate_credentials(ctypes.byref(keys))
+      tls.gnutls_certificate_set_x509_key_file(keys, sys.argv[1].encode(), sys.argv[2].encode(), 1)
+      server = socket.create_server(("127.0.0.1", 0))
+      print("port", server.getsockname()[1], flush=True)
+      def serve(session):
+          request = ctypes.create_string_buffer(4096)
+          if tls.gnutls_handshake(session) < 0 or tls.gnutls_record_recv(session, request, ctypes.c_size_t(4096)) <= 0:
+              return
+          if b"/again" in request.value and (tls.gnutls_rehandshake(session) < 0 or tls.gnutls_handshake(session) < 0):
+              return
+          answer = b"HTTP/1.1 204 No Content\\r\\nConnection: close\\r\\n\\r\\n"
+          tls.gnutls_record_send(session, answer, ctypes.c_size_t(len(answer)))
+      while True:
+          with server.accept()[0] as client:
+              session = ctypes.c_void_p()
+              tls.gnutls_init(ctypes.byref(session), 1)
+              tls.gnutls_priority_set_direct(session, b"NORMAL:-VERS-TLS1.3:%DISABLE_SAFE_RENEGOTIATION", None)
+              tls.gnutls_credentials_set(session, 1, keys)
+              tls.gnutls_transport_set_int2(session, client.fileno(), client.fileno())
+              serve(session)
+      """
+    try await withTestAuthority { authority in
+      let arguments = ["-c", script, authority.path("server.pem"), authority.path("server.key")]
+      try await withChildProcess("/usr/bin/python3", arguments: arguments) { server in
+        let url = "https://127.0.0.1:\(try await server.waitForLine(containing: "port ").dropFirst(5))/"
+        var request = CloudRequest(url: url, timeout: .seconds(60), connectTimeout: .seconds(60))
+        request.tls.rootsPEM = try authority.text("ca.pem")
+        let refusal = try #require(await CurlTransportTests.failure(of: request))
+        #expect(DiscoveryError(refusal, in: "test").remedy.contains("UnsafeLegacyServerConnect"))
+        request.tls.isInsecure = true
+        #expect(await CurlTransportTests.failure(of: request) == nil)
+        request.url += "again"
+        #expect(await CurlTransportTests.failure(of: request) != nil)
+      }
+    }
+  }
+
   /// curl accepts the first two. Go accepts no common name at all.
   @Test(
     "Below an issuer with name constraints, a common name does not count",

@@ -179,6 +179,9 @@ extension HTTPTransportError.Cause {
     case .clientCertificateRefused:
       "use a client certificate that has not expired, from an issuer that the server trusts, with its intermediate certificates"
     case .incompatibleTLS: "enable TLS 1.2 or later, with its usual ciphers, on the server"
+    case .legacyServer:
+      "update the server or the firewall before it, or write 'Options = UnsafeLegacyServerConnect' into the section "
+        + "system_default of openssl.cnf or of the file in OPENSSL_CONF"
     case .incompatibleClient: "install a libcurl that uses this OpenSSL, such as libcurl4 of Debian"
     case .proxyProtocol:
       "check that the proxy can reach the host, and that its URL has the right scheme: http, https or socks5"

@@ -52,6 +52,16 @@ static inline void ignore_missing_close_notify(SSL_CTX *context) {
   SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
 }
 
+/// Accepts servers that do not announce secure renegotiation (RFC 5746).
+static inline void accept_legacy_servers(SSL_CTX *context) {
+  SSL_CTX_set_options(context, SSL_OP_LEGACY_SERVER_CONNECT);
+}
+
+/// Makes sure that a connection to such a server never renegotiates. Call it after the handshake.
+static inline void forbid_unsafe_renegotiation(SSL *connection) {
+  if (!SSL_get_secure_renegotiation_support(connection)) SSL_set_options(connection, SSL_OP_NO_RENEGOTIATION);
+}
+
 static inline const char *tls_reason_text(int reason) {
   return ERR_reason_error_string(ERR_PACK(ERR_LIB_SSL, 0, reason));
 }

@@ -39,7 +39,10 @@ final class TLSHandshake {
     SSL_CTX_set_keylog_callback(context, nil)
     // Many servers close without the last message of TLS. As for Go, HTTP decides whether the body is whole.
     ignore_missing_close_notify(context)
-    if peer.options.isInsecure { set_signatures(context, Self.insecureSignatures) }
+    if peer.options.isInsecure {
+      set_signatures(context, Self.insecureSignatures)
+      accept_legacy_servers(context)
+    }
     guard let roots = peer.roots else { return }
     guard roots.share(with: { set_verify_store(context, $0) == 1 }) else { return nil }
     SSL_CTX_set_security_level(context, max(Self.securityLevel, SSL_CTX_get_security_level(context)))
@@ -63,7 +66,10 @@ final class TLSHandshake {
   }
 
   private func observe(_ event: Int32, value: Int32, of connection: OpaquePointer?) {
-    if event == SSL_CB_HANDSHAKE_DONE { isDone = true }
+    if event == SSL_CB_HANDSHAKE_DONE {
+      isDone = true
+      forbid_unsafe_renegotiation(connection)
+    }
     if SSL_get_state(connection) == TLS_ST_CR_CERT_REQ { isCertificateRequested = true }
     // In TLS 1.3, a server refuses the client's certificate only after the handshake.
     if event == SSL_CB_ALERT | SSL_CB_READ, value >> 8 == SSL3_AL_FATAL {
@@ -97,6 +103,8 @@ final class TLSHandshake {
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
       if isCertificateRequested { return clientCertificateError }
       return error("has no cipher in common with this machine", .incompatibleTLS)
+    case SSL_R_UNSAFE_LEGACY_RENEGOTIATION_DISABLED:
+      return error("does not announce secure renegotiation, which OpenSSL requires", .legacyServer)
     default:
       let text: String = tls_reason_text(reason).map { String(cString: $0) } ?? "error \(reason) of OpenSSL"
       return HTTPTransportError(.tls, "the TLS handshake with \(peer.label) failed: \(text)")

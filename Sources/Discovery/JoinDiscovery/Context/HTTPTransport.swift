@@ -126,6 +126,8 @@ package struct HTTPTransportError: Error, Sendable, Equatable, CustomStringConve
     case clientCertificateRefused
     /// The server and this machine have no version or cipher in common.
     case incompatibleTLS
+    /// The server does not announce secure renegotiation (RFC 5746).
+    case legacyServer
     /// The libcurl of this machine does not use the same OpenSSL as this program.
     case incompatibleClient
     /// The proxy does not answer as its scheme requires.
