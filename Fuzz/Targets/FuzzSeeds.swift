@@ -78,6 +78,6 @@ enum FuzzSeeds {
     "Servers\nName;IP;Port\n\"a;b\";10.0.0.1/24;1\n", "127.0.0.1 localhost\n10.0.0.1\ta b // c\n",
     "[a]\nb[01:03:2] ansible_host='10.0.0.1'\n[c:children]\na\n",
     "all:\n  children:\n    a:\n      hosts: {b: ~}\n---\n",
-    "/* a */[\u{A0}{\"Host\": \"a.\"} # b\n]",
+    "/* a */[ {\"Host\": \"a.\"} # b\n]",
   ]
 }

@@ -28,17 +28,15 @@ enum LookupTargets {
     let forms: [(isYAML: Bool, path: String)] = [
       (false, ""), (true, ""), (false, "path=data.*.address"), (false, "path=2"),
     ]
-    let lists: [HostList] = forms.compactMap { isYAML, path in
+    let lists: [(list: HostList, options: ResolvedOptions)] = forms.compactMap { isYAML, path in
       let query: ResolvedQuery? = try? validator.resolve(JoinEntry.parse("provider=file file=hosts \(path)"))
       require(query != nil, "the entry is invalid")
-      return query.flatMap {
-        try? HostList(bytes, isYAML: isYAML, source: "hosts", options: $0.options, provider: "file")
-      }
+      return query.map { (HostList(bytes: bytes, source: "hosts", provider: "file", isYAML: isYAML), $0.options) }
     }
     // libFuzzer calls a synchronous function.
     let end = DispatchSemaphore(value: 0)
     Task.immediate {
-      for list in lists { try? await list.report(to: check) }
+      for (list, options) in lists { try? await list.report(options, to: check) }
       end.signal()
     }
     end.wait()

@@ -12,7 +12,7 @@ struct JSONReaderTests {
     ("\t[\t]\t", "[]"),
     ("0", "0"),
     ("// one\n{ # two\r\n\"a\"://three\n\"//b/*\", /* fo\nur */ \"c\": 1 }// five", "{a://b/*,c:1}"),
-    ("{\u{A0}\"a\":\u{A0}\"b\u{A0}c\"}", "{a:b c}"), ("{\"a\": \"b:\u{A0}c\"}", "{a:b:\u{A0}c}"),
+    ("{\"a\": \"b:\u{A0}c\"}", "{a:b:\u{A0}c}"),
   ]
 
   @Test("Valid JSON is parsed", arguments: validTexts)

@@ -119,10 +119,14 @@ struct CloudJSONTests {
     #expect(throws: DecodingError.self) { try JSONValue(Array(text.utf8)) }
   }
 
-  @Test("Inside an array, only the wanted keys are decoded")
-  func rowKeys() throws {
-    let text = #"{"a":1,"rows":[{" IP ":{"ip":2,"b":3},"c":4}]}"#
-    #expect(try JSONValue(Array(text.utf8), rowKeys: ["ip"]).compactText == #"{"a":1,"rows":[{" IP ":{"ip":2}}]}"#)
+  @Test("A lazy value decodes only what is read")
+  func lazyValue() throws {
+    try LazyValue.read(json: Array(#"{"rows":[{"ip":"a","other":01}]}"#.utf8)) { root in
+      guard case .array(let rows)? = root.object?["rows"] else { return #expect(Bool(false), "no list") }
+      #expect(rows.map { $0.object?["ip"].string } == ["a"])
+      #expect(rows.map { $0.object?["other"].kind } == ["an invalid value"])
+      #expect(rows.map { $0.object?["missing"].isNull } == [true])
+    }
   }
 
   @Test("An object of unknown structure has no more keys than a list has elements")

@@ -10,7 +10,7 @@ struct PartialListTests {
     "A list is used, but does not count as complete if it has no length or a further page",
     arguments: [
       ("Content-Length: 8\r\n\r\n10.0.0.5", nil), ("Transfer-Encoding: chunked\r\n\r\n8\r\n10.0.0.5\r\n0\r\n\r\n", nil),
-      ("\r\n10.0.0.5", "sends no Content-Length"),
+      ("\r\n10.0.0.5\n", "sends no Content-Length"),
       ("Link: </2>; rel=next\r\nContent-Length: 8\r\n\r\n10.0.0.5", "more pages"),
     ] as [(String, String?)])
   func partial(response: String, cause: String?) async throws {

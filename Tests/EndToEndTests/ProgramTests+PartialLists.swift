@@ -13,14 +13,16 @@ extension ProgramTests {
     }
 
     private static let responses = [
-      "/whole": "200 OK\r\nContent-Length: 8\r\n\r\n10.0.0.5", "/unsized": "200 OK\r\n\r\n10.0.0.5",
+      "/whole": "200 OK\r\nContent-Length: 8\r\n\r\n10.0.0.5", "/unsized": "200 OK\r\n\r\n10.0.0.5\n",
+      "/json": "200 OK\r\n\r\n[\"10.0.0.5\"]", "/cut": "200 OK\r\n\r\n10.0.0.5",
       "/part": "200 OK\r\nLink: </2>; rel=next\r\nContent-Length: 8\r\n\r\n10.0.0.5",
       "/failed": "403 Forbidden\r\nContent-Length: 0\r\n\r\n",
     ]
 
     private static let rows = [
       Row(testDescription: "a whole list", entries: ["/whole"], code: 0),
-      Row(testDescription: "a list without a length", entries: ["/unsized"], code: 0),
+      Row(testDescription: "a list without a length", entries: ["/unsized", "/json"], code: 0),
+      Row(testDescription: "a text without a length and a final line break", entries: ["/cut"], code: 69),
       Row(testDescription: "a list with a further page", entries: ["/part"], code: 69),
       Row(testDescription: "as many as max= asks for", entries: ["/part max=1"], code: 0),
       Row(testDescription: "fewer than max= asks for", entries: ["/part max=2"], code: 69),

@@ -29,8 +29,8 @@ struct YAMLReaderTests {
     ("- &x a\n- &x b\n- *x\n", "['a','b','b']"), ("a: !!python/unicode 'b'\n", "{a:'b'}"),
     ("a: b\n---\n", "{a:'b'}"),
     ("---\n---\na: b\n--- # end\n---\n...\n", "{a:'b'}"),
-    // No-break spaces stay in values, unless the whole text comes from a web page.
-    ("a:\n\u{A0}\u{A0}-\u{A0}b\u{A0}c\n", "{a:['b c']}"), ("a:\u{A0}b", "{a:'b'}"), ("a: b\u{A0}", "{a:'b'}"),
+    // No-break spaces stay in values.
+    ("a: b,\u{A0}c:\u{A0}d\u{A0}", "{a:'b,\u{A0}c:\u{A0}d\u{A0}'}"),
     ("a: b\u{A0}c\nd: 'e:\u{A0}' # \u{A0}\n", "{a:'b\u{A0}c',d:'e:\u{A0}'}"),
     // A value with a custom tag becomes a mapping, so that it is not mistaken for the string itself.
     ("a: !secret b\n", "{a:{!secret:'b'}}"),
@@ -55,6 +55,8 @@ struct YAMLReaderTests {
   }
 
   static let invalidDocuments = [
+    ("a:\n\u{A0}\u{A0}b: c\n", "the special space U+00A0", 2, 1), ("a:\u{A0}b\nc: d\n", "U+00A0", 1, 3),
+    ("a:\n  -\u{202F}b\n", "U+202F", 2, 4), ("a: b\nc:\u{A0}d\ne: f\n", "U+00A0", 2, 1),
     ("a: *x\n", "unknown alias", 1, 4), ("a: &x [*x]\n", "unknown alias", 1, 8),
     ("a: 1\nb: 2\na: 3\n", "'a' is already set on line 1", 3, 1),
     ("<<: 1\n", "'<<' can only merge mappings", 1, 5),

@@ -8,6 +8,11 @@ extension BidirectionalCollection {
   }
 }
 
+extension Array {
+  /// Returns the element at an index; nil if the array is too short.
+  @inlinable package func element(at index: Int) -> Element? { indices.contains(index) ? self[index] : nil }
+}
+
 extension Array where Element: Equatable {
   /// Removes the first occurrence of an element, if there is one.
   package mutating func removeFirst(of element: Element) {

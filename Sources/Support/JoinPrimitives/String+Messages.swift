@@ -13,6 +13,12 @@ extension String {
     split(separator: "\n", omittingEmptySubsequences: false).map { String($0).escapingControls }.joined(separator: "\n")
   }
 
+  /// The start of a text from outside in quotes, without keys, and with its hidden characters as escape sequences.
+  package var quotedExcerpt: String {
+    let start = String(decoding: utf8.prefix(512), as: UTF8.self)
+    return "'\(Secret.withoutGossipKeys(start).escapingHiddenCharacters.excerpt(limit: 60))'"
+  }
+
   /// Creates the digits of a number that is not negative, with leading zeros up to `width`.
   package init(_ number: some BinaryInteger, radix: Int = 10, width: Int, uppercase: Bool = false) {
     let digits = String(number, radix: radix, uppercase: uppercase)

@@ -10,6 +10,8 @@ package struct YAMLReader {
   private var tree: YAMLTreeBuilder
   /// The position of the current document, until its first value.
   private var documentStart: FilePosition?
+  /// The line on which the last single value begins.
+  private var lineOfLastScalar: Int = 0
 
   /// Returns the root of a file with one document; nil if the file contains only comments and whitespace.
   /// Empty documents, as after a final `---`, do not count. With `uniqueKeys`, only these keys of the root, in lower
@@ -17,7 +19,7 @@ package struct YAMLReader {
   package static func read(
     _ bytes: [UInt8], valueLimit: Int = valueLimit, uniqueKeys: Set<String>? = nil
   ) throws(YAMLError) -> YAMLNode? {
-    let bytes: [UInt8] = SavedText.document(bytes)
+    let bytes: [UInt8] = SavedText.utf8(bytes)
     try TextEncoding.validate(bytes)
     var reader = YAMLReader(tree: YAMLTreeBuilder(valueLimit: valueLimit, uniqueKeys: uniqueKeys))
     return try bytes.withUnsafeBufferPointer { (input) throws(YAMLError) in try reader.read(input) }
@@ -67,6 +69,8 @@ package struct YAMLReader {
     let scalar = event.data.scalar
     let text = String(decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
     let isPlain = scalar.style == YAML_PLAIN_SCALAR_STYLE && scalar.tag == nil
+    if isPlain, position.line > lineOfLastScalar { try Self.checkSpaces(atStartOf: text, at: position) }
+    if !text.isEmpty { lineOfLastScalar = position.line }
     let isNull = isPlain && Self.nullSpellings.contains(text)
     var node = YAMLNode(isNull ? .null : .scalar(text), at: position, isPlain: isPlain)
     if let tag = Self.string(scalar.tag), tag.hasPrefix("!"), tag != "!" {
@@ -75,6 +79,19 @@ package struct YAMLReader {
       node = YAMLNode(.mapping([YAMLField(key: tag, at: position, value: node)]), at: position)
     }
     try tree.add(node, keyText: text, anchor: Self.string(scalar.anchor))
+  }
+
+  /// Throws if the first text of a line has a special space where YAML needs a plain one: as its indentation, or after
+  /// `-` or `key:`. YAML would take that line for something else.
+  private static func checkSpaces(atStartOf text: String, at position: FilePosition) throws(YAMLError) {
+    let word = text.unicodeScalars.prefix { $0 != " " }
+    guard let index = word.firstIndex(where: \.isHidden) else { return }
+    let before = word[..<index]
+    guard before.isEmpty || before.elementsEqual(["-"]) || before.last == ":" else { return }
+    throw YAMLError(
+      "YAML does not allow \(word[index].nameInMessages) here",
+      at: FilePosition(line: position.line, column: position.column + before.count),
+      remedy: "replace it with a plain space, or remove it")
   }
 
   private static func string(_ text: UnsafePointer<UInt8>?) -> String? { text.map { String(cString: $0) } }
@@ -119,6 +136,11 @@ extension YAMLError {
       // For an unclosed quote, report where it starts instead of the end of the file.
       position = FilePosition(parser.context_mark)
       problem += " \(context)"
+    } else if problem.contains("expected ':'"),
+      FilePosition(parser.context_mark).text(in: input).unicodeScalars.contains(where: \.isHidden)
+    {
+      // libyaml notices only in a later line that a special space follows a colon.
+      position = FilePosition(parser.context_mark)
     } else {
       position = FilePosition(parser.problem_mark)
     }

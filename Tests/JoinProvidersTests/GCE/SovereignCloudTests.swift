@@ -49,7 +49,7 @@ struct SovereignCloudTests {
   func variables() async throws {
     let lookup = ProviderLookup(
       environment: ["CLOUDSDK_CONFIG": "/g", "GOOGLE_CLOUD_QUOTA_PROJECT": "other"],
-      files: InMemoryFiles(["/g/application_default_credentials.json": "// mine\n\u{A0}\(FakeGoogle.userFile)"]))
+      files: InMemoryFiles(["/g/application_default_credentials.json": "// mine\n\(FakeGoogle.userFile)"]))
     let transport = FakeGoogle.transport()
     _ = try await lookup.run(Self.entry, transport)
     #expect(transport.requests.last?.header("x-goog-user-project") == "other")

@@ -44,13 +44,17 @@ import Testing
   }
 
   @Test(
-    "A list with more pages causes a warning",
-    arguments: [("null", "", 0), (#""https://a.example/?offset=50""#, "", 1), ("null", #"</2>; rel="next""#, 1)])
-  func morePages(next: String, link: String, warningCount: Int) async throws {
-    let body = #"{"next":\#(next),"results":[{"address":"10.0.0.1/24"}]}"#
-    let pages = try await ProviderLookup().run(
-      "provider=http url=https://a.example path=results", ScriptedTransport(.text(200, headers: [("Link", link)], body))
-    )
-    #expect(pages.addresses == ["10.0.0.1"] && pages.flatMap(\.warnings).count == warningCount)
+    "Only the status 200 without a link to a next page is a whole list",
+    arguments: [
+      (200, [], true), (200, [#"</1>; rel="prev", </next>; rel="last""#], true), (206, [], false), (202, [], false),
+      (200, [#"</1>; rel="first""#, #"</2>; rel="next""#], false), (200, ["</2>; REL=Next"], false),
+      (200, [#"</2>; rel="last next""#], false),
+    ] as [(Int, [String], Bool)])
+  func wholeList(status: Int, links: [String], isWhole: Bool) async throws {
+    let headers = links.map { (name: "link", value: $0) }
+    let transport = ScriptedTransport(.text(status, headers: headers, #"["10.0.0.1"]"#))
+    let report = try await ProviderLookup().report("provider=http url=https://a.example", transport)
+    #expect(report.found == 1 && report.error == nil)
+    #expect(report.isIncomplete == !isWhole && report.warnings.isEmpty == isWhole)
   }
 }

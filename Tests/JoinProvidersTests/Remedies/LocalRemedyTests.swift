@@ -85,8 +85,10 @@ import Testing
   }
 
   @Test(
-    "The remedy for a list without addresses follows its format",
-    arguments: [("\n", "check what should have written the hosts; write [] if there are none"), ("null\nnull\n", "")])
+    "An error for a list without addresses has a remedy",
+    arguments: [
+      ("\n", "check what should have written it; write [] for no hosts"), ("null\n", "check the list, and path="),
+    ])
   func list(content: String, remedy: String) async {
     let lookup = ProviderLookup(files: InMemoryFiles(["/hosts": content]))
     #expect(await lookup.failure("provider=file file=/hosts")?.remedy == remedy)

@@ -20,7 +20,7 @@ import Testing
       (" user=me password=canary", 403, "let the user read the list, or check user, and the password from the entry"),
       ("", 302, "write the URL that it redirects to in url=; if that is a login page, give credentials"),
       ("", 404, "correct url=, or publish the list there"),
-      ("", 200, "use a list of hosts as plain text or JSON; if it is a login page, give credentials"),
+      ("", 200, "use text or JSON; for a login page, add credentials"),
     ])
   func webServer(rest: String, status: Int, remedy: String) async {
     let transport = ScriptedTransport(.text(status, "<html>"))

@@ -78,7 +78,7 @@ struct KeyRingTests {
   @Test("A key ring file may be UTF-16, and may have comments and spaces around a key")
   func editedFile() throws {
     let key = "MDEyMzQ1Njc4OWFiY2RlZg=="
-    let bytes = "\u{FEFF}// new\r\n[\u{A0}\" \(key)\\n\"]".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+    let bytes = "\u{FEFF}// new\r\n[\" \(key)\\n\"]".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     #expect(try KeyRingFile(path: "/ring").decode(bytes).primary.base64.reveal() == key)
   }
 

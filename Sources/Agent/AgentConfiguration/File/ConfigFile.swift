@@ -141,7 +141,7 @@ struct ConfigFile {
 
   /// The lines as the reader of YAML counts them.
   var lines: [Substring] {
-    String(decoding: SavedText.document(bytes), as: UTF8.self)
+    String(decoding: SavedText.utf8(bytes), as: UTF8.self)
       .split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
   }
 

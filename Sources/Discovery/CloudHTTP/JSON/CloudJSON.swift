@@ -11,7 +11,7 @@ package enum CloudJSON {
     let decoder = JSONDecoder()
     if let key = CodingUserInfoKey.rowFilter { decoder.userInfo[key] = rowFilter }
     do {
-      return try decoder.decode(type, fromUntrusted: bytes)
+      return try JSONLimits.withData(of: bytes) { try decoder.decode(type, from: $0) }
     } catch let error as DiscoveryError {
       throw error
     } catch let error as JSONLimitError {

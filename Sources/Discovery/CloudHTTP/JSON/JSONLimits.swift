@@ -15,7 +15,7 @@ package enum JSONLimits {
 
   /// Counts the commas and opening brackets, one of which precedes each value. Those in strings count too, which is
   /// precise enough. Unlike `count(where:)`, the sum has no branches, which makes it several times as fast.
-  fileprivate static func valueCount(in bytes: [UInt8]) -> Int {
+  private static func valueCount(in bytes: [UInt8]) -> Int {
     bytes.reduce(0) { count, byte in
       count &+ (byte == UInt8(ascii: ",") ? 1 : 0) &+ (byte == UInt8(ascii: "[") ? 1 : 0)
         &+ (byte == UInt8(ascii: "{") ? 1 : 0)
@@ -26,20 +26,16 @@ package enum JSONLimits {
   static func check(count: Int) throws(JSONLimitError) {
     if count > elements { throw JSONLimitError(description: "has a list with more than \(elements) values") }
   }
-}
 
-extension JSONDecoder {
-  /// Decodes a text from outside. Throws `JSONLimitError`, `DecodingError`, or the error of the type.
-  func decode<Value: Decodable>(_ type: Value.Type, fromUntrusted bytes: [UInt8]) throws -> Value {
-    if bytes.count > JSONLimits.values, JSONLimits.valueCount(in: bytes) > JSONLimits.values {
-      throw JSONLimitError(description: "has more than \(JSONLimits.values) values")
+  /// Calls `decode` with a text from outside. Throws `JSONLimitError`, or the error of `decode`.
+  static func withData<Value>(of bytes: [UInt8], _ decode: (Data) throws -> Value) throws -> Value {
+    if bytes.count > values, valueCount(in: bytes) > values {
+      throw JSONLimitError(description: "has more than \(values) values")
     }
     // A copy would double the memory of a large text. The decoder only reads it, and keeps no pointer to it.
     return try bytes.withUnsafeBytes { text in
-      guard let start = UnsafeMutableRawPointer(mutating: text.baseAddress) else {
-        return try decode(type, from: Data())
-      }
-      return try decode(type, from: Data(bytesNoCopy: start, count: text.count, deallocator: .none))
+      guard let start = UnsafeMutableRawPointer(mutating: text.baseAddress) else { return try decode(Data()) }
+      return try decode(Data(bytesNoCopy: start, count: text.count, deallocator: .none))
     }
   }
 }

@@ -122,7 +122,7 @@ package final class CurlTransport: HTTPTransport {
 
 extension HTTPResponse {
   /// Whether this is a success whose body ends only with the connection (RFC 9112, section 6.3).
-  fileprivate var isEndedByClose: Bool {
+  package var isEndedByClose: Bool {
     (200..<300).contains(status) && status != 204 && header("Content-Length") == nil
       && header("Transfer-Encoding") == nil
   }

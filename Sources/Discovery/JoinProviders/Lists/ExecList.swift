@@ -38,9 +38,8 @@ enum ExecList: DiscoveryProvider {
     }
     // An error may quote the output. Masking short arguments there would hide ordinary words.
     context.secrets.add(values.filter { $0.count >= 8 }.map { Secret(String($0)) })
-    let list = try HostList(
-      output, source: "the output of \(words[0])", options: options, provider: declaration.name)
-    try await list.report(to: report)
+    let source = "the output of \(words[0].escapingControls)"
+    try await HostList(bytes: output, source: source, provider: declaration.name).report(options, to: report)
   }
 
   private static func remedy(for reason: CommandError.Reason) -> String {

@@ -19,10 +19,9 @@ enum FileList: DiscoveryProvider {
     let file = try NamedFile(
       try options.require(file), setting: "the option file", provider: declaration.name, in: context,
       hidesUnusualPath: false)
-    let list = try HostList(
-      try file.bytes(limit: CloudClient.pageLimit),
-      isYAML: [".yaml", ".yml"].contains(where: file.path.lowercased().hasSuffix),
-      source: file.path, options: options, provider: declaration.name)
-    try await list.report(to: report)
+    let bytes = try file.bytes(limit: CloudClient.pageLimit)
+    let isYAML = [".yaml", ".yml"].contains(where: file.path.lowercased().hasSuffix)
+    let list = HostList(bytes: bytes, source: file.shownPath, provider: declaration.name, isYAML: isYAML)
+    try await list.report(options, to: report)
   }
 }

@@ -33,7 +33,7 @@ enum HTTPList: DiscoveryProvider {
     if authorization != nil, url.scheme != "https", !ServiceEndpoint.isThisMachine(url.host) {
       throw options.error("the URL would send the credentials without encryption", remedy: "use an https URL")
     }
-    let (bytes, link) = try await CloudClient(context, provider: declaration.name).perform {
+    let (bytes, gap, isEndedByClose) = try await CloudClient(context, provider: declaration.name).perform {
       () throws(DiscoveryError) in
       // The path and the query may contain a token, which the server may repeat.
       try CloudRequest(
@@ -43,15 +43,18 @@ enum HTTPList: DiscoveryProvider {
     } classify: {
       classify($0, options)
     } read: { response in
-      (try await response.body.collect(limit: CloudClient.pageLimit), response.header("Link") ?? "")
+      (try await response.body.collect(limit: CloudClient.pageLimit), Self.gap(in: response), response.isEndedByClose)
     }
-    let list = try HostList(bytes, source: url.shown, options: options, provider: declaration.name)
-    if list.hasNextPage || link.contains(/rel="?next/) {
-      let warning: String =
-        "the list has more pages, which are not read; ask for all hosts in url=, for example with limit=0"
-      try await report(.partial(because: warning, warns: true))
-    }
-    try await list.report(to: report)
+    if let gap { try await report(.partial(because: gap, warns: true)) }
+    let list = HostList(bytes: bytes, source: url.shown, provider: declaration.name, mayBeCutOff: isEndedByClose)
+    try await list.report(options, to: report)
+  }
+
+  /// Returns what in its head shows that a response is only a part of the list; nil if nothing does.
+  private static func gap(in response: HTTPResponse) -> String? {
+    let links = response.headers.filter { $0.name.lowercased() == "link" }.map { $0.value.lowercased() }
+    if links.contains(where: { $0.contains(/rel\s*=\s*("[^"]*|'?)\bnext/) }) { return HostList.nextPageWarning }
+    return response.status == 200 ? nil : "the status is \(response.status), and only 200 stands for a whole list"
   }
 
   private static func authorization(_ options: ResolvedOptions) -> Authorization? {

@@ -1,139 +1,94 @@
 import JoinPrimitives
 
-/// Reads the hosts in a table, as a spreadsheet or a command such as `kubectl get` writes it, one at a time.
-struct HostTable: IteratorProtocol, Sendable {
-  /// Why the hosts or their ports may be in other columns.
-  let warnings: [String]
+/// A table of hosts, as a spreadsheet, a Markdown page or a command such as `kubectl get` has it.
+struct HostTable {
+  private let header: TableHeader
+  private let column: Int
+  /// Whether the table has no titles, so that `header` is its first row.
+  private var startsWithRow: Bool = false
 
-  private let layout: TableLayout
-  private let host: TableColumn
-  /// Whether a word in the column of hosts may be a remark, such as `DHCP`, and not a name.
-  private let expectsAddresses: Bool
-  private let hasAddresses: Bool
-  private let port: Int?
-  private let name: Int?
-  private var lines: TextLine.Reader
-  /// The remaining hosts of the current row, the next one last.
-  private var pending: [ListedHost] = []
-
-  /// Finds the column of hosts, or the one that `path` names; nil if there is none.
-  /// Without `readsPorts`, a column of ports is ignored.
-  init?(_ layout: TableLayout, path: String?, readsPorts: Bool) {
-    let columns = layout.columns(in: layout.rows(limit: HostsInText.sampleSize))
-    let choice = if let path { HostColumn(named: path, in: columns) } else { HostColumn(among: columns) }
-    guard let choice else { return nil }
-    let others = columns.filter { $0.index != choice.column.index }
-    func best(by rank: (ColumnTitle) -> Int?) -> Int? {
-      others.compactMap { column in rank(column.title).map { ($0, column.index) } }.min { $0 < $1 }?.1
+  /// Finds the table with the column that `path` names, or else with a known title; nil if there is none.
+  static func find(in text: [UInt8], path: String?) throws(ListMistake) -> HostTable? {
+    if let number = path.flatMap({ Int($0) }), number > 0 { return find(in: text, column: number - 1) }
+    let keys = path.map { [$0.comparableName] } ?? FieldNames.addressKeys
+    var header = TableHeader.first(in: text, with: keys)
+    if path != nil { header = header ?? TableHeader.firstComment(in: text, with: keys) }
+    if let header { return HostTable(header: header, column: try header.column(with: keys)) }
+    guard path == nil, let header = TableHeader.first(in: text, with: ["host"]) else { return nil }
+    guard header.titles.keys.allSatisfy((["host", "name", ""] + FieldNames.portKeys).contains) else {
+      throw header.question("no column has a title such as IP, and Host may be the hypervisor")
     }
-    self.layout = layout
-    let doubt =
-      layout.hasIgnoredTitles && path == nil
-      ? "only the first \(TableLayout.columnLimit) columns are read; confirm the hosts with \(choice.column.option)"
-      : choice.doubt
-    host = choice.column
-    hasAddresses = choice.column.hasAddresses
-    expectsAddresses =
-      choice.column.title.key.contains("ip") || choice.column.hasAddresses && !choice.column.title.isKnown
-    port = readsPorts ? best(by: \.portRank) : nil
-    let unread =
-      readsPorts && path == nil ? others.first { $0.index > choice.column.index && $0.mayBeUntitledPorts } : nil
-    let portDoubt =
-      port.flatMap { columns[$0].portDoubt }
-      ?? unread.map {
-        "the numbers in column \($0.name) are not read as ports; write a port after a colon, as in 10.0.0.5:8946, "
-          + "or give the columns titles such as IP and Port"
-      }
-    warnings = [doubt, portDoubt].compactMap { $0 }
-    name = best { $0.nameRank }
-    lines = layout.lines
+    return HostTable(header: header, column: try header.column(with: ["host"]))
   }
 
-  mutating func next() -> ListedHost? {
-    while pending.isEmpty, let line = lines.next(orComment: { _ in true }) {
-      if lines.isAtComment, !layout.isRow(line) {
-        guard isCommentedOut(line) else { continue }
-        var result = ListedHost(host: nil, line: line.number)
-        result.isCommentedOut = true
-        return result
-      }
-      let following = lines
-      let row = layout.syntax.row(from: line, rest: &lines)
-      // Exports that are joined together repeat the titles.
-      if !host.title.key.isEmpty, row[host.index] == host.title.text { continue }
-      pending = hosts(in: row).reversed()
-      if lines.number > line.number, let number = enclosedRow(in: row, from: line, following: following) {
-        pending[0].warning =
-          "line \(number) looks like a row, but is a part of a cell in quotes that begins in line \(line.number); "
-          + "if it is a row, put that cell in quotes of its own, and write \"\" for the quote in it"
+  /// Without a known title, the first line is the header only if it has an ordinary word above an address.
+  private static func find(in text: [UInt8], column: Int) -> HostTable? {
+    if let header = TableHeader.first(in: text, with: FieldNames.addressKeys.union(["host", "hostname", "name"])) {
+      return column < header.titles.names.count ? HostTable(header: header, column: column) : nil
+    }
+    let lines = [2, 1].lazy.flatMap { TableHeader.candidates(in: text, gap: $0) }.filter { !$0.isComment }
+    guard let first = lines.first(where: { $0.width > 1 && column < $0.titles.names.count }) else { return nil }
+    let isTitle = first.titles.names[column].isOrdinaryWord && first.nextRow.element(at: column)?.isHostAddress == true
+    return HostTable(header: first, column: column, startsWithRow: first.isRow || !isTitle)
+  }
+
+  /// Returns the hosts of all rows. Without `readsPorts`, a column of ports is ignored.
+  func hosts(readsPorts: Bool) -> some Sequence<ListedHost> {
+    let portColumn = readsPorts ? header.titles.port : nil
+    let nameColumn = header.titles.name
+    let rows = sequence(state: TextLines(header.rest.text)) { lines -> [ListedHost]? in
+      guard let line = lines.next() else { return nil }
+      do throws(ListMistake) {
+        guard let cells = try cells(from: line, rest: &lines) else { return [] }
+        let port = portColumn.flatMap(cells.element)?.value
+        let name = nameColumn.flatMap(cells.element)?.cellText
+        let words = try hosts(in: cells[column].value)
+        return words.map { ListedHost(word: $0, port: port, name: name, line: line.number) }
+      } catch {
+        return [.failure(ListMistake(cause: error.cause, remedy: error.remedy, line: line.number))]
       }
     }
-    return pending.popLast()
+    return rows.joined()
   }
 
-  /// Returns whether a comment would be a row with a host without its mark.
-  private func isCommentedOut(_ comment: TextLine) -> Bool {
-    guard let cell = layout.fittingRow(from: comment.uncommented)?[host.index] else { return false }
-    let text = TableColumn.value(of: cell)
-    if !TableColumn.addresses(in: text).isEmpty { return true }
-    return !hasAddresses && ColumnTitle(text).key != host.title.key && (try? HostPort(parsing: text)) != nil
+  /// Returns the cells of a row; nil for a title, the header or a comment.
+  private func cells(from line: TextLine, rest: inout TextLines) throws(ListMistake) -> [TableSyntax.Cell]? {
+    if line.number <= header.line.number, !startsWithRow {
+      guard let title = TableHeader(line, syntax: header.syntax, rest: rest) else { return nil }
+      rest = title.rest
+      guard title.isRow, !title.isComment else { return nil }
+      throw ListMistake(cause: "an address is above the header", remedy: "move the row down, or write # before it")
+    }
+    if line.isComment, line.content.first != header.syntax.separator {
+      let first = line.words.first ?? ""
+      guard first == "#N/A" || first == "#REF!" || UInt(first.dropFirst()) != nil else { return nil }
+      throw ListMistake(cause: "'\(first)' may be a cell or a comment", remedy: "put it in quotes, or a space after #")
+    }
+    let cells = try header.syntax.cells(from: line, rest: &rest)
+    let width = header.titles.names.count
+    if cells.count == width { return cells }
+    let hasAddress = cells.element(at: column)?.cellText.isEmpty == false
+    // Text below an empty title shows that the missing cells are before the address.
+    let isShifted = zip(header.titles.names.prefix(column), cells).contains { $0.isEmpty && !$1.cellText.isEmpty }
+    if cells.count < width && hasAddress && !isShifted { return cells }
+    throw ListMistake(cause: "the table has \(width) columns, but the row has \(cells.count)")
   }
 
-  private func hosts(in row: TableSyntax.Row) -> [ListedHost] {
-    func invalid(_ message: String, remedy: String) -> [ListedHost] {
-      var result = ListedHost(host: nil, line: row.line)
-      result.mistake = ListedHost.Mistake(message: message, remedy: remedy)
-      return [result]
-    }
-    func value(_ index: Int?) -> String? { index.flatMap { row[$0] }.map(TableColumn.value) }
-    if row.hasUnclosedQuote {
-      return invalid("a quote is not closed at the end of its cell", remedy: "close it, and write \"\" inside a cell")
-    }
-    guard let text = value(host.index), port == nil || value(port) != nil, !isShifted(row) else {
-      return invalid("the row does not fit the columns of the table", remedy: "correct the row, or write # before it")
-    }
-    let addresses = TableColumn.addresses(in: text)
-    if expectsAddresses, !text.isEmpty, TableColumn.isWord(text) {
-      var result = ListedHost(host: text, port: value(port), name: value(name), line: row.line)
-      result.warning =
-        "line \(row.line): '\(text.prefix(60))' is not an IP address, and is read as a host name; "
-        + "if it is a remark, leave the cell empty"
-      return [result]
-    }
-    // Each network card has a link-local address too, which only its own link can reach.
-    let routable = addresses.count > 1 ? addresses.filter { IPAddress($0)?.isLinkLocal != true } : addresses
-    return (routable.isEmpty ? [text] : routable).map {
-      ListedHost(host: $0, port: value(port), name: value(name), line: row.line)
-    }
+  /// Returns the host in a cell, or its addresses without the link-local ones.
+  private func hosts(in cell: String) throws(ListMistake) -> [String] {
+    // Exports that are joined together repeat the header.
+    if cell == header.titles.names[column], !cell.isEmpty, !startsWithRow { return [] }
+    let words = TextLine(number: 0, bytes: ArraySlice(cell.utf8)).words
+    if words.count > 1, words.allSatisfy(\.isHostAddress) { return words.filter { IPAddress($0)?.isLinkLocal != true } }
+    let isRemark = cell.isOrdinaryWord && cell != "localhost" && ListedHost(word: cell).hostName != nil
+    guard isRemark, header.titles.keys[column].contains("ip") else { return [cell] }
+    throw ListMistake(cause: "\(cell.quotedExcerpt) is not an IP address", remedy: "leave it out, or add its domain")
   }
+}
 
-  /// Returns the number of a line in a row with line breaks that has another address in the column of hosts.
-  /// Two stray quotes, such as marks for inches, enclose the rows between them.
-  private func enclosedRow(in row: TableSyntax.Row, from first: TextLine, following: TextLine.Reader) -> Int? {
-    guard case .character(let separator) = layout.syntax.separator else { return nil }
-    let own = TableColumn.addresses(in: TableColumn.value(of: row[host.index] ?? ""))
-    // A sentence has a space after its commas. A row has one only if the table is written that way.
-    let isPadded = first.whole.prefix { $0 != "\"" }.contains("\(separator) ")
-    var rest = following
-    var next: Substring? = first.whole
-    while let line = next {
-      let cells = line.split(separator: Character(separator), omittingEmptySubsequences: false)
-      if cells.count > max(host.index, 1), isPadded || !cells[host.index].hasPrefix(" "),
-        !TableColumn.addresses(in: String(cells[host.index])).allSatisfy(own.contains)
-      {
-        return rest.number
-      }
-      next = rest.number < lines.number ? rest.nextOfAnyKind() : nil
-    }
-    return nil
-  }
-
-  /// Returns whether a separator without quotes may have moved the host to the right.
-  private func isShifted(_ row: TableSyntax.Row) -> Bool {
-    guard host.index > 0, layout.hasExtraCells(row), let cell = row[host.index]?.unicodeScalars,
-      cell.beforeRemark.endIndex == cell.endIndex
-    else { return false }
-    let areAddresses = row.cells[host.index...].map { !TableColumn.addresses(in: $0 ?? "").isEmpty }
-    return areAddresses.first == false || areAddresses.dropFirst().contains(true)
+extension TableSyntax.Cell {
+  /// The text of a cell before a comment.
+  fileprivate var value: String {
+    first == .hash ? cellText : SavedText.withoutComments(Array(self), isPlainText: true)[...].cellText
   }
 }

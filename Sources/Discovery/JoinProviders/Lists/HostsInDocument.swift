@@ -1,82 +1,80 @@
 import CloudHTTP
 import JoinPrimitives
-import YAMLTree
 
-/// Reads the hosts in JSON or YAML, one at a time.
-struct HostsInDocument: IteratorProtocol {
-  /// The values that are still to be read, the next one last, each with the keys that lead to its hosts.
-  private var pending: [(value: JSONValue, path: ArraySlice<String>)]
+/// Collects the hosts in JSON or YAML.
+struct HostsInDocument {
+  private static let addressKeys: Set<String> = FieldNames.addressKeys.union(["targets"])
 
-  /// Starts to read the values to which a list of keys leads. `*` means every key of an object or every element of an
-  /// array. An array without `*` also means every element. A missing value is a host without an address.
-  init(_ document: JSONValue, path: [String]) {
-    pending = [(document, path[...])]
+  private let readsPorts: Bool
+  private var hosts: [ListedHost] = []
+  /// The keys that may have the addresses, in all objects.
+  private var candidates: Set<String> = []
+  private var hasObjects: Bool = false
+  /// The keys of the first object at the end of the path, or else of the first one at which the path is lost.
+  private var otherKeys: FieldNames?
+
+  /// Returns the hosts to which `path` leads. It continues in each element of an array, and with `*` in each key.
+  static func hosts(in document: LazyValue, path: [String], readsPorts: Bool) throws(ListMistake) -> [ListedHost] {
+    var reader = HostsInDocument(readsPorts: readsPorts)
+    reader.read(document, path: path[...])
+    if reader.candidates.count > 1 {
+      let keys = reader.candidates.sorted()
+      let options = keys.map { "path=" + (path + [$0.comparableName]).joined(separator: ".") }.abridged(to: 10)
+      let remedy = "choose one of \(options); also set port= if the list has ports"
+      throw ListMistake(cause: "several keys may have the hosts: \(FieldNames(keys).summary)", remedy: remedy)
+    }
+    let isUnknown = reader.hosts.allSatisfy(\.isMissing) || reader.hasObjects && reader.candidates.isEmpty
+    guard isUnknown, let keys = reader.otherKeys else { return reader.hosts }
+    let remedy = "set path= to the keys that lead to the addresses, for example path=data.nodes.address"
+    return reader.hosts + [.failure(ListMistake(cause: "no address is among the keys \(keys.summary)", remedy: remedy))]
   }
 
-  /// Returns the keys that are read with a path, in lower case; nil if that may be any.
-  static func keys(for path: [String]) -> Set<String>? {
-    if path.contains("*") { return nil }
-    let pathKeys = path.map { $0.trimming(while: \.isWhitespace).lowercased() }
-    return Set(pathKeys + ["host", "address", "ip", "targets", "port", "name"])
-  }
-
-  mutating func next() -> ListedHost? {
-    while let (value, path) = pending.popLast() {
-      let rest = path.dropFirst()
-      switch (value, path.first) {
-      case (.array(let elements), let key): pending += elements.reversed().map { ($0, key == "*" ? rest : path) }
-      case (.object(let fields), "*"): pending += fields.reversed().map { ($0.value, rest) }
-      case (_, let key?): pending.append((value[anyCaseOf: key] ?? .null, rest))
-      case (.object, nil):
-        // Prometheus groups hosts with the same labels.
-        let host: String? =
-          (value["host"] ?? value["address"])?.text
-          ?? ["host", "address", "ip"].lazy.compactMap { value[anyCaseOf: $0]?.text }.first
-        guard let targets = host == nil ? value[anyCaseOf: "targets"] : value["targets"] else {
-          return ListedHost(host: host, port: value[anyCaseOf: "port"]?.text, name: value[anyCaseOf: "name"]?.text)
-        }
-        pending.append((targets, []))
-      case (_, nil): return ListedHost(host: value.text)
+  /// `isTarget` is true for the targets of Prometheus, whose ports are those of exporters.
+  private mutating func read(_ value: LazyValue, path: ArraySlice<String>, isTarget: Bool = false) {
+    var isAtEnd: Bool { hosts.count > HostList.hostLimit || Task.isCancelled }
+    switch (value, path.first) {
+    case (.null, _): hosts.append(.missing)
+    case (.array(let elements), let key):
+      for element in elements {
+        if isAtEnd { break }
+        read(element, path: key == "*" ? path.dropFirst() : path, isTarget: isTarget)
       }
+    case (.object(let object), "*"):
+      for key in object.keys.sorted() where !isAtEnd { read(object[key], path: path.dropFirst()) }
+    case (.object(let object), let name?):
+      let child = object.value(forKeyLike: name)
+      if child == nil { otherKeys = otherKeys ?? FieldNames(object.orderedKeys) }
+      read(child ?? .null, path: path.dropFirst(), isTarget: name.lowercased() == "targets")
+    case (.object(let object), nil): read(object)
+    case (.string(let text), nil): add(isTarget ? ListedHost(host: text).withoutPort : ListedHost(host: text))
+    case (_, nil): add(.failure(ListMistake(cause: "the address is \(value.kind)")))
+    case (_, _?): add(.failure(ListMistake(cause: "the path meets \(value.kind)", remedy: "correct path=")))
     }
-    return nil
-  }
-}
-
-extension JSONValue {
-  /// The value for a key, or else for the same key in another letter case or with spaces around it.
-  fileprivate subscript(anyCaseOf key: String) -> JSONValue? {
-    self[key]
-      ?? fields.first { field in
-        guard field.key.utf8.count <= key.utf8.count + 8 else { return false }
-        let name = field.key.trimming(while: \.separatesWords)
-        return name.count == key.count && name.lowercased() == key.lowercased()
-      }?.value
   }
 
-  /// Converts YAML. Throws if it has the syntax of another format, which YAML reads as a part of a key or value.
-  init(_ node: YAMLNode) throws(YAMLError) {
-    func checkForComment(_ text: String, at position: FilePosition) throws(YAMLError) {
-      guard text.hasPrefix("//") || text.hasPrefix("/*") else { return }
-      throw YAMLError("YAML does not allow this kind of comment", at: position, remedy: "begin it with #")
+  private mutating func read(_ object: LazyValue.Object) {
+    let fields = FieldNames(object.keys)
+    func value(_ index: Int?) -> LazyValue { index.map { object[fields.names[$0]] } ?? .null }
+    let named = fields.indices(of: Self.addressKeys)
+    let indices = named.isEmpty ? fields.indices(of: ["host"]) : named
+    // In one object, `ip` and `IP` are two keys.
+    candidates.formUnion(indices.map { indices.count == 1 ? fields.keys[$0] : fields.names[$0] })
+    if !hasObjects { otherKeys = FieldNames(object.orderedKeys) }
+    hasObjects = true
+    let address = value(indices.first)
+    guard let index = indices.first, fields.keys[index] != "targets", !address.isNull else {
+      return read(address, path: [], isTarget: true)
     }
-    switch node.content {
-    case .null: self = .null
-    case .scalar(let text):
-      if node.isPlain, text.hasPrefix("/"), text.prefix(500).contains(" ") {
-        try checkForComment(text, at: node.position)
-      }
-      self = .string(text)
-    case .sequence(let items): self = .array(try items.map(JSONValue.init))
-    case .mapping(let fields):
-      self = .object(
-        try fields.map { field throws(YAMLError) in
-          try checkForComment(field.key, at: field.position)
-          if field.value.content == .null, field.key.prefix(5).lowercased() == "port:" {
-            throw YAMLError("the space after 'port:' is missing", at: field.position, remedy: "add it")
-          }
-          return (field.key, try JSONValue(field.value))
-        })
+    guard let text = address.string else {
+      let cause = "\(fields.names[index].quotedExcerpt) is \(address.kind)"
+      return add(.failure(ListMistake(cause: cause, remedy: "write a string, or let path= lead to it")))
     }
+    let port = value(readsPorts ? fields.port : nil)
+    add(ListedHost(host: text, port: port.isNull ? nil : port.text ?? port.kind, name: value(fields.name).text))
+  }
+
+  /// The decoder knows no lines, so a mistake names the number of its host.
+  private mutating func add(_ host: ListedHost) {
+    hosts.append(host.mapError { ListMistake(cause: "host \(hosts.count + 1): \($0.cause)", remedy: $0.remedy) })
   }
 }

@@ -1,82 +1,74 @@
 import JoinDiscovery
 import JoinPrimitives
 
-/// A host in a `HostList` that has not been checked.
-struct ListedHost: Sendable {
-  /// The number of Unicode scalars after which a value is cut off. No valid host or port is that long.
-  private static let lengthLimit = 512
-
-  /// The host with an optional port; nil if it is missing.
-  let host: String?
-  let port: String?
-  let name: String?
-  /// The number of the line in plain text.
-  let line: Int?
-  /// The mistake in the text around the host, if there is one.
-  var mistake: Mistake?
-  /// Why the text around the host may have another meaning.
-  var warning: String?
-  /// Whether this stands for a row of a table that has been turned into a comment.
-  var isCommentedOut: Bool = false
-
-  init(host: String?, port: String? = nil, name: String? = nil, line: Int? = nil) {
-    func shortened(_ text: String?) -> String? {
-      text.map { String(Substring($0.unicodeScalars.prefix(Self.lengthLimit).trimming(while: \.separatesWords))) }
-    }
-    self.host = shortened(host)
-    self.port = shortened(port)
-    self.name = shortened(name)
-    self.line = line
-  }
+/// What is wrong in a list of hosts, and what to do.
+struct ListMistake: Error {
+  let cause: String
+  var remedy: String = "correct it, or remove it from the list"
+  var line: Int?
 }
+
+/// One item of a list: a seed, a host name, an item without an address, or a mistake.
+typealias ListedHost = Result<RowResult, ListMistake>
 
 extension ListedHost {
-  /// Why a host is invalid, and what to do.
-  struct Mistake: Error {
-    let message: String
-    var remedy: String = "correct the host, or remove it from the list"
+  static let missing: ListedHost = .success(.skipped("without an address"))
+  /// What programs and people write in a text instead of a missing address, in lower case.
+  private static let placeholders: Set<String> = ["", "-", "n/a", "none", "null", "<none>", "<pending>"]
+
+  /// Parses a host. `port` is the value of a column or key, which replaces the host's own port.
+  init(host: String, port: String? = nil, name: String? = nil, line: Int? = nil) {
+    self = Result { () throws(ListMistake) in try Self.parse(host.shortened, port: port?.shortened, name: name) }
+      .mapError { ListMistake(cause: $0.cause, remedy: $0.remedy, line: line) }
   }
 
-  /// The IP address; nil for a name, and if the host is invalid or skipped.
-  var address: IPAddress? { if case .seed(let seed)? = try? result() { seed.address } else { nil } }
+  /// Parses a word or a cell of a text, which may be a placeholder.
+  init(word: String, port: String? = nil, name: String? = nil, line: Int? = nil) {
+    let isPlaceholder = Self.placeholders.contains(word.lowercased())
+    self = isPlaceholder ? .missing : Self(host: word, port: port, name: name, line: line)
+  }
 
-  /// Returns the seed or the host name, or why the host is skipped.
-  func result() throws(Mistake) -> RowResult {
-    if let mistake { throw mistake }
-    // The program jq prints `null` for a missing value.
-    guard var text = host, !text.isEmpty, text != "null" else { return .skipped("without an address") }
+  var isValid: Bool { if case .success = self { true } else { false } }
+  var isMissing: Bool { if case .success(.skipped) = self { true } else { false } }
+  var hostName: HostPort.Host? { if case .success(.host(let name)) = self { name.host } else { nil } }
+  var seed: Seed? { if case .success(.seed(let seed)) = self { seed } else { nil } }
+
+  /// The same host without a port, for formats whose ports belong to another service.
+  var withoutPort: ListedHost {
+    if let seed { return .success(.seed(Seed(seed.address, name: seed.name))) }
+    return hostName.map { .success(.host(HostPort(host: $0, port: nil))) } ?? self
+  }
+
+  private static func parse(_ text: String, port: String?, name: String?) throws(ListMistake) -> RowResult {
+    var text = text
     if text.utf8.contains(UInt8(ascii: "/")), let subnet = Subnet(text) {
-      guard let address = subnet.hostAddress else { throw Mistake(message: "'\(text)' is a network, not a host") }
+      guard let address = subnet.hostAddress else { throw ListMistake(cause: "'\(text)' is a network, not a host") }
       text = "\(address)"
     }
-    var parsed: HostPort
-    do throws(HostPortError) {
-      parsed = try HostPort(parsing: text)
-      if let port, !port.isEmpty {
-        // Spreadsheets write `8946.0`.
-        let dot = port.lastIndex { $0 != "0" }
-        let number = if let dot, port[dot] == ".", port.last == "0" { port[..<dot] } else { port[...] }
-        parsed = HostPort(host: parsed.host, port: try HostPort(parsing: "host:" + number).port)
-      }
-    } catch {
-      throw Mistake(message: error.description)
-    }
-    switch parsed.host {
-    case .address(let address) where address.isUnassignable: return .skipped("without an address")
-    case .address(let address) where address.family == .v4 && address.bytes.first == 255:
-      throw Mistake(message: "'\(address)' is a netmask, not a host")
-    case .address(let address): return .seed(Seed(address, port: parsed.port, name: name))
-    case .name: return .host(parsed)
-    }
+    let parsed: HostPort
+    do { parsed = try HostPort(parsing: text) } catch { throw ListMistake(cause: error.description.excerpt()) }
+    let port = try gossipPort(port ?? "") ?? parsed.port
+    guard case .address(let address) = parsed.host else { return .host(HostPort(host: parsed.host, port: port)) }
+    if address.isUnassignable { return try missing.get() }
+    if address.family == .v4, address.value >> 24 == 255 { throw ListMistake(cause: "'\(text)' is a netmask") }
+    return .seed(Seed(address, port: port, name: name?.shortened))
+  }
+
+  /// A lower port is that of SSH, of a web server or of a switch. Spreadsheets write `8946.0`.
+  private static func gossipPort(_ text: String) throws(ListMistake) -> UInt16? {
+    if text.isEmpty { return nil }
+    if let port = Double(text).flatMap(UInt16.init(exactly:)), port >= 1024 { return port }
+    throw ListMistake(
+      cause: "\(text.quotedExcerpt) is not a gossip port from 1024 to 65535",
+      remedy: "correct it, or set port= to ignore the ports in the list")
   }
 }
 
-extension Unicode.Scalar {
-  /// Whether this is white space. For ASCII, it is faster than `properties.isWhitespace`.
-  var separatesWords: Bool { isASCII ? self == " " || ("\t"..."\r").contains(self) : properties.isWhitespace }
-}
-
-extension Character {
-  /// The same as `isWhitespace`, but faster for ASCII.
-  var separatesWords: Bool { unicodeScalars.first?.separatesWords == true }
+extension String {
+  /// Whether this is an IP address, with or without a port or a prefix length.
+  var isHostAddress: Bool { ListedHost(host: self).seed != nil }
+  /// Whether this has no digit, dot or colon, like a title or a remark.
+  var isOrdinaryWord: Bool { !contains { $0.isNumber || $0 == "." || $0 == ":" } }
+  /// The first 512 bytes without white space around them. No valid host is that long.
+  fileprivate var shortened: String { Self(decoding: utf8.prefix(512).trimming(while: \.isWhitespace), as: UTF8.self) }
 }

@@ -1,148 +1,51 @@
 import JoinPrimitives
 
-/// A line with content in a list of hosts.
-struct TextLine: Sendable {
-  /// Reads the lines of a text. Leaves out empty ones, those that begin with `#` or `;`, and rules such as `---`.
-  /// Ends early if the task is cancelled, so the caller must check for that.
-  struct Reader: Sequence, IteratorProtocol, Sendable {
-    private enum Kind { case content, comment, rule }
-
-    /// The number of `comments` that are kept.
-    private static let commentLimit: Int = 5
-
-    /// Whether semicolons separate the cells of a table.
-    var hasSemicolonColumns: Bool = false
-    /// The last comments between the line that `next` has returned and the one before it.
-    private(set) var comments: [TextLine] = []
-    /// Whether the line that `next` has returned is a comment.
-    private(set) var isAtComment: Bool = false
-    /// The number of the last line that has been read.
-    private(set) var number: Int = 0
-
-    private let text: String
-    /// The text after `offset`. An iterator is many times faster than slices.
-    private var rest: String.UnicodeScalarView.Iterator
-    /// The number of bytes that have been read.
-    private var offset: Int = 0
-    private var lastLineBreak: Unicode.Scalar?
-
-    init(_ text: String) {
-      self.text = text
-      rest = text.unicodeScalars.makeIterator()
-    }
-
-    mutating func next() -> TextLine? { next { _ in false } }
-
-    /// Returns the next line with content, or an earlier comment that is wanted.
-    mutating func next(orComment isWanted: (TextLine) -> Bool) -> TextLine? {
-      comments = []
-      while !Task.isCancelled, let (range, kind) = readLine() {
-        isAtComment = kind == .comment
-        if kind == .content { return TextLine(number: number, whole: line(in: range)) }
-        guard kind == .comment else { continue }
-        let comment = TextLine(number: number, whole: line(in: range))
-        if isWanted(comment) { return comment }
-        if comments.count == Self.commentLimit { comments.removeFirst() }
-        comments.append(comment)
-      }
-      return nil
-    }
-
-    /// Returns the next line, even if it is empty or looks like a comment.
-    mutating func nextOfAnyKind() -> Substring? { readLine().map { line(in: $0.range) } }
-
-    private func line(in range: Range<Int>) -> Substring {
-      String(Substring(text.utf8.prefix(range.upperBound).dropFirst(range.lowerBound)))[...]
-    }
-
-    private mutating func readLine() -> (range: Range<Int>, kind: Kind)? {
-      guard offset < text.utf8.count else { return nil }
-      let start = offset
-      var (isBlank, isComment, isRule) = (true, false, true)
-      var scalar = rest.next()
-      while let current = scalar, !current.endsLine {
-        if isRule, !current.separatesWords {
-          // A row of a table may begin with an empty cell.
-          if isBlank { isComment = current == "#" || current == ";" && !(hasSemicolonColumns && offset == start) }
-          (isBlank, isRule) = (false, current.isInRule)
-        }
-        offset += UTF8.width(current)
-        scalar = rest.next()
-      }
-      let end = offset
-      if let scalar { offset += UTF8.width(scalar) }
-      if !(start == end && lastLineBreak == "\r" && scalar == "\n") { number += 1 }
-      lastLineBreak = scalar
-      return (start..<end, isRule ? .rule : isComment ? .comment : .content)
-    }
-  }
-
-  /// The number of words in `firstWords`.
-  static let wordLimit: Int = 100
-
+/// A line in a list of hosts. It stays bytes, so that only the cells that are used become strings.
+struct TextLine {
   let number: Int
-  /// The line with a comment at its end, if it has one.
-  let whole: Substring
-  /// The text before `#`, without the white space around it.
-  let content: Substring
+  let bytes: ArraySlice<UInt8>
 
-  init(number: Int, whole: Substring) {
-    self.number = number
-    self.whole = whole
-    let text = Substring(whole.utf8.prefix { $0 != UInt8(ascii: "#") })
-    content = Substring(text.unicodeScalars.trimming(while: \.separatesWords))
+  var content: ArraySlice<UInt8> { bytes.trimming(while: \.isWhitespace) }
+  var isComment: Bool { begins(with: "#") || begins(with: "//") || begins(with: ";") }
+  var textInBrackets: String { content.prefix(300).dropFirst().prefix { $0 != UInt8(ascii: "]") }.text }
+  var hasColumns: Bool { content.contains(.tab) || content.text.contains("  ") }
+
+  /// The words between white space, commas and semicolons, without double quotes around them.
+  var words: [String] {
+    let words = bytes.split(maxSplits: HostList.hostLimit + 1) { $0 == .comma || $0 == .semicolon || $0.isWhitespace }
+    return words.prefix(HostList.hostLimit + 1).map { $0.trimming { $0 == .quote }.text }
   }
 
-  /// The words of `content` between white space, commas and semicolons, without double quotes.
-  var words: some Sequence<String> {
-    sequence(state: String(content).unicodeScalars.makeIterator()) { rest in
-      var word: [UInt8] = []
-      while let scalar = rest.next() {
-        if !scalar.separatesWords, scalar != ",", scalar != ";" {
-          UTF8.encode(scalar) { word.append($0) }
-        } else if !word.isEmpty {
-          break
-        }
-      }
-      return word.isEmpty ? nil : String(decoding: word.trimming { $0 == UInt8(ascii: "\"") }, as: UTF8.self)
-    }
-  }
-
-  /// Whether the line begins with `#N/A`, as a spreadsheet writes a missing value, or with a number such as `#1`.
-  var beginsWithHashValue: Bool {
-    whole.utf8.first == UInt8(ascii: "#")
-      && Self.isHashValue(whole.prefix { !$0.separatesWords && !",;|".contains($0) })
-  }
-
-  static func isHashValue(_ text: Substring) -> Bool {
-    text == "#N/A" || text.first == "#" && text.count > 1 && text.dropFirst().allSatisfy(\.isNumber)
-  }
-
-  /// The line without the first character that is not white space, which is the mark of a comment.
-  var uncommented: TextLine {
-    TextLine(number: number, whole: whole.drop(while: \.separatesWords).dropFirst().drop { $0 == " " })
-  }
-
-  /// Enough words to see what kind of line this is.
-  var firstWords: [String] { Array(words.prefix(Self.wordLimit)) }
-
-  /// Returns whether a word is an IP address, with or without a port or a prefix length.
-  static func isAddress(_ word: String) -> Bool {
-    let host = try? HostPort(parsing: String(word.prefix(100).prefix { $0 != "/" })).host
-    return if case .address? = host { true } else { false }
-  }
+  func begins(with prefix: String) -> Bool { bytes.drop(while: \.isWhitespace).starts(with: prefix.utf8) }
 }
 
-extension Unicode.Scalar {
-  fileprivate var endsLine: Bool {
-    ("\n"..."\r").contains(self) || self == "\u{85}" || self == "\u{2028}" || self == "\u{2029}"
+/// The lines of a text, without blank ones, empty rows, rules such as `|---|`, and `/* comments */` at their start.
+/// They end early if the task is cancelled, so the caller must check for that.
+struct TextLines: Sequence, IteratorProtocol {
+  private static let ruleBytes: [UInt8] = Array(" \t-=+:,;|\"".utf8)
+
+  let text: [UInt8]
+  private var position: Int = 0
+  private var number: Int = 1
+
+  init(_ text: [UInt8]) { self.text = text }
+
+  mutating func next() -> TextLine? {
+    while position < text.count, !Task.isCancelled {
+      let end = text[position...].firstIndex(where: \.isLineBreak) ?? text.count
+      let line = TextLine(number: number, bytes: text[position..<end])
+      let commentEnd = line.begins(with: "/*") ? text[position...].firstRange(of: "*/".utf8)?.upperBound : nil
+      skip(to: commentEnd ?? Swift.min(end + 1, text.count))
+      if commentEnd == nil, !line.bytes.allSatisfy(Self.ruleBytes.contains) { return line }
+    }
+    return nil
   }
 
-  /// Whether this can be a part of an empty row, or of a line between rows. That may be drawn with boxes.
-  fileprivate var isInRule: Bool {
-    switch self {
-    case "-", "=", ",", ";", "|", "+", "\"", ":", "─"..."╿": true
-    default: false
+  /// Continues at a later index of the text.
+  mutating func skip(to end: Int) {
+    while position < end {
+      if text[position].isLineBreak, !text[position...].starts(with: "\r\n".utf8) { number += 1 }
+      position += 1
     }
   }
 }

@@ -2,7 +2,8 @@
 enum ShellWords {
   /// Splits a command line at spaces, and removes quotes and backslashes as a shell does. Other characters, such as
   /// `$` and `|`, have no special meaning. Returns nil if the command line ends inside a quote or after a backslash.
-  static func split(_ commandLine: String) -> [String]? {
+  /// With `endsAtComment`, the text ends at the first `#` outside of quotes.
+  static func split(_ commandLine: String, endsAtComment: Bool = false) -> [String]? {
     var words: [String] = []
     var word: String?
     var quote: Character?
@@ -13,6 +14,8 @@ enum ShellWords {
       } else if quote == nil, character == "'" || character == "\"" {
         quote = character
         word = word ?? ""  // A pair of quotes can be an empty word.
+      } else if quote == nil, character == "#", endsAtComment {
+        break
       } else if quote == nil, character.isWhitespace {
         if let word { words.append(word) }
         word = nil
@@ -22,7 +25,8 @@ enum ShellWords {
         let isEscape = quote == nil || next == "\"" || next == "\\"
         word = (word ?? "") + (isEscape ? "\(next)" : "\\\(next)")
       } else {
-        word = (word ?? "") + "\(character)"
+        if word == nil { word = "" }
+        word?.append(character)
       }
     }
     if let word { words.append(word) }
