@@ -10,6 +10,7 @@ from pathlib import Path
 from statistics import median
 from urllib.parse import urlsplit
 
+import host_lists
 import host_names
 from apis.messages import Request
 from apis.server import ADDRESS, APIS, Services, local_apis
@@ -124,6 +125,7 @@ def new_report(settings: Settings, sources: list[Source]) -> Report:
         f"{settings.runs or RUNS} for {SMALL} and for {COMPARED:,} machines",
         f"{settings.runs or LARGE_RUNS} for {LARGE:,} machines (the peer: 1)",
         f"{settings.runs or host_names.RUNS} with host names",
+        f"{settings.runs or host_lists.RUNS} with wide lists",
     ]
     report = Report("peer", commands, runs=runs)
     report.peers.append(f"Debian's go-discover {run('dpkg-query', '-W', '-f=${Version}', DEBIAN_PACKAGE)}")
@@ -165,4 +167,6 @@ def measure(settings: Settings) -> Report:
             services.forget_replies()
     if settings.includes("clouds/names"):
         report.rows.append(host_names.measure_names(settings))
+    if settings.includes("clouds/lists"):
+        report.rows += host_lists.measure_lists(settings)
     return report

@@ -8,6 +8,7 @@ from builtin_join import Results, grid, verdicts
 from cloud_figures import Figures, Usage
 from cloud_table import SOURCES, Peer, Source
 from harness import Settings
+from host_lists import INVENTORY_RATIO, TABLE_RATIO, list_row
 from host_names import names_row
 from lookups import Cost, ec2_rows
 from results import BenchmarkError, Report, Row, Target
@@ -111,6 +112,11 @@ class CloudLimitTests(unittest.TestCase):
                 with self.subTest(source=source.title, growth_mb=growth_mb):
                     row = Figures(source, usages((1, 2), growth_mb), usages((1, 2)), reply_mb).memory_row()
                     self.assertEqual(row.is_failure, growth_mb > limit)
+
+    def test_wide_lists_fail_beyond_their_limits(self) -> None:
+        for target, limit in [(TABLE_RATIO, 300), (INVENTORY_RATIO, 200)]:
+            self.assertFalse(list_row("", limit, 100, target).is_failure)
+            self.assertTrue(list_row("", limit + 1, 100, target).is_failure)
 
     def test_names_in_a_list_fail_beyond_their_limit(self) -> None:
         self.assertFalse(names_row(in_list_ms=250, as_entries_ms=100).is_failure)
